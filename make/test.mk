@@ -48,7 +48,7 @@ simulate: ## Play SEEDS=100000 scenarios of faults against the planner.
 
 # Where the planner decides who may lead and who counts, a test must notice every wrong condition. A mistake that makes no
 # difference is no exception: its condition says too much.
-MUTATED := election failover switchover members list primary verdict adopt repair
+MUTATED := election failover switchover members list primary verdict adopt repair rest
 MUTATE := $(ROOT)/_output/mutate
 
 .PHONY: mutate

@@ -241,9 +241,16 @@ type HAStatus struct {
 	// +optional
 	Target string `json:"target,omitempty"`
 
-	// restUntil is when a change of the primary that was given up may be tried again.
+	// restUntil is until when some changes of the primary are not begun.
 	// +optional
 	RestUntil *metav1.MicroTime `json:"restUntil,omitempty"`
+
+	// restCause says what waits until restUntil. Switchover (one was given up): the relief of a primary that is cordoned or to be fenced.
+	// Hang (a primary was replaced for one): the same, and the next primary may hang for longer. Shutdown (a primary whose pod is to end could not
+	// be relieved): every relief. Election (one came to nothing): every relief, and the next election. Empty counts as all of them.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	RestCause string `json:"restCause,omitempty"`
 
 	// resting are instances that were left out for being slow, and do not join before a time.
 	// +listType=map

@@ -113,7 +113,7 @@ func adopted(v View, newest Marker, winner string) HA {
 	ha.Bootstrapped, ha.Bootstrapping = true, ""
 	ha.Epoch = max(highestEpoch(v), v.HA.Epoch) + adoptionGap
 	ha.Revision = max(newest.Revision, v.HA.Revision)
-	ha.Primary, ha.Opened, ha.Joining, ha.Target = winner, false, nil, ""
+	appoint(&ha, winner)
 	ha.Reprovision = Member{}
 	ha.Step, ha.StepDeadline = stepAdopt, v.Now.Add(adoptDeadline)
 	return ha

@@ -127,7 +127,7 @@ func (c *convergence) noteStays() {
 		c.notef(reason, "%s and stays primary for now: the others have much to apply first", whyRelieved(c.primary))
 	case !enough:
 		c.notef(reason, "%s and stays primary: fewer than %d others could go on without it", whyRelieved(c.primary), max(1, c.v.Spec.bound()))
-	case c.v.rests(c.v.HA.RestUntil, restAfter(c.primary, c.report)):
+	case c.v.reliefRests(c.primary, c.report):
 		c.notef(reason, "%s and stays primary for now: another change ended a moment ago", whyRelieved(c.primary))
 	}
 }

@@ -24,10 +24,6 @@ const (
 	// applyPatience is how far behind with applying a replica may be to take over from a primary that may come back: that takes
 	// as long.
 	applyPatience = startPatience
-	// restAfterHang is how long the next primary is given more time after one was replaced for a hang that may recur.
-	restAfterHang = time.Minute
-	// restAfterElection keeps an election that came to nothing from being repeated at once.
-	restAfterElection = 5 * time.Second
 )
 
 // correctDeadline keeps a new leader from waiting for as long as the clock of the one before is ahead of its own. The deadline is
@@ -77,7 +73,7 @@ func startElection(v View, why string) Decision {
 		ha.Target = req.Promote
 	}
 	if _, r, _ := v.primary(); r.Hang.Kind.mayRecur() {
-		ha.RestUntil = v.Now.Add(restAfterHang)
+		ha.RestUntil, ha.RestCause = v.Now.Add(restAfterHang), causeHang
 	}
 	return Decision{
 		Reason: ReasonElecting, Because: []string{why}, Persist: &ha, Available: Of(false), Progressing: true,
@@ -104,19 +100,6 @@ func worthElecting(v View, dead verdict) bool {
 func recovers(v View) bool {
 	_, r, live := v.primary()
 	return live && r.State == StateStarting
-}
-
-// electionRests tells that an election came to nothing a moment ago. A switchover that was given up rests for longer, and that
-// must not hold up an election: a primary that died after it was replaced only a minute later.
-func (v View) electionRests() bool {
-	return v.rests(v.HA.RestUntil, restAfterElection)
-}
-
-// rests tells that a time of rest is not over. One that lies further ahead than such a time is long was stored by a clock that is ahead,
-// and would keep a new leader from moving the primary off a node that is drained for as long.
-func (v View) rests(until time.Time, most time.Duration) bool {
-	left := until.Sub(v.Now)
-	return left > 0 && left <= most
 }
 
 // opensSoon tells that one of the members that run would open within moments: it has little left to apply, and enough others
@@ -310,12 +293,21 @@ func promote(v View, answers []Instance, refused map[string]string) Decision {
 	maps.Copy(refused, others)
 	ha := v.HA.Clone()
 	ha.Epoch++
-	ha.Primary, ha.Opened, ha.Target = winner.Name, false, ""
+	appoint(&ha, winner.Name)
 	answer(&ha, v.Request, winner.Name)
 	ha.Step, ha.StepDeadline = stepPromote, v.Now.Add(promoteDeadline)
 	return Decision{
 		Reason: ReasonPromoting, Because: []string{winner.Name + " holds every acknowledged write"},
 		Persist: &ha, Refused: refused, Available: Of(false), Progressing: true,
+	}
+}
+
+// appoint names another primary of record, which is closed. That the one before could not be relieved says nothing of it, and its node may be drained next:
+// of the rests it inherits only that after a hang.
+func appoint(ha *HA, primary string) {
+	ha.Primary, ha.Opened, ha.Joining, ha.Target = primary, false, nil, ""
+	if !ha.RestCause.mayBe(causeHang) {
+		ha.RestUntil, ha.RestCause = time.Time{}, ""
 	}
 }
 
@@ -337,7 +329,7 @@ func giveUpElection(v View, refused map[string]string) Decision {
 	if !ha.Opened {
 		ha.Step, ha.StepDeadline = stepPromote, v.Now.Add(promoteDeadline)
 	}
-	ha.RestUntil = v.Now.Add(restAfterElection)
+	ha.RestUntil, ha.RestCause = v.Now.Add(restAfterElection), causeElection
 	return Decision{
 		Reason: ReasonElecting, Because: []string{"nobody else can take over: " + v.HA.Primary + " goes on when it can"},
 		Persist: &ha, Refused: refused, Available: Of(false), Progressing: true,

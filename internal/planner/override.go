@@ -187,8 +187,8 @@ func promoteWithLoss(v View, name string) Decision {
 	ha := v.HA.Clone()
 	ha.Epoch++
 	ha.Kept = keepOthers(v, ha.InSync, i)
-	ha.Primary, ha.InSync, ha.Joining, ha.Opened = name, []Member{i.member()}, nil, false
-	ha.Reprovision, ha.Target = Member{}, ""
+	appoint(&ha, name)
+	ha.InSync, ha.Reprovision = []Member{i.member()}, Member{}
 	ha.Step, ha.StepDeadline = stepPromote, v.Now.Add(promoteDeadline)
 	ha.Watermark = ha.Watermark.Intersect(i.held())
 	answer(&ha, v.Request, name)

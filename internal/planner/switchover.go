@@ -14,11 +14,6 @@ const (
 
 	// switchoverTimeout is the default of Spec.SwitchoverTimeout: how long clients are kept out while commits end.
 	switchoverTimeout = 5 * time.Second
-	// restAfterSwitchover keeps a planned change that was given up from being tried again at once.
-	restAfterSwitchover = time.Minute
-	// restAfterWish does so where nothing ends the primary yet: its node is cordoned, or it is to be fenced. What kept it from closing may be a statement
-	// that takes hours, and each attempt keeps everybody from writing for as long as clients may be kept out.
-	restAfterWish = 15 * time.Minute
 )
 
 // A switchover closes the old primary gently and waits until the others have all it has. Up to the write that names the
@@ -34,18 +29,10 @@ func beginSwitchover(v View) (Decision, bool) {
 		return answerRequest(v, req), true
 	}
 	targets, enough := relief(v, r)
-	if !enough || len(targets) == 0 || !mustRelieve(p, r) || v.rests(v.HA.RestUntil, restAfter(p, r)) {
+	if !enough || len(targets) == 0 || !mustRelieve(p, r) || v.reliefRests(p, r) {
 		return Decision{}, false
 	}
 	return startSwitchover(v, targets[0].Name, whyRelieved(p)), true
-}
-
-// restAfter is how long a change of this primary rests that was given up.
-func restAfter(p Instance, r Report) time.Duration {
-	if p.unwanted() && !goes(p, r) {
-		return restAfterWish
-	}
-	return restAfterSwitchover
 }
 
 // mustRelieve tells that the primary is to go, and can close first or goes anyway.
@@ -251,8 +238,8 @@ func changePrimary(v View, p Instance, r Report) (Decision, bool) {
 	}
 	ha := v.HA.Clone()
 	ha.Epoch++
-	ha.Primary, ha.Joining, ha.Opened = ha.Target, nil, false
-	ha.Step, ha.StepDeadline, ha.Target = stepPromote, v.Now.Add(promoteDeadline), ""
+	appoint(&ha, ha.Target)
+	ha.Step, ha.StepDeadline = stepPromote, v.Now.Add(promoteDeadline)
 	answer(&ha, v.Request, ha.Primary)
 	return Decision{
 		Reason: ReasonPromoting, Because: []string{fmt.Sprintf("%s has all that %s has", ha.Primary, p.Name)},
@@ -279,11 +266,7 @@ func giveUpSwitchover(v View, why string) Decision {
 	ha := v.HA.Clone()
 	answer(&ha, v.Request, ha.Target)
 	ha.Step, ha.StepDeadline, ha.Target = "", time.Time{}, ""
-	rest := restAfterSwitchover
-	if p, r, _ := v.primary(); !drained(r) && !commitsWait(r) && targetLost(v) == "" { // else it will do soon
-		rest = restAfter(p, r)
-	}
-	ha.RestUntil = v.Now.Add(rest)
+	ha.RestUntil, ha.RestCause = switchoverRest(v)
 	return Decision{
 		Reason: ReasonSwitchoverGivenUp, Because: []string{why, v.HA.Primary + " opens again"},
 		Persist: &ha, Available: Of(false), Progressing: true,

@@ -175,7 +175,7 @@ func hangLimit(kind HangKind) time.Duration {
 // a replica that loses acknowledgements: the role went from one to the next for as long as a node lost a third of its packets. And where a volume was full
 // the others have the same data, and may be full in a moment.
 func (v View) hangPatience(kind HangKind) time.Duration {
-	if kind.mayRecur() && v.rests(v.HA.RestUntil, restAfterHang) {
+	if kind.mayRecur() && v.restsAfter(causeHang, restAfterHang) {
 		return 5 * hangLimit(kind)
 	}
 	return hangLimit(kind)

@@ -90,9 +90,10 @@ type HA struct {
 	StepDeadline time.Time
 	// Target is whom a switchover under way makes the primary.
 	Target string
-	// RestUntil is when a change of the primary that was given up may be tried again. After one for a hang that may recur (commits, a full
-	// volume), planned changes rest until then, and such a hang may last longer.
+	// RestUntil is until when some changes of the primary are not begun.
 	RestUntil time.Time
+	// RestCause says which.
+	RestCause RestCause
 	// Resting are instances that were left out for being slow, and may not join before a time.
 	Resting []Rest
 	// Reprovision is the one incarnation that may be replaced by a clone now.

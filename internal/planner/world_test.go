@@ -198,6 +198,7 @@ func TestCommitsThatHangEverywhereDoNotMoveTheRoleOn(t *testing.T) {
 	if first.Reason != planner.ReasonElecting {
 		t.Fatalf("the first time: %s %q", first.Reason, first.Because)
 	}
+	v.HA.RestCause = first.Persist.RestCause
 	rest := first.Persist.RestUntil.Sub(v.Now)
 	if d := after(14*time.Second, rest-time.Second); d.Reason == planner.ReasonElecting {
 		t.Errorf("soon after that: %q", d.Because)

@@ -74,6 +74,7 @@ func switching() *mysqlv1.MySQLCluster {
 	ha := c.Status.HA
 	ha.InSync, ha.Step, ha.Target, ha.StepDeadline = ha.InSync[:1:1], "Switchover", "orders-1", in(3*time.Second)
 	ha.InSync = append(ha.InSync, mysqlv1.MemberStatus{Name: "orders-1"})
+	ha.RestUntil = in(20 * time.Second)
 	ha.Resting = []mysqlv1.RestStatus{{Instance: "orders-2", Until: *in(40 * time.Second)}, {Instance: "orders-1", Until: *in(-time.Second)}}
 	c.Status.Instances[2] = mysqlv1.InstanceStatus{Name: "orders-2", Why: "its pod does not exist"}
 	c.Status.Decisions = []mysqlv1.DecisionStatus{

@@ -113,7 +113,7 @@ func doing(c *mysqlv1.MySQLCluster, now time.Time) []string {
 		out = append(out, "The data of "+ha.Reprovision.Name+" is being replaced by a clone.")
 	}
 	if ha.RestUntil != nil && ha.RestUntil.After(now) {
-		out = append(out, "The operator begins no planned change of the primary by itself for "+span(ha.RestUntil.Sub(now))+".")
+		out = append(out, "Neither a cordoned node nor a fence moves the primary for "+span(ha.RestUntil.Sub(now))+": another change ended a moment ago.")
 	}
 	for _, r := range ha.Resting {
 		if r.Until.After(now) {

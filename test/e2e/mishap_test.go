@@ -140,6 +140,7 @@ func TestDisks(t *testing.T) {
 			must(t, env.Patch(t.Context(), grown, client.MergeFrom(now)))
 			becomes(t, c, 3*time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionTrue, ""})
 		}},
+		mishap{"the primary's disk is full, and then the pod of the next is deleted", 0, deletedAfterAHang},
 		mishap{"the primary's disk stands still", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 			end := disk(t, c, c.Status.HA.Primary, "freeze", "thaw")
 			replaced(t, c)
@@ -151,6 +152,21 @@ func TestDisks(t *testing.T) {
 		// The last: what filled the disks is still being written to them for a while.
 		mishap{"every disk is full, and volumes may grow by themselves", 0, growsByItself},
 	)
+}
+
+// deletedAfterAHang: changes of the primary rest after a hang. Nobody relieved the next one when its pod was deleted, and writes waited until it had ended.
+func deletedAfterAHang(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+	end := disk(t, c, c.Status.HA.Primary, "fill", "empty")
+	replaced(t, c)
+	end()
+	next := ready(t, c, 4*time.Minute)
+	if ha := next.Status.HA; ha.RestCause != "Hang" || ha.RestUntil.Time.Before(time.Now()) {
+		t.Fatalf("nothing rests after a hang, so that this shows nothing: %+v", ha)
+	}
+	planned := nobodyElected(t, next)
+	deletePrimary(t, next)
+	replaced(t, next)
+	planned()
 }
 
 func slows(t *testing.T, c *mysqlv1.MySQLCluster, a app, instance string) {

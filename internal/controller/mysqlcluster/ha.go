@@ -29,6 +29,7 @@ func haToPlanner(ha mysqlv1.HAStatus) planner.HA {
 		StepDeadline:  timeToPlanner(ha.StepDeadline),
 		Target:        ha.Target,
 		RestUntil:     timeToPlanner(ha.RestUntil),
+		RestCause:     planner.RestCause(ha.RestCause),
 		Kept:          membersToPlanner(ha.Kept),
 		Answered:      ha.Answered,
 	}
@@ -62,6 +63,7 @@ func haFromPlanner(ha planner.HA) mysqlv1.HAStatus {
 		StepDeadline:  timeFromPlanner(ha.StepDeadline),
 		Target:        ha.Target,
 		RestUntil:     timeFromPlanner(ha.RestUntil),
+		RestCause:     string(ha.RestCause),
 		Discarded:     ha.Discarded.String(),
 		Watermark:     ha.Watermark.String(),
 		Kept:          membersFromPlanner(ha.Kept),
