@@ -45,8 +45,8 @@ const (
 	ConditionPaused ConditionType = "Paused"
 	// ConditionDegraded is computed for consoles.
 	// True: a volume claim in use was deleted, reason VolumeClaimDeleted. The cluster is not Durable, with the reason of that; a single instance is
-	// taken as asked for. An instance is not Ready: InstancesNotReady. A mysqld runs and gets nothing done: InstanceHangs. An instance ran out of
-	// memory within the last hour: OutOfMemory. It came back by itself, and may run out again.
+	// taken as asked for. An instance is not Ready: InstancesNotReady. A mysqld runs and gets nothing done: InstanceHangs. A disk is slow: DiskSlow.
+	// An instance ran out of memory within the last hour: OutOfMemory. It came back by itself, and may run out again.
 	// False: none of these. Reason AllInstancesReady.
 	ConditionDegraded ConditionType = "Degraded"
 )
@@ -78,6 +78,9 @@ const (
 	// answer. The message says which. A primary that hangs is replaced where another instance does better. Give a
 	// full volume more room.
 	ReasonInstanceHangs Reason = "InstanceHangs"
+	// ReasonDiskSlow means that most small writes to the volume of an instance take long, so that commits may be slow too. The message says
+	// which. No role changes for that: give the instance a faster disk, or less to write.
+	ReasonDiskSlow Reason = "DiskSlow"
 	// ReasonOutOfMemory means that the kernel killed a container, or its mysqld, since it had used up its memory. The message says which, and when. Raise
 	// spec.resources.limits.memory, or give it less to do.
 	ReasonOutOfMemory Reason = "OutOfMemory"

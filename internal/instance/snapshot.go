@@ -135,7 +135,7 @@ func (m *Manager) snapshot(v view) *wire.Snapshot {
 	s := &wire.Snapshot{
 		Instance: m.cfg.Instance, State: v.phase, Why: v.why, ManagerId: m.id, BootId: m.cfg.BootID,
 		ManagerVersion: m.cfg.Version, MysqlVersion: v.version, DownMilliseconds: v.down.Milliseconds(),
-		Volume: wireVolume(m.volume.Room()),
+		Volume: wireVolume(m.volume),
 	}
 	m.fillInbox(s)
 	if m.store == nil {
@@ -206,12 +206,13 @@ func fillHollow(s *wire.Snapshot, rec marker.Record) {
 }
 
 // wireVolume rounds up, to a hundredth of the volume.
-func wireVolume(room volume.Room) *wire.Volume {
+func wireVolume(w *volume.Watch) *wire.Volume {
+	room := w.Room()
 	if room.Size == 0 {
 		return nil
 	}
 	step := max(1, room.Size/100)
-	return &wire.Volume{SizeBytes: room.Size, UsedBytes: (room.Size - room.Free + step - 1) / step * step}
+	return &wire.Volume{SizeBytes: room.Size, UsedBytes: (room.Size - room.Free + step - 1) / step * step, Slow: w.Slow()}
 }
 
 func (m *Manager) fillInbox(s *wire.Snapshot) {

@@ -109,7 +109,7 @@ func unusual(c *mysqlv1.MySQLCluster) []metav1.Condition {
 
 // sumsUp tells that a condition repeats others.
 func sumsUp(c metav1.Condition) bool {
-	alone := []mysqlv1.Reason{mysqlv1.ReasonVolumeClaimDeleted, mysqlv1.ReasonInstanceHangs, mysqlv1.ReasonOutOfMemory}
+	alone := []mysqlv1.Reason{mysqlv1.ReasonVolumeClaimDeleted, mysqlv1.ReasonInstanceHangs, mysqlv1.ReasonDiskSlow, mysqlv1.ReasonOutOfMemory}
 	return c.Type == string(mysqlv1.ConditionDegraded) && !slices.Contains(alone, mysqlv1.Reason(c.Reason))
 }
 

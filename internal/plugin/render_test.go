@@ -148,7 +148,7 @@ func TestWhatPeopleAreShown(t *testing.T) {
 
 // TestWhatOnlyDegradedTellsIsNotHealthy: a volume claim was deleted, and `why` said that nothing is to be done.
 func TestWhatOnlyDegradedTellsIsNotHealthy(t *testing.T) {
-	for _, reason := range []string{"VolumeClaimDeleted", "InstanceHangs", "OutOfMemory"} {
+	for _, reason := range []string{"VolumeClaimDeleted", "InstanceHangs", "DiskSlow", "OutOfMemory"} {
 		c := healthy()
 		set(c, mysqlv1.ConditionDegraded, metav1.ConditionTrue, reason, "something is with orders-1")
 		if text := renderWhy(c, nil, now); !strings.Contains(text, "something is with orders-1") || strings.Contains(text, "Nothing is to be done") {

@@ -68,7 +68,7 @@ func Alerts(in Input) []Alert {
 		},
 		{
 			Name: "MySQLDiskIsSlow", For: "5m", Severity: severityWarning,
-			Expr:    "quantile_over_time(0.5, mysql_instance_disk_write_seconds" + job + "[5m]) > 0.3",
+			Expr:    fmt.Sprintf("quantile_over_time(0.5, mysql_instance_disk_write_seconds%s[5m]) > %g", job, naming.SlowDiskWrite.Seconds()),
 			Summary: "The disk of {{ $labels.pod }} of " + id + " takes {{ $value | humanizeDuration }} for a small write.", Runbook: "a-disk-is-slow",
 		},
 		{

@@ -1119,6 +1119,7 @@ type Volume struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	SizeBytes     int64                  `protobuf:"varint,1,opt,name=size_bytes,json=sizeBytes,proto3" json:"size_bytes,omitempty"`
 	UsedBytes     int64                  `protobuf:"varint,2,opt,name=used_bytes,json=usedBytes,proto3" json:"used_bytes,omitempty"` // in steps of a hundredth of its size, so that not each write makes a new snapshot
+	Slow          bool                   `protobuf:"varint,3,opt,name=slow,proto3" json:"slow,omitempty"`                            // most of the last small files took long to be written and synced
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1165,6 +1166,13 @@ func (x *Volume) GetUsedBytes() int64 {
 		return x.UsedBytes
 	}
 	return 0
+}
+
+func (x *Volume) GetSlow() bool {
+	if x != nil {
+		return x.Slow
+	}
+	return false
 }
 
 // Hang is a mysqld that runs and gets nothing done.
@@ -2274,12 +2282,13 @@ const file_wire_proto_rawDesc = "" +
 	"\x04hang\x18\x19 \x01(\v2\x15.keelson.wire.v1.HangR\x04hang\x12'\n" +
 	"\x10out_of_memory_at\x18\x1a \x01(\x03R\routOfMemoryAt\x12/\n" +
 	"\x06volume\x18\x1b \x01(\v2\x17.keelson.wire.v1.VolumeR\x06volumeB\t\n" +
-	"\a_errant\"F\n" +
+	"\a_errant\"Z\n" +
 	"\x06Volume\x12\x1d\n" +
 	"\n" +
 	"size_bytes\x18\x01 \x01(\x03R\tsizeBytes\x12\x1d\n" +
 	"\n" +
-	"used_bytes\x18\x02 \x01(\x03R\tusedBytes\"\x7f\n" +
+	"used_bytes\x18\x02 \x01(\x03R\tusedBytes\x12\x12\n" +
+	"\x04slow\x18\x03 \x01(\bR\x04slow\"\x7f\n" +
 	"\x04Hang\x12-\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x19.keelson.wire.v1.HangKindR\x04kind\x12\"\n" +
 	"\fmilliseconds\x18\x02 \x01(\x03R\fmilliseconds\x12\x10\n" +

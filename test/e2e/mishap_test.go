@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -113,7 +114,7 @@ func disk(t *testing.T, c *mysqlv1.MySQLCluster, instance, what, undo string) (e
 }
 
 // TestDisks: a disk that is full or stands still takes its instance out, and nobody else. One that is slow, so that an fsync takes half a
-// second, makes writes slow and changes no role.
+// second, makes writes slow, is named in the status, and changes no role.
 func TestDisks(t *testing.T) {
 	c := manifest(t, namespace(t), "three_instances")
 	if env.StorageClass != "" {
@@ -175,8 +176,13 @@ func slows(t *testing.T, c *mysqlv1.MySQLCluster, a app, instance string) {
 	if all := primaries(t, c); len(all) > 1 {
 		t.Errorf("the role went from one to the next: %v, for %+v", all, read(t, c).Status.Decisions)
 	}
+	now := becomes(t, c, time.Minute, state{mysqlv1.ConditionDegraded, metav1.ConditionTrue, mysqlv1.ReasonDiskSlow})
+	if told := meta.FindStatusCondition(now.Status.Conditions, string(mysqlv1.ConditionDegraded)).Message; !strings.Contains(told, instance) {
+		t.Errorf("the disk of %s is slow, and the status says %q", instance, told)
+	}
 	a.isServed(t)
 	fast()
+	becomes(t, c, 2*time.Minute, state{mysqlv1.ConditionDegraded, metav1.ConditionFalse, ""})
 }
 
 // growsByItself: all instances have the same data, so that their disks are full at the same time. With storage.maxSize nobody has to do anything.

@@ -11,6 +11,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
@@ -26,6 +27,7 @@ type facts struct {
 	outdated                   []string
 	fleeting                   []string // names of instances whose volume goes with their pod
 	hanging                    []string // what instances say whose mysqld runs and gets nothing done
+	slowDisks                  []string // instances that say so of theirs
 	outOfMemory                []string // what instances say that ran out of memory lately
 	unsettled                  bool     // nobody can tell yet which pods are outdated
 	growing                    []string
@@ -203,6 +205,8 @@ func degradedCondition(f facts, durable kube.Condition) kube.Condition {
 		return yes(t, mysqlv1.ReasonInstancesNotReady, notReadyMessage(f))
 	case len(f.hanging) > 0:
 		return yes(t, mysqlv1.ReasonInstanceHangs, strings.Join(f.hanging, "; "))
+	case len(f.slowDisks) > 0:
+		return yes(t, mysqlv1.ReasonDiskSlow, fmt.Sprintf("%s: most small writes to the volume take more than %s", strings.Join(f.slowDisks, ", "), naming.SlowDiskWrite))
 	case len(f.outOfMemory) > 0:
 		return yes(t, mysqlv1.ReasonOutOfMemory, strings.Join(f.outOfMemory, "; "))
 	}

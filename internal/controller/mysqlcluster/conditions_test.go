@@ -294,6 +294,7 @@ func TestASidecarDoesNotSilenceAnInstance(t *testing.T) {
 func TestTheClusterIsDegradedByWhatItSurvives(t *testing.T) {
 	for want, change := range map[mysqlv1.Reason]func(*facts){
 		mysqlv1.ReasonOutOfMemory:   func(f *facts) { f.outOfMemory = []string{"c-0: container mysql ran out of memory at 11:59 UTC"} },
+		mysqlv1.ReasonDiskSlow:      func(f *facts) { f.slowDisks = []string{"c-0"} },
 		mysqlv1.ReasonInstanceHangs: func(f *facts) { f.hanging = []string{"c-0 hangs: mysqld does not answer"} },
 	} {
 		f := fine()

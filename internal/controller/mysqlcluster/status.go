@@ -72,12 +72,7 @@ func gatherFacts(s *scope) facts {
 	for i, name := range s.names() {
 		pod := s.pods[name]
 		f.why[name] = whyNot(s, name)
-		if why := hangs(s.said[name].Snapshot); why != "" {
-			f.hanging = append(f.hanging, name+" "+why)
-		}
-		if why := outOfMemory(pod, s.said[name].Snapshot, s.now); why != "" {
-			f.outOfMemory = append(f.outOfMemory, name+": "+why)
-		}
+		noteTroubles(&f, s, name)
 		if isReady(pod) {
 			f.ready++
 		} else if i < f.replicas {
@@ -91,6 +86,20 @@ func gatherFacts(s *scope) facts {
 		}
 	}
 	return f
+}
+
+// noteTroubles adds what is wrong with an instance that may be Ready all the same.
+func noteTroubles(f *facts, s *scope, name string) {
+	said := s.said[name].Snapshot
+	if why := hangs(said); why != "" {
+		f.hanging = append(f.hanging, name+" "+why)
+	}
+	if said.GetVolume().GetSlow() {
+		f.slowDisks = append(f.slowDisks, name)
+	}
+	if why := outOfMemory(s.pods[name], said, s.now); why != "" {
+		f.outOfMemory = append(f.outOfMemory, name+": "+why)
+	}
 }
 
 // whyNot says why an instance is not as it should be, or was not lately; empty when all is well.

@@ -21,8 +21,8 @@ import (
 const (
 	// every is how long it rests between two writes: each costs the disk one more sync.
 	every = 2 * time.Second
-	// slow is how long a write may take: a disk that is busy takes longer than usual, and takes it all the same.
-	slow = time.Second
+	// stall is how long a write may take: a disk that is busy takes longer than usual, and takes it all the same.
+	stall = time.Second
 	// size is a block, so that a full volume has no room for it.
 	size = 4096
 )
@@ -38,6 +38,7 @@ type Watch struct {
 	failing time.Time // since when no write has worked; zero: the last one did
 	err     error     // of the last write
 	took    time.Duration
+	pace    pace
 	room    Room
 }
 
@@ -113,7 +114,7 @@ func (w *Watch) ended(err error, room Room) {
 	w.took, w.room = time.Since(w.begun), room
 	switch {
 	case err == nil:
-		w.failing = time.Time{}
+		w.failing, w.pace = time.Time{}, w.pace.after(w.took)
 	case w.failing.IsZero():
 		w.failing = w.begun
 	}
@@ -124,7 +125,7 @@ func (w *Watch) ended(err error, room Room) {
 func (w *Watch) Trouble() (lasts time.Duration, why string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	stalls := !w.begun.IsZero() && time.Since(w.begun) > slow
+	stalls := !w.begun.IsZero() && time.Since(w.begun) > stall
 	switch {
 	case !w.wanted.Load():
 	case !w.failing.IsZero():
@@ -147,6 +148,13 @@ func (w *Watch) Took() time.Duration {
 		return w.took
 	}
 	return max(w.took, time.Since(w.begun))
+}
+
+// Slow tells that most of the last writes took longer than naming.SlowDiskWrite; false while nobody cares.
+func (w *Watch) Slow() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.wanted.Load() && w.pace.slow
 }
 
 // Full tells that the volume had no room when it was written to last.

@@ -72,7 +72,7 @@ func TestADiskThatStallsAndIsFullAndHeals(t *testing.T) {
 
 		stalled := make(chan struct{})
 		d.become(stalled, nil)
-		want(every+slow, 0, "") // the write has just begun, or lasts for a moment only
+		want(every+stall, 0, "") // the write has just begun, or lasts for a moment only
 		want(time.Minute, time.Minute, "do not return")
 		if took := w.Took(); took < time.Minute {
 			t.Errorf("Took() = %s while a write has not returned for longer", took)

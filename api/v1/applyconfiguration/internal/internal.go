@@ -134,6 +134,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: reprovision
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.MemberStatus
+    - name: restCause
+      type:
+        scalar: string
     - name: restUntil
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime

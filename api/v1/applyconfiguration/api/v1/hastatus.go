@@ -39,8 +39,12 @@ type HAStatusApplyConfiguration struct {
 	StepDeadline *metav1.MicroTime `json:"stepDeadline,omitempty"`
 	// target is the instance that a switchover under way makes the primary.
 	Target *string `json:"target,omitempty"`
-	// restUntil is when a change of the primary that was given up may be tried again.
+	// restUntil is until when some changes of the primary are not begun.
 	RestUntil *metav1.MicroTime `json:"restUntil,omitempty"`
+	// restCause says what waits until restUntil. Switchover (one was given up): the relief of a primary that is cordoned or to be fenced.
+	// Hang (a primary was replaced for one): the same, and the next primary may hang for longer. Shutdown (a primary whose pod is to end could not
+	// be relieved): every relief. Election (one came to nothing): every relief, and the next election. Empty counts as all of them.
+	RestCause *string `json:"restCause,omitempty"`
 	// resting are instances that were left out for being slow, and do not join before a time.
 	Resting []RestStatusApplyConfiguration `json:"resting,omitempty"`
 	// reprovision is the incarnation that may be replaced by a clone, while that is under way.
@@ -181,6 +185,14 @@ func (b *HAStatusApplyConfiguration) WithTarget(value string) *HAStatusApplyConf
 // If called multiple times, the RestUntil field is set to the value of the last call.
 func (b *HAStatusApplyConfiguration) WithRestUntil(value metav1.MicroTime) *HAStatusApplyConfiguration {
 	b.RestUntil = &value
+	return b
+}
+
+// WithRestCause sets the RestCause field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RestCause field is set to the value of the last call.
+func (b *HAStatusApplyConfiguration) WithRestCause(value string) *HAStatusApplyConfiguration {
+	b.RestCause = &value
 	return b
 }
 

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package volume
+
+import (
+	"testing"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+func TestOneWriteDoesNotDecideWhetherADiskIsSlow(t *testing.T) {
+	took := map[rune]time.Duration{'.': naming.SlowDiskWrite, 'S': naming.SlowDiskWrite + 1}
+	for writes, want := range map[string]bool{
+		"SSSS":            false,
+		"S.S.S.S.S.S.S":   false,
+		"..........SSSSS": true,
+		"SSS.SSS":         true,
+		"SSSSS....":       true,
+		"SSSSSSSSSS.....": false,
+	} {
+		var p pace
+		for _, write := range writes {
+			p = p.after(took[write])
+		}
+		if p.slow != want {
+			t.Errorf("after %s: slow = %v, want %v", writes, p.slow, want)
+		}
+	}
+}
