@@ -147,7 +147,7 @@ func RequestRefused(id, instance string, because []string) Event {
 
 // ConditionFalse tells that a condition became False, or False for another reason.
 func ConditionFalse(condition mysqlv1.ConditionType, reason mysqlv1.Reason, message string) Event {
-	return warning(reason, "Observe", "Not %s: %s", condition, message)
+	return warning(reason, "Observe", "Not %s: %s", condition, strings.TrimPrefix(message, "not "+string(condition)+": "))
 }
 
 // ConditionUnknown tells that nobody can tell any more how a condition is.

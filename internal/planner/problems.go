@@ -111,7 +111,7 @@ const (
 	// holds; if you do not need it, delete its volume claim and its pod.
 	ReasonReplicaRefused Reason = "ReplicaRefused"
 	// ReasonInstanceFenced means that an instance is stopped, or is left out of the in-sync set to be stopped, because a person
-	// wants it so. It comes back when the same is taken back.
+	// wants it so. It comes back when it is unfenced.
 	ReasonInstanceFenced Reason = "InstanceFenced"
 	// ReasonFenceRefused means that an instance goes on although a person wants it stopped: too few others could go on
 	// without it. Bring another instance back, and it is stopped.

@@ -291,6 +291,19 @@ func TestTwoInstancesAreNeverRestartedAtOnce(t *testing.T) {
 	}
 }
 
+// It was said to be "not in sync yet", as if waiting would help.
+func TestARestartThatAFenceHoldsUpSaysSo(t *testing.T) {
+	c := healthy()
+	c.Status.HA.InSync = c.Status.HA.InSync[:2]
+	c.Annotations = map[string]string{naming.AnnotationFence("orders-1"): string(c.UID)}
+	var deleted []string
+	r := run(t, recreates(&deleted), pods(c), "", "restart", "orders", "orders-2")
+	if r.err == nil || len(deleted) > 0 {
+		t.Fatalf("deleted %v, error %v", deleted, r.err)
+	}
+	mustSay(t, r.err.Error(), "kubectl mysql unfence -n "+c.Namespace+" orders orders-1")
+}
+
 func TestAPrimaryThatNobodyCanReplaceIsNotRestarted(t *testing.T) {
 	c := healthy()
 	c.Status.HA.InSync = c.Status.HA.InSync[:1]

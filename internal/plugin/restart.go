@@ -113,6 +113,8 @@ func othersAway(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, than string
 	for _, name := range instanceNames(c) {
 		switch {
 		case name == than:
+		case c.Annotations[naming.AnnotationFence(name)] == string(c.UID) && !slices.Contains(members(stored(c).InSync), name):
+			return fmt.Sprintf("%s stays away until `kubectl mysql unfence -n %s %s %s`", name, c.Namespace, c.Name, name)
 		case !isReady(pods[name]):
 			return name + " is not Ready"
 		case !slices.Contains(members(stored(c).InSync), name):
@@ -134,7 +136,7 @@ func consequence(c *mysqlv1.MySQLCluster, instance string) string {
 	enough := len(others) >= bound(c)
 	switch primary := stored(c).Primary == instance; {
 	case primary && enough:
-		return instance + " is the primary. One of " + strings.Join(others, ", ") + " takes over; writes wait for a moment."
+		return instance + " is the primary. One of " + strings.Join(others, ", ") + " takes over; clients lose their connections, and can write again in a moment."
 	case primary:
 		return instance + " is the primary, and too few others are in sync to take over in advance: writes wait until enough are back."
 	case enough:
