@@ -2049,9 +2049,16 @@ spec:
                     - incarnation
                     - name
                     type: object
+                  restCause:
+                    description: |-
+                      restCause says what waits until restUntil. Switchover (one was given up): the relief of a primary that is cordoned or to be fenced.
+                      Hang (a primary was replaced for one): the same, and the next primary may hang for longer. Shutdown (a primary whose pod is to end could not
+                      be relieved): every relief. Election (one came to nothing): every relief, and the next election. Empty counts as all of them.
+                    maxLength: 64
+                    type: string
                   restUntil:
-                    description: restUntil is when a change of the primary that was
-                      given up may be tried again.
+                    description: restUntil is until when some changes of the primary
+                      are not begun.
                     format: date-time
                     type: string
                   resting:
