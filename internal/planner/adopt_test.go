@@ -134,3 +134,23 @@ func undeposedAll() string {
 	name, _, _ := seed(v, newest, v.HA.InSync, 2)
 	return name
 }
+
+// The watermark is what gives a restored volume away. Only a status that is older than the volumes may be wrong about it.
+func TestAnAdoptionLowersOnlyTheWatermarkOfAnOlderStatus(t *testing.T) {
+	watermark := func(epoch int64) string {
+		v := sample(ha(func(h *HA) { h.Epoch, h.Watermark = epoch, numbers(1, 12) }))
+		return adoptWhole(v, v.marker(0), "c-0").Persist.Watermark.String()
+	}
+	asked{
+		"an older one":       {watermark(1), numbers(1, 9).String()},
+		"one of their epoch": {watermark(2), numbers(1, 12).String()},
+	}.check(t)
+}
+
+func TestWhatAFormerPrimaryAcknowledgedIsOnlyOnThoseThatWereInSync(t *testing.T) {
+	v := sample(stored(0, func(m *Marker) { m.InSync = m.Members[:2] }))
+	asked{
+		"a member":             {v.Instances[0].heldBy(v.Instances[1]), true},
+		"one that was joining": {v.Instances[0].heldBy(v.Instances[2]), false},
+	}.check(t)
+}

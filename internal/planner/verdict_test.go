@@ -384,3 +384,41 @@ func TestAnElectionWaitsForWhomTheWinnerCannotOpenWithout(t *testing.T) {
 		"and is not needed":        {promotes(late, more, func(v *View) { v.Spec.Preferred = true }), true},
 	}.check(t)
 }
+
+// Its relay log may have lost what it had acknowledged. Only a member that is whole can tell that it has not.
+func TestWhoVouchesForAPrimaryWhoseNodeWasReset(t *testing.T) {
+	reset := func(n int) func(*View) { return report(n, func(r *Report) { r.Intact = false }) }
+	lacks := func(edits ...func(*View)) bool {
+		v := sample(append([]func(*View){reset(0), unheard(2), ha(promoting)}, edits...)...)
+		p, r, _ := v.primary()
+		return mayLack(v, p, r)
+	}
+	opened := ha(func(h *HA) { h.Opened, h.Step = true, "" })
+	asked{
+		"a member that has no more":          {lacks(), false},
+		"one that has more":                  {lacks(report(1, func(r *Report) { r.GTID = Of(GTIDs{Executed: numbers(1, 10)}) })), true},
+		"one that is silent":                 {lacks(silentFor(1, time.Minute)), true},
+		"one that was reset too":             {lacks(reset(1)), true},
+		"one that holds other data now":      {lacks(stored(1, func(m *Marker) { m.Incarnation = "new" })), true},
+		"one that does not know its sets":    {lacks(report(1, func(r *Report) { r.GTID = Known[GTIDs]{} })), true},
+		"it has its order, and still doubts": {lacks(opened), true},
+		"its order has not taken effect":     {lacks(opened, report(0, func(r *Report) { r.AppliedRevision = 0 })), false},
+	}.check(t)
+}
+
+func TestAPrimaryThatRecoversIsReplacedOnlyByEnoughOthers(t *testing.T) {
+	worth := func(minInSync int) bool {
+		v := sample(state(0, StateStarting), func(v *View) { v.Spec.MinInSync = minInSync })
+		for n := 1; n < 3; n++ { // nobody would open soon
+			report(n, func(r *Report) { r.GTID = Of(GTIDs{Received: numbers(1, 1000*growSlack)}) })(&v)
+			serving(n, func(s *Server) { s.Lag = Of(time.Hour) })(&v)
+		}
+		return worthElecting(v, verdict{dead: true, downFor: waitForPrimary + 1})
+	}
+	asked{"just enough": {worth(2), true}, "one too few": {worth(3), false}}.check(t)
+}
+
+func TestWhoWasNeverHeardGetsAsLongAsWhoFellSilent(t *testing.T) {
+	awaited := func(d time.Duration) bool { return sample(unheard(2), silentFor(2, d)).isNew() }
+	asked{"so long": {awaited(FailureThreshold), true}, "no longer": {awaited(FailureThreshold + 1), false}}.check(t)
+}
