@@ -47,7 +47,7 @@ func checkFinal(v View, m Member) error {
 	p, r, _ := v.primary()
 	i, _ := v.instance(m.Name)
 	switch {
-	case v.HA.Step == stepSwitchover && (!drained(r) || !i.held().Contains(p.held())):
+	case v.HA.Step == stepSwitchover && (!v.drainedNow(r) || !i.held().Contains(p.held())):
 		return fmt.Errorf("I1: %s becomes primary and may lack what %s has", m.Name, p.Name)
 	case v.HA.Step != stepSwitchover && (v.HA.Step != stepElect || !answered(v, i)):
 		return fmt.Errorf("I1: %s becomes primary and has not stopped receiving", m.Name)

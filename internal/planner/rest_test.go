@@ -55,3 +55,25 @@ func TestTheNextPrimaryInheritsNoRestButThatAfterAHang(t *testing.T) {
 		"the one before hung":                  {inherits(Plan(sample(commitsHang))), true},
 	}.check(t)
 }
+
+// A switchover was given up, the primary opened again, and its pod was deleted before the operator had heard of that. What it had said when it was closed
+// for the first one passed for the second: another was made the primary beside one that was open, whose commits then hung until it was killed.
+func TestThatThePrimaryClosedForAnEarlierSwitchoverCountsForNothing(t *testing.T) {
+	closed := func(revisionsSince int64) View {
+		return sample(
+			stored(0, func(m *Marker) { m.Drain, m.Open = true, false }), serving(0, func(s *Server) { s.Closed, s.Open = true, false }),
+			func(v *View) {
+				v.HA = *startSwitchover(*v, "c-1", "").Persist
+				v.HA.Revision += revisionsSince
+			})
+	}
+	now, earlier := closed(0), closed(2)
+	p, r, _ := earlier.primary()
+	tooSoon, _ := changePrimary(earlier, p, r)
+	asked{
+		"it has closed for this one":        {Plan(now).Reason == ReasonPromoting, true},
+		"Check lets that pass":              {Check(now, Plan(now)) == nil, true},
+		"it had closed for an earlier one":  {Plan(earlier).Reason == ReasonPromoting, false},
+		"Check lets a change for that pass": {Check(earlier, tooSoon) == nil, false},
+	}.check(t)
+}

@@ -181,7 +181,7 @@ func switchOver(v View) (Decision, bool) {
 	if why := targetLost(v); why != "" {
 		return giveUpSwitchover(v, why), true
 	}
-	if drained(r) {
+	if v.drainedNow(r) {
 		if d, done := changePrimary(v, p, r); done {
 			return d, true
 		}
@@ -218,6 +218,9 @@ func drained(r Report) bool {
 	s, _ := r.Server.Get()
 	return applied(r) && m.Drain && !m.Open && s.Closed && knowsItsSets(r)
 }
+
+// drainedNow tells that it has closed for this switchover. A report may be seconds old, and of one that was given up: the primary has opened since.
+func (v View) drainedNow(r Report) bool { return drained(r) && v.heardOf(r) }
 
 // changePrimary is the point of no return. From here on it is as in a failover: the new primary opens when enough hold what
 // it has, and the set stays as it was until then, the old primary in it. The reports of the others may be seconds old: were
