@@ -252,16 +252,16 @@ const askedFor = 100 * time.Millisecond
 // KILL closed one in which half an acknowledgement had been read, the thread that reads them read the rest for ever, and those of no other replica: every write waited
 // until the primary was replaced (MySQL 9.7.4, once in a few hundred times).
 func (s *Server) end(ctx context.Context, session Session) error {
-	if session.Dumps {
-		now := time.Now() //nolint:forbidigo // a real server lives in real time
-		if _, before := s.asked[session.ID]; !before {
-			s.asked[session.ID] = now
-		}
-		if now.Sub(s.asked[session.ID]) < askedFor {
-			return s.killing(ctx, `KILL QUERY %d`, session.ID)
-		}
+	now := time.Now //nolint:forbidigo // a real server lives in real time
+	since, asked := s.asked[session.ID]
+	if !session.Dumps || asked && now().Sub(since) >= askedFor {
+		return s.kill(ctx, session.ID)
 	}
-	return s.kill(ctx, session.ID)
+	err := s.killing(ctx, `KILL QUERY %d`, session.ID)
+	if err == nil && !asked { // not before: on a busy server the question alone may take that long
+		s.asked[session.ID] = now()
+	}
+	return err
 }
 
 func (s *Server) kill(ctx context.Context, id uint64) error { return s.killing(ctx, `KILL %d`, id) }

@@ -3,6 +3,7 @@
 package mysql
 
 import (
+	"context"
 	"database/sql/driver"
 	"slices"
 	"testing"
@@ -57,6 +58,25 @@ func TestADumpIsAskedToEndFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, want := f.about("KILL"), []string{"KILL QUERY 5", "KILL QUERY 5", "KILL 5"}; !slices.Equal(got, want) {
+		t.Errorf("it said %q, want %q", got, want)
+	}
+}
+
+// The time that a dump has to end ran from before it was asked. Where that failed, or took as long, its connection was closed unasked.
+func TestTheTimeOfADumpBeginsWhenItWasAsked(t *testing.T) {
+	f := &fakeServer{refuses: context.DeadlineExceeded}
+	s, dump := f.open(), Session{ID: 5, Dumps: true}
+	if err := s.end(t.Context(), dump); err == nil {
+		t.Fatal("the refusal is not told")
+	}
+	for id, at := range s.asked { // time passes
+		s.asked[id] = at.Add(-askedFor)
+	}
+	f.refuses = nil
+	if err := s.end(t.Context(), dump); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := f.about("KILL"), []string{"KILL QUERY 5", "KILL QUERY 5"}; !slices.Equal(got, want) {
 		t.Errorf("it said %q, want %q", got, want)
 	}
 }

@@ -18,6 +18,8 @@ type fakeServer struct {
 	// answer returns the rows for a query.
 	answer func(query string) [][]driver.Value
 	said   []string
+	// refuses is what statements end with; nil: they are done.
+	refuses error
 	// closed counts the sessions that were closed.
 	closed int
 }
@@ -36,7 +38,7 @@ func (f *fakeServer) Close() error { f.closed++; return nil }
 
 func (f *fakeServer) ExecContext(_ context.Context, statement string, _ []driver.NamedValue) (driver.Result, error) {
 	f.said = append(f.said, statement)
-	return driver.ResultNoRows, nil
+	return driver.ResultNoRows, f.refuses
 }
 
 func (f *fakeServer) QueryContext(_ context.Context, query string, _ []driver.NamedValue) (driver.Rows, error) {
