@@ -68,8 +68,8 @@ type fault struct {
 	name string
 	// bar is the write gap that a MySQLCluster may have.
 	bar string
-	// steps tells that the logs say how long each step takes.
-	steps bool
+	// steps are those of which the logs say how long they take.
+	steps []step
 	// replica tells that it strikes a replica, and only that of a MySQLCluster: there each write waits for the replicas that are in sync.
 	replica bool
 	// begin returns how to end it, once the others go on without the victim; nil where there is nothing to end.
@@ -95,11 +95,11 @@ var faults = []fault{
 		}
 		return framework.Drain(ctx, node, appsv1.StatefulSetPodNameLabel+"="+p.Pod)
 	}},
-	{name: "another primary asked for", bar: "p50 0.3 s, max 1 s", steps: true, begin: func(ctx context.Context, s subject, p framework.Container) (func() error, error) {
+	{name: "another primary asked for", bar: "p50 0.3 s, max 1 s", steps: switchoverSteps, begin: func(ctx context.Context, s subject, p framework.Container) (func() error, error) {
 		return nil, s.promote(ctx, another(p))
 	}},
 	{name: "node cut off the network", bar: "p50 5 s, max 8 s", begin: cutOffNetwork},
-	{name: "a replica's mysqld killed", bar: "0.3 s", replica: true, begin: killed},
+	{name: "a replica's mysqld killed", bar: "0.3 s", replica: true, steps: shrinkSteps, begin: killed},
 	{name: "a replica's node cut off the network", bar: "4 s", replica: true, begin: cutOffNetwork},
 	// `kubectl mysql restart` deletes the pod like this, after it has looked whether all others are in sync.
 	{name: "a replica restarted as planned", bar: "0", replica: true, begin: func(ctx context.Context, _ subject, r framework.Container) (func() error, error) {
@@ -137,7 +137,7 @@ type accident struct {
 	whole time.Duration // from the fault, or its end, until all three servers are members again
 	// calm is the longest time without a write of a client of another cluster, to which nothing happened: that much of a gap is the machine's.
 	calm time.Duration
-	// steps are the moments at which those of a planned change ended.
+	// steps are the moments at which those of the fault ended.
 	steps []time.Time
 }
 
@@ -249,10 +249,10 @@ func (b bystanders) suffer(t *testing.T, s subject, f fault) accident {
 	}
 	eventually(t, func() error { return s.whole(t.Context()) })
 	a := accident{whole: time.Since(begin)}
-	if k, ours := s.(keelson); ours && f.steps {
+	if k, ours := s.(keelson); ours && f.steps != nil {
 		pods, err := everywhere(t.Context(), k)
 		must(t, err)
-		a.steps, err = moments(t.Context(), switchoverSteps, begin, pods...)
+		a.steps, err = moments(t.Context(), f.steps, begin, pods...)
 		must(t, err)
 	}
 	must(t, load.Flows(t.Context())) // else a pause that has not ended would not count
@@ -298,8 +298,7 @@ func TestFailover(t *testing.T) {
 		"| fault | | runs | write gap p50 | p95 | max | bar | undisturbed client p50 | max | busy machine | whole again after p50 | max | acknowledged | lost | two writers |",
 		"|" + strings.Repeat("---|", 15),
 	}
-	var ratios []string
-	var changes [][]time.Time
+	var ratios, breakdowns []string
 	for _, f := range faults {
 		var seen map[subject][]accident
 		passed := t.Run(f.name, func(t *testing.T) { seen = b.repeat(t, subjects, f) })
@@ -309,10 +308,8 @@ func TestFailover(t *testing.T) {
 		if !passed {
 			break // the next would begin with a cluster that is not whole
 		}
-		if f.steps {
-			for _, a := range seen[subjects[0]] {
-				changes = append(changes, a.steps)
-			}
+		if f.steps != nil {
+			breakdowns = append(breakdowns, fmt.Sprintf("\nStep by step, %s:\n\n%s", f.name, breakdown(f.steps, seen[subjects[0]])))
 		}
 		bar, medians := f.bar, []float64(nil)
 		for _, s := range subjects {
@@ -327,9 +324,7 @@ func TestFailover(t *testing.T) {
 		}
 	}
 	fmt.Println(title(t, "Write gap, four clients that commit a row and wait for "+think+", which is part of each gap") + "\n" + strings.Join(table, "\n"))
-	if len(changes) > 0 {
-		fmt.Println("\nA planned change, step by step:\n\n" + breakdown(changes))
-	}
+	fmt.Print(strings.Join(breakdowns, ""))
 	if len(ratios) > 0 {
 		fmt.Println("\nGap of " + subjects[1].String() + " by that of " + subjects[0].String() + ", medians: " + strings.Join(ratios, "; "))
 	}
@@ -344,10 +339,8 @@ func TestSwitchover(t *testing.T) {
 	application, err := env.Run(t.Context(), pod)
 	must(t, err)
 	var seen []accident
-	var changes [][]time.Time
 	for range runs {
 		seen = append(seen, move(t, k, application))
-		changes = append(changes, seen[len(seen)-1].steps)
 	}
 	var calms []time.Duration
 	for _, a := range seen {
@@ -357,7 +350,7 @@ func TestSwitchover(t *testing.T) {
 		return fmt.Sprintf("p50 %.2f s, max %.2f s", ledger.Percentile(all, 50).Seconds(), ledger.Percentile(all, 100).Seconds())
 	}
 	fmt.Printf("%s\nWrite gap: %s (within 3 s before: %s)\n\n%s", title(t, "Another primary asked for, one client that commits a row and waits for 10ms"),
-		at(gaps(seen)), at(calms), breakdown(changes))
+		at(gaps(seen)), at(calms), breakdown(switchoverSteps, seen))
 }
 
 // move makes another instance the primary while one client writes.

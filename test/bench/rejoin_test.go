@@ -44,8 +44,7 @@ func TestRejoin(t *testing.T) {
 	fmt.Println(title(t, "Until an instance that was lost is in sync again") + "\n" + strings.Join(table, "\n"))
 }
 
-// fill writes to the cluster, and waits until every instance has all of it. Each begins another binlog then: a rewind reads the last one, and
-// that would else be as long as what happened to be left of the filling.
+// fill writes to the cluster, and waits until every instance has all of it.
 func fill(t *testing.T, c *mysqlv1.MySQLCluster, megabytes int) {
 	t.Helper()
 	must(t, env.Fill(t.Context(), c, megabytes))
@@ -59,8 +58,20 @@ func fill(t *testing.T, c *mysqlv1.MySQLCluster, megabytes int) {
 			}
 			return err
 		})
-		_, err := env.SQL(t.Context(), c.Namespace, m.Name, "FLUSH BINARY LOGS")
-		must(t, err)
+	}
+}
+
+// lengthenBinlog has the primary begin another binlog and fill three quarters of it, without more data. A rewind reads the last one: that would else
+// be as long as what happened to be left of the filling, or next to empty.
+func lengthenBinlog(t *testing.T, namespace, primary string) {
+	t.Helper()
+	const want = 48 << 20 // each row is a megabyte, and is logged as it was and as it is
+	out, err := env.SQL(t.Context(), namespace, primary, "FLUSH BINARY LOGS; UPDATE filler.t SET b = REVERSE(b) ORDER BY id LIMIT 24; SHOW BINARY LOG STATUS")
+	must(t, err)
+	var file string
+	var size int
+	if _, err := fmt.Sscan(out, &file, &size); err != nil || size < want {
+		t.Fatalf("the last binlog is %q, want %d bytes at least: %v", out, want, err)
 	}
 }
 
@@ -71,6 +82,7 @@ func cutOff(t *testing.T, c *mysqlv1.MySQLCluster) (back, rewind time.Duration) 
 	t.Helper()
 	k := keelson{c}
 	old := bystanders{node: operatorsNode(t)}.settle(t, k).Pod // cut off with its node, a single operator would be replaced after five minutes
+	lengthenBinlog(t, c.Namespace, old)
 	before, err := env.Read(t.Context(), c)
 	must(t, err)
 	had := lost(t, c, old)

@@ -32,6 +32,13 @@ var switchoverSteps = []step{
 	{"it is open", "Opened for writes", ""},
 }
 
+// shrinkSteps are those by which a primary goes on without a replica whose mysqld has ended.
+var shrinkSteps = []step{
+	{"mysqld has ended", "mysqld ended", ""},
+	{"the set without it is stored", "Stored decision", "ReplicaLost"},
+	{"it is locked out, the other one has the barrier, and commits wait for fewer", "Commits wait for fewer", ""},
+}
+
 // rewindSteps are those of an instance that must not start mysqld with the data it has.
 var rewindSteps = []step{
 	{"mysqld has ended", "mysqld ended", ""},
@@ -92,14 +99,14 @@ func note(steps []step, moments []time.Time, log []byte) {
 }
 
 // breakdown tells how long each step of a change took after the one before, as the median of all of them.
-func breakdown(all [][]time.Time) string {
+func breakdown(steps []step, all []accident) string {
 	out := "| step | p50 | max |\n|---|---|---|\n"
-	for i := 1; i < len(switchoverSteps); i++ {
+	for i := 1; i < len(steps); i++ {
 		var took []time.Duration
-		for _, at := range all {
-			took = append(took, at[i].Sub(at[i-1]))
+		for _, a := range all {
+			took = append(took, a.steps[i].Sub(a.steps[i-1]))
 		}
-		out += fmt.Sprintf("| %s | %.2f s | %.2f s |\n", switchoverSteps[i].name, ledger.Percentile(took, 50).Seconds(), ledger.Percentile(took, 100).Seconds())
+		out += fmt.Sprintf("| %s | %.2f s | %.2f s |\n", steps[i].name, ledger.Percentile(took, 50).Seconds(), ledger.Percentile(took, 100).Seconds())
 	}
 	return out
 }

@@ -46,8 +46,12 @@ func (p *pass) lower(want Primary) error {
 	if !falls(p.st, want.WaitFor) {
 		return nil
 	}
-	if err := p.did(p.setCount(want.WaitFor)); err != nil || !p.Memory.Shut() {
+	if err := p.did(p.setCount(want.WaitFor)); err != nil {
 		return err
+	}
+	p.Log.Info("Commits wait for fewer replicas", "replicas", want.WaitFor)
+	if !p.Memory.Shut() {
+		return nil
 	}
 	p.Memory.door.since = time.Now()
 	return p.admitList(want) // accounts can be locked now
