@@ -10,7 +10,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -137,10 +136,15 @@ func isolated(t *testing.T, c *mysqlv1.MySQLCluster, how ...string) (heal func()
 		undo()
 		eventually(t, time.Minute, func() error {
 			log, err := env.Core.CoreV1().Pods(c.Namespace).GetLogs(old, &corev1.PodLogOptions{SinceTime: &begin, Container: naming.ContainerMySQL}).DoRaw(t.Context())
-			if err == nil && !slices.ContainsFunc(bytes.Split(log, []byte("\n")), func(line []byte) bool { return closedByItself(line, begin.Add(closesWithin)) }) {
-				err = fmt.Errorf("%s did not close within %s after it was cut off", old, closesWithin)
+			if err != nil {
+				return err
 			}
-			return err
+			at, closed := closedByItself(log)
+			if !closed || at.Sub(begin.Time) > closesWithin {
+				return fmt.Errorf("%s did not close within %s after it was cut off", old, closesWithin)
+			}
+			t.Logf("%s closed by itself after %s", old, at.Sub(begin.Time).Round(100*time.Millisecond))
+			return nil
 		})
 	}
 }
@@ -148,11 +152,15 @@ func isolated(t *testing.T, c *mysqlv1.MySQLCluster, how ...string) (heal func()
 // closesWithin is when a primary that is cut off has closed: it waits for 15 s from when it notices, which takes longer where only one direction is cut.
 const closesWithin = 30 * time.Second
 
-// closedByItself tells that a line of the log says that the primary has closed by then, and not for what others told it once it heard them again.
-func closedByItself(line []byte, by time.Time) bool {
-	var said struct{ Time time.Time }
-	return json.Unmarshal(line, &said) == nil && said.Time.Before(by) &&
-		bytes.Contains(line, []byte("Closing to clients")) && !bytes.Contains(line, []byte("has heard of another"))
+// closedByItself returns when a log says that the primary has closed, and not for what others told it once it heard them again.
+func closedByItself(log []byte) (at time.Time, closed bool) {
+	for line := range bytes.Lines(log) {
+		var said struct{ Time time.Time }
+		if json.Unmarshal(line, &said) == nil && bytes.Contains(line, []byte("Closing to clients")) && !bytes.Contains(line, []byte("has heard of another")) {
+			return said.Time, true
+		}
+	}
+	return time.Time{}, false
 }
 
 // beside lets a client on the primary's node write: when that is cut off, the old primary could tell nobody else that something is committed.
@@ -234,14 +242,10 @@ func signal(t *testing.T, c *mysqlv1.MySQLCluster, instance, name string) {
 	must(t, env.SignalMysqld(t.Context(), framework.Container{Namespace: c.Namespace, Pod: instance, Name: naming.ContainerMySQL}, name))
 }
 
-// kill deletes pods without grace, one right after the other.
+// kill ends instances at once, with their pods and without a word to them.
 func kill(t *testing.T, c *mysqlv1.MySQLCluster, instances ...string) {
 	t.Helper()
-	for _, name := range instances {
-		pod := &corev1.Pod{}
-		pod.Namespace, pod.Name = c.Namespace, name
-		must(t, env.Delete(t.Context(), pod, client.GracePeriodSeconds(0)))
-	}
+	must(t, env.KillPods(t.Context(), c.Namespace, instances...))
 }
 
 // bystander returns an instance on a node where neither the application nor the operator runs.

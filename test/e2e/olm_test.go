@@ -209,7 +209,7 @@ func newManager(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	}
 	old := image()
 	a.underLoad(t, func() {
-		kill(t, c, name)
+		must(t, env.DeleteByForce(t.Context(), c.Namespace, name))
 		notEverybody(t, c)
 		ready(t, c, 3*time.Minute)
 	})

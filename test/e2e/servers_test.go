@@ -56,6 +56,7 @@ func TestServersAreLost(t *testing.T) {
 			becomes(t, c, time.Minute, state{mysqlv1.ConditionReady, metav1.ConditionFalse, ""})
 		}},
 		mishap{"a replica is lost, and a minute later the primary", 0, oneAfterTheOther},
+		mishap{"the primary and a replica are lost at once, and only the replica comes back", 0, twoAtOnce},
 		mishap{"a replica is far behind with applying, and then the primary is killed", 3 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			farBehind(t, c, a, aReplica(c))
 		}},
@@ -126,12 +127,29 @@ func oneAfterTheOther(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	}
 	a.isServed(t)
 	primaryBack := absent(t, c, c.Status.HA.Primary)
+	lastOneLeads(t, c, a, last, replicaBack)
+	primaryBack()
+}
+
+// twoAtOnce: neither has left the in-sync set, and nobody was told of anything.
+func twoAtOnce(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	replicaBack, primaryBack := keepAway(t, c, aReplica(c)), keepAway(t, c, c.Status.HA.Primary)
+	kill(t, c, c.Status.HA.Primary, aReplica(c))
+	lastOneLeads(t, c, a, replicas(c)[0], replicaBack)
+	primaryBack()
+}
+
+// lastOneLeads: the last of three is elected, and accepts writes as soon as a replica is back.
+func lastOneLeads(t *testing.T, c *mysqlv1.MySQLCluster, a app, last string, replicaBack func()) {
+	t.Helper()
+	lost := time.Now()
 	eventually(t, 2*time.Minute, func() error { // for one of them the old primary is waited for: nobody could do better at once
 		if now := read(t, c).Status.HA; now.Primary != last || now.Opened {
 			return fmt.Errorf("%s is to lead, closed until somebody else has a copy: %+v", last, now)
 		}
 		return nil
 	})
+	t.Logf("%s was elected after %s", last, time.Since(lost).Round(100*time.Millisecond))
 	begin := time.Now()
 	replicaBack()
 	replaced(t, c)
@@ -140,7 +158,6 @@ func oneAfterTheOther(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	if now := read(t, c); now.Status.HA.Primary != last || framework.Incarnation(now, c.Status.HA.Primary) != "" {
 		t.Errorf("%s leads, and %+v are in sync; want %s, without the old primary", now.Status.HA.Primary, now.Status.HA.InSync, last)
 	}
-	primaryBack()
 }
 
 // farBehind: who has received everything and applied little of it would keep clients waiting for as long as that takes. Another replica leads
@@ -447,8 +464,16 @@ func cordon(t *testing.T, name string) (end func()) {
 	return end
 }
 
-// absent kills instances, and keeps them away until that is ended: their nodes take nothing new, and no other has their volumes.
+// absent kills instances, and keeps them away until that is ended.
 func absent(t *testing.T, c *mysqlv1.MySQLCluster, instances ...string) (back func()) {
+	t.Helper()
+	back = keepAway(t, c, instances...)
+	kill(t, c, instances...)
+	return back
+}
+
+// keepAway lets instances get no other pod until that is ended: their nodes take nothing new, and no other has their volumes.
+func keepAway(t *testing.T, c *mysqlv1.MySQLCluster, instances ...string) (back func()) {
 	t.Helper()
 	var uncordon []func()
 	for _, name := range instances {
@@ -456,7 +481,6 @@ func absent(t *testing.T, c *mysqlv1.MySQLCluster, instances ...string) (back fu
 		must(t, err)
 		uncordon = append(uncordon, cordon(t, node))
 	}
-	kill(t, c, instances...)
 	return func() {
 		for _, end := range uncordon {
 			end()

@@ -41,11 +41,14 @@ type blow struct {
 
 func blows() []blow {
 	return []blow{
-		{"mysqld killed", 4, true, true, killServer},
-		{"pod deleted without grace", 3, true, true, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
-			return deletePod(ctx, c.Namespace, instance, client.GracePeriodSeconds(0))
+		{"mysqld killed", 6, true, true, killServer},
+		{"pod killed", 2, true, true, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
+			return env.KillPods(ctx, c.Namespace, instance)
 		}},
-		{"pod deleted", 2, true, false, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
+		{"pod deleted without grace", 1, true, false, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
+			return env.DeleteByForce(ctx, c.Namespace, instance)
+		}},
+		{"pod deleted", 1, true, false, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
 			return deletePod(ctx, c.Namespace, instance)
 		}},
 		{"operator and mysqld killed", 1, true, true, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
@@ -59,7 +62,7 @@ func blows() []blow {
 			}
 			return killServer(ctx, c, instance)
 		}},
-		{"asked to be primary", 2, false, false, env.Promote},
+		{"asked to be primary", 1, false, false, env.Promote},
 	}
 }
 

@@ -11,8 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -50,6 +52,34 @@ func (k *Kubernetes) KillContainer(ctx context.Context, c Container) error {
 		return nil
 	}
 	return err
+}
+
+// KillInstances ends the containers of instances side by side, so that none of them can do anything for the others.
+func (k *Kubernetes) KillInstances(ctx context.Context, namespace string, instances ...string) error {
+	var all errgroup.Group
+	for _, instance := range instances {
+		all.Go(func() error { return k.KillContainer(ctx, Container{namespace, instance, naming.ContainerMySQL}) })
+	}
+	return all.Wait()
+}
+
+// DeleteByForce deletes pods without grace. That kills nobody at once: the kubelet sends SIGTERM and waits for two seconds, in which a primary hands over.
+func (k *Kubernetes) DeleteByForce(ctx context.Context, namespace string, pods ...string) error {
+	for _, name := range pods {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+		if err := k.Delete(ctx, pod, client.GracePeriodSeconds(0)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// KillPods ends instances without a word to them, and takes their pods away.
+func (k *Kubernetes) KillPods(ctx context.Context, namespace string, instances ...string) error {
+	if err := k.KillInstances(ctx, namespace, instances...); err != nil {
+		return err
+	}
+	return k.DeleteByForce(ctx, namespace, instances...)
 }
 
 // machines does something to the machines of this Kubernetes: with the command that a variable names, for only its owner knows

@@ -134,6 +134,9 @@ func (k *Kubernetes) Wipe(ctx context.Context, namespace string, instances ...st
 
 // Destroy does the same in one moment, and without a word to the servers.
 func (k *Kubernetes) Destroy(ctx context.Context, namespace string, instances ...string) error {
+	if err := k.KillInstances(ctx, namespace, instances...); err != nil {
+		return err
+	}
 	return k.wipe(ctx, namespace, instances, client.GracePeriodSeconds(0))
 }
 
