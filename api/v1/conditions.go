@@ -59,7 +59,7 @@ type Reason string
 const (
 	// ReasonAllInstancesReady means that every instance asked for is Ready.
 	ReasonAllInstancesReady Reason = "AllInstancesReady"
-	// ReasonInstancesNotReady means that the message names instances that are not Ready, and why.
+	// ReasonInstancesNotReady means that not every instance is Ready. The message names those that are not, and why.
 	ReasonInstancesNotReady Reason = "InstancesNotReady"
 	// ReasonPrimaryOpen means that the primary accepts writes.
 	ReasonPrimaryOpen Reason = "PrimaryOpen"

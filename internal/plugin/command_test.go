@@ -291,17 +291,19 @@ func TestTwoInstancesAreNeverRestartedAtOnce(t *testing.T) {
 	}
 }
 
-// It was said to be "not in sync yet", as if waiting would help.
+// It was said to be "not in sync yet", as if waiting would help. And one that was restarted itself was waited for, for five minutes.
 func TestARestartThatAFenceHoldsUpSaysSo(t *testing.T) {
 	c := healthy()
 	c.Status.HA.InSync = c.Status.HA.InSync[:2]
 	c.Annotations = map[string]string{naming.AnnotationFence("orders-1"): string(c.UID)}
-	var deleted []string
-	r := run(t, recreates(&deleted), pods(c), "", "restart", "orders", "orders-2")
-	if r.err == nil || len(deleted) > 0 {
-		t.Fatalf("deleted %v, error %v", deleted, r.err)
+	for _, instance := range []string{"orders-2", "orders-1"} {
+		var deleted []string
+		r := run(t, recreates(&deleted), pods(c), "", "restart", "orders", instance, "--timeout=0")
+		if r.err == nil || len(deleted) > 0 {
+			t.Fatalf("%s: deleted %v, error %v", instance, deleted, r.err)
+		}
+		mustSay(t, r.err.Error(), "kubectl mysql unfence -n "+c.Namespace+" orders orders-1")
 	}
-	mustSay(t, r.err.Error(), "kubectl mysql unfence -n "+c.Namespace+" orders orders-1")
 }
 
 func TestAPrimaryThatNobodyCanReplaceIsNotRestarted(t *testing.T) {

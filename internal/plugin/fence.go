@@ -70,7 +70,7 @@ func (s session) fence(ctx context.Context, c *mysqlv1.MySQLCluster, instance st
 	}
 	why, err := s.awaitInstance(ctx, c, instance, timeout, func(i mysqlv1.InstanceStatus) bool { return i.State == stateFenced })
 	if wait.Interrupted(err) {
-		return fmt.Errorf("%s is not stopped yet (%s). It will be when that has changed; `kubectl mysql unfence -n %s %s %s` takes the wish back",
+		return fmt.Errorf("%s is not stopped yet (%s). `kubectl mysql why` tells what it waits for; `kubectl mysql unfence -n %s %s %s` takes the wish back",
 			instance, why, c.Namespace, c.Name, instance)
 	}
 	if err != nil {
@@ -105,19 +105,22 @@ func (s session) unfence(ctx context.Context, c *mysqlv1.MySQLCluster, instance 
 	return nil
 }
 
-// awaitInstance waits until the operator reports of an instance what is wanted, and returns what it last said of it.
+// awaitInstance waits until the operator reports of an instance what is wanted, and returns what it last said of it. What it had said before the request is
+// not told: `unfence` began with "is fenced, because a person wants it so".
 func (s session) awaitInstance(ctx context.Context, c *mysqlv1.MySQLCluster, instance string, timeout time.Duration, is func(mysqlv1.InstanceStatus) bool) (string, error) {
 	said := "the operator has said nothing of it"
+	if before, _ := instanceStatus(c, instance); before.Why != "" {
+		said = before.State + ": " + before.Why
+	}
 	err := s.until(ctx, timeout, func(ctx context.Context) (bool, error) {
 		now, err := s.cluster(ctx, c.Name)
 		if err != nil {
 			return false, err
 		}
-		at := slices.IndexFunc(now.Status.Instances, func(i mysqlv1.InstanceStatus) bool { return i.Name == instance })
-		if at < 0 {
+		i, found := instanceStatus(now, instance)
+		if !found {
 			return false, nil
 		}
-		i := now.Status.Instances[at]
 		if text := i.State + ": " + i.Why; i.Why != "" && text != said {
 			s.tell(instance + ": " + i.Why)
 			said = text
@@ -125,4 +128,12 @@ func (s session) awaitInstance(ctx context.Context, c *mysqlv1.MySQLCluster, ins
 		return is(i), nil
 	})
 	return said, err
+}
+
+func instanceStatus(c *mysqlv1.MySQLCluster, name string) (i mysqlv1.InstanceStatus, found bool) {
+	at := slices.IndexFunc(c.Status.Instances, func(i mysqlv1.InstanceStatus) bool { return i.Name == name })
+	if at < 0 {
+		return i, false
+	}
+	return c.Status.Instances[at], true
 }

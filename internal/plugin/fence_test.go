@@ -4,6 +4,7 @@ package plugin
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -57,14 +58,30 @@ func TestFenceWaitsUntilTheInstanceIsStopped(t *testing.T) {
 
 func TestFenceThatMustWaitSaysWhyAndHowToTakeItBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := healthy()
-		c.Status.Instances[2].Why = "is to be fenced, as soon as the others can do without it"
-		r := run(t, interceptor.Funcs{}, []client.Object{c}, "", "fence", "orders", "orders-2")
+		waits := interceptor.Funcs{Patch: func(ctx context.Context, api client.WithWatch, o client.Object, _ client.Patch, _ ...client.PatchOption) error {
+			c := o.(*mysqlv1.MySQLCluster)
+			c.Status.Instances[2].Why = "is to be fenced, as soon as the others can do without it"
+			return api.Status().Update(ctx, c)
+		}}
+		r := run(t, waits, []client.Object{healthy()}, "", "fence", "orders", "orders-2")
 		if r.err == nil {
 			t.Fatal("an instance that runs is no success")
 		}
 		mustSay(t, r.told, "orders-2: is to be fenced, as soon as the others can do without it\n")
 		mustSay(t, r.err.Error(), "kubectl mysql unfence -n shop orders orders-2")
+	})
+}
+
+func TestUnfenceDoesNotTellWhatWasSaidBefore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := healthy()
+		c.Annotations = map[string]string{naming.AnnotationFence("orders-2"): string(c.UID)}
+		c.Status.Instances[2].State, c.Status.Instances[2].Why = stateFenced, "is fenced, because a person wants it so"
+		r := run(t, interceptor.Funcs{}, []client.Object{c}, "", "unfence", "orders", "orders-2")
+		if r.err == nil || strings.Contains(r.told, "orders-2: is fenced") {
+			t.Fatalf("told %q, error %v", r.told, r.err)
+		}
+		mustSay(t, r.err.Error(), "is not in sync yet (Fenced: is fenced")
 	})
 }
 

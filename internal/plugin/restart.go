@@ -29,7 +29,7 @@ func restartCommand(open opener) *cobra.Command {
 		Long: `Restart one instance by deleting its pod, and wait until it is Ready and in sync again. Its data stays,
 unless its volume claim was deleted: then it is cloned anew.
 
-It is refused while another instance is not in sync, while no operator hears the cluster, and for a primary that no replica is in sync with. To restart a whole
+It is refused for a fenced instance, while another one is not in sync, while no operator hears the cluster, and for a primary that no replica is in sync with. To restart a whole
 cluster, restart the replicas one after the other and the primary last.`,
 		Example:           "  kubectl mysql restart my-cluster my-cluster-2",
 		Args:              cobra.ExactArgs(2),
@@ -76,6 +76,9 @@ func restartable(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, instance s
 	if err := answerable(c, instance); err != nil {
 		return corev1.Pod{}, err
 	}
+	if why := staysAway(c, instance); why != "" {
+		return corev1.Pod{}, errors.New(why + ", also in a new pod")
+	}
 	if stored(c).Primary == instance && len(inSyncWithout(c, instance)) == 0 {
 		return corev1.Pod{}, fmt.Errorf(
 			"%s is the primary, and no replica is in sync to take over: writes would stop until it is back. %s",
@@ -113,8 +116,8 @@ func othersAway(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, than string
 	for _, name := range instanceNames(c) {
 		switch {
 		case name == than:
-		case c.Annotations[naming.AnnotationFence(name)] == string(c.UID) && !slices.Contains(members(stored(c).InSync), name):
-			return fmt.Sprintf("%s stays away until `kubectl mysql unfence -n %s %s %s`", name, c.Namespace, c.Name, name)
+		case staysAway(c, name) != "":
+			return staysAway(c, name)
 		case !isReady(pods[name]):
 			return name + " is not Ready"
 		case !slices.Contains(members(stored(c).InSync), name):
@@ -122,6 +125,14 @@ func othersAway(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, than string
 		}
 	}
 	return ""
+}
+
+// staysAway says that an instance is fenced, so that waiting for it is in vain; empty when it is not.
+func staysAway(c *mysqlv1.MySQLCluster, instance string) string {
+	if c.Annotations[naming.AnnotationFence(instance)] != string(c.UID) || slices.Contains(members(stored(c).InSync), instance) {
+		return ""
+	}
+	return fmt.Sprintf("%s stays away until `kubectl mysql unfence -n %s %s %s`", instance, c.Namespace, c.Name, instance)
 }
 
 func isReady(pod corev1.Pod) bool {
