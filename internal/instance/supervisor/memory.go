@@ -48,3 +48,20 @@ func wasKilled(err error) bool {
 	status, is := exit.Sys().(syscall.WaitStatus)
 	return is && status.Signaled() && status.Signal() == syscall.SIGKILL
 }
+
+// isDying tells that a process has got SIGKILL, or has ended. One with much memory takes a while to go, and answers nobody meanwhile. The signal stays
+// among those that are pending for all its threads (ShdPnd in proc_pid_status(5)).
+func isDying(pid int) bool {
+	text, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/status")
+	if err != nil {
+		return true
+	}
+	for line := range strings.Lines(string(text)) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), ":\t")
+		pending, _ := strconv.ParseUint(value, 16, 64)
+		if name == "Threads" && value == "0" || name == "ShdPnd" && pending&(1<<(syscall.SIGKILL-1)) != 0 {
+			return true
+		}
+	}
+	return false
+}

@@ -3,8 +3,10 @@
 package supervisor
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 )
 
@@ -41,5 +43,16 @@ func TestAProcessThatSomebodyKilledDidNotRunOutOfMemory(t *testing.T) {
 	}
 	if ended := shell(t, New(), "exit 137", nil); wasKilled(ended.Err()) {
 		t.Errorf("%v is taken for a kill", ended.Err())
+	}
+}
+
+// The kernel had killed mysqld for want of memory. While that was being freed it did not answer, and its manager killed it too: nobody was told of the memory.
+func TestToKillWhatIsDyingDoesNotHideWhoKilledIt(t *testing.T) {
+	first, second := shell(t, New(), "exec sleep 60", nil), shell(t, New(), "exec sleep 60", nil)
+	if err := errors.Join(first.Kill(), second.Signal(syscall.SIGKILL), second.Kill()); err != nil {
+		t.Fatal(err)
+	}
+	if !first.killed.Load() || second.killed.Load() {
+		t.Errorf("it was us where we were first: %v; where we were second: %v", first.killed.Load(), second.killed.Load())
 	}
 }

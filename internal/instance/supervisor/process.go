@@ -33,7 +33,7 @@ type Process struct {
 	// Valid after ended is closed.
 	err         error
 	outOfMemory bool
-	killed      atomic.Bool // by us
+	killed      atomic.Bool // by us, and by nobody before
 }
 
 // Supervisor starts processes and knows which are its own.
@@ -136,7 +136,9 @@ func (p *Process) Signal(signal os.Signal) error {
 
 // Kill sends SIGKILL and waits for the end.
 func (p *Process) Kill() error {
-	p.killed.Store(true)
+	if !isDying(p.PID()) {
+		p.killed.Store(true)
+	}
 	err := p.Signal(syscall.SIGKILL)
 	if err == nil {
 		<-p.ended
