@@ -57,6 +57,7 @@ func TestServersAreLost(t *testing.T) {
 		}},
 		mishap{"a replica is lost, and a minute later the primary", 0, oneAfterTheOther},
 		mishap{"the primary and a replica are lost at once, and only the replica comes back", 0, twoAtOnce},
+		mishap{"the primary and a replica are lost at once, and the replica comes back right away", 30 * time.Second, replicaBackRightAway},
 		mishap{"a replica is far behind with applying, and then the primary is killed", 3 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			farBehind(t, c, a, aReplica(c))
 		}},
@@ -136,6 +137,16 @@ func twoAtOnce(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	replicaBack, primaryBack := keepAway(t, c, aReplica(c)), keepAway(t, c, c.Status.HA.Primary)
 	kill(t, c, c.Status.HA.Primary, aReplica(c))
 	lastOneLeads(t, c, a, replicas(c)[0], replicaBack)
+	primaryBack()
+}
+
+// replicaBackRightAway: the old primary is waited for only as long as nobody could open without it.
+func replicaBackRightAway(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	replicaBack, primaryBack := keepAway(t, c, aReplica(c)), keepAway(t, c, c.Status.HA.Primary)
+	kill(t, c, c.Status.HA.Primary, aReplica(c))
+	replicaBack()
+	replaced(t, c)
+	a.isServed(t)
 	primaryBack()
 }
 
