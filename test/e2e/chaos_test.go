@@ -173,7 +173,7 @@ func beside(t *testing.T, c *mysqlv1.MySQLCluster) (judge func(others ledger.Rep
 	pod.Spec.NodeName = node
 	from, err := env.Run(t.Context(), pod)
 	t.Cleanup(func() { // the next one has the same name
-		must(t, client.IgnoreNotFound(deletePod(context.WithoutCancel(t.Context()), pod.Namespace, pod.Name, client.GracePeriodSeconds(0))))
+		must(t, client.IgnoreNotFound(env.DeleteByForce(context.WithoutCancel(t.Context()), pod.Namespace, pod.Name)))
 	})
 	must(t, err)
 	load, err := env.Load(t.Context(), from, "-host", naming.ServiceHost(c.Namespace, naming.ServiceRW(c.Name)), "-table", "beside", "-rows-only", "-writers", "1")

@@ -502,7 +502,7 @@ func nobodyOperates(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 		killMysqld(t, c.Namespace, c.Status.HA.Primary)
 		a.isServed(t)
 		comesBack(t, c, func(primary string) { kill(t, c, primary) })
-		eventually(t, time.Minute, func() error { // the old one may answer for a moment after its pod is gone, to clients and to commands in the pod
+		eventually(t, time.Minute, func() error { // the kubelet may have started the container once more in the old pod
 			list, err := pods(t.Context(), c)
 			if p := list[c.Status.HA.Primary]; err == nil && !isReady(&p) {
 				err = errors.New(c.Status.HA.Primary + " has not opened again")

@@ -132,11 +132,16 @@ func oneAfterTheOther(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	primaryBack()
 }
 
-// twoAtOnce: neither has left the in-sync set, and nobody was told of anything.
+// twoAtOnce: nobody was told of anything, and the primary had no time to leave the replica out.
 func twoAtOnce(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	replicaBack, primaryBack := keepAway(t, c, aReplica(c)), keepAway(t, c, c.Status.HA.Primary)
 	kill(t, c, c.Status.HA.Primary, aReplica(c))
-	lastOneLeads(t, c, a, replicas(c)[0], replicaBack)
+	lastOneLeads(t, c, a, replicas(c)[0], func() {
+		if in := read(t, c).Status.HA.InSync; len(in) != len(c.Status.HA.InSync) {
+			t.Errorf("%+v are in sync: the two were not lost at once", in)
+		}
+		replicaBack()
+	})
 	primaryBack()
 }
 

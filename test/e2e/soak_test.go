@@ -49,7 +49,7 @@ func blows() []blow {
 			return env.DeleteByForce(ctx, c.Namespace, instance)
 		}},
 		{"pod deleted", 1, true, false, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
-			return deletePod(ctx, c.Namespace, instance)
+			return env.Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: instance}})
 		}},
 		{"operator and mysqld killed", 1, true, true, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
 			leader, err := env.Leader(ctx)
@@ -57,7 +57,7 @@ func blows() []blow {
 				return err
 			}
 			operator, _, _ := strings.Cut(leader, "_")
-			if err := deletePod(ctx, naming.OperatorNamespace, operator, client.GracePeriodSeconds(0)); client.IgnoreNotFound(err) != nil {
+			if err := env.DeleteByForce(ctx, naming.OperatorNamespace, operator); client.IgnoreNotFound(err) != nil {
 				return err
 			}
 			return killServer(ctx, c, instance)
@@ -68,10 +68,6 @@ func blows() []blow {
 
 func killServer(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
 	return env.SignalMysqld(ctx, framework.Container{Namespace: c.Namespace, Pod: instance, Name: naming.ContainerMySQL}, "KILL")
-}
-
-func deletePod(ctx context.Context, namespace, name string, options ...client.DeleteOption) error {
-	return env.Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}, options...)
 }
 
 // think is how long a client waits after each write. Without a pause four of them take every CPU of a small machine: replicas fall behind

@@ -49,14 +49,15 @@ func wasKilled(err error) bool {
 	return is && status.Signaled() && status.Signal() == syscall.SIGKILL
 }
 
-// isDying tells that a process has got SIGKILL, or has ended. One with much memory takes a while to go, and answers nobody meanwhile. The signal stays
-// among those that are pending for all its threads (ShdPnd in proc_pid_status(5)).
+// isDying tells that a process has got SIGKILL, or is gone. One with much memory takes a while to go, and answers nobody meanwhile.
 func isDying(pid int) bool {
-	text, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/status")
-	if err != nil {
-		return true
-	}
-	for line := range strings.Lines(string(text)) {
+	status, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/status")
+	return err != nil || saysDying(string(status))
+}
+
+// saysDying reads that from proc_pid_status(5): the signal stays among those that are pending for all threads, and none is left of one that is being reaped.
+func saysDying(status string) bool {
+	for line := range strings.Lines(status) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ":\t")
 		pending, _ := strconv.ParseUint(value, 16, 64)
 		if name == "Threads" && value == "0" || name == "ShdPnd" && pending&(1<<(syscall.SIGKILL-1)) != 0 {

@@ -56,3 +56,15 @@ func TestToKillWhatIsDyingDoesNotHideWhoKilledIt(t *testing.T) {
 		t.Errorf("it was us where we were first: %v; where we were second: %v", first.killed.Load(), second.killed.Load())
 	}
 }
+
+func TestWhatTheKernelSaysOfAProcessThatIsDying(t *testing.T) {
+	for status, want := range map[string]bool{
+		"Threads:\t41\nShdPnd:\t0000000000000100\n":                            true,
+		"Threads:\t0\nShdPnd:\t0000000000000000\n":                             true,
+		"Threads:\t41\nShdPnd:\t0000000000004000\nSigBlk:\t0000000000000100\n": false, // SIGTERM
+	} {
+		if got := saysDying(status); got != want {
+			t.Errorf("%q: %v, want %v", status, got, want)
+		}
+	}
+}
