@@ -44,7 +44,8 @@ func (w *world) waiting(statement string) <-chan error {
 	return done
 }
 
-// awaitWaiting waits until the statement waits for an acknowledgement, as the server itself tells.
+// awaitWaiting waits until the statement waits for an acknowledgement, as the server itself tells: for its own, or behind the transaction that changes
+// nothing, which the manager may have sent a moment before it.
 func (w *world) awaitWaiting(statement string, done <-chan error) {
 	w.t.Helper()
 	server := w.admin(w.ha.primary)
@@ -54,8 +55,12 @@ func (w *world) awaitWaiting(statement string, done <-chan error) {
 			w.t.Fatalf("%s did not wait: %v", statement, err)
 		default:
 		}
-		info := server.query("SELECT INFO FROM performance_schema.processlist WHERE STATE LIKE 'Waiting for semi-sync ACK%'")
-		return strings.Contains(info, statement)
+		in := func(state string) string {
+			return server.query("SELECT INFO FROM performance_schema.processlist WHERE STATE LIKE '" + state + "%'")
+		}
+		first := in("Waiting for semi-sync ACK")
+		return strings.Contains(first, statement) ||
+			strings.Contains(first, "FLUSH OPTIMIZER_COSTS") && strings.Contains(in("waiting for handler commit"), statement)
 	})
 }
 
