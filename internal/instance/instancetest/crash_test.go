@@ -44,8 +44,8 @@ func (w *world) waiting(statement string) <-chan error {
 	return done
 }
 
-// awaitWaiting waits until the statement waits for an acknowledgement, as the server itself tells: for its own, or behind the transaction that changes
-// nothing, which the manager may have sent a moment before it.
+// awaitWaiting waits until the statement waits for an acknowledgement, as the server itself tells: for its own, or behind another commit. The server
+// shows only the first of them as waiting for one, and that may be an earlier statement or the manager's transaction that changes nothing.
 func (w *world) awaitWaiting(statement string, done <-chan error) {
 	w.t.Helper()
 	server := w.admin(w.ha.primary)
@@ -59,8 +59,7 @@ func (w *world) awaitWaiting(statement string, done <-chan error) {
 			return server.query("SELECT INFO FROM performance_schema.processlist WHERE STATE LIKE '" + state + "%'")
 		}
 		first := in("Waiting for semi-sync ACK")
-		return strings.Contains(first, statement) ||
-			strings.Contains(first, "FLUSH OPTIMIZER_COSTS") && strings.Contains(in("waiting for handler commit"), statement)
+		return strings.Contains(first, statement) || first != "" && strings.Contains(in("waiting for handler commit"), statement)
 	})
 }
 
