@@ -4,15 +4,20 @@ package instance
 
 import (
 	"context"
+	"net"
 	"os"
 	"path/filepath"
 	"sync"
 	"testing"
+	"time"
 
+	"github.com/go-logr/logr"
 	"golang.org/x/sys/unix"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -46,4 +51,30 @@ func TestAStalledDiskIsToldWhileTheLoopWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = reader.Close() // the write that was left behind ends
+}
+
+// A server froze after it had told its status. The rest of the pass asked it one thing after the other, and its silence was counted from the next pass
+// on: it was told after ten seconds, as one of four. A socket at which nobody accepts stands for the server.
+func TestAServerThatFreezesInThePassIsSilentSinceThen(t *testing.T) {
+	socket := filepath.Join(t.TempDir(), "s")
+	frozen, err := new(net.ListenConfig).Listen(t.Context(), "unix", socket)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = frozen.Close() }() // nothing was read or written
+	db, err := mysql.Open(mysql.Config{Socket: socket})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = db.Close() }() // it never had a connection
+	m := &Manager{log: logr.Discard(), state: state{server: &mysqld.Server{DB: db}, answering: true, served: true}}
+	var asked time.Time
+	m.whileItAnswers(t.Context(),
+		func() {},
+		func() { asked = time.Now(); _, _ = db.BinlogFile(t.Context()) }, // as a chore that has no use for the error
+		func() { t.Error("a server that is silent is asked something else") },
+	)
+	if m.answering || m.downSince.IsZero() || m.downSince.After(asked) {
+		t.Errorf("asked in vain at %s; it answers: %t, is down since %s", asked, m.answering, m.downSince)
+	}
 }

@@ -47,7 +47,7 @@ func (m *Manager) step(ctx context.Context) (done bool) {
 	if m.unusable.Load() != nil && !stop && time.Now().After(m.askVersion) {
 		m.findVersion(ctx)
 	}
-	m.refreshCertificates(ctx) // also where a person must do something, which may take months: nobody else says what
+	m.watched(ctx, func() { m.refreshCertificates(ctx) }) // also where a person must do something, which may take months: nobody else says what
 	if why := m.barred(); why != "" {
 		m.become(wire.State_STATE_QUARANTINED, why)
 		if stop {
@@ -55,7 +55,7 @@ func (m *Manager) step(ctx context.Context) (done bool) {
 		}
 		return stop
 	}
-	m.refreshAccounts(ctx)
+	m.watched(ctx, func() { m.refreshAccounts(ctx) })
 	if m.jobStep(ctx) {
 		return false
 	}
@@ -114,15 +114,63 @@ func (m *Manager) runStep(ctx context.Context, rec marker.Record) {
 		return
 	}
 	m.become(wire.State_STATE_RUNNING, "")
-	m.guard(ctx)
-	m.watchSkips(ctx, rec)
-	if m.recovery != nil && !m.recoverStep(ctx) || !m.settlePromise(rec) {
+	m.lookAfter(ctx, rec)
+}
+
+// lookAfter is what a pass does with a server that has just answered, for as long as it does.
+func (m *Manager) lookAfter(ctx context.Context, rec marker.Record) {
+	settled := false
+	m.whileItAnswers(ctx,
+		func() { m.guard(ctx) },
+		func() { m.watchSkips(ctx, rec) },
+		func() { settled = (m.recovery == nil || m.recoverStep(ctx)) && m.settlePromise(rec) },
+	)
+	if !settled {
 		return
 	}
-	m.converge(ctx, rec)
-	m.forgetSourceAddress(rec)
-	m.markLogs(ctx)
-	m.warm(ctx)
+	m.whileItAnswers(ctx,
+		func() { m.converge(ctx, rec) },
+		func() { m.forgetSourceAddress(rec) },
+		func() { m.markLogs(ctx) },
+		func() { m.warm(ctx) },
+	)
+}
+
+// whileItAnswers does the chores in their order, but none after the server has fallen silent.
+func (m *Manager) whileItAnswers(ctx context.Context, chores ...func()) {
+	for _, chore := range chores {
+		if m.answering {
+			m.watched(ctx, chore)
+		}
+	}
+}
+
+// watched does a chore that may ask the server. Where it took long the easy question follows, as in gather. A server that froze in the middle of a
+// pass was asked one thing after the other, for three seconds each, before anybody was told.
+func (m *Manager) watched(ctx context.Context, chore func()) {
+	asked := time.Now()
+	chore()
+	if !m.answering || time.Since(asked) < mysql.CallTimeout {
+		return
+	}
+	if err := m.ping(ctx); err != nil {
+		m.log.Error(err, "Asking mysqld after a long wait")
+		m.stopAsking()
+		m.wentDown(asked)
+	}
+}
+
+// stopAsking keeps everybody from the server until it answers the easy question.
+func (m *Manager) stopAsking() {
+	m.setDB(nil)
+	m.answering = false
+}
+
+// ping is the easy question.
+func (m *Manager) ping(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
+	defer cancel()
+	return m.server.DB.Ping(ctx) //nolint:wrapcheck // it says what was asked
 }
 
 // gather asks the server how it is; ok is false when it does not say. An answer may take long on a busy machine, so that a second,
@@ -148,8 +196,7 @@ func (m *Manager) gather(ctx context.Context, rec marker.Record) (ok bool) {
 		}
 		return false
 	}
-	m.setDB(nil)
-	m.answering = false
+	m.stopAsking()
 	if !m.answers(ctx) {
 		m.wentDown(asked)
 		m.unanswered(rec)
@@ -184,9 +231,7 @@ func (m *Manager) hangsForGood() bool {
 
 // answers asks a starting server.
 func (m *Manager) answers(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
-	defer cancel()
-	if err := m.server.DB.Ping(ctx); err != nil {
+	if err := m.ping(ctx); err != nil {
 		m.log.V(2).Info("Asking mysqld", "err", err.Error())
 		m.tryNewPassword(err)
 		return false

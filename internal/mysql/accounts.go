@@ -93,7 +93,7 @@ func (s *Server) SetAccounts(ctx context.Context, a Accounts) error {
 
 // HasAccounts tells whether the operator's own accounts are all there.
 func (s *Server) HasAccounts(ctx context.Context, a Accounts) (all bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	own := []string{`(` + quote(a.ManagerUser) + `, 'localhost')`}
 	for _, user := range append([]string{a.CloneUser, a.CatchupUser}, a.Members...) {
@@ -131,7 +131,7 @@ type Eviction struct {
 
 // Evict ends such sessions. It returns whether any were found, or logins under way: call it until none are.
 func (s *Server) Evict(ctx context.Context, out Eviction) (found bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	sessions, err := s.sessions(ctx)
 	if err != nil {
@@ -155,7 +155,7 @@ func (s *Server) Evict(ctx context.Context, out Eviction) (found bool, err error
 
 // ConnectionsMade returns the newest session id that the server has handed out.
 func (s *Server) ConnectionsMade(ctx context.Context) (last uint64, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	err = s.db.QueryRowContext(ctx, `SELECT VARIABLE_VALUE FROM performance_schema.global_status
 		WHERE VARIABLE_NAME = 'Connections'`).Scan(&last)
@@ -204,7 +204,7 @@ func (s *Server) isOwn(user string) bool { return strings.HasPrefix(user, s.pref
 const pendingLogin = "unauthenticated user"
 
 func (s *Server) killWhere(ctx context.Context, is func(user string) bool) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	sessions, err := s.sessions(ctx)
 	if err != nil {

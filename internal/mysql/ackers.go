@@ -20,7 +20,7 @@ type Excluded struct {
 // ExcludeAckers ends the sessions of replicas that acknowledge and have none of the members' accounts, and returns whose they were. Ended alone
 // they would be back at once: so accounts that are not the operator's are kept out, here only.
 func (s *Server) ExcludeAckers(ctx context.Context, members []string) (excluded []Excluded, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	found, err := s.ackers(ctx)
 	if err != nil {

@@ -31,7 +31,7 @@ const clonePacket = 2 << 20
 // with a collation of its own, or the max_allowed_packet of an old my.cnf, never had a replica. The latter stays raised until the next start: whoever
 // may send more than was asked for is not harmed.
 func (s *Server) PrepareDonor(ctx context.Context) (map[string]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	var packet int64
 	if err := s.db.QueryRowContext(ctx, `SELECT @@GLOBAL.max_allowed_packet`).Scan(&packet); err != nil {
@@ -79,7 +79,7 @@ type CloneProgress struct {
 
 // CloneProgress reads it.
 func (s *Server) CloneProgress(ctx context.Context) (CloneProgress, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	var p CloneProgress
 	err := s.db.QueryRowContext(ctx, `SELECT COALESCE(MAX(CASE WHEN STATE = 'In Progress' THEN STAGE END), ''),
@@ -93,7 +93,7 @@ func (s *Server) CloneProgress(ctx context.Context) (CloneProgress, error) {
 
 // Sessions returns the sessions of one account.
 func (s *Server) Sessions(ctx context.Context, account string) ([]Session, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	all, err := s.sessions(ctx)
 	if err != nil {

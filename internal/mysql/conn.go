@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// callTimeout bounds what mysqld answers from memory.
-	callTimeout = 3 * time.Second
+	// CallTimeout bounds what mysqld answers from memory.
+	CallTimeout = 3 * time.Second
 	// loginTimeout bounds a login over the socket.
 	loginTimeout = 2 * time.Second
 	// Connections are one for the status, one for orders, three for Nudge, one for CommitEmpty and one for SetOwner, and two that calls
@@ -93,14 +93,14 @@ func (s *Server) Close() error { return s.db.Close() }
 
 // Ping tells whether mysqld lets us in and answers.
 func (s *Server) Ping(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	return classify("ping mysqld", s.db.PingContext(ctx))
 }
 
 // Warm opens the connections that are missing, so that they are there when nobody can log in any more.
 func (s *Server) Warm(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	var conns []*sql.Conn
 	var errs []error
@@ -119,7 +119,7 @@ func (s *Server) Warm(ctx context.Context) error {
 }
 
 func (s *Server) exec(ctx context.Context, verb, statement string, args ...any) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	_, err := s.db.ExecContext(ctx, statement, args...)
 	return classify(verb, err)
@@ -129,7 +129,7 @@ func (s *Server) exec(ctx context.Context, verb, statement string, args ...any) 
 // statements are refused under it (A6). read_only stays as it is, so nobody but accounts with CONNECTION_ADMIN could
 // write meanwhile; see LetSessionsWrite. The connection is given up if its state cannot be restored.
 func (s *Server) local(ctx context.Context, verb string, f func(context.Context, *sql.Conn) error) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	conn, err := s.db.Conn(ctx)
 	if err != nil {
@@ -148,7 +148,7 @@ func (s *Server) localIn(ctx context.Context, in *BackupLock, verb string, f fun
 	if in == nil {
 		return s.local(ctx, verb, f)
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	err := s.locally(ctx, in.conn, f)
 	in.spoilt = in.spoilt || err != nil

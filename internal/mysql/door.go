@@ -9,7 +9,7 @@ import (
 
 // MaxConnections returns how many may be connected at a time.
 func (s *Server) MaxConnections(ctx context.Context) (most int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	err = s.db.QueryRowContext(ctx, `SELECT @@GLOBAL.max_connections`).Scan(&most)
 	return most, classify("read how many may connect", err)
@@ -23,7 +23,7 @@ func (s *Server) SetMaxConnections(ctx context.Context, most int) error {
 
 // Expel ends the sessions of accounts, and all logins under way, while nobody else gets in. It returns whether none of them was left: call it until none is.
 func (s *Server) Expel(ctx context.Context, accounts []string) (gone bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	// One that was accepted a moment ago counts already, and is not on the list yet.
 	var connected int

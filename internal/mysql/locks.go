@@ -46,7 +46,7 @@ func (s *Server) keepsChangingAccounts(ctx context.Context) bool {
 // there is none. One that waits for its acknowledgement need not say so: it may wait for another commit that does. Our own statements, which
 // are not binlogged, never wait for one; but a person may use our account.
 func (s *Server) ChangesAccounts(ctx context.Context) (session uint64, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	err = s.db.QueryRowContext(ctx, `SELECT COALESCE(MAX(t.PROCESSLIST_ID), 0) FROM performance_schema.metadata_locks l
 		JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
@@ -70,7 +70,7 @@ type Lock struct {
 // a lock itself: a backup had begun while a commit waited for a replica, which could not be left out then. And so it does behind an applier that waits for
 // whoever has only read such a table, and left the transaction open. It returns whose they are.
 func (s *Server) EndLocks(ctx context.Context) (found []Lock, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	// A statement about accounts has the same locks for a moment, or waits for the next of them, and ALTER INSTANCE has that of a backup. What replicas apply is not theirs to end.
 	rows, err := s.db.QueryContext(ctx, `SELECT DISTINCT t.PROCESSLIST_ID, COALESCE(t.PROCESSLIST_USER, ''), COALESCE(t.PROCESSLIST_HOST, ''),
@@ -117,7 +117,7 @@ type BackupLock struct {
 
 // LockForBackup begins a BackupLock. It fails where a long change of a table is under way.
 func (s *Server) LockForBackup(ctx context.Context) (*BackupLock, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	conn, err := s.db.Conn(ctx)
 	if err != nil {
@@ -146,7 +146,7 @@ func (l *BackupLock) End(ctx context.Context) {
 	if l == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	if l.spoilt || l.exec(ctx, `UNLOCK INSTANCE`, `SET SESSION lock_wait_timeout = DEFAULT`) != nil {
 		l.Drop()

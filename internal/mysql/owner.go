@@ -41,7 +41,7 @@ type lastOwner struct {
 }
 
 func (s *Server) lastOwner(ctx context.Context, a Accounts) (last lastOwner, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	var second int64
 	err = s.db.QueryRowContext(ctx, `SELECT COALESCE(MAX(IF(User = ? AND Host = 'localhost', authentication_string, NULL)), ''),

@@ -64,7 +64,7 @@ func (s *Server) OpenForWrites(ctx context.Context) error {
 
 // HasPrepared tells whether there are XA transactions that wait for their second phase.
 func (s *Server) HasPrepared(ctx context.Context) (has bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	rows, err := s.db.QueryContext(ctx, `XA RECOVER`)
 	if err != nil {

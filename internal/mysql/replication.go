@@ -66,7 +66,7 @@ func (s *Server) StopReceiver(ctx context.Context) error {
 // ReceiverThread returns the number that the operating system knows the receiver's thread by, 0 when there is none, and whether it is
 // connecting to its source, or about to.
 func (s *Server) ReceiverThread(ctx context.Context) (thread int, connecting bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	err = s.db.QueryRowContext(ctx, `SELECT COALESCE(MAX(THREAD_OS_ID), 0), COALESCE(MAX(PROCESSLIST_STATE LIKE '%connect%'), 0)
 		FROM performance_schema.threads WHERE NAME = 'thread/sql/replica_io'`).Scan(&thread, &connecting)
@@ -124,7 +124,7 @@ var failing = regexp.MustCompile(`transaction '([^']+)'`)
 
 // Failed returns the transactions that could not be applied. The error of the channel may name another: the worker behind stops as well (3030).
 func (s *Server) Failed(ctx context.Context) (failed gtid.Set, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	//nolint:sqlclosecheck // each closes them
 	rows, err := s.db.QueryContext(ctx, `SELECT LAST_ERROR_MESSAGE FROM performance_schema.replication_applier_status_by_worker

@@ -109,7 +109,7 @@ func (s Status) AcceptsWrites() bool { return !s.ReadOnly && !s.SuperReadOnly &&
 
 // Status gathers all of it.
 func (s *Server) Status(ctx context.Context) (Status, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	conn, err := s.db.Conn(ctx)
 	if err != nil {
@@ -301,7 +301,7 @@ func channel(row map[string]sql.NullString) (Channel, error) {
 
 // BinlogFile returns the name of the binlog file that is written now; empty when there is no binlog.
 func (s *Server) BinlogFile(ctx context.Context) (file string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	var rest [4]sql.NullString
 	err = s.db.QueryRowContext(ctx, `SHOW BINARY LOG STATUS`).Scan(&file, &rest[0], &rest[1], &rest[2], &rest[3])
@@ -314,7 +314,7 @@ func (s *Server) BinlogFile(ctx context.Context) (file string, err error) {
 // Restore sets the global variables that are not what they must be, and returns their names. It reads them with @@: performance_schema asks
 // for the reader's rights, and so gives no answer while a statement about accounts waits, when this server is needed most.
 func (s *Server) Restore(ctx context.Context, want map[string]string) (changed []string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	names := slices.Sorted(maps.Keys(want))
 	now := make([]string, len(names))
@@ -335,7 +335,7 @@ func (s *Server) Restore(ctx context.Context, want map[string]string) (changed [
 // EnableRedoLog switches the redo log on again, and tells whether it was off. People switch it off to load data sooner; a server that
 // crashes meanwhile never starts again, and none can be cloned from it.
 func (s *Server) EnableRedoLog(ctx context.Context) (was bool, err error) {
-	asking, cancel := context.WithTimeout(ctx, callTimeout)
+	asking, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	var enabled string
 	err = s.db.QueryRowContext(asking, `SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Innodb_redo_log_enabled'`).Scan(&enabled)
