@@ -130,6 +130,33 @@ func TestSilenceTakesTwoWitnesses(t *testing.T) {
 	}.check(t)
 }
 
+// A container was killed and its pod made anew at once. The new pod got the time of one that falls silent, after the old one had had it, and again
+// when it had an address: writes waited for seven seconds, where they wait for one when no pod comes.
+func TestARecreatedPodIsNotWaitedForLongerThanNone(t *testing.T) {
+	recreated := func(n int) func(*View) { return func(v *View) { unheard(n)(v); v.Instances[n].Recreated = true } }
+	cut := func(n int) func(*View) { return serving(n, func(s *Server) { s.ReceiverConnected = false }) }
+	dead := func(edits ...func(*View)) bool { return judge(sample(edits...)).dead }
+	patient := func(v *View) { v.Spec.FailoverDelay = time.Second }
+	leftOut := func(edits ...func(*View)) bool {
+		v := sample(edits...)
+		_, sure := lost(v, v.Instances[0].Report.value, v.HA.InSync[2])
+		return sure
+	}
+	missed := serving(0, func(s *Server) { s.Followers = []string{"c-1"} })
+	waits := serving(0, func(s *Server) { s.WaitSessions, s.OldestWait = 1, 2*stalled })
+	asked{
+		"a primary that nobody receives from": {dead(recreated(0), cut(1), cut(2)), true},
+		"not while one does":                  {dead(recreated(0), cut(1)), false},
+		"not one that nobody has listened to": {dead(unheard(0), cut(1), cut(2)), false},
+		"not within the delay":                {dead(recreated(0), cut(1), cut(2), patient), false},
+		"after the delay":                     {dead(recreated(0), cut(1), cut(2), patient, silentFor(0, time.Second)), true},
+		"a replica that the primary misses":   {leftOut(recreated(2), missed), true},
+		"not one that is connected":           {leftOut(recreated(2)), false},
+		"nor when commits wait for whomever":  {leftOut(recreated(2), waits), false},
+		"nor one that nobody has listened to": {leftOut(unheard(2), missed), false},
+	}.check(t)
+}
+
 // The network between the primary and its replicas was broken, and writes waited for as long, although the replicas heard each other.
 func TestAPrimaryThatNoReplicaHearsIsReplaced(t *testing.T) {
 	dead := func(edits ...func(*View)) bool { return judgeAlone(sample(edits...)).dead }

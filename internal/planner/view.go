@@ -182,6 +182,8 @@ type Instance struct {
 	Report Known[Report]
 	// Silence is the time since the stream said anything; when it never did, since somebody began to listen.
 	Silence time.Duration
+	// Recreated tells that the pod took the place of another, or of none, while somebody watched, and has said nothing yet.
+	Recreated bool
 	// Leaving tells that the instance is to go soon, by somebody's will: its node is cordoned or drained, or does not hear that the pod was deleted.
 	Leaving bool
 	// FenceWanted tells that a person wants it stopped, until the same says otherwise.

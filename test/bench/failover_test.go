@@ -84,6 +84,8 @@ var faults = []fault{
 	{name: "pod deleted without grace", bar: "p50 2 s, max 5 s", begin: func(ctx context.Context, _ subject, p framework.Container) (func() error, error) {
 		return nil, deleted(ctx, p, client.GracePeriodSeconds(0))
 	}},
+	// A pod that is only deleted gets two seconds to hand over, also without grace.
+	{name: "container killed with its pod", bar: "p50 2 s, max 5 s", begin: killedWithPod},
 	// As an eviction does it. A drain cordons the node first, and deletes the pod right after that.
 	{name: "pod deleted", bar: "p50 0.3 s, max 1 s", begin: func(ctx context.Context, _ subject, p framework.Container) (func() error, error) {
 		return nil, deleted(ctx, p)
@@ -100,6 +102,7 @@ var faults = []fault{
 	}},
 	{name: "node cut off the network", bar: "p50 5 s, max 8 s", begin: cutOffNetwork},
 	{name: "a replica's mysqld killed", bar: "0.3 s", replica: true, steps: shrinkSteps, begin: killed},
+	{name: "a replica's container killed with its pod", bar: "4 s", replica: true, begin: killedWithPod},
 	{name: "a replica's node cut off the network", bar: "4 s", replica: true, begin: cutOffNetwork},
 	// `kubectl mysql restart` deletes the pod like this, after it has looked whether all others are in sync.
 	{name: "a replica restarted as planned", bar: "0", replica: true, begin: func(ctx context.Context, _ subject, r framework.Container) (func() error, error) {
@@ -109,6 +112,10 @@ var faults = []fault{
 
 func killed(ctx context.Context, _ subject, victim framework.Container) (func() error, error) {
 	return nil, env.SignalMysqld(ctx, victim, "KILL")
+}
+
+func killedWithPod(ctx context.Context, _ subject, victim framework.Container) (func() error, error) {
+	return nil, env.KillPods(ctx, victim.Namespace, victim.Pod)
 }
 
 func deleted(ctx context.Context, victim framework.Container, options ...client.DeleteOption) error {

@@ -46,6 +46,10 @@ func faults() []fault {
 			signal(t, c, aReplica(c), "KILL")
 			return c, func() {}
 		}},
+		{name: "a replica is killed, and its pod made anew", bar: 4 * time.Second, shows: changes, strike: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
+			kill(t, c, aReplica(c))
+			return c, func() {}
+		}},
 		{name: "the primary and a replica are killed at once", shows: changes, strike: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
 			kill(t, c, c.Status.HA.Primary, aReplica(c))
 			return c, func() {}

@@ -61,6 +61,7 @@ func TestPrimaryIsReplaced(t *testing.T) {
 		{"its pod is deleted without grace", 5 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) {
 			deletePrimary(t, c, client.GracePeriodSeconds(0))
 		}},
+		{"it is killed, and its pod made anew", 5 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) { kill(t, c, c.Status.HA.Primary) }},
 		{"a person asks for another", time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) { must(t, env.Promote(t.Context(), c, aReplica(c))) }},
 		{"its pod and volume are deleted", 5 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) {
 			must(t, env.Wipe(t.Context(), c.Namespace, c.Status.HA.Primary))

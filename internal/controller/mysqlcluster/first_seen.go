@@ -17,26 +17,34 @@ import (
 // new pod found no volume. One that was restarted begins to count anew, which only makes it wait longer.
 type firstSeen struct {
 	mu       sync.Mutex
-	clusters map[types.NamespacedName]map[string]tracked
+	clusters map[types.NamespacedName]map[string]seen
 }
 
-// note takes in the pods of a cluster by their instances, and returns since when each has been known.
-func (f *firstSeen) note(cluster types.NamespacedName, pods map[string]types.UID, now time.Time) map[string]time.Time {
+// seen is the pod of an instance, or that it has none.
+type seen struct {
+	tracked
+
+	// recreated tells that it was seen with another pod before, or without one.
+	recreated bool
+}
+
+// note takes in the pods of a cluster by their instances, and returns what is known of each, which must not be changed.
+func (f *firstSeen) note(cluster types.NamespacedName, pods map[string]types.UID, now time.Time) map[string]seen {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	next, since := map[string]tracked{}, map[string]time.Time{}
+	next := map[string]seen{}
 	for name, pod := range pods {
-		next[name] = tracked{uid: pod, since: now}
-		if before, known := f.clusters[cluster][name]; known && before.uid == pod {
+		before, known := f.clusters[cluster][name]
+		next[name] = seen{tracked: tracked{uid: pod, since: now}, recreated: known && pod != ""}
+		if known && before.uid == pod {
 			next[name] = before
 		}
-		since[name] = next[name].since
 	}
 	if f.clusters == nil {
-		f.clusters = map[types.NamespacedName]map[string]tracked{}
+		f.clusters = map[types.NamespacedName]map[string]seen{}
 	}
 	f.clusters[cluster] = next
-	return since
+	return next
 }
 
 func (f *firstSeen) forget(cluster types.NamespacedName) {

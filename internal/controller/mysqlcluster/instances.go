@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -50,6 +51,12 @@ type Observation struct {
 	Since time.Time
 	// Err is why the stream is not up.
 	Err error
+}
+
+// speaks tells that the instance was heard a moment ago, on a stream that is still up. One that was killed with its pod was asked to hand over, and
+// its answer waited for.
+func (o Observation) speaks(now time.Time) bool {
+	return o.Snapshot != nil && o.Err == nil && now.Sub(o.Received) <= planner.FailureThreshold
 }
 
 // Pool is the Instances of a running operator.

@@ -3,6 +3,7 @@
 package mysqlcluster
 
 import (
+	"io"
 	"testing"
 	"time"
 
@@ -100,9 +101,13 @@ func onNode(now time.Time) *scope {
 			ObjectMeta: metav1.ObjectMeta{Name: "c"},
 			Status:     mysqlv1.MySQLClusterStatus{Instances: []mysqlv1.InstanceStatus{{Name: "c-0", Node: "n"}}},
 		},
-		now: now, pods: map[string]*corev1.Pod{"c-0": pod}, since: map[string]time.Time{"c-0": now.Add(-time.Hour)},
+		now: now, pods: map[string]*corev1.Pod{"c-0": pod}, seen: seenSince(now.Add(-time.Hour)),
 		said: map[string]Observation{"c-0": {Snapshot: &wire.Snapshot{}, Received: now}},
 	}
+}
+
+func seenSince(at time.Time) map[string]seen {
+	return map[string]seen{"c-0": {tracked: tracked{since: at}}}
 }
 
 func TestWhatThePlannerHearsOfANode(t *testing.T) {
@@ -113,7 +118,7 @@ func TestWhatThePlannerHearsOfANode(t *testing.T) {
 	gone := func(s *scope) {
 		delete(s.pods, "c-0")
 		delete(s.said, "c-0")
-		s.since = map[string]time.Time{"c-0": now.Add(-time.Minute)}
+		s.seen = seenSince(now.Add(-time.Minute))
 	}
 	tests := map[string]struct {
 		node   nodeState
@@ -181,11 +186,11 @@ func TestInstanceWithoutAPodGrowsSilent(t *testing.T) {
 	a.note(cluster, map[string]types.UID{"c-0": "", "c-1": ""}, begin)
 	a.note(cluster, map[string]types.UID{"c-0": ""}, begin.Add(time.Minute))
 	got := a.note(cluster, map[string]types.UID{"c-0": "", "c-1": ""}, begin.Add(2*time.Minute))
-	if !got["c-0"].Equal(begin) || !got["c-1"].Equal(begin.Add(2*time.Minute)) {
+	if !got["c-0"].since.Equal(begin) || !got["c-1"].since.Equal(begin.Add(2*time.Minute)) {
 		t.Errorf("without a pod since %v; want c-0 from the first look on, and c-1 from the last, as it had one between", got)
 	}
 	a.forget(cluster)
-	if got := a.note(cluster, map[string]types.UID{"c-0": ""}, begin.Add(time.Hour)); !got["c-0"].Equal(begin.Add(time.Hour)) {
+	if got := a.note(cluster, map[string]types.UID{"c-0": ""}, begin.Add(time.Hour)); !got["c-0"].since.Equal(begin.Add(time.Hour)) {
 		t.Errorf("a cluster that was deleted is remembered: %v", got)
 	}
 	s := onNode(begin)
@@ -212,12 +217,50 @@ func TestWaitsForANewPodByItsOwnClock(t *testing.T) {
 			s.cluster.Spec.Replicas = new(int32(1))
 			s.pods["c-0"].UID, s.pods["c-0"].CreationTimestamp = look.pod, metav1.NewTime(now.Add(-ahead))
 			delete(s.said, "c-0")
-			s.since = a.note(types.NamespacedName{Name: "c"}, s.podUIDs(), s.now)
+			s.seen = a.note(types.NamespacedName{Name: "c"}, s.podUIDs(), s.now)
 			got = viewInstance(s, "c-0").Silence
 		}
 		if got != 5*time.Second {
 			t.Errorf("with a clock that is ahead by %s a pod that was made 5s ago is silent for %s", ahead, got)
 		}
+	}
+}
+
+// An operator that has just begun has not seen the pods come, and must give each its time.
+func TestWhichPodIsRecreated(t *testing.T) {
+	for name, test := range map[string]struct {
+		pods         []types.UID
+		spoke, wants bool
+	}{
+		"the one that was there":  {pods: []types.UID{"first", "first"}},
+		"one after another":       {pods: []types.UID{"first", "second", "second"}, wants: true},
+		"one after none":          {pods: []types.UID{"", "first"}, wants: true},
+		"none after one":          {pods: []types.UID{"first", ""}},
+		"not once that was heard": {pods: []types.UID{"first", "second"}, spoke: true},
+	} {
+		var a firstSeen
+		s := onNode(time.Unix(1000, 0))
+		if !test.spoke {
+			delete(s.said, "c-0")
+		}
+		for _, pod := range test.pods {
+			s.seen = a.note(types.NamespacedName{Name: "c"}, map[string]types.UID{"c-0": pod}, s.now)
+		}
+		if got := viewInstance(s, "c-0").Recreated; got != test.wants {
+			t.Errorf("%s: recreated is %t", name, got)
+		}
+	}
+}
+
+// A primary that had been killed with its pod was asked to hand over, for three seconds.
+func TestWhoseStreamBrokeDoesNotSpeak(t *testing.T) {
+	now := time.Unix(1000, 0)
+	said := Observation{Snapshot: &wire.Snapshot{}, Received: now}
+	if !said.speaks(now.Add(planner.FailureThreshold)) || said.speaks(now.Add(planner.FailureThreshold+1)) {
+		t.Error("who was heard does not speak for just as long as the threshold")
+	}
+	if said.Err = io.EOF; said.speaks(now) {
+		t.Error("it speaks on a stream that has ended")
 	}
 }
 

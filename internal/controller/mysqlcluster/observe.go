@@ -15,7 +15,6 @@ import (
 
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
@@ -36,7 +35,7 @@ func (r *Reconciler) observe(ctx context.Context, s *scope) error {
 	if err := r.observePods(ctx, s); err != nil {
 		return err
 	}
-	s.since = r.firstSeen.note(client.ObjectKeyFromObject(s.cluster), s.podUIDs(), s.now)
+	s.seen = r.firstSeen.note(client.ObjectKeyFromObject(s.cluster), s.podUIDs(), s.now)
 	if err := r.observeClaims(ctx, s); err != nil {
 		return err
 	}
@@ -94,7 +93,7 @@ func (r *Reconciler) connect(s *scope) error {
 				return err
 			}
 			s.said[name] = r.Instances.Observe(r.key(s, name))
-		} else if said := r.Instances.Observe(r.key(s, name)); said.Snapshot != nil && s.now.Sub(said.Received) <= planner.FailureThreshold {
+		} else if said := r.Instances.Observe(r.key(s, name)); said.speaks(s.now) {
 			keep[name], s.lingers[name], s.said[name] = true, true, said
 		}
 	}

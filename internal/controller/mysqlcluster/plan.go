@@ -69,6 +69,7 @@ func viewInstance(s *scope, name string) planner.Instance {
 		Obstacle:    silencing(pod).text,
 		FenceWanted: wantsFence(s.cluster, name),
 		Report:      s.report(name),
+		Recreated:   s.seen[name].recreated && s.said[name].Snapshot == nil,
 		Unbound:     neverBound(s.claims[name]),
 	}
 	if heard := s.heard(name); !heard.IsZero() {
@@ -109,7 +110,7 @@ func (s *scope) heard(name string) time.Time {
 	case said.Snapshot != nil:
 		return said.Received
 	case said.Since.IsZero():
-		return s.since[name] // nobody can listen to it
+		return s.seen[name].since // nobody can listen to it
 	}
 	return said.Since
 }

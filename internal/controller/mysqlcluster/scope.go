@@ -33,7 +33,7 @@ type scope struct {
 	claims map[string]*corev1.PersistentVolumeClaim
 	nodes  map[string]nodeState // by the name of the node
 	cutOff string               // a node that Kubernetes does not hear, once a person accepts the loss of data
-	since  map[string]time.Time // since when we have known of the pod of an instance, or that it has none
+	seen   map[string]seen      // since when we have known of the pod of an instance, or that it has none
 
 	secrets secrets
 	said    map[string]Observation

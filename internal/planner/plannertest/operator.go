@@ -40,6 +40,8 @@ type sight struct {
 	snapshot int64
 	pod      int
 	heard    time.Duration
+	// recreated: the operator knew the pod before this one, and has not heard this one.
+	recreated bool
 }
 
 // Operate starts an operator.
@@ -164,7 +166,7 @@ func (o *Operator) take(i *Instance, s sight) bool {
 func (o *Operator) sight(i *Instance) *sight {
 	s := o.seen[i]
 	if s == nil || s.pod != i.pods {
-		s = &sight{pod: i.pods, heard: o.w.now}
+		s = &sight{pod: i.pods, heard: o.w.now, recreated: s != nil}
 		o.seen[i] = s
 	}
 	return s
@@ -201,6 +203,7 @@ func (w *World) view(ha planner.HA, see func(*Instance) sight) planner.View {
 		p := planner.Instance{
 			Name: i.Name, Ordinal: i.Ordinal, PVC: i.pvc, Pod: i.pod, Deleting: i.deleting, Unbound: i.Unbound,
 			Obstacle: i.Obstacle, Leaving: i.Leaving, FenceWanted: i.FenceWanted, Gone: !i.pod && !i.up, Silence: w.now - s.heard,
+			Recreated: s.recreated && i.pod,
 		}
 		if s.known && i.pod {
 			p.Report = planner.Of(s.report)
