@@ -72,6 +72,8 @@ type fault struct {
 	steps []step
 	// replica tells that it strikes a replica, and only that of a MySQLCluster: there each write waits for the replicas that are in sync.
 	replica bool
+	// managed tells that it takes an instance manager, which plain servers have not.
+	managed bool
 	// begin returns how to end it, once the others go on without the victim; nil where there is nothing to end.
 	begin func(ctx context.Context, s subject, victim framework.Container) (end func() error, err error)
 }
@@ -85,7 +87,7 @@ var faults = []fault{
 		return nil, deleted(ctx, p, client.GracePeriodSeconds(0))
 	}},
 	// A pod that is only deleted gets two seconds to hand over, also without grace.
-	{name: "container killed with its pod", bar: "p50 2 s, max 5 s", begin: killedWithPod},
+	{name: "container killed with its pod", bar: "p50 2 s, max 5 s", managed: true, begin: killedWithPod},
 	// As an eviction does it. A drain cordons the node first, and deletes the pod right after that.
 	{name: "pod deleted", bar: "p50 0.3 s, max 1 s", begin: func(ctx context.Context, _ subject, p framework.Container) (func() error, error) {
 		return nil, deleted(ctx, p)
@@ -282,7 +284,7 @@ func (b bystanders) repeat(t *testing.T, subjects []subject, f fault) map[subjec
 	seen, ours, peer := map[subject][]accident{}, subjects[0], subjects[len(subjects)-1]
 	for n := range runs {
 		seen[ours] = append(seen[ours], b.suffer(t, ours, f))
-		if !f.replica && n*peerRuns/runs < (n+1)*peerRuns/runs {
+		if !f.replica && !f.managed && n*peerRuns/runs < (n+1)*peerRuns/runs {
 			seen[peer] = append(seen[peer], b.suffer(t, peer, f))
 		}
 	}
