@@ -145,15 +145,15 @@ func (m *Manager) whileItAnswers(ctx context.Context, chores ...func()) {
 	}
 }
 
-// watched does a chore that may ask the server. Where it took long the easy question follows, as in gather. A server that froze in the middle of a
-// pass was asked one thing after the other, for three seconds each, before anybody was told.
+// watched does a chore that may ask the server. Where it took long the easy question follows. A server that froze in the middle of a pass was asked one
+// thing after the other, for three seconds each, before anybody was told. It gets all the time of a call for it: the chore may have waited for something else.
 func (m *Manager) watched(ctx context.Context, chore func()) {
 	asked := time.Now()
 	chore()
 	if !m.answering || time.Since(asked) < mysql.CallTimeout {
 		return
 	}
-	if err := m.ping(ctx); err != nil {
+	if err := m.server.DB.Ping(ctx); err != nil {
 		m.log.Error(err, "Asking mysqld after a long wait")
 		m.stopAsking()
 		m.wentDown(asked)
@@ -164,13 +164,6 @@ func (m *Manager) watched(ctx context.Context, chore func()) {
 func (m *Manager) stopAsking() {
 	m.setDB(nil)
 	m.answering = false
-}
-
-// ping is the easy question.
-func (m *Manager) ping(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
-	defer cancel()
-	return m.server.DB.Ping(ctx) //nolint:wrapcheck // it says what was asked
 }
 
 // gather asks the server how it is; ok is false when it does not say. An answer may take long on a busy machine, so that a second,
@@ -231,7 +224,9 @@ func (m *Manager) hangsForGood() bool {
 
 // answers asks a starting server.
 func (m *Manager) answers(ctx context.Context) bool {
-	if err := m.ping(ctx); err != nil {
+	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
+	defer cancel()
+	if err := m.server.DB.Ping(ctx); err != nil {
 		m.log.V(2).Info("Asking mysqld", "err", err.Error())
 		m.tryNewPassword(err)
 		return false
