@@ -237,7 +237,7 @@ func lost(v View, primary Report, m Member) (why string, sure bool) {
 
 func silent(i Instance, primary Report) (why string, sure bool) {
 	gone := !i.Pod || i.Deleting
-	sure = gone || !i.maySpeak(0)
+	sure = gone || !i.maySpeak(FailureThreshold)
 	if commitsWait(primary) {
 		return i.Name + " is silent and keeps commits waiting", sure && (gone || !connected(primary, i) || keepsWaiting(primary, i.Name))
 	}

@@ -181,13 +181,10 @@ func (v View) hangPatience(kind HangKind) time.Duration {
 	return hangLimit(kind)
 }
 
-// maySpeak tells that the silence of an instance is no witness against it yet; delay is what a person has asked to wait for it. A pod that is gone is
-// one at once, and stays one when another has taken its place: that was waited for anew, and writes with it (ADR 0036).
-func (i Instance) maySpeak(delay time.Duration) bool {
-	if i.Recreated {
-		return i.Silence < delay
-	}
-	return i.Pod && i.Silence <= max(FailureThreshold, delay)
+// maySpeak tells that the silence of an instance is no witness against it yet. A pod that is gone is one at once, and stays one when another has taken
+// its place: that was waited for anew, and writes with it (ADR 0036).
+func (i Instance) maySpeak(patience time.Duration) bool {
+	return i.Pod && !i.Recreated && i.Silence <= patience
 }
 
 // judgeSilent asks the second witness.
@@ -197,7 +194,7 @@ func judgeSilent(v View, i Instance) verdict {
 	if !i.PVC {
 		out.why = name + " has no volume any more"
 	}
-	if i.maySpeak(v.Spec.FailoverDelay) {
+	if i.maySpeak(v.Spec.silence()) {
 		return out
 	}
 	receiver, lost := witnesses(v)

@@ -53,10 +53,15 @@ type Observation struct {
 	Err error
 }
 
-// speaks tells that the instance was heard a moment ago, on a stream that is still up. One that was killed with its pod was asked to hand over, and
+// recent tells that the instance was heard a moment ago.
+func (o Observation) recent(now time.Time) bool {
+	return o.Snapshot != nil && now.Sub(o.Received) <= planner.FailureThreshold
+}
+
+// speaks tells that it was, on a stream that is still up. One that was killed with its pod was asked to hand over, and
 // its answer waited for.
 func (o Observation) speaks(now time.Time) bool {
-	return o.Snapshot != nil && o.Err == nil && now.Sub(o.Received) <= planner.FailureThreshold
+	return o.recent(now) && o.Err == nil
 }
 
 // Pool is the Instances of a running operator.

@@ -81,7 +81,7 @@ func claimsByInstance(cluster string, list *corev1.PersistentVolumeClaimList) ma
 }
 
 // connect keeps streams to exactly the pods that exist, and reads what their instances said. One whose pod was deleted by
-// force is heard until it falls silent: it serves, and can hand over, while Kubernetes knows nothing of it any more.
+// force is heard until it falls silent, or its stream ends: it serves, and can hand over, while Kubernetes knows nothing of it any more.
 func (r *Reconciler) connect(s *scope) error {
 	keep := map[string]bool{}
 	s.said, s.lingers = map[string]Observation{}, map[string]bool{}
@@ -93,8 +93,11 @@ func (r *Reconciler) connect(s *scope) error {
 				return err
 			}
 			s.said[name] = r.Instances.Observe(r.key(s, name))
-		} else if said := r.Instances.Observe(r.key(s, name)); said.speaks(s.now) {
-			keep[name], s.lingers[name], s.said[name] = true, true, said
+		} else if said := r.Instances.Observe(r.key(s, name)); said.recent(s.now) {
+			keep[name] = true // a stream that broke may be up again in a moment
+			if said.speaks(s.now) {
+				s.lingers[name], s.said[name] = true, said
+			}
 		}
 	}
 	r.Instances.Forget(s.cluster.Namespace, s.cluster.Name, keep)
