@@ -5,9 +5,11 @@
 package e2e
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -115,6 +117,7 @@ func acceptLoss(t *testing.T, c *mysqlv1.MySQLCluster, a app, p plugin) {
 	}
 	kill(t, c, holds...)
 	must(t, env.Wipe(t.Context(), c.Namespace, holds...))
+	reportEmpty(t, c, holds)
 	becomes(t, c, 2*time.Minute, state{mysqlv1.ConditionAvailable, metav1.ConditionFalse, mysqlv1.Reason("PrimaryLost")})
 	p.shows(t, []string{"PrimaryLost", left}, "status")
 	p.shows(t, []string{"PrimaryLost", "promote"}, "why")
@@ -127,4 +130,22 @@ func acceptLoss(t *testing.T, c *mysqlv1.MySQLCluster, a app, p plugin) {
 	if got := a.write(t, "SELECT GROUP_CONCAT(v) FROM t"); got != "early" {
 		t.Errorf("the rows are %q; those of %s are lost", got, primary)
 	}
+}
+
+// reportEmpty waits until the instances have said that they have no data. The primary is lost while it has no volume claim, and then only unreachable
+// until its new pod speaks: nobody knows what the volume of a new claim holds.
+func reportEmpty(t *testing.T, c *mysqlv1.MySQLCluster, instances []string) {
+	t.Helper()
+	eventually(t, 2*time.Minute, func() error {
+		now, err := env.Read(t.Context(), c)
+		if err != nil {
+			return err
+		}
+		for _, i := range now.Status.Instances {
+			if slices.Contains(instances, i.Name) && i.State != "Empty" {
+				return fmt.Errorf("%s is %s", i.Name, i.State)
+			}
+		}
+		return nil
+	})
 }
