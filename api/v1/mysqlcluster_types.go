@@ -281,7 +281,7 @@ const (
 // FailoverSpec is how a primary that is lost is replaced.
 type FailoverSpec struct {
 	// delay is how long a primary may be down before another instance takes over, for example 10s. The default 0s is best
-	// for most: the old primary comes back as a replica by itself.
+	// for most: the old primary comes back as a replica by itself. One whose pod is deleted is not waited for.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('1h')",message="delay must be between 0s and 1h, for example 10s"
 	// +optional
 	Delay *metav1.Duration `json:"delay,omitempty"`

@@ -238,7 +238,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:49d367b392a8b75a252d17dfb1c9198948dc73aa7a2d410731bf48e5d823ed36
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:890fff8fb2707b7f38b90de553b4e9266ac1cac57fc73f454e1f2e64606b19c4
 name: keelson-mysql-operator.v0.2.0
 package: keelson-mysql-operator
 properties:
@@ -698,7 +698,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:49d367b392a8b75a252d17dfb1c9198948dc73aa7a2d410731bf48e5d823ed36
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:890fff8fb2707b7f38b90de553b4e9266ac1cac57fc73f454e1f2e64606b19c4
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4

@@ -125,7 +125,7 @@ spec:
                   delay:
                     description: |-
                       delay is how long a primary may be down before another instance takes over, for example 10s. The default 0s is best
-                      for most: the old primary comes back as a replica by itself.
+                      for most: the old primary comes back as a replica by itself. One whose pod is deleted is not waited for.
                     type: string
                     x-kubernetes-validations:
                     - message: delay must be between 0s and 1h, for example 10s

@@ -14,7 +14,7 @@ import (
 // FailoverSpec is how a primary that is lost is replaced.
 type FailoverSpecApplyConfiguration struct {
 	// delay is how long a primary may be down before another instance takes over, for example 10s. The default 0s is best
-	// for most: the old primary comes back as a replica by itself.
+	// for most: the old primary comes back as a replica by itself. One whose pod is deleted is not waited for.
 	Delay *metav1.Duration `json:"delay,omitempty"`
 }
 
