@@ -130,7 +130,7 @@ func TestSilenceTakesTwoWitnesses(t *testing.T) {
 	}.check(t)
 }
 
-// A container was killed and its pod made anew at once. The new pod got the time of one that falls silent, after the old one had had it, and again
+// A container was killed and its pod made anew at once. The new pod got the time of one that falls silent, after the old one, and again
 // when it had an address: writes waited for seven seconds, where they wait for one when no pod comes.
 func TestARecreatedPodIsNotWaitedForLongerThanNone(t *testing.T) {
 	recreated := func(n int) func(*View) { return func(v *View) { unheard(n)(v); v.Instances[n].Recreated = true } }
