@@ -88,8 +88,7 @@ func (s *scope) ends(name string) (now, soon bool) {
 		return s.lingers[name], false
 	}
 	at := pod.DeletionTimestamp
-	unheeded := at != nil && !s.now.Before(at.Add(stuckAfter)) &&
-		s.now.Sub(said.Received) <= planner.FailureThreshold && !said.Snapshot.GetStopRequested()
+	unheeded := at != nil && !s.now.Before(at.Add(stuckAfter)) && said.recent(s.now) && !said.Snapshot.GetStopRequested()
 	leaves := s.nodes[s.nodeOf(name)].leaving && pod.Spec.NodeName != ""
 	return at != nil && !unheeded || s.lingers[name], unheeded || leaves
 }

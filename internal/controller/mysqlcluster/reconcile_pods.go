@@ -15,7 +15,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -112,7 +111,7 @@ func isReserve(s *scope, pod *corev1.Pod) bool {
 	ran := slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
 		return c.Name == naming.ContainerMySQL && (c.State.Waiting == nil || c.RestartCount > 0 || c.LastTerminationState.Terminated != nil)
 	})
-	return ran && primary != "" && pod.Name != primary && s.now.Sub(s.said[primary].Received) > planner.FailureThreshold
+	return ran && primary != "" && pod.Name != primary && !s.said[primary].recent(s.now)
 }
 
 // isDown tells that a pod has not been Ready for long.
@@ -143,7 +142,7 @@ const unheardFor = time.Minute
 // runs and is not heard may be at it as well: an operator that was just upgraded finds all pods outdated, and has heard none yet.
 func progresses(s *scope, pod *corev1.Pod) bool {
 	said := s.said[pod.Name]
-	if s.now.Sub(said.Received) > planner.FailureThreshold {
+	if !said.recent(s.now) {
 		return pod.Status.Phase == corev1.PodRunning && s.now.Sub(s.heard(pod.Name)) < unheardFor
 	}
 	return slices.Contains([]wire.State{

@@ -231,7 +231,7 @@ func stateOf(s *scope, name string) string {
 		return ""
 	case s.pods[name].Status.Phase == corev1.PodPending:
 		return string(corev1.PodPending)
-	case said.Snapshot == nil || s.now.Sub(said.Received) > planner.FailureThreshold:
+	case !said.recent(s.now):
 		return stateUnreachable
 	}
 	return string(toState(said.Snapshot.GetState()))
