@@ -6,7 +6,7 @@ import (
 	"flag"
 	"os"
 
-	"github.com/keelson-dev/mysql-operator/internal/instance"
+	"github.com/keelson-dev/mysql-operator/internal/instance/install"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -15,7 +15,7 @@ import (
 // settings as they are now.
 func runInstall(args []string) error {
 	flags := flag.NewFlagSet("install", flag.ContinueOnError)
-	into := flags.String("into", naming.PathBin, "folder to copy this binary to")
+	into := flags.String("into", naming.PathBin, "directory to copy this binary to")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -23,5 +23,5 @@ func runInstall(args []string) error {
 	if err != nil {
 		return err
 	}
-	return instance.Install(self, *into, layout.Pod())
+	return install.Run(self, *into, layout.Pod())
 }

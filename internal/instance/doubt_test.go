@@ -15,6 +15,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/instance/certs"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
@@ -96,8 +97,13 @@ func connect(t *testing.T, replica, source *Manager) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.certs = &certificates{identity: id}
-		if err := m.certs.store.Set(pair, ca.CertPEM()); err != nil {
+		for file, pem := range map[string][]byte{naming.KeyCACert: ca.CertPEM(), naming.CertKey(name): pair.CertPEM, naming.PrivateKey(name): pair.KeyPEM} {
+			if err := os.WriteFile(filepath.Join(m.cfg.Paths.TLS, file), pem, 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		m.certs = certs.NewLoader(m.cfg.Paths, id, m.log)
+		if _, err := m.certs.Load(); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -105,10 +111,10 @@ func connect(t *testing.T, replica, source *Manager) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	service := server.New("ns", "db", source.certs.server(), server.NewHub(&wire.Snapshot{}), source)
+	service := server.New("ns", "db", source.certs.ServerTLS(), server.NewHub(&wire.Snapshot{}), source)
 	var wg sync.WaitGroup
 	wg.Go(func() { _ = service.Serve(listener) })
-	replica.peers = &peers.Client{Self: "db-1", Address: func(string) string { return listener.Addr().String() }, TLS: replica.certs.client}
+	replica.peers = &peers.Client{Self: "db-1", Address: func(string) string { return listener.Addr().String() }, TLS: replica.certs.ClientTLS}
 	t.Cleanup(func() { _ = replica.peers.Close(); service.Stop(); wg.Wait() })
 }
 

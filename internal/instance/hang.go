@@ -42,7 +42,7 @@ func (m *Manager) hang() *wire.Hang {
 }
 
 func (m *Manager) commitHang() *wire.Hang {
-	found, lasts := m.commits.stall.last, time.Since(m.commits.since)
+	found, lasts := m.commits.stall.Last(), time.Since(m.commits.since)
 	if !m.commitsWait() || found == nil || found.hangs == "" || lasts < commitHangs || m.memory.Shut() { // then they go on as soon as somebody is left out
 		return nil
 	}

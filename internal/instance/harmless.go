@@ -35,7 +35,7 @@ func (m *Manager) harmless(ctx context.Context, rec marker.Record, errant gtid.S
 // tellSource asks the source to commit empty transactions under these GTIDs: as the next primary this instance could not send them any more
 // once its binlog is purged.
 func (m *Manager) tellSource(ctx context.Context, rec marker.Record, spent gtid.Set) {
-	m.telling.ask(&m.tasks, func() error {
+	m.telling.Poll(&m.tasks, func() error {
 		m.log.Info("Telling the source of transactions that changed no data", "source", rec.Order.Source, "gtid", spent.String())
 		err := m.peers.CommitEmpty(ctx, rec.Order.Source, rec.ClusterUID, spent)
 		if err != nil {

@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/instance/poll"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // isolation is what a primary knows of whether it is cut off. One that hears no operator and misses a member of its list may
 // have been replaced: it can acknowledge nothing then, but would let clients read what is out of date.
 type isolation struct {
-	around inquiry[surroundings]
+	around poll.Async[surroundings]
 	// since is since when it has been so; zero: it is not.
 	since time.Time
 	// closed says why it lets no client in until somebody tells that it still is the primary; empty when it does.
@@ -35,7 +36,7 @@ func (m *Manager) watchIsolation(ctx context.Context, rec marker.Record) {
 		*i = isolation{}
 		return
 	}
-	found := i.around.ask(&m.tasks, func() surroundings {
+	found := i.around.Poll(&m.tasks, func() surroundings {
 		return surroundings{members: m.askAll(ctx, rec.Order.Members), heardOtherPrimary: m.heardOtherPrimary(ctx, rec)}
 	})
 	if found == nil {

@@ -23,7 +23,7 @@ func TestWhatOnlyThisInstanceHasIsSavedBeforeItIsRemoved(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	must(os.MkdirAll(p.Datadir(), folderMode))
+	must(os.MkdirAll(p.Datadir(), 0o750))
 	must(os.WriteFile(filepath.Join(p.Datadir(), "binlog.000001"), []byte(written), 0o600))
 	store, err := marker.Open(p.Marker())
 	must(err)

@@ -16,13 +16,17 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/instance/accounts"
+	"github.com/keelson-dev/mysql-operator/internal/instance/certs"
 	"github.com/keelson-dev/mysql-operator/internal/instance/hosts"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/instance/peers"
+	"github.com/keelson-dev/mysql-operator/internal/instance/poll"
 	"github.com/keelson-dev/mysql-operator/internal/instance/role"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
+	"github.com/keelson-dev/mysql-operator/internal/instance/settings"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -55,7 +59,9 @@ type Manager struct {
 	unsynced error    // why something that mysqld had written is not on the disk, and never will be
 	store    *marker.Store
 	launcher *mysqld.Launcher
-	certs    *certificates
+	certs    *certs.Loader
+	accounts *accounts.Syncer
+	settings *settings.Guard
 	peers    *peers.Client
 	hosts    *hosts.Book
 	hub      *server.Hub
@@ -133,7 +139,7 @@ type state struct {
 	compared       *role.Comparison
 	judged         judgement
 	review         *review // of what the source lacks
-	telling        inquiry[error]
+	telling        poll.Async[error]
 	// failed is where the applier stopped, until it is known how it got beyond that.
 	failed        gtid.Set
 	skipped       *review
@@ -141,8 +147,6 @@ type state struct {
 	cutFailsSince time.Time // since when each cut has failed; zero: the last one did not
 	// downSince is since when no server answers; zero while one does.
 	downSince time.Time
-	// openSince is since when clients are let in; zero while they are not.
-	openSince time.Time
 	// upSince is since when the server answers.
 	upSince time.Time
 	// mustClone tells that the server lacks what its binlog holds.
@@ -165,13 +169,6 @@ type state struct {
 	prepared  *preparation
 	peersAsk  time.Time
 	warmed    time.Time
-	guarded   time.Time
-	redoLog   inquiry[error]
-	certsRead time.Time
-	certsDue  bool // mysqld has not loaded the newest yet
-	// accountsRead is when the mounted passwords were last compared with those that mysqld has.
-	accountsRead time.Time
-	owner        inquiry[error]
 }
 
 // New opens the marker and decides whether anything may be touched.
@@ -182,18 +179,20 @@ func New(ctx context.Context, cfg Config, sup *supervisor.Supervisor) (*Manager,
 			Supervisor: sup, Paths: cfg.Paths, Instance: cfg.Instance, BindAddress: cfg.BindAddress, Port: cfg.Port,
 			AdminPort: cfg.AdminPort, MemoryLimit: cfg.MemoryLimit, Extra: cfg.MysqldOptions, Log: cfg.Log,
 		},
-		certs: &certificates{paths: cfg.Paths, identity: pki.Identity{
+		certs: certs.NewLoader(cfg.Paths, pki.Identity{
 			Namespace: cfg.Namespace, Cluster: cfg.Cluster, Role: naming.IdentityInstance, Instance: cfg.Instance,
-		}},
+		}, cfg.Log),
 	}
+	m.accounts = &accounts.Syncer{Paths: cfg.Paths, MountDelay: cfg.Patience.Mount, Tasks: &m.tasks, Log: cfg.Log}
+	m.settings = &settings.Guard{Tasks: &m.tasks, Log: cfg.Log}
 	m.downSince, m.volume = time.Now(), volume.New(cfg.Paths.Probe())
 	var err error
 	if m.hosts, err = hosts.Open(cfg.Paths.Hosts(), func(peer string) string { return naming.InstanceHost(cfg.Namespace, cfg.Cluster, peer) }); err != nil {
 		cfg.Log.Error(err, "mysqld asks DNS for the other instances")
 	}
-	m.peers = &peers.Client{Self: cfg.Instance, Address: cfg.PeerAddress, TLS: m.certs.client, Hosts: m.hosts}
+	m.peers = &peers.Client{Self: cfg.Instance, Address: cfg.PeerAddress, TLS: m.certs.ClientTLS, Hosts: m.hosts}
 	m.beat()
-	if _, err := m.certs.refresh(); err != nil {
+	if _, err := m.certs.Load(); err != nil {
 		return nil, err
 	}
 	if m.lock, err = marker.Lock(ctx, cfg.Paths.Lock(), func() { cfg.Log.Info("Waiting until nobody else uses the volume") }); err != nil {

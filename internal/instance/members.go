@@ -7,39 +7,17 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/peers"
+	"github.com/keelson-dev/mysql-operator/internal/instance/poll"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // peersEvery is how often the same is asked of the peers again.
-const peersEvery = time.Second
-
-// inquiry is a question that takes longer than a pass may, and so is put beside the loop. Its zero value was never put.
-type inquiry[T any] struct {
-	put    time.Time
-	answer chan T // nil while nobody is asked
-	last   *T
-}
-
-// ask returns the newest answer, nil while there is none, and puts the question again when it is due.
-func (q *inquiry[T]) ask(tasks *sync.WaitGroup, question func() T) (newest *T) {
-	select {
-	case a := <-q.answer:
-		q.last, q.answer = &a, nil
-	default:
-	}
-	if q.answer == nil && time.Since(q.put) >= peersEvery {
-		answer := make(chan T, 1) // nobody may be there any more to hear it
-		q.put, q.answer = time.Now(), answer
-		tasks.Go(func() { answer <- question() })
-	}
-	return q.last
-}
+const peersEvery = poll.Interval
 
 // replies are what the others on a list answered, nil for one that did not.
 type replies map[marker.Member]*wire.AskReply

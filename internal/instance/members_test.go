@@ -4,10 +4,7 @@ package instance
 
 import (
 	"slices"
-	"sync"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
@@ -59,37 +56,4 @@ func TestWhatTheMembersSay(t *testing.T) {
 			}
 		})
 	}
-}
-
-// A question that is not answered must neither hold up the loop nor be put again and again.
-func TestAnInquiryIsPutOnceAtATime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var q inquiry[int]
-		var tasks sync.WaitGroup
-		put := 0
-		question := func() int {
-			put++
-			n := put
-			time.Sleep(3 * peersEvery) // by the bubble's clock
-			return n
-		}
-		for range 2 {
-			if got := q.ask(&tasks, question); got != nil {
-				t.Fatalf("ask() = %d before there is an answer", *got)
-			}
-		}
-		tasks.Wait()
-		for range 2 {
-			if got := q.ask(&tasks, question); got == nil || *got != 1 {
-				t.Errorf("ask() = %v, want the first answer until there is another", got)
-			}
-		}
-		tasks.Wait()
-		if got := q.ask(&tasks, question); *got != 2 {
-			t.Errorf("ask() = %d, want the second answer", *got)
-		}
-		if tasks.Wait(); put != 3 {
-			t.Errorf("it was put %d times, want 3", put)
-		}
-	})
 }

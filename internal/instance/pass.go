@@ -8,9 +8,10 @@ import (
 	"errors"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/accounts"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/instance/role"
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -19,14 +20,8 @@ import (
 const (
 	// pingTimeout bounds the question whether a starting mysqld answers.
 	pingTimeout = time.Second
-	// certsEvery is how often the mounted certificates and passwords are looked at.
-	certsEvery = 10 * time.Second
 	// warmEvery is how often lost standing connections are made anew.
 	warmEvery = 5 * time.Second
-	// guardEvery is how often it is looked whether somebody has changed what the safety of the data rests on.
-	guardEvery = time.Second
-	// redoLogEvery is how often it is looked whether the redo log is written.
-	redoLogEvery = 5 * time.Second
 )
 
 // pass goes round once: it looks at what is there, goes a step towards what is stored, and tells. done means that the
@@ -47,7 +42,7 @@ func (m *Manager) step(ctx context.Context) (done bool) {
 	if m.unusable.Load() != nil && !stop && time.Now().After(m.askVersion) {
 		m.findVersion(ctx)
 	}
-	m.watched(ctx, func() { m.refreshCertificates(ctx) }) // also where a person must do something, which may take months: nobody else says what
+	m.watched(ctx, func() { m.certs.Refresh(ctx, m.answeringServer()) }) // also where a person must do something, which may take months: nobody else says what
 	if why := m.barred(); why != "" {
 		m.become(wire.State_STATE_QUARANTINED, why)
 		if stop {
@@ -55,7 +50,7 @@ func (m *Manager) step(ctx context.Context) (done bool) {
 		}
 		return stop
 	}
-	m.watched(ctx, func() { m.refreshAccounts(ctx) })
+	m.watched(ctx, func() { m.accounts.SyncInternal(ctx, m.answeringServer(), m.store) })
 	if m.jobStep(ctx) {
 		return false
 	}
@@ -80,6 +75,14 @@ func (m *Manager) step(ctx context.Context) (done bool) {
 }
 
 func (m *Manager) become(phase wire.State, why string) { m.phase, m.why = phase, why }
+
+// answeringServer returns the running mysqld, or nil while it does not respond.
+func (m *Manager) answeringServer() *mysqld.Server {
+	if !m.answering {
+		return nil
+	}
+	return m.server
+}
 
 func (m *Manager) stopRequested() bool {
 	m.inbox.mu.Lock()
@@ -121,7 +124,7 @@ func (m *Manager) runStep(ctx context.Context, rec marker.Record) {
 func (m *Manager) lookAfter(ctx context.Context, rec marker.Record) {
 	settled := false
 	m.whileItAnswers(ctx,
-		func() { m.guard(ctx) },
+		func() { m.settings.Enforce(ctx, m.server) },
 		func() { m.watchSkips(ctx, rec) },
 		func() { settled = (m.recovery == nil || m.recoverStep(ctx)) && m.settlePromise(rec) },
 	)
@@ -262,41 +265,6 @@ func (m *Manager) tryNewPassword(err error) {
 	}
 }
 
-// guard takes back what SET GLOBAL has changed of the flags that mysqld was started with (C13).
-func (m *Manager) guard(ctx context.Context) {
-	if time.Since(m.guarded) < guardEvery {
-		return
-	}
-	m.guarded = time.Now()
-	changed, err := m.server.DB.Restore(ctx, mycnf.Guarded())
-	if err != nil {
-		m.log.Error(err, "Looking after variables")
-	}
-	if len(changed) > 0 {
-		m.log.Info("Took back a change of variables that acknowledged writes rest on", "variables", changed)
-	}
-	m.guardRedoLog(ctx)
-}
-
-// guardRedoLog takes back ALTER INSTANCE DISABLE INNODB REDO_LOG. The answer may take long, as while a statement about accounts waits. It is
-// not asked for often: where the log is off, others who change tables wait behind the attempt.
-func (m *Manager) guardRedoLog(ctx context.Context) {
-	if time.Since(m.redoLog.put) < redoLogEvery {
-		return
-	}
-	server := m.server
-	m.redoLog.ask(&m.tasks, func() error {
-		off, err := server.DB.EnableRedoLog(ctx)
-		switch {
-		case err != nil && server.Running():
-			m.log.Error(err, "Looking after the redo log")
-		case off && err == nil:
-			m.log.Info("Switched the redo log on again: without it a crash costs all data of the instance")
-		}
-		return err
-	})
-}
-
 // warm makes a server that answers ready for what may come.
 func (m *Manager) warm(ctx context.Context) {
 	if time.Since(m.warmed) < warmEvery {
@@ -341,7 +309,7 @@ func (m *Manager) converge(ctx context.Context, rec marker.Record) {
 		}
 		m.unstick(ctx, rec)
 		m.commitSpent(ctx)
-		m.refreshOwner(ctx, rec)
+		m.accounts.SyncOwner(ctx, m.server, accounts.Primary{Open: m.memory.Opened(), Draining: rec.Order.Drain, Status: m.status})
 	case wire.Role_ROLE_REPLICA:
 		err = m.follow(ctx, rec, engine)
 	default:
@@ -407,51 +375,4 @@ func (m *Manager) settle(ctx context.Context, rec marker.Record, err error) {
 func (m *Manager) setApplied(rec marker.Record) {
 	order := rec.Clone().Order
 	m.applied = &order
-}
-
-// refreshCertificates takes renewed certificates for the manager and for mysqld.
-func (m *Manager) refreshCertificates(ctx context.Context) {
-	if time.Since(m.certsRead) < certsEvery {
-		return
-	}
-	m.certsRead = time.Now()
-	changed, err := m.certs.refresh()
-	if err != nil {
-		m.log.Error(err, "Reading certificates")
-	}
-	// It stands until mysqld has them: a reload that failed, or that met a server that did not answer, is repeated.
-	m.certsDue = m.certsDue || changed
-	if !m.certsDue || !m.answering {
-		return
-	}
-	m.log.Info("Reloading certificates")
-	if err := m.server.DB.ReloadTLS(ctx); err != nil {
-		m.log.Error(err, "Reloading certificates")
-		return
-	}
-	m.certsDue = false
-}
-
-// refreshAccounts tells mysqld of the operator's passwords that were made anew while it runs, and gives it back accounts of the operator that somebody
-// has dropped. At the start it takes them from its init file; without this nobody could join or clone until then.
-func (m *Manager) refreshAccounts(ctx context.Context) {
-	if !m.answering || time.Since(m.accountsRead) < certsEvery {
-		return
-	}
-	if rec, _ := m.store.Get(); rec.Order.Drain {
-		return // it closes, and must not be written to
-	}
-	m.accountsRead = time.Now()
-	now, err := m.cfg.Paths.ReadCredentials()
-	if err != nil {
-		m.log.Error(err, "Reading passwords")
-		return
-	}
-	if has, err := m.server.HasAccounts(ctx, now); has || err != nil {
-		return // a server that does not answer is told of elsewhere
-	}
-	m.log.Info("Setting accounts that were changed or dropped")
-	if err := m.server.SetAccounts(ctx, now); err != nil {
-		m.log.Error(err, "Setting accounts")
-	}
 }

@@ -8,13 +8,14 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/go-logr/logr"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/instance/certs"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -249,7 +250,7 @@ func TestAPodThatNeverRanMysqldSyncsItsVolumeToo(t *testing.T) {
 		t.Fatal(err)
 	}
 	m := &Manager{store: store, lock: lock, cfg: Config{BootID: "a"}, log: logr.Discard()}
-	m.certsRead = time.Now() // it has none
+	m.certs = certs.NewLoader(layout.Paths{TLS: t.TempDir()}, pki.Identity{}, m.log)
 	m.unusable.Store(new("no memory"))
 	m.inbox.stop = true
 	done := m.step(t.Context())

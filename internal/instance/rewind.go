@@ -6,16 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
-	"os"
 	"path/filepath"
 	"time"
 
-	"golang.org/x/sys/unix"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/instance/lostfound"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -181,19 +179,5 @@ func (m *Manager) saveTail(rec marker.Record) (binlog.Tail, error) {
 	if err != nil {
 		return binlog.Tail{}, err
 	}
-	dir := m.cfg.Paths.LostAndFound()
-	if err := os.MkdirAll(dir, folderMode); err != nil {
-		return binlog.Tail{}, fmt.Errorf("make folder: %w", err)
-	}
-	if err := tail.Save(filepath.Join(dir, fmt.Sprintf(cutName, rec.Order.Epoch))); err != nil {
-		if errors.Is(err, unix.ENOSPC) {
-			m.pruneCuts(math.MaxInt64) // older ones make room for the next attempt
-		}
-		return binlog.Tail{}, err
-	}
-	if err := errors.Join(marker.SyncDir(dir), marker.SyncDir(filepath.Dir(dir))); err != nil {
-		return binlog.Tail{}, err
-	}
-	m.pruneCuts(cutShare)
-	return tail, nil
+	return tail, lostfound.SaveTail(m.cfg.Paths, tail, rec.Order.Epoch, m.log)
 }

@@ -23,7 +23,7 @@ func (m *Manager) serve(ctx context.Context) (<-chan error, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listen for orders: %w", err)
 	}
-	s := server.New(m.cfg.Namespace, m.cfg.Cluster, m.certs.server(), m.hub, m)
+	s := server.New(m.cfg.Namespace, m.cfg.Cluster, m.certs.ServerTLS(), m.hub, m)
 	go func() { failed <- s.Serve(rpc) }()
 	context.AfterFunc(ctx, s.Stop)
 	for _, h := range []struct {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/instance/poll"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -32,7 +33,7 @@ type waiting struct {
 	executed int64
 	// first is what was there, or waited, at that moment: what has come since may still be on its way to everybody.
 	first gtid.Set
-	stall inquiry[stall]
+	stall poll.Async[stall]
 }
 
 // look begins anew when anything was committed since the last time. Where all was that is in first, the commit that waits came after the server had been
@@ -79,7 +80,7 @@ func (m *Manager) unstick(ctx context.Context, rec marker.Record) {
 		return
 	}
 	server, first := m.server, m.commits.first
-	found := m.commits.stall.ask(&m.tasks, func() stall {
+	found := m.commits.stall.Poll(&m.tasks, func() stall {
 		return m.askAll(ctx, rec.Order.Members).explain(rec, st, first, func() bool { return server.DB.LoginsBlocked(ctx) })
 	})
 	if st.Clients < st.WaitFor {
@@ -126,7 +127,7 @@ func newestDump(st mysql.Status) (id uint64) {
 // hearsay tells an operator what the other members said, since commits wait. It may not hear one of them: then it would leave out the wrong one, or
 // never learn that the shorter list may come into effect, and each write would go on waiting for a member that was left out.
 func (m *Manager) hearsay(rec marker.Record) *wire.Hearsay {
-	found := m.commits.stall.last
+	found := m.commits.stall.Last()
 	if found == nil {
 		return nil
 	}

@@ -90,20 +90,3 @@ func (s *Server) CloneProgress(ctx context.Context) (CloneProgress, error) {
 	}
 	return p, classify("read clone progress", err)
 }
-
-// Sessions returns the sessions of one account.
-func (s *Server) Sessions(ctx context.Context, account string) ([]Session, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
-	defer cancel()
-	all, err := s.sessions(ctx)
-	if err != nil {
-		return nil, classify("list sessions", err)
-	}
-	var out []Session
-	for _, session := range all {
-		if session.User == account {
-			out = append(out, session)
-		}
-	}
-	return out, nil
-}

@@ -130,7 +130,7 @@ func TestNoSettingHidesWhatWeAskFor(t *testing.T) {
 	if session, err := s.ChangesAccounts(t.Context()); err != nil || session == 0 {
 		t.Errorf("session %d changes accounts: %v", session, err)
 	}
-	if all, err := s.Sessions(t.Context(), "root"); err != nil || len(all) < Connections {
+	if all, err := s.sessions(t.Context()); err != nil || len(all) < Connections {
 		t.Errorf("sessions are %v, %v", all, err)
 	}
 }

@@ -100,3 +100,11 @@ func Gone(path string) bool {
 	_, err := os.Lstat(path)
 	return errors.Is(err, fs.ErrNotExist)
 }
+
+// ReplaceFile replaces a file atomically, so that a failed write leaves the previous content. It does not sync.
+func ReplaceFile(path string, data []byte, mode os.FileMode) error {
+	if err := os.WriteFile(path+".new", data, mode); err != nil { //nolint:gosec // the pod's own layout
+		return err
+	}
+	return os.Rename(path+".new", path)
+}

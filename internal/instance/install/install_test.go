@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package instance
+package install
 
 import (
 	"errors"
@@ -24,7 +24,7 @@ func TestAPodKeepsItsSettingsWhenItsNodeReboots(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := Install(binary, disk, p); err != nil {
+		if err := Run(binary, disk, p); err != nil {
 			t.Fatal(err)
 		}
 		got, err := os.ReadFile(p.Settings())
@@ -45,10 +45,10 @@ func TestSettingsThatCannotBeWrittenAreNotKept(t *testing.T) {
 	if err := errors.Join(os.WriteFile(from, []byte("as it was made"), 0o600), os.Mkdir(to+".new", 0o700)); err != nil {
 		t.Fatal(err)
 	}
-	if err := keep(from, to); err == nil {
+	if err := copyOnce(from, to); err == nil {
 		t.Error("a file was written where a folder is")
 	}
-	if err := errors.Join(os.RemoveAll(to+".new"), keep(from, to)); err != nil {
+	if err := errors.Join(os.RemoveAll(to+".new"), copyOnce(from, to)); err != nil {
 		t.Fatal(err)
 	}
 	if got, err := os.ReadFile(to); err != nil || string(got) != "as it was made" {

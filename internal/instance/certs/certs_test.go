@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package instance
+package certs
 
 import (
 	"os"
@@ -11,8 +11,8 @@ import (
 
 // Half a key took the place of a good one when there was no room for all of it.
 func TestAKeyThatCannotBeWrittenLeavesTheOneBefore(t *testing.T) {
-	c := &certificates{paths: layout.Paths{Run: t.TempDir()}}
-	if err := c.copyOut([3][]byte{[]byte("ca"), []byte("cert"), []byte("key")}); err != nil {
+	c := &Loader{paths: layout.Paths{Run: t.TempDir()}}
+	if err := c.copyForMysqld([3][]byte{[]byte("ca"), []byte("cert"), []byte("key")}); err != nil {
 		t.Fatal(err)
 	}
 	before, err := os.Lstat(c.paths.Key())
@@ -22,7 +22,7 @@ func TestAKeyThatCannotBeWrittenLeavesTheOneBefore(t *testing.T) {
 	if err := os.Symlink("/dev/full", c.paths.Key()+".new"); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.copyOut([3][]byte{[]byte("ca"), []byte("cert"), []byte("another key")}); err == nil {
+	if err := c.copyForMysqld([3][]byte{[]byte("ca"), []byte("cert"), []byte("another key")}); err == nil {
 		t.Error("a key was written where there is no room")
 	}
 	// It is not read: /dev/full, in its place, has no end.

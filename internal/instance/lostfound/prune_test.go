@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package instance
+package lostfound
 
 import (
 	"os"
@@ -9,32 +9,34 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
+
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 )
 
 // Each failover may leave a copy of the transaction that was under way.
 func TestWhatWasCutDoesNotFillTheVolume(t *testing.T) {
 	now := time.Unix(1e9, 0)
-	days := func(epoch, size int64, ago int) cut {
-		return cut{epoch: epoch, size: size, at: now.AddDate(0, 0, -ago)}
+	days := func(epoch, size int64, ago int) savedTail {
+		return savedTail{epoch: epoch, size: size, at: now.AddDate(0, 0, -ago)}
 	}
 	for name, c := range map[string]struct {
-		all  []cut
+		all  []savedTail
 		want []int64
 	}{
-		"all are young and small":                       {[]cut{days(1, 10, 20), days(2, 10, 10)}, nil},
-		"a person has had a month to look":              {[]cut{days(1, 10, 40), days(2, 10, 35), days(3, 10, 1)}, []int64{2, 1}},
-		"the newest stays, however old":                 {[]cut{days(1, 10, 400), days(2, 10, 300)}, []int64{1}},
-		"together they take too much: the oldest go":    {[]cut{days(1, 40, 3), days(2, 40, 2), days(3, 40, 1)}, []int64{1}},
-		"the newest stays, however large, and no other": {[]cut{days(1, 1, 2), days(2, 1000, 1)}, []int64{1}},
+		"all are young and small":                       {[]savedTail{days(1, 10, 20), days(2, 10, 10)}, nil},
+		"a person has had a month to look":              {[]savedTail{days(1, 10, 40), days(2, 10, 35), days(3, 10, 1)}, []int64{2, 1}},
+		"the newest stays, however old":                 {[]savedTail{days(1, 10, 400), days(2, 10, 300)}, []int64{1}},
+		"together they take too much: the oldest go":    {[]savedTail{days(1, 40, 3), days(2, 40, 2), days(3, 40, 1)}, []int64{1}},
+		"the newest stays, however large, and no other": {[]savedTail{days(1, 1, 2), days(2, 1000, 1)}, []int64{1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []int64
-			for _, one := range outdated(c.all, now, 100) {
+			for _, one := range expired(c.all, now, 100) {
 				got = append(got, one.epoch)
 			}
 			if !slices.Equal(got, c.want) {
-				t.Errorf("outdated() = %v, want %v", got, c.want)
+				t.Errorf("expired() = %v, want %v", got, c.want)
 			}
 		})
 	}
@@ -42,12 +44,11 @@ func TestWhatWasCutDoesNotFillTheVolume(t *testing.T) {
 
 // What a clone replaced may be what somebody wrote and was told is committed. It exists nowhere else.
 func TestOnlyAPersonDeletesWhatSomebodyWrote(t *testing.T) {
-	m := &Manager{cfg: Config{Paths: layout.Paths{Data: t.TempDir()}}}
-	dir := m.cfg.Paths.LostAndFound()
-	if err := os.MkdirAll(dir, folderMode); err != nil {
+	dir := layout.Paths{Data: t.TempDir()}.LostAndFound()
+	if err := os.MkdirAll(dir, dirMode); err != nil {
 		t.Fatal(err)
 	}
-	longAgo := time.Now().Add(-2 * cutFor)
+	longAgo := time.Now().Add(-2 * retention)
 	for _, name := range []string{"3.binlog", "4.binlog", "3-i-binlog.000001", "3-i-relay.000002", "3.binlog.mine", "notes.binlog"} {
 		path := filepath.Join(dir, name)
 		if err := os.WriteFile(path, []byte("x"), 0o600); err != nil {
@@ -57,7 +58,7 @@ func TestOnlyAPersonDeletesWhatSomebodyWrote(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	m.pruneCuts(cutShare)
+	prune(dir, volumeShare, logr.Discard())
 	left, err := filepath.Glob(filepath.Join(dir, "*"))
 	if err != nil {
 		t.Fatal(err)
