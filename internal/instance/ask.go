@@ -57,9 +57,9 @@ func wireSets(st mysql.Status) *wire.GTIDs {
 
 // offlineSets returns the scanned set of a server that does not run; nil while it is unknown.
 func (m *Manager) offlineSets(rec marker.Record) *wire.GTIDs {
-	m.board.mu.Lock()
-	defer m.board.mu.Unlock()
-	if set := m.board.view.offline; set != nil && rec.Incarnation == m.board.view.incarnation {
+	m.published.mu.Lock()
+	defer m.published.mu.Unlock()
+	if set := m.published.view.offline; set != nil && rec.Incarnation == m.published.view.incarnation {
 		return &wire.GTIDs{Executed: set.String()}
 	}
 	return nil

@@ -32,19 +32,19 @@ type Config struct {
 	BootID string
 	// Version is this binary's.
 	Version  string
-	Patience Patience
+	Timeouts Timeouts
 	// MysqldOptions are added to mysqld's command line: a test keeps its servers small with them.
 	MysqldOptions []string
 	Log           logr.Logger
 }
 
-// Patience is how long an instance waits for others before it acts by itself.
-type Patience struct {
+// Timeouts is how long an instance waits for others before it acts by itself.
+type Timeouts struct {
 	// Operator is how long one that could resume leaves the decision to an operator that listens: it may be about to make
 	// another one primary, and a start would commit what must then be cut.
 	Operator time.Duration
-	// Relief is how long one that must stop goes on serving, so that another takes over before it ends and not after.
-	Relief time.Duration
+	// Switchover is how long one that must stop goes on serving, so that another takes over before it ends and not after.
+	Switchover time.Duration
 	// Isolation is how long one that hears no operator and misses a member of its list goes on before it closes.
 	Isolation time.Duration
 	// Hang is how long mysqld may give no answer until it is ended and started again, if nobody else has decided anything.
@@ -56,18 +56,18 @@ type Patience struct {
 }
 
 const (
-	// operatorPatience is the failure threshold: an operator that listens has decided by then.
-	operatorPatience = 3 * time.Second
-	// reliefPatience leaves room for a change of the primary that is given up, after 5 s by default, and then for an election.
-	reliefPatience = 20 * time.Second
-	// isolationPatience is longer than an operator takes to be replaced by its stand-in.
-	isolationPatience = 15 * time.Second
-	// mountPatience is what a kubelet takes at most by default, rounded up.
-	mountPatience = 2 * time.Minute
-	// hangPatience is longer than any change of the primary, and than a server is silent that will answer again.
-	hangPatience = time.Minute
-	// loginPatience is much longer than a login takes, and short for whoever changes a table meanwhile.
-	loginPatience = 2 * time.Second
+	// operatorTimeout is the failure threshold: an operator that listens has decided by then.
+	operatorTimeout = 3 * time.Second
+	// switchoverTimeout leaves room for a change of the primary that is given up, after 5 s by default, and then for an election.
+	switchoverTimeout = 20 * time.Second
+	// isolationTimeout is longer than an operator takes to be replaced by its stand-in.
+	isolationTimeout = 15 * time.Second
+	// mountTimeout is what a kubelet takes at most by default, rounded up.
+	mountTimeout = 2 * time.Minute
+	// hangTimeout is longer than any change of the primary, and than a server is silent that will answer again.
+	hangTimeout = time.Minute
+	// loginTimeout is much longer than a login takes, and short for whoever changes a table meanwhile.
+	loginTimeout = 2 * time.Second
 )
 
 // PodConfig returns the configuration of an instance in its pod.
@@ -76,9 +76,9 @@ func PodConfig(namespace, cluster, instance string) Config {
 		Namespace: namespace, Cluster: cluster, Instance: instance, Paths: layout.Pod(),
 		ManagerAddress: listen(naming.PortManager), ProbesAddress: listen(naming.PortProbes), MetricsAddress: listen(naming.PortMetrics),
 		BindAddress: "*", Port: naming.PortMySQL, AdminPort: naming.PortAdmin,
-		Patience: Patience{
-			Operator: operatorPatience, Relief: reliefPatience, Isolation: isolationPatience, Hang: hangPatience, Login: loginPatience,
-			Mount: mountPatience,
+		Timeouts: Timeouts{
+			Operator: operatorTimeout, Switchover: switchoverTimeout, Isolation: isolationTimeout, Hang: hangTimeout, Login: loginTimeout,
+			Mount: mountTimeout,
 		},
 		PeerAddress: func(peer string) string {
 			return net.JoinHostPort(naming.InstanceHost(namespace, cluster, peer), strconv.Itoa(naming.PortManager))

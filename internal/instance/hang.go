@@ -17,8 +17,8 @@ const (
 	noAnswer = "mysqld does not answer"
 	// semaphoreWait is what it says whose storage engine stands still.
 	semaphoreWait = "a thread of the storage engine waits for a semaphore for minutes"
-	// commitHangs is how long commits make no progress until that is told: an acknowledgement may be on its way.
-	commitHangs = time.Second
+	// commitHangThreshold is how long commits make no progress until that is told: an acknowledgement may be on its way.
+	commitHangThreshold = time.Second
 )
 
 // hang returns what hangs, first what others wait the least for; nil when nothing does.
@@ -43,26 +43,26 @@ func (m *Manager) hang() *wire.Hang {
 
 func (m *Manager) commitHang() *wire.Hang {
 	found, lasts := m.commits.stall.Last(), time.Since(m.commits.since)
-	if !m.commitsWait() || found == nil || found.hangs == "" || lasts < commitHangs || m.memory.Shut() { // then they go on as soon as somebody is left out
+	if !m.commitsWait() || found == nil || found.hangs == "" || lasts < commitHangThreshold || m.memory.ConnectionsBlocked() { // then they go on as soon as somebody is left out
 		return nil
 	}
 	return &wire.Hang{Kind: wire.HangKind_HANG_KIND_COMMIT, Milliseconds: milliseconds(lasts), Why: found.hangs}
 }
 
 func (m *Manager) diskHang() *wire.Hang {
-	lasts, why := m.volume.Trouble()
+	lasts, why := m.volume.Fault()
 	if lasts == 0 {
 		return nil
 	}
 	return &wire.Hang{Kind: wire.HangKind_HANG_KIND_DISK, Milliseconds: milliseconds(lasts), Why: why, Full: m.volume.Full()}
 }
 
-// silentAfter is how long the loop may be without a pass until somebody else tells of the disk.
-const silentAfter = 2 * time.Second
+// loopBlockedAfter is how long the loop may be without a pass until somebody else tells of the disk.
+const loopBlockedAfter = 2 * time.Second
 
-// tellOfDisk tells that the disk hangs while the loop cannot: an order that arrives then waits for the disk to store it, and the
+// reportDiskHangs tells that the disk hangs while the loop cannot: an order that arrives then waits for the disk to store it, and the
 // loop waits for the order. What was told last would stand, and say for ever that it hangs for a moment only.
-func (m *Manager) tellOfDisk(ctx context.Context) {
+func (m *Manager) reportDiskHangs(ctx context.Context) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
@@ -71,7 +71,7 @@ func (m *Manager) tellOfDisk(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		if h := m.diskHang(); h != nil && time.Since(m.LastPass()) > silentAfter {
+		if h := m.diskHang(); h != nil && time.Since(m.LastPass()) > loopBlockedAfter {
 			m.hub.Amend(func(s *wire.Snapshot) { s.Hang = h })
 		}
 	}

@@ -33,7 +33,7 @@ func TestAStalledDiskIsToldWhileTheLoopWaits(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var tasks sync.WaitGroup
 	tasks.Go(func() { m.volume.Run(ctx) })
-	tasks.Go(func() { m.tellOfDisk(ctx) })
+	tasks.Go(func() { m.reportDiskHangs(ctx) })
 	lasted := int64(0)
 	for range 2 {
 		_, changed := m.hub.Latest()
@@ -69,7 +69,7 @@ func TestAServerThatFreezesInThePassIsSilentSinceThen(t *testing.T) {
 	defer func() { _ = db.Close() }() // it never had a connection
 	m := &Manager{log: logr.Discard(), state: state{server: &mysqld.Server{DB: db}, answering: true, served: true}}
 	var asked time.Time
-	m.whileItAnswers(t.Context(),
+	m.runWhileAnswering(t.Context(),
 		func() {},
 		func() { asked = time.Now(); _, _ = db.BinlogFile(t.Context()) }, // as a chore that has no use for the error
 		func() { t.Error("a server that is silent is asked something else") },

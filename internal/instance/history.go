@@ -10,18 +10,18 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// history is what a primary's server had executed when it was looked at last.
-type history struct {
-	of   *mysqld.Server
-	last mysql.Status
+// gtidHistory is what a primary's server had executed when it was looked at last.
+type gtidHistory struct {
+	server *mysqld.Server
+	last   mysql.Status
 }
 
 // rewritten says what a person has done to the GTIDs of a primary since; empty: nothing. Loading a dump does it: the transactions that the dump
 // names are nowhere in a binlog, and so no replica gets them. Nothing said so until a replica restarted, and writes hung.
-func (h *history) rewritten(server *mysqld.Server, role wire.Role, now mysql.Status) string {
+func (h *gtidHistory) rewritten(server *mysqld.Server, role wire.Role, now mysql.Status) string {
 	before := h.last
-	same := h.of == server && role == wire.Role_ROLE_PRIMARY
-	h.of, h.last = server, now
+	same := h.server == server && role == wire.Role_ROLE_PRIMARY
+	h.server, h.last = server, now
 	switch {
 	case !same:
 		return ""

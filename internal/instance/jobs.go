@@ -46,7 +46,7 @@ func (m *Manager) startJob(ctx context.Context, j *job) {
 		defer cancel()
 		j.server, j.err = j.work(ctx, j)
 		close(j.finished)
-		m.poke()
+		m.wakeLoop()
 	}()
 }
 
@@ -59,43 +59,43 @@ func (m *Manager) jobStep(ctx context.Context) bool {
 	case j == nil:
 		return false
 	case !started:
-		m.become(j.phase, "")
-		m.giveUpData()
+		m.setPhase(j.phase, "")
+		m.discardServer()
 		j.prepared, m.prepared = m.prepared, nil
 		m.startJob(ctx, j)
 		return true
 	}
 	select {
 	case <-j.finished:
-		m.endJob(j)
+		m.finishJob(j)
 		return false
 	default:
-		m.become(j.phase, "")
+		m.setPhase(j.phase, "")
 		return true
 	}
 }
 
-// giveUpData ends the server whose data an order has replaced.
-func (m *Manager) giveUpData() {
-	m.fence, m.offline, m.compared, m.judged = "", nil, nil, judgement{}
-	m.failed, m.skipped, m.review = gtid.Set{}, nil, nil
+// discardServer ends the server whose data an order has replaced.
+func (m *Manager) discardServer() {
+	m.fence, m.offline, m.lastComparison, m.rewindCheck = "", nil, nil, rewindCheck{}
+	m.failed, m.skipCheck, m.errantCheck = gtid.Set{}, nil, nil
 	if m.server == nil {
 		return
 	}
 	if err := m.server.Kill(); err != nil {
 		m.log.Error(err, "Killing mysqld")
 	}
-	m.forget()
+	m.releaseServer()
 }
 
-func (m *Manager) endJob(j *job) {
+func (m *Manager) finishJob(j *job) {
 	m.inbox.mu.Lock()
 	m.inbox.job = nil
 	m.inbox.mu.Unlock()
 	m.attached, m.notBefore, m.recovery = false, time.Time{}, nil
 	if j.err == nil {
 		if j.server != nil {
-			m.take(j.server)
+			m.adoptServer(j.server)
 		}
 		return
 	}
@@ -116,12 +116,12 @@ func (m *Manager) initialize(order *wire.InitializeOrder) work {
 		if err := bootstrap.Initialize(ctx, m.launcher, order.GetDatabase(), order.GetOwner()); err != nil {
 			return nil, err
 		}
-		return nil, m.complete("")
+		return nil, m.markInitialized("")
 	}
 }
 
-// complete says that the datadir is complete: from here on it is never removed without an order that names it.
-func (m *Manager) complete(base string) error {
+// markInitialized says that the datadir is complete: from here on it is never removed without an order that names it.
+func (m *Manager) markInitialized(base string) error {
 	return m.store.Update(func(r marker.Record) (marker.Record, error) {
 		r.Initialized, r.Base, r.BootID, r.Clean = true, &base, m.cfg.BootID, false
 		r.Series = m.launcher.Version.Series()
@@ -132,26 +132,26 @@ func (m *Manager) complete(base string) error {
 // clone receives the donor's data, starts it closed and makes it this instance's own.
 func (m *Manager) clone(order *wire.CloneOrder, id mysqld.Identity) work {
 	return func(ctx context.Context, j *job) (*mysqld.Server, error) {
-		scratch, err := m.scratch(ctx, j)
+		scratch, err := m.startScratch(ctx, j)
 		if err != nil {
 			return nil, err
 		}
-		if err := m.receive(ctx, j, scratch, order); err != nil {
+		if err := m.receiveClone(ctx, j, scratch, order); err != nil {
 			return nil, errors.Join(fmt.Errorf("clone from %s: %w", order.GetDonor(), err), bootstrap.Discard(scratch))
 		}
 		s, err := m.launcher.Start(id)
 		if err != nil {
 			return nil, err
 		}
-		if err := m.settleClone(ctx, s); err != nil {
+		if err := m.finishClone(ctx, s); err != nil {
 			return nil, errors.Join(err, s.Kill(), s.DB.Close())
 		}
 		return s, nil
 	}
 }
 
-// scratch starts the throw-away server, on the datadir that was made ready or on one that is made now.
-func (m *Manager) scratch(ctx context.Context, j *job) (*mysqld.Server, error) {
+// startScratch starts the throw-away server, on the datadir that was made ready or on one that is made now.
+func (m *Manager) startScratch(ctx context.Context, j *job) (*mysqld.Server, error) {
 	if err := m.removeData(); err != nil {
 		return nil, err
 	}
@@ -163,32 +163,32 @@ func (m *Manager) scratch(ctx context.Context, j *job) (*mysqld.Server, error) {
 	return bootstrap.StartScratch(ctx, m.launcher)
 }
 
-// receive borrows the donor for as long as the clone takes. A donor that gives up ends it.
-func (m *Manager) receive(ctx context.Context, j *job, scratch *mysqld.Server, order *wire.CloneOrder) error {
+// receiveClone borrows the donor for as long as the clone takes. A donor that gives up ends it.
+func (m *Manager) receiveClone(ctx context.Context, j *job, scratch *mysqld.Server, order *wire.CloneOrder) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	loan, err := m.peers.Borrow(ctx, order.GetDonor())
+	lease, err := m.peers.LeaseDonor(ctx, order.GetDonor())
 	if err != nil {
 		return err
 	}
-	defer loan.Release()
+	defer lease.Release()
 	go func() {
 		select {
-		case <-loan.Lost:
+		case <-lease.Lost:
 			cancel()
 		case <-ctx.Done():
 		}
 	}()
-	source := bootstrap.Source{Host: order.GetDonorHost(), Port: int(order.GetDonorPort()), Settings: loan.Settings}
+	source := bootstrap.Source{Host: order.GetDonorHost(), Port: int(order.GetDonorPort()), Settings: lease.Settings}
 	return bootstrap.Clone(ctx, m.launcher, scratch, source, func(p mysql.CloneProgress) {
 		j.progress.Store(&p)
-		m.poke()
+		m.wakeLoop()
 	})
 }
 
-// settleClone removes what the copy inherited of the donor's role, and notes the set that only InnoDB's table knows:
+// finishClone removes what the copy inherited of the donor's role, and notes the set that only InnoDB's table knows:
 // a clone has no binlog of its past (F12).
-func (m *Manager) settleClone(ctx context.Context, s *mysqld.Server) error {
+func (m *Manager) finishClone(ctx context.Context, s *mysqld.Server) error {
 	if err := s.Await(ctx); err != nil {
 		return fmt.Errorf("start the cloned datadir: %w", err)
 	}
@@ -201,5 +201,5 @@ func (m *Manager) settleClone(ctx context.Context, s *mysqld.Server) error {
 			return err
 		}
 	}
-	return m.complete(status.Executed.String())
+	return m.markInitialized(status.Executed.String())
 }

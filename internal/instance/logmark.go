@@ -10,20 +10,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 )
 
-// marksEvery is how often it is looked whether the binlog was rotated. A mark that is late only makes a scan longer.
-const marksEvery = 10 * time.Second
+// logMarkInterval is how often it is looked whether the binlog was rotated. A mark that is late only makes a scan longer.
+const logMarkInterval = 10 * time.Second
 
-// logsSeen is a rotation that is not marked yet.
-type logsSeen struct {
-	at   time.Time
-	file string   // the current binlog file
-	open gtid.Set // what was not complete when file was first seen as the current one
+// logRotation is a rotation that is not marked yet.
+type logRotation struct {
+	at         time.Time
+	file       string   // the current binlog file
+	incomplete gtid.Set // what was not complete when file was first seen as the current one
 }
 
 // markLogs moves the point from which a scan must read, once everything in the files before the current one is
 // complete. A commit may wait for its acknowledgement over rotations, and only what was complete is remembered.
 func (m *Manager) markLogs(ctx context.Context) {
-	if time.Since(m.logs.at) < marksEvery {
+	if time.Since(m.logs.at) < logMarkInterval {
 		return
 	}
 	m.logs.at = time.Now()
@@ -37,16 +37,16 @@ func (m *Manager) markLogs(ctx context.Context) {
 		return
 	}
 	if file != m.logs.file {
-		m.logs.file, m.logs.open = file, st.Owned
+		m.logs.file, m.logs.incomplete = file, st.Owned
 	}
 	// What is neither owned nor executed any more was rolled back, and will never come (M3).
-	m.logs.open = m.logs.open.Intersect(st.Owned)
+	m.logs.incomplete = m.logs.incomplete.Intersect(st.Owned)
 	rec, _ := m.store.Get()
-	if !m.logs.open.IsEmpty() || rec.Logs != nil && rec.Logs.File == file {
+	if !m.logs.incomplete.IsEmpty() || rec.Logs != nil && rec.Logs.File == file {
 		return
 	}
 	done := beyondBase(rec, st.Executed)
-	if len(done) > maxMark {
+	if len(done) > maxMarkSize {
 		return
 	}
 	err = m.store.Update(func(r marker.Record) (marker.Record, error) {
@@ -58,8 +58,8 @@ func (m *Manager) markLogs(ctx context.Context) {
 	}
 }
 
-// maxMark leaves room in the marker for orders. With a set of thousands of servers the marks filled it, and the order that was to make the instance primary did not fit.
-const maxMark = 64 << 10
+// maxMarkSize leaves room in the marker for orders. With a set of thousands of servers the marks filled it, and the order that was to make the instance primary did not fit.
+const maxMarkSize = 64 << 10
 
 // beyondBase writes what is not in the base set, which is stored already and cannot be forgotten.
 func beyondBase(rec marker.Record, executed gtid.Set) string {

@@ -37,13 +37,13 @@ import (
 )
 
 const (
-	// passEvery is how often the loop goes round when nothing wakes it: mysqld tells of no changes by itself.
-	passEvery = 200 * time.Millisecond
-	// eagerEvery is the same shortly after an order. Clients may be waiting for it, and it takes several instances, each of
+	// passInterval is how often the loop goes round when nothing wakes it: mysqld tells of no changes by itself.
+	passInterval = 200 * time.Millisecond
+	// fastPassInterval is the same shortly after an order. Clients may be waiting for it, and it takes several instances, each of
 	// which waits for something that it sees of the others.
-	eagerEvery = 20 * time.Millisecond
-	// eagerFor is how long that lasts.
-	eagerFor = 2 * time.Second
+	fastPassInterval = 20 * time.Millisecond
+	// fastPassDuration is how long that lasts.
+	fastPassDuration = 2 * time.Second
 )
 
 // versionTimeout bounds the question for mysqld's version, which may have to be read from a slow disk first. It is
@@ -52,35 +52,35 @@ const versionTimeout = 5 * time.Second
 
 // Manager runs one instance.
 type Manager struct {
-	cfg      Config
-	log      logr.Logger
-	id       string
-	lock     *os.File // kept open: nobody else uses the volume
-	unsynced error    // why something that mysqld had written is not on the disk, and never will be
-	store    *marker.Store
-	launcher *mysqld.Launcher
-	certs    *certs.Loader
-	accounts *accounts.Syncer
-	settings *settings.Guard
-	peers    *peers.Client
-	hosts    *hosts.Book
-	hub      *server.Hub
-	volume   *volume.Watch
-	wake     chan struct{}
-	lastPass atomic.Int64
-	nudging  atomic.Int32 // for commits that wait
-	evicting atomic.Int32 // for what a replica that was left out has open; that one may never be acknowledged, and the other must go out then
-	filling  atomic.Bool
-	tasks    sync.WaitGroup // joined before Run returns
+	cfg           Config
+	log           logr.Logger
+	id            string
+	lock          *os.File // kept open: nobody else uses the volume
+	syncErr       error    // why something that mysqld had written is not on the disk, and never will be
+	store         *marker.Store
+	launcher      *mysqld.Launcher
+	certs         *certs.Loader
+	accounts      *accounts.Syncer
+	settings      *settings.Guard
+	peers         *peers.Client
+	hosts         *hosts.Book
+	hub           *server.Hub
+	volume        *volume.Watch
+	wake          chan struct{}
+	lastPass      atomic.Int64
+	noOpsInFlight atomic.Int32 // for commits that wait
+	evictionNoOps atomic.Int32 // for what a replica that was left out has open; that one may never be acknowledged, and the other must go out then
+	injecting     atomic.Bool
+	tasks         sync.WaitGroup // joined before Run returns
 
 	// quarantine says why nothing may be touched; set once, by New.
 	quarantine string
 	// unusable says why mysqld cannot be run; nil once it has told its version.
 	unusable atomic.Pointer[string]
 
-	inbox inbox
-	board board
-	state // owned by the loop
+	inbox     inbox
+	published published
+	state     // owned by the loop
 }
 
 // inbox is what other goroutines leave for the loop.
@@ -95,10 +95,10 @@ type inbox struct {
 	// ordered is when the last role was ordered.
 	ordered time.Time
 	job     *job
-	lend    *lending
+	lease   *donorLease
 	stop    bool
-	// spent are GTIDs that a replica has used up for nothing.
-	spent gtid.Set
+	// noOpGTIDs are GTIDs that a replica has used up for nothing.
+	noOpGTIDs gtid.Set
 	// started tells that mysqld runs, or is about to.
 	started bool
 	// db is the server that answers; nil while none does.
@@ -112,39 +112,39 @@ type passwords struct {
 
 // state belongs to the loop.
 type state struct {
-	passwords passwords      // of the order that this pass goes by
-	server    *mysqld.Server // started, and not known to have ended
-	answering bool
-	served    bool // it has answered once
-	measures  bool // it measures how long commits wait
-	status    mysql.Status
-	memory    *role.Memory
-	history   history
-	phase     wire.State
-	why       string
-	told      string        // the why that was logged last
-	applied   *marker.Order // what is in effect in this process
-	sourceHad *gtid.Set     // what the source had when the receiver connected, while not intact
+	passwords     passwords      // of the order that this pass goes by
+	server        *mysqld.Server // started, and not known to have ended
+	answering     bool
+	served        bool // it has answered once
+	measuresWaits bool // it measures how long commits wait
+	status        mysql.Status
+	memory        *role.Memory
+	history       gtidHistory
+	phase         wire.State
+	why           string
+	loggedWhy     string        // the why that was logged last
+	applied       *marker.Order // what is in effect in this process
+	catchUpTarget *gtid.Set     // what the source had when the receiver connected, while not intact
 	// receiverLost is since when the receiver has not been connected; zero while it is.
 	receiverLost time.Time
-	connecting   attempt // to the source that it is to have; zero while it does not try
-	attached     bool    // was attached once in the life of this manager
+	connecting   connectAttempt // to the source that it is to have; zero while it does not try
+	attached     bool           // was attached once in the life of this manager
 	fence        string
 	backoff      supervisor.Backoff
-	// askVersion is when mysqld is asked for its version again, while it has not told it.
-	askVersion     time.Time
+	// versionRetryAt is when mysqld is asked for its version again, while it has not told it.
+	versionRetryAt time.Time
 	versionBackoff supervisor.Backoff
 	notBefore      time.Time
 	offline        *offlineScan
-	compared       *role.Comparison
-	judged         judgement
-	review         *review // of what the source lacks
-	telling        poll.Async[error]
+	lastComparison *role.Comparison
+	rewindCheck    rewindCheck
+	errantCheck    *noOpCheck // of what the source lacks
+	noOpReport     poll.Async[error]
 	// failed is where the applier stopped, until it is known how it got beyond that.
-	failed        gtid.Set
-	skipped       *review
-	rewinding     *rewinding
-	cutFailsSince time.Time // since when each cut has failed; zero: the last one did not
+	failed               gtid.Set
+	skipCheck            *noOpCheck
+	rewinding            *rewinding
+	truncateFailingSince time.Time // since when each cut has failed; zero: the last one did not
 	// downSince is since when no server answers; zero while one does.
 	downSince time.Time
 	// upSince is since when the server answers.
@@ -158,17 +158,17 @@ type state struct {
 	outOfMemoryAt time.Time
 	// whyDown says why no server runs, until the next attempt to start one.
 	whyDown string
-	commits waiting
-	// nudgedFor is the newest connection of a replica when commits were looked after last.
-	nudgedFor uint64
-	// echoes are yet to be sent; the last was at echoed.
-	echoes    int
-	echoed    time.Time
-	isolation isolation
-	logs      logsSeen
-	prepared  *preparation
-	peersAsk  time.Time
-	warmed    time.Time
+	commits commitWait
+	// lastDumpThread is the newest connection of a replica when commits were looked after last.
+	lastDumpThread uint64
+	// gapProbesLeft are yet to be sent; the last was at echoed.
+	gapProbesLeft int
+	lastGapProbe  time.Time
+	isolation     isolation
+	logs          logRotation
+	prepared      *preparation
+	peersAskedAt  time.Time
+	warmed        time.Time
 }
 
 // New opens the marker and decides whether anything may be touched.
@@ -183,7 +183,7 @@ func New(ctx context.Context, cfg Config, sup *supervisor.Supervisor) (*Manager,
 			Namespace: cfg.Namespace, Cluster: cfg.Cluster, Role: naming.IdentityInstance, Instance: cfg.Instance,
 		}, cfg.Log),
 	}
-	m.accounts = &accounts.Syncer{Paths: cfg.Paths, MountDelay: cfg.Patience.Mount, Tasks: &m.tasks, Log: cfg.Log}
+	m.accounts = &accounts.Syncer{Paths: cfg.Paths, MountDelay: cfg.Timeouts.Mount, Tasks: &m.tasks, Log: cfg.Log}
 	m.settings = &settings.Guard{Tasks: &m.tasks, Log: cfg.Log}
 	m.downSince, m.volume = time.Now(), volume.New(cfg.Paths.Probe())
 	var err error
@@ -191,7 +191,7 @@ func New(ctx context.Context, cfg Config, sup *supervisor.Supervisor) (*Manager,
 		cfg.Log.Error(err, "mysqld asks DNS for the other instances")
 	}
 	m.peers = &peers.Client{Self: cfg.Instance, Address: cfg.PeerAddress, TLS: m.certs.ClientTLS, Hosts: m.hosts}
-	m.beat()
+	m.heartbeat()
 	if _, err := m.certs.Load(); err != nil {
 		return nil, err
 	}
@@ -224,7 +224,7 @@ func (m *Manager) findVersion(ctx context.Context) {
 	if err != nil {
 		why := err.Error()
 		m.unusable.Store(&why)
-		m.askVersion = time.Now().Add(m.versionBackoff.After(time.Since(begun)))
+		m.versionRetryAt = time.Now().Add(m.versionBackoff.After(time.Since(begun)))
 		return
 	}
 	m.unusable.Store(nil)
@@ -243,8 +243,8 @@ func (m *Manager) checkSeries(v version.MySQL) error {
 	return fmt.Errorf("the data is of MySQL %s and the image holds %s: %s to that series", rec.Series, v, naming.AdviceSeriesBack)
 }
 
-// barred says why no order can be for this instance; empty when one can.
-func (m *Manager) barred() string {
+// quarantineReason says why no order can be for this instance; empty when one can.
+func (m *Manager) quarantineReason() string {
 	if m.quarantine != "" {
 		return m.quarantine
 	}
@@ -270,7 +270,7 @@ func (m *Manager) openMarker() error {
 	if !found { // the official image fills the root of a volume
 		hasData = hasData || layout.Exists(filepath.Join(m.cfg.Paths.Data, "ibdata1"))
 	}
-	if m.quarantine = doubts(found, rec.Initialized, hasData); m.quarantine != "" {
+	if m.quarantine = datadirMismatch(found, rec.Initialized, hasData); m.quarantine != "" {
 		return nil
 	}
 	return m.removeLeftovers()
@@ -278,8 +278,8 @@ func (m *Manager) openMarker() error {
 
 const noDatadir = "the marker speaks of a datadir that is not there"
 
-// doubts tells why marker and datadir do not belong together; empty when they do.
-func doubts(found, initialized, hasData bool) string {
+// datadirMismatch tells why marker and datadir do not belong together; empty when they do.
+func datadirMismatch(found, initialized, hasData bool) string {
 	switch {
 	case !found && hasData:
 		return "the volume holds a datadir and no marker: it is not known whose it is"
@@ -303,24 +303,24 @@ func (m *Manager) Run(ctx context.Context) error {
 	m.log.Info("Starting instance manager", naming.LogInstance, m.cfg.Instance, "mysqld", m.launcher.Version.String(),
 		"manager", m.cfg.Version)
 	m.tasks.Go(func() { m.volume.Run(services) })
-	m.tasks.Go(func() { m.tellOfDisk(services) })
-	next := time.NewTimer(passEvery)
+	m.tasks.Go(func() { m.reportDiskHangs(services) })
+	next := time.NewTimer(passInterval)
 	defer next.Stop()
 	quit := ctx.Done()
 	for {
 		if m.pass(services) {
 			return m.closeStore()
 		}
-		m.beat()
+		m.heartbeat()
 		next.Reset(m.untilNext())
 		select {
 		case <-quit:
 			quit = nil
 			m.requestStop()
 		case err := <-failed:
-			return errors.Join(err, m.abandon(), m.closeStore())
+			return errors.Join(err, m.killServer(), m.closeStore())
 		case <-m.wake:
-		case <-m.ended():
+		case <-m.serverExited():
 		case <-next.C:
 		}
 	}
@@ -330,10 +330,10 @@ func (m *Manager) Run(ctx context.Context) error {
 func (m *Manager) untilNext() time.Duration {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
-	if time.Since(m.inbox.ordered) < eagerFor {
-		return eagerEvery
+	if time.Since(m.inbox.ordered) < fastPassDuration {
+		return fastPassInterval
 	}
-	return passEvery
+	return passInterval
 }
 
 func (m *Manager) closeStore() error {
@@ -343,20 +343,20 @@ func (m *Manager) closeStore() error {
 	return m.store.Close()
 }
 
-func (m *Manager) beat() { m.lastPass.Store(time.Now().UnixNano()) }
+func (m *Manager) heartbeat() { m.lastPass.Store(time.Now().UnixNano()) }
 
 // LastPass returns when the loop last went round.
 func (m *Manager) LastPass() time.Time { return time.Unix(0, m.lastPass.Load()) }
 
-// ended is closed when mysqld has ended: the loop wakes at once, since others decide by it.
-func (m *Manager) ended() <-chan struct{} {
+// serverExited is closed when mysqld has ended: the loop wakes at once, since others decide by it.
+func (m *Manager) serverExited() <-chan struct{} {
 	if m.server == nil {
 		return nil
 	}
-	return m.server.Ended()
+	return m.server.Exited()
 }
 
-func (m *Manager) poke() {
+func (m *Manager) wakeLoop() {
 	select {
 	case m.wake <- struct{}{}:
 	default:
@@ -373,8 +373,8 @@ func (m *Manager) requestStop() {
 	}
 }
 
-// abandon kills mysqld: the manager cannot go on, and a mysqld without it must not.
-func (m *Manager) abandon() error {
+// killServer kills mysqld: the manager cannot go on, and a mysqld without it must not.
+func (m *Manager) killServer() error {
 	if m.server == nil {
 		return nil
 	}

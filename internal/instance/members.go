@@ -16,8 +16,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// peersEvery is how often the same is asked of the peers again.
-const peersEvery = poll.Interval
+// peerPollInterval is how often the same is asked of the peers again.
+const peerPollInterval = poll.Interval
 
 // replies are what the others on a list answered, nil for one that did not.
 type replies map[marker.Member]*wire.AskReply
@@ -32,7 +32,7 @@ func (m *Manager) askAll(ctx context.Context, members []marker.Member) replies {
 			continue
 		}
 		wg.Go(func() {
-			reply, err := m.peers.Raw(ctx, member.Name)
+			reply, err := m.peers.AskRaw(ctx, member.Name)
 			if err != nil {
 				reply = nil
 			}
@@ -45,28 +45,28 @@ func (m *Manager) askAll(ctx context.Context, members []marker.Member) replies {
 	return all
 }
 
-// heardLaterEpoch names an instance that has heard of a later epoch, in the stored list or not; empty when none that answers has. A primary that was alone in its
+// laterEpochWitness names an instance that has heard of a later epoch, in the stored list or not; empty when none that answers has. A primary that was alone in its
 // list came back after a person had made another one the primary, accepting the loss of it; there was nobody to ask, and it opened beside that one.
-func (m *Manager) heardLaterEpoch(ctx context.Context, rec marker.Record) string {
-	return m.whoHeard(ctx, rec, func(*wire.Marker) bool { return true })
+func (m *Manager) laterEpochWitness(ctx context.Context, rec marker.Record) string {
+	return m.findWitness(ctx, rec, func(*wire.Marker) bool { return true })
 }
 
-// heardOtherPrimary names an instance that knows another primary of a later epoch. An epoch that has only begun may end with this one.
-func (m *Manager) heardOtherPrimary(ctx context.Context, rec marker.Record) string {
-	return m.whoHeard(ctx, rec, func(theirs *wire.Marker) bool {
+// otherPrimaryWitness names an instance that knows another primary of a later epoch. An epoch that has only begun may end with this one.
+func (m *Manager) otherPrimaryWitness(ctx context.Context, rec marker.Record) string {
+	return m.findWitness(ctx, rec, func(theirs *wire.Marker) bool {
 		return theirs.GetPrimary() != "" && theirs.GetPrimary() != m.cfg.Instance
 	})
 }
 
-// whoHeard names an instance that has heard of a later epoch, and of something in it.
-func (m *Manager) whoHeard(ctx context.Context, rec marker.Record, of func(*wire.Marker) bool) string {
+// findWitness names an instance that has heard of a later epoch, and of something in it.
+func (m *Manager) findWitness(ctx context.Context, rec marker.Record, of func(*wire.Marker) bool) string {
 	all := make([]marker.Member, naming.MaxInstances)
 	for ordinal := range all {
 		all[ordinal].Name = naming.Instance(m.cfg.Cluster, ordinal)
 	}
-	said := m.askAll(ctx, all)
+	snapshot := m.askAll(ctx, all)
 	for _, other := range all { // in this order: the status must not change from one look to the next
-		if theirs := said[other].GetMarker(); theirs.GetClusterUid() == rec.ClusterUID && theirs.GetEpoch() > rec.Order.Epoch && of(theirs) {
+		if theirs := snapshot[other].GetMarker(); theirs.GetClusterUid() == rec.ClusterUID && theirs.GetEpoch() > rec.Order.Epoch && of(theirs) {
 			return other.Name
 		}
 	}
@@ -89,10 +89,10 @@ func (r replies) objections(against func(marker.Member, *wire.AskReply) string) 
 	return strings.Join(out, "; ")
 }
 
-// refuse says who does not confirm that this instance is still the primary; empty when all do.
-func (r replies) refuse(rec marker.Record) string {
+// unconfirmed says who does not confirm that this instance is still the primary; empty when all do.
+func (r replies) unconfirmed(rec marker.Record) string {
 	return r.objections(func(member marker.Member, reply *wire.AskReply) string {
-		return confirms(rec, member, reply.GetMarker())
+		return whyUnconfirmed(rec, member, reply.GetMarker())
 	})
 }
 
@@ -122,8 +122,8 @@ func (r replies) lacking(set gtid.Set) []string {
 	return out
 }
 
-// hold tells that every member of the stored list but this instance answered, and holds all of the set.
-func (r replies) hold(rec marker.Record, self string, set gtid.Set) bool {
+// allHold tells that every member of the stored list but this instance answered, and holds all of the set.
+func (r replies) allHold(rec marker.Record, self string, set gtid.Set) bool {
 	all := !slices.ContainsFunc(rec.Order.Members, func(m marker.Member) bool {
 		_, asked := r[m]
 		return m.Name != self && !asked
@@ -131,9 +131,9 @@ func (r replies) hold(rec marker.Record, self string, set gtid.Set) bool {
 	return all && r.missing(rec) == "" && len(r.lacking(set)) == 0
 }
 
-// confirms tells why what a peer has stored does not confirm that this instance is still the primary; empty when it
+// whyUnconfirmed tells why what a peer has stored does not confirm that this instance is still the primary; empty when it
 // does. An instance that has stored nothing confirms nothing.
-func confirms(rec marker.Record, member marker.Member, peer *wire.Marker) string {
+func whyUnconfirmed(rec marker.Record, member marker.Member, peer *wire.Marker) string {
 	switch {
 	case peer == nil || peer.GetEpoch() == 0:
 		return "has stored no order"

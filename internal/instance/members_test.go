@@ -37,18 +37,18 @@ func TestWhatTheMembersSay(t *testing.T) {
 			all := replies{{Name: "c-1", Incarnation: "i"}: c.change(good()), {Name: "c-2", Incarnation: "i"}: good()}
 			listed := rec
 			listed.Order.Members = []marker.Member{{Name: "c-0", Incarnation: "i"}, {Name: "c-1", Incarnation: "i"}, {Name: "c-2", Incarnation: "i"}}
-			if got, want := all.hold(listed, "c-0", gtid.MustParse(uuid+":1-7")), c.missing == "" && !c.lacks; got != want {
+			if got, want := all.allHold(listed, "c-0", gtid.MustParse(uuid+":1-7")), c.missing == "" && !c.lacks; got != want {
 				t.Errorf("hold() = %v, want %v", got, want)
 			}
 			listed.Order.Members = append(listed.Order.Members, marker.Member{Name: "c-3", Incarnation: "i"})
-			if all.hold(listed, "c-0", gtid.Set{}) {
+			if all.allHold(listed, "c-0", gtid.Set{}) {
 				t.Error("a member that was not asked holds everything")
 			}
 			if got := all.lacking(gtid.MustParse(uuid + ":1-7")); slices.Equal(got, []string{"c-1"}) != c.lacks || len(got) > 1 {
 				t.Errorf("without() = %q, and c-1 lacks something: %v", got, c.lacks)
 			}
 			for what, got := range map[string][2]string{
-				"refuse": {all.refuse(rec), c.refuse}, "missing": {all.missing(rec), c.missing},
+				"refuse": {all.unconfirmed(rec), c.refuse}, "missing": {all.missing(rec), c.missing},
 			} {
 				if got[0] != got[1] {
 					t.Errorf("%s() = %q, want %q", what, got[0], got[1])

@@ -22,12 +22,12 @@ import (
 
 // offlineScan is what the files of a stopped server hold.
 type offlineScan struct {
-	finished ending
-	started  time.Time
-	told     bool // the loop has published it once
-	// failing is when the first of the scans ended that ended with errors, one after the other up to this one; zero:
+	finished  doneChan
+	started   time.Time
+	published bool // the loop has published it once
+	// failingSince is when the first of the scans ended that ended with errors, one after the other up to this one; zero:
 	// this is the first.
-	failing time.Time
+	failingSince time.Time
 	// Valid once finished is closed.
 	ended       time.Time
 	binlog      gtid.Set  // all that the binlogs speak of
@@ -49,28 +49,28 @@ func startScan(p layout.Paths, rec marker.Record, finished func()) *offlineScan 
 	return s
 }
 
-// rescanEvery is how often a scan that ended with an error is made again: the volume may come back.
-const rescanEvery = 10 * time.Second
+// rescanInterval is how often a scan that ended with an error is made again: the volume may come back.
+const rescanInterval = 10 * time.Second
 
 // scan keeps the scan of a server that does not run.
 func (m *Manager) scan(rec marker.Record) {
 	before := m.offline
-	if before != nil && !before.again(time.Now()) {
+	if before != nil && !before.retryDue(time.Now()) {
 		return
 	}
-	m.offline = startScan(m.cfg.Paths, rec, m.poke)
+	m.offline = startScan(m.cfg.Paths, rec, m.wakeLoop)
 	if before != nil {
-		m.offline.failing = before.failing
-		if before.failing.IsZero() {
-			m.offline.failing = before.ended
+		m.offline.failingSince = before.failingSince
+		if before.failingSince.IsZero() {
+			m.offline.failingSince = before.ended
 		}
 	}
 }
 
-// again tells that a scan ended with an error, and the pause after it is over. The pause counts from its end: counted from its
+// retryDue tells that a scan ended with an error, and the pause after it is over. The pause counts from its end: counted from its
 // start, a scan that took longer than that was made again before anybody had read its result, and the instance never started.
-func (s *offlineScan) again(now time.Time) bool {
-	return s.finished.done() && s.err != nil && now.Sub(s.ended) >= rescanEvery
+func (s *offlineScan) retryDue(now time.Time) bool {
+	return s.finished.done() && s.err != nil && now.Sub(s.ended) >= rescanInterval
 }
 
 // damaged tells that the files cannot be read to their end. mysqld may cut there what others count on, and nobody would notice.
@@ -78,23 +78,23 @@ func (s *offlineScan) damaged() bool {
 	return s != nil && s.finished.done() && s.err != nil && !errors.Is(s.err, binlog.ErrEncrypted)
 }
 
-// readPatience is how long logs may not be readable before mysqld is started all the same: it may not need the file that has a
+// unreadableLogsTimeout is how long logs may not be readable before mysqld is started all the same: it may not need the file that has a
 // bad block, and nobody else gets the instance back.
-const readPatience = time.Minute
+const unreadableLogsTimeout = time.Minute
 
-// onlyForServer tells that a finished scan ended with an error that waiting does not help against: mysqld must see for itself.
-func (s *offlineScan) onlyForServer() bool {
+// failedPermanently tells that a finished scan ended with an error that waiting does not help against: mysqld must see for itself.
+func (s *offlineScan) failedPermanently() bool {
 	lasting := errors.Is(s.err, binlog.ErrEncrypted) || errors.Is(s.err, binlog.ErrDamaged)
-	return lasting || s.err != nil && !s.failing.IsZero() && s.ended.Sub(s.failing) >= readPatience
+	return lasting || s.err != nil && !s.failingSince.IsZero() && s.ended.Sub(s.failingSince) >= unreadableLogsTimeout
 }
 
 // awaitsVolume keeps an instance offline whose logs cannot be read now: the volume may come back. One that started at once had
 // promised nothing, and counted without what mysqld cut.
 func (m *Manager) awaitsVolume() bool {
-	if m.offline.err == nil || m.offline.onlyForServer() {
+	if m.offline.err == nil || m.offline.failedPermanently() {
 		return false
 	}
-	m.become(wire.State_STATE_OFFLINE, m.offline.err.Error())
+	m.setPhase(wire.State_STATE_OFFLINE, m.offline.err.Error())
 	return true
 }
 
@@ -102,7 +102,7 @@ func (m *Manager) awaitsVolume() bool {
 func (m *Manager) readLogs(rec marker.Record) bool {
 	m.scan(rec)
 	if !m.offline.finished.done() {
-		m.become(wire.State_STATE_OFFLINE, "reading what the logs hold")
+		m.setPhase(wire.State_STATE_OFFLINE, "reading what the logs hold")
 		return false
 	}
 	return true
@@ -119,19 +119,19 @@ func (s *offlineScan) why() string {
 	return "what the instance held before its binlogs is not known"
 }
 
-// promise adds what others may have been told of the relay logs to what they were told before.
-func (s *offlineScan) promise(before string) string {
+// addRelayGTIDs adds what others may have been told of the relay logs to what they were told before.
+func (s *offlineScan) addRelayGTIDs(before string) string {
 	if s == nil || !s.finished.done() {
 		return before
 	}
-	promised, _ := gtid.Parse(before) // it was written here
-	return promised.Union(s.received).String()
+	reported, _ := gtid.Parse(before) // it was written here
+	return reported.Union(s.received).String()
 }
 
-// ending is closed when what goes on beside the loop has ended.
-type ending chan struct{}
+// doneChan is closed when what goes on beside the loop has ended.
+type doneChan chan struct{}
 
-func (e ending) done() bool {
+func (e doneChan) done() bool {
 	select {
 	case <-e:
 		return true
@@ -145,7 +145,7 @@ func (s *offlineScan) read(p layout.Paths, rec marker.Record) {
 		return
 	}
 	relay, err := binlog.ScanRelay(p.RelayIndex())
-	if err != nil && (!rec.Led || !errors.Is(err, os.ErrNotExist)) { // a new primary was killed while it removed them: it needs none of them
+	if err != nil && (!rec.WasPrimary || !errors.Is(err, os.ErrNotExist)) { // a new primary was killed while it removed them: it needs none of them
 		s.err = err
 		return
 	}
@@ -183,12 +183,12 @@ func (s *offlineScan) readBinlogs(p layout.Paths, rec marker.Record) error {
 type recovery struct {
 	// binlog and substantial are as in offlineScan.
 	binlog, substantial gtid.Set
-	// fill are GTIDs that the server has forgotten; it runs with a new server_uuid already.
-	fill []string
+	// inject are GTIDs that the server has forgotten; it runs with a new server_uuid already.
+	inject []string
 }
 
-// maxFill bounds the empty transactions; more than that is no tail but a damage.
-const maxFill = 10000
+// maxEmptyTransactions bounds the empty transactions; more than that is no tail but a damage.
+const maxEmptyTransactions = 10000
 
 // recoverStep checks that the server knows every GTID its binlogs hold, and repairs it where that is possible. It
 // returns true once the server may take its role.
@@ -201,40 +201,40 @@ func (m *Manager) recoverStep(ctx context.Context) bool {
 	case missing.IsEmpty():
 		m.recovery = nil
 		return true
-	case m.recovery.fill != nil:
-		m.fill(ctx)
+	case m.recovery.inject != nil:
+		m.injectMissing(ctx)
 		return false
 	}
 	if lost := missing.Intersect(m.recovery.substantial); !lost.IsEmpty() {
-		m.giveUp(fmt.Sprintf("after a crash the server lacks transactions that its binlog holds: %s; it must be cloned", lost))
+		m.requireClone(fmt.Sprintf("after a crash the server lacks transactions that its binlog holds: %s; it must be cloned", lost))
 		return false
 	}
-	one, ok := enumerate(missing, maxFill)
+	one, ok := enumerate(missing, maxEmptyTransactions)
 	if !ok {
-		m.giveUp(fmt.Sprintf("after a crash the server lacks %d transactions that its binlog holds; it must be cloned", missing.Count()))
+		m.requireClone(fmt.Sprintf("after a crash the server lacks %d transactions that its binlog holds; it must be cloned", missing.Count()))
 		return false
 	}
-	m.renew(ctx, one)
+	m.restartWithNewUUID(ctx, one)
 	return false
 }
 
-// settlePromise compares what the server has with what was told of its files before it started, stores doubt where
+// verifyRelayGTIDs compares what the server has with what was told of its files before it started, stores doubt where
 // something is missing, and forgets the promise. The instance may have been elected for it: mysqld cuts what it takes
 // for damaged off its relay logs, and 9.7 does so where an XA identifier is committed a second time. It returns true
 // when nothing is missing. Otherwise the instance is like one whose node was reset: it does not open, and counts again
 // once it has heard a source out.
-func (m *Manager) settlePromise(rec marker.Record) bool {
-	if rec.Promised == "" {
+func (m *Manager) verifyRelayGTIDs(rec marker.Record) bool {
+	if rec.ReportedRelayGTIDs == "" {
 		return true
 	}
-	promised, _ := gtid.Parse(rec.Promised) // it was written here
-	lost := promised.Subtract(m.status.Held().Union(m.status.Owned))
+	reported, _ := gtid.Parse(rec.ReportedRelayGTIDs) // it was written here
+	lost := reported.Subtract(m.status.Held().Union(m.status.Owned))
 	if !lost.IsEmpty() {
 		m.log.Info("mysqld lacks transactions that its logs held before it started", "gtid", lost.String())
 	}
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
 		// One that is alone has nobody to hear out, and would never open again.
-		r.Doubt, r.Promised = r.Doubt || !lost.IsEmpty() && !r.Alone(), ""
+		r.RelayLogSuspect, r.ReportedRelayGTIDs = r.RelayLogSuspect || !lost.IsEmpty() && !r.IsSoleMember(), ""
 		return r, nil
 	})
 	if err != nil {
@@ -244,8 +244,8 @@ func (m *Manager) settlePromise(rec marker.Record) bool {
 	return lost.IsEmpty()
 }
 
-// giveUp keeps a primary fenced. A replica runs on, closed and attached to nobody, and says that it needs a clone.
-func (m *Manager) giveUp(why string) {
+// requireClone keeps a primary fenced. A replica runs on, closed and attached to nobody, and says that it needs a clone.
+func (m *Manager) requireClone(why string) {
 	if rec, _ := m.store.Get(); rec.Order.Role == wire.Role_ROLE_PRIMARY {
 		m.fence = why
 		return
@@ -253,16 +253,16 @@ func (m *Manager) giveUp(why string) {
 	m.mustClone, m.why = true, why
 }
 
-// renew starts the server again under a new server_uuid, before the missing numbers are filled: replicas that hold
+// restartWithNewUUID starts the server again under a new server_uuid, before the missing numbers are filled: replicas that hold
 // what they stood for must never see other transactions under the same UUID (A1).
-func (m *Manager) renew(ctx context.Context, missing []string) {
+func (m *Manager) restartWithNewUUID(ctx context.Context, missing []string) {
 	m.log.Info("Taking a new server_uuid: the binlog holds transactions that the server forgot", "gtid", strings.Join(missing, ","))
 	if err := m.stopServer(ctx); err != nil {
 		m.log.Error(err, "Stopping mysqld")
 		return
 	}
 	next := *m.recovery
-	m.forget()
+	m.releaseServer()
 	m.inbox.mu.Lock()
 	m.inbox.confirmed = true // it was, and the process ended by our own hand
 	m.inbox.mu.Unlock()
@@ -276,10 +276,10 @@ func (m *Manager) renew(ctx context.Context, missing []string) {
 		err = m.launch(rec)
 	}
 	if err != nil {
-		m.become(wire.State_STATE_DOWN, err.Error())
+		m.setPhase(wire.State_STATE_DOWN, err.Error())
 		return
 	}
-	next.fill = missing
+	next.inject = missing
 	m.recovery = &next
 }
 
@@ -287,10 +287,10 @@ func (m *Manager) renew(ctx context.Context, missing []string) {
 // may have taken one.
 const uuidGap = 1000
 
-// renumber has a replica's server started again under a server_uuid that its datadir has never had.
-func (m *Manager) renumber(newest string) {
+// assignNewUUID has a replica's server started again under a server_uuid that its datadir has never had.
+func (m *Manager) assignNewUUID(newest string) {
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
-		r.UUIDs = max(r.UUIDs, mysqld.Count(newest)) + uuidGap
+		r.UUIDs = max(r.UUIDs, mysqld.UUIDCounter(newest)) + uuidGap
 		return r, nil
 	})
 	if err != nil {
@@ -303,13 +303,13 @@ func (m *Manager) renumber(newest string) {
 	}
 }
 
-func (m *Manager) fill(ctx context.Context) {
+func (m *Manager) injectMissing(ctx context.Context) {
 	// Each call fills for a while only: those that are there already are left out, or it would not get beyond them.
-	left := slices.DeleteFunc(slices.Clone(m.recovery.fill), func(one string) bool {
+	left := slices.DeleteFunc(slices.Clone(m.recovery.inject), func(one string) bool {
 		set, err := gtid.Parse(one)
 		return err == nil && m.status.Executed.Contains(set)
 	})
-	if err := m.server.DB.FillEmpty(ctx, left); err != nil {
+	if err := m.server.DB.InjectEmpty(ctx, left); err != nil {
 		m.why = err.Error()
 		m.log.Error(err, "Filling forgotten transactions")
 	}

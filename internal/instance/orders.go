@@ -20,7 +20,7 @@ import (
 
 var _ server.Orders = (*Manager)(nil)
 
-func refuse(sentence string) error { return status.Error(codes.FailedPrecondition, sentence) }
+func refuse(message string) error { return status.Error(codes.FailedPrecondition, message) }
 
 // refusal turns a refusal of the marker into a gRPC status; anything else is a failure to store.
 func refusal(err error) error {
@@ -42,7 +42,7 @@ func refusal(err error) error {
 
 // usable refuses what no order can be for.
 func (m *Manager) usable() error {
-	if why := m.barred(); why != "" {
+	if why := m.quarantineReason(); why != "" {
 		return refuse(why)
 	}
 	if m.inbox.stop {
@@ -53,7 +53,7 @@ func (m *Manager) usable() error {
 
 // Initialize stores the order and begins. A repeated order for the work that is under way is accepted.
 func (m *Manager) Initialize(_ context.Context, order *wire.InitializeOrder) error {
-	return m.announced(m.acceptInitialize(order))
+	return m.publishIfAccepted(m.acceptInitialize(order))
 }
 
 func (m *Manager) acceptInitialize(order *wire.InitializeOrder) error {
@@ -80,12 +80,12 @@ func (m *Manager) acceptInitialize(order *wire.InitializeOrder) error {
 	if err != nil {
 		return refusal(err)
 	}
-	m.leaveJob(&job{phase: wire.State_STATE_INITIALIZING, work: m.initialize(order)})
+	m.queueJob(&job{phase: wire.State_STATE_INITIALIZING, work: m.initialize(order)})
 	return nil
 }
 
-// answerPatience bounds the question to a donor: the operator waits for the answer to its order.
-const answerPatience = time.Second
+// donorAskTimeout bounds the question to a donor: the operator waits for the answer to its order.
+const donorAskTimeout = time.Second
 
 // Clone stores the order and begins. Data is replaced only where the order names its incarnation (F5), and while the donor
 // answers: it may have died since it was chosen, and what is here may be all that is left. The operator may give the order up before: it sends it again.
@@ -96,29 +96,29 @@ func (m *Manager) Clone(ctx context.Context, order *wire.CloneOrder) error {
 	if _, err := gtid.Parse(order.GetDiscarded()); err != nil {
 		return status.Error(codes.InvalidArgument, "what is discarded is no set of GTIDs")
 	}
-	if why := m.barred(); why != "" {
+	if why := m.quarantineReason(); why != "" {
 		return refuse(why)
 	}
-	m.learn(order.GetOrder())
+	m.learnAddresses(order.GetOrder())
 	if rec, _ := m.store.Get(); rec.Initialized && replaceable(rec, order, m.cfg.Instance) == nil {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerPatience)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), donorAskTimeout)
 		defer cancel()
 		if donor, err := m.peers.Ask(ctx, order.GetDonor()); err != nil || !donor.Known {
 			return refuse("the donor " + order.GetDonor() + " does not answer, or cannot tell what it has")
 		}
 	}
-	said, _ := m.hub.Latest()
-	return m.announced(m.acceptClone(order, losing(said, order)))
+	snapshot, _ := m.hub.Latest()
+	return m.publishIfAccepted(m.acceptClone(order, lostByClone(snapshot, order)))
 }
 
-// losing tells what a clone takes from an instance that has said this, and may be nowhere else. One that was started after the operator
+// lostByClone tells what a clone takes from an instance that has said this, and may be nowhere else. One that was started after the operator
 // had decided has not compared itself with its source yet, and saved nothing; then it is what the cluster has given up, which was stored
 // before the order.
-func losing(said *wire.Snapshot, order *wire.CloneOrder) string {
-	if said == nil || said.Errant == nil {
+func lostByClone(snapshot *wire.Snapshot, order *wire.CloneOrder) string {
+	if snapshot == nil || snapshot.Errant == nil {
 		return order.GetDiscarded()
 	}
-	return said.GetErrant()
+	return snapshot.GetErrant()
 }
 
 func (m *Manager) acceptClone(order *wire.CloneOrder, lost string) error {
@@ -146,12 +146,12 @@ func (m *Manager) acceptClone(order *wire.CloneOrder, lost string) error {
 	if err != nil {
 		return refusal(err)
 	}
-	m.leaveJob(&job{phase: wire.State_STATE_CLONING, donor: order.GetDonor(), work: m.clone(order, id)})
+	m.queueJob(&job{phase: wire.State_STATE_CLONING, donor: order.GetDonor(), work: m.clone(order, id)})
 	return nil
 }
 
-// leaveJob leaves the job for the loop. The inbox is locked.
-func (m *Manager) leaveJob(j *job) {
+// queueJob leaves the job for the loop. The inbox is locked.
+func (m *Manager) queueJob(j *job) {
 	j.finished = make(chan struct{})
 	m.inbox.job = j
 }
@@ -178,14 +178,14 @@ func (m *Manager) SetRole(_ context.Context, order *wire.RoleOrder) error {
 	if err := marker.CheckRole(order, m.cfg.Instance); err != nil {
 		return refusal(err)
 	}
-	m.learn(order.GetOrder())
-	return m.announced(m.acceptRole(order))
+	m.learnAddresses(order.GetOrder())
+	return m.publishIfAccepted(m.acceptRole(order))
 }
 
 func (m *Manager) acceptRole(order *wire.RoleOrder) error {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
-	if why := m.barred(); why != "" {
+	if why := m.quarantineReason(); why != "" {
 		return refuse(why)
 	}
 	if m.inbox.job != nil {
@@ -203,26 +203,26 @@ func (m *Manager) acceptRole(order *wire.RoleOrder) error {
 	if errors.Is(err, marker.ErrNotStored) && order.GetRole() == wire.Role_ROLE_FENCED {
 		// The sender hears that it will not outlive this process; to be closed meanwhile harms nobody (A7).
 		m.inbox.fenced = true
-		m.poke()
+		m.wakeLoop()
 	}
 	if err != nil {
 		return refusal(err)
 	}
-	m.note(order)
+	m.cacheOrder(order)
 	return nil
 }
 
-// note keeps what only this process may know of an order that is stored. The inbox is locked.
-func (m *Manager) note(order *wire.RoleOrder) {
+// cacheOrder keeps what only this process may know of an order that is stored. The inbox is locked.
+func (m *Manager) cacheOrder(order *wire.RoleOrder) {
 	m.inbox.fenced = false // what is stored counts again
 	m.inbox.ordered = time.Now()
 	if order.GetRole() == wire.Role_ROLE_PRIMARY {
 		m.inbox.confirmed = true
 	}
-	if l := m.inbox.lend; l != nil && l.hinders(order) {
+	if l := m.inbox.lease; l != nil && l.conflictsWith(order) {
 		l.cancel()
 	} else if l != nil {
-		l.follow(order)
+		l.trackRole(order)
 	}
 	p := passwords{members: map[marker.Member]string{}, source: order.GetPassword()}
 	for _, member := range order.GetMembers() {
@@ -235,25 +235,25 @@ func (m *Manager) note(order *wire.RoleOrder) {
 	m.inbox.passwords = p
 }
 
-// learn notes where the other instances are, before anybody is to be asked or followed. An operator that was deposed may know old addresses only.
-func (m *Manager) learn(order *wire.Order) {
-	if m.barred() != "" { // there may be no marker
+// learnAddresses notes where the other instances are, before anybody is to be asked or followed. An operator that was deposed may know old addresses only.
+func (m *Manager) learnAddresses(order *wire.Order) {
+	if m.quarantineReason() != "" { // there may be no marker
 		return
 	}
 	if rec, _ := m.store.Get(); marker.Accept(rec, order) != nil {
 		return
 	}
-	if err := m.hosts.Learn(order.GetAddresses()); err != nil {
+	if err := m.hosts.Update(order.GetAddresses()); err != nil {
 		m.log.Error(err, "Noting the addresses of the other instances")
 	}
 }
 
-// unreachable is how long a receiver may connect in vain until DNS is asked for its source: the pod may have been made anew while no operator was there.
-const unreachable = 2 * time.Second
+// sourceAddressTimeout is how long a receiver may connect in vain until DNS is asked for its source: the pod may have been made anew while no operator was there.
+const sourceAddressTimeout = 2 * time.Second
 
-// attempt is a receiver's to connect to its source at an address that the operator named. Each has its own time to answer, also where the source is the
+// connectAttempt is a receiver's to connect to its source at an address that the operator named. Each has its own time to answer, also where the source is the
 // one of before, and its pod was made anew.
-type attempt struct {
+type connectAttempt struct {
 	address string
 	since   time.Time
 }
@@ -263,13 +263,13 @@ type attempt struct {
 func (m *Manager) forgetSourceAddress(rec marker.Record) {
 	c := m.status.Channel
 	if rec.Order.Role != wire.Role_ROLE_REPLICA || c.Receiver != mysql.ReceiverConnecting || c.SourceHost != rec.Order.SourceHost {
-		m.connecting = attempt{}
+		m.connecting = connectAttempt{}
 		return
 	}
 	if address := m.hosts.Address(rec.Order.Source); m.connecting.address != address {
-		m.connecting = attempt{address: address, since: time.Now()}
+		m.connecting = connectAttempt{address: address, since: time.Now()}
 	}
-	if time.Since(m.connecting.since) < unreachable {
+	if time.Since(m.connecting.since) < sourceAddressTimeout {
 		return
 	}
 	if err := m.hosts.Forget(rec.Order.Source, m.connecting.address); err != nil {
@@ -277,11 +277,11 @@ func (m *Manager) forgetSourceAddress(rec marker.Record) {
 	}
 }
 
-// announced publishes what was stored before the order is answered, and wakes the loop.
-func (m *Manager) announced(err error) error {
+// publishIfAccepted publishes what was stored before the order is answered, and wakes the loop.
+func (m *Manager) publishIfAccepted(err error) error {
 	if err == nil {
 		m.republish()
-		m.poke()
+		m.wakeLoop()
 	}
 	return err
 }

@@ -20,8 +20,8 @@ import (
 const (
 	// pingTimeout bounds the question whether a starting mysqld answers.
 	pingTimeout = time.Second
-	// warmEvery is how often lost standing connections are made anew.
-	warmEvery = 5 * time.Second
+	// warmInterval is how often lost standing connections are made anew.
+	warmInterval = 5 * time.Second
 )
 
 // pass goes round once: it looks at what is there, goes a step towards what is stored, and tells. done means that the
@@ -29,9 +29,9 @@ const (
 func (m *Manager) pass(ctx context.Context) (done bool) {
 	before := m.phase
 	done = m.step(ctx)
-	if m.phase != before || m.why != m.told {
+	if m.phase != before || m.why != m.loggedWhy {
 		m.log.Info("State is "+m.phase.String()[len("STATE_"):], naming.LogReason, m.why)
-		m.told = m.why
+		m.loggedWhy = m.why
 	}
 	m.publish()
 	return done
@@ -39,22 +39,22 @@ func (m *Manager) pass(ctx context.Context) (done bool) {
 
 func (m *Manager) step(ctx context.Context) (done bool) {
 	stop := m.stopRequested()
-	if m.unusable.Load() != nil && !stop && time.Now().After(m.askVersion) {
+	if m.unusable.Load() != nil && !stop && time.Now().After(m.versionRetryAt) {
 		m.findVersion(ctx)
 	}
-	m.watched(ctx, func() { m.certs.Refresh(ctx, m.answeringServer()) }) // also where a person must do something, which may take months: nobody else says what
-	if why := m.barred(); why != "" {
-		m.become(wire.State_STATE_QUARANTINED, why)
+	m.runChecked(ctx, func() { m.certs.Refresh(ctx, m.answeringServer()) }) // also where a person must do something, which may take months: nobody else says what
+	if why := m.quarantineReason(); why != "" {
+		m.setPhase(wire.State_STATE_QUARANTINED, why)
 		if stop {
-			m.syncBarred()
+			m.syncQuarantined()
 		}
 		return stop
 	}
-	m.watched(ctx, func() { m.accounts.SyncInternal(ctx, m.answeringServer(), m.store) })
+	m.runChecked(ctx, func() { m.accounts.SyncInternal(ctx, m.answeringServer(), m.store) })
 	if m.jobStep(ctx) {
 		return false
 	}
-	m.noticeEnd()
+	m.handleExit()
 	rec := m.readOrder()
 	if !rec.Initialized {
 		m.becomeEmpty()
@@ -64,7 +64,7 @@ func (m *Manager) step(ctx context.Context) (done bool) {
 		return stop
 	}
 	if m.lostData() {
-		m.become(wire.State_STATE_QUARANTINED, noDatadir)
+		m.setPhase(wire.State_STATE_QUARANTINED, noDatadir)
 		return stop
 	}
 	if stop {
@@ -74,7 +74,7 @@ func (m *Manager) step(ctx context.Context) (done bool) {
 	return false
 }
 
-func (m *Manager) become(phase wire.State, why string) { m.phase, m.why = phase, why }
+func (m *Manager) setPhase(phase wire.State, why string) { m.phase, m.why = phase, why }
 
 // answeringServer returns the running mysqld, or nil while it does not respond.
 func (m *Manager) answeringServer() *mysqld.Server {
@@ -101,7 +101,7 @@ func (m *Manager) becomeEmpty() {
 // runStep is a pass of an instance that has data and was not asked to stop.
 func (m *Manager) runStep(ctx context.Context, rec marker.Record) {
 	if why := m.fenced(rec); why != "" {
-		m.become(wire.State_STATE_FENCED, why)
+		m.setPhase(wire.State_STATE_FENCED, why)
 		m.fenceStep(ctx, rec)
 		return
 	}
@@ -109,29 +109,29 @@ func (m *Manager) runStep(ctx context.Context, rec marker.Record) {
 		m.startStep(ctx, rec)
 		return
 	}
-	if !m.answering && !m.answers(ctx) {
-		m.unanswered(rec)
+	if !m.answering && !m.ping(ctx) {
+		m.handleUnresponsive(rec)
 		return
 	}
-	if !m.gather(ctx, rec) {
+	if !m.readStatus(ctx, rec) {
 		return
 	}
-	m.become(wire.State_STATE_RUNNING, "")
-	m.lookAfter(ctx, rec)
+	m.setPhase(wire.State_STATE_RUNNING, "")
+	m.reconcileServer(ctx, rec)
 }
 
-// lookAfter is what a pass does with a server that has just answered, for as long as it does.
-func (m *Manager) lookAfter(ctx context.Context, rec marker.Record) {
+// reconcileServer is what a pass does with a server that has just answered, for as long as it does.
+func (m *Manager) reconcileServer(ctx context.Context, rec marker.Record) {
 	settled := false
-	m.whileItAnswers(ctx,
+	m.runWhileAnswering(ctx,
 		func() { m.settings.Enforce(ctx, m.server) },
 		func() { m.watchSkips(ctx, rec) },
-		func() { settled = (m.recovery == nil || m.recoverStep(ctx)) && m.settlePromise(rec) },
+		func() { settled = (m.recovery == nil || m.recoverStep(ctx)) && m.verifyRelayGTIDs(rec) },
 	)
 	if !settled {
 		return
 	}
-	m.whileItAnswers(ctx,
+	m.runWhileAnswering(ctx,
 		func() { m.converge(ctx, rec) },
 		func() { m.forgetSourceAddress(rec) },
 		func() { m.markLogs(ctx) },
@@ -139,40 +139,40 @@ func (m *Manager) lookAfter(ctx context.Context, rec marker.Record) {
 	)
 }
 
-// whileItAnswers does the chores in their order, but none after the server has fallen silent.
-func (m *Manager) whileItAnswers(ctx context.Context, chores ...func()) {
-	for _, chore := range chores {
+// runWhileAnswering does the chores in their order, but none after the server has fallen silent.
+func (m *Manager) runWhileAnswering(ctx context.Context, tasks ...func()) {
+	for _, task := range tasks {
 		if m.answering {
-			m.watched(ctx, chore)
+			m.runChecked(ctx, task)
 		}
 	}
 }
 
-// watched does a chore that may ask the server. Where it took long the easy question follows. A server that froze in the middle of a pass was asked one
+// runChecked does a chore that may ask the server. Where it took long the easy question follows. A server that froze in the middle of a pass was asked one
 // thing after the other, for three seconds each, before anybody was told. It gets all the time of a call for it: the chore may have waited for something else.
-func (m *Manager) watched(ctx context.Context, chore func()) {
+func (m *Manager) runChecked(ctx context.Context, task func()) {
 	asked := time.Now()
-	chore()
+	task()
 	if !m.answering || time.Since(asked) < mysql.CallTimeout {
 		return
 	}
 	if err := m.server.DB.Ping(ctx); err != nil {
 		m.log.Error(err, "Asking mysqld after a long wait")
-		m.stopAsking()
+		m.markUnresponsive()
 		m.wentDown(asked)
 	}
 }
 
-// stopAsking keeps everybody from the server until it answers the easy question.
-func (m *Manager) stopAsking() {
+// markUnresponsive keeps everybody from the server until it answers the easy question.
+func (m *Manager) markUnresponsive() {
 	m.setDB(nil)
 	m.answering = false
 }
 
-// gather asks the server how it is; ok is false when it does not say. An answer may take long on a busy machine, so that a second,
+// readStatus asks the server how it is; ok is false when it does not say. An answer may take long on a busy machine, so that a second,
 // easy question decides whether it is silent; if so it is since the first. It counted from the end of the first, and a frozen
 // primary was replaced three seconds late.
-func (m *Manager) gather(ctx context.Context, rec marker.Record) (ok bool) {
+func (m *Manager) readStatus(ctx context.Context, rec marker.Record) (ok bool) {
 	asked := time.Now()
 	status, err := m.server.DB.Status(ctx)
 	if err == nil {
@@ -180,37 +180,37 @@ func (m *Manager) gather(ctx context.Context, rec marker.Record) (ok bool) {
 		if what := m.history.rewritten(m.server, rec.Order.Role, status); what != "" {
 			m.log.Info("GTIDs were rewritten", naming.LogReason, what)
 			m.memory.Note(what)
-			m.echoLater()
+			m.scheduleGapProbes()
 		}
 		return true
 	}
 	m.log.Error(err, "Gathering status")
 	if mysql.IsLocked(err) {
 		// The server is well. The last that was known of it passed for the present, and no order took effect, until that session ended.
-		if err := m.memory.EndLocks(ctx, m.server.DB, m.log, role.BackupsElsewhere); err != nil {
-			m.settle(ctx, rec, err)
+		if err := m.memory.KillLockHolders(ctx, m.server.DB, m.log, role.AdviceBackUpReplica); err != nil {
+			m.recordResult(ctx, rec, err)
 		}
 		return false
 	}
-	m.stopAsking()
-	if !m.answers(ctx) {
+	m.markUnresponsive()
+	if !m.ping(ctx) {
 		m.wentDown(asked)
-		m.unanswered(rec)
+		m.handleUnresponsive(rec)
 	}
 	return false
 }
 
-// unanswered is a pass in which mysqld does not answer. One that starts may take as long as it likes (I8). Whether one that
+// handleUnresponsive is a pass in which mysqld does not answer. One that starts may take as long as it likes (I8). Whether one that
 // hangs is dead is for others to decide; but what was received is needed now by an election, and by a former primary's new
 // source, and can be told without a server (M5).
-func (m *Manager) unanswered(rec marker.Record) {
+func (m *Manager) handleUnresponsive(rec marker.Record) {
 	if !m.served {
-		m.become(wire.State_STATE_STARTING, "")
+		m.setPhase(wire.State_STATE_STARTING, "")
 		return
 	}
-	m.become(wire.State_STATE_RUNNING, noAnswer)
-	needed := rec.Order.Role == wire.Role_ROLE_REPLICA && (rec.Order.Source == "" || rec.Tail)
-	if !needed && !m.hangsForGood() {
+	m.setPhase(wire.State_STATE_RUNNING, noAnswer)
+	needed := rec.Order.Role == wire.Role_ROLE_REPLICA && (rec.Order.Source == "" || rec.MayHaveTail)
+	if !needed && !m.hangTimedOut() {
 		return
 	}
 	m.log.Info("Killing mysqld: it does not answer", "others wait for what it has", needed)
@@ -219,14 +219,14 @@ func (m *Manager) unanswered(rec marker.Record) {
 	}
 }
 
-// hangsForGood tells that mysqld has not answered for so long that only a new start helps: a replica, or a primary that nobody can
+// hangTimedOut tells that mysqld has not answered for so long that only a new start helps: a replica, or a primary that nobody can
 // replace, would hang until a person looks. While the disk does, its end would not come.
-func (m *Manager) hangsForGood() bool {
-	return time.Since(m.downSince) >= m.cfg.Patience.Hang && m.diskHang() == nil
+func (m *Manager) hangTimedOut() bool {
+	return time.Since(m.downSince) >= m.cfg.Timeouts.Hang && m.diskHang() == nil
 }
 
-// answers asks a starting server.
-func (m *Manager) answers(ctx context.Context) bool {
+// ping asks a starting server.
+func (m *Manager) ping(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	if err := m.server.DB.Ping(ctx); err != nil {
@@ -235,7 +235,7 @@ func (m *Manager) answers(ctx context.Context) bool {
 		return false
 	}
 	if !m.served {
-		if err := m.setBegun(false); err != nil {
+		if err := m.setStarting(false); err != nil {
 			m.log.Error(err, "Storing that mysqld answers")
 			return false
 		}
@@ -246,10 +246,10 @@ func (m *Manager) answers(ctx context.Context) bool {
 	return true
 }
 
-// setBegun notes whether a server may be committing what the last binlog file ends in. One that answers has begun a new file.
-func (m *Manager) setBegun(has bool) error {
+// setStarting notes whether a server may be committing what the last binlog file ends in. One that answers has begun a new file.
+func (m *Manager) setStarting(has bool) error {
 	return m.store.Update(func(r marker.Record) (marker.Record, error) {
-		r.Begun = has
+		r.Starting = has
 		return r, nil
 	})
 }
@@ -267,18 +267,18 @@ func (m *Manager) tryNewPassword(err error) {
 
 // warm makes a server that answers ready for what may come.
 func (m *Manager) warm(ctx context.Context) {
-	if time.Since(m.warmed) < warmEvery {
+	if time.Since(m.warmed) < warmInterval {
 		return
 	}
 	m.warmed = time.Now()
-	if !m.measures {
+	if !m.measuresWaits {
 		err := m.server.DB.MeasureWaits(ctx)
 		if err != nil {
 			m.log.Error(err, "Measuring how long commits wait")
 		}
-		m.measures = err == nil
+		m.measuresWaits = err == nil
 	}
-	if err := m.server.DB.Warm(ctx); err != nil {
+	if err := m.server.DB.WarmPool(ctx); err != nil {
 		m.log.V(1).Info("Opening standing connections", "err", err.Error())
 	}
 }
@@ -286,13 +286,13 @@ func (m *Manager) warm(ctx context.Context) {
 // converge goes towards the stored role.
 func (m *Manager) converge(ctx context.Context, rec marker.Record) {
 	allInBinlog := func() { // what is in doubt stays so
-		if !rec.Doubt {
-			m.endDoubt(rec)
+		if !rec.RelayLogSuspect {
+			m.clearRelayLogSuspect(rec)
 		}
 	}
 	engine := &role.Engine{
-		DB: m.server.DB, StopReceiver: m.server.StopReceiver, AllInBinlog: allInBinlog, Nudge: func() { m.nudge(ctx, &m.evicting, 1) }, Asker: m.peers, ClusterUID: rec.ClusterUID,
-		Incarnation: rec.Incarnation, Memory: m.memory, LoginPatience: m.cfg.Patience.Login, Compared: m.comparison(rec), Log: m.log,
+		DB: m.server.DB, StopReceiver: m.server.StopReceiver, AllInBinlog: allInBinlog, CommitNoOp: func() { m.commitNoOp(ctx, &m.evictionNoOps, 1) }, Asker: m.peers, ClusterUID: rec.ClusterUID,
+		Incarnation: rec.Incarnation, Memory: m.memory, LoginTimeout: m.cfg.Timeouts.Login, Compared: m.comparison(rec), Log: m.log,
 	}
 	var err error
 	switch rec.Order.Role { //nolint:exhaustive // fenced does not run
@@ -302,24 +302,24 @@ func (m *Manager) converge(ctx context.Context, rec marker.Record) {
 		closed := m.memory.Closed()
 		m.status, err = engine.Primary(ctx, m.status, m.wantPrimary(rec))
 		if m.memory.Closed() && !closed {
-			m.poke() // the replicas leave as soon as others hear of it, and what is left to do then takes a second once they have left
+			m.wakeLoop() // the replicas leave as soon as others hear of it, and what is left to do then takes a second once they have left
 		}
 		if inEffect(err) {
 			allInBinlog()
 		}
-		m.unstick(ctx, rec)
-		m.commitSpent(ctx)
+		m.releaseStalledCommits(ctx, rec)
+		m.injectNoOps(ctx)
 		m.accounts.SyncOwner(ctx, m.server, accounts.Primary{Open: m.memory.Opened(), Draining: rec.Order.Drain, Status: m.status})
 	case wire.Role_ROLE_REPLICA:
-		err = m.follow(ctx, rec, engine)
+		err = m.convergeReplica(ctx, rec, engine)
 	default:
 		err = role.WaitingError{For: "no role was ordered yet"}
 	}
-	m.settle(ctx, rec, err)
+	m.recordResult(ctx, rec, err)
 }
 
-// follow goes towards the role of a replica.
-func (m *Manager) follow(ctx context.Context, rec marker.Record, engine *role.Engine) (err error) {
+// convergeReplica goes towards the role of a replica.
+func (m *Manager) convergeReplica(ctx context.Context, rec marker.Record, engine *role.Engine) (err error) {
 	if rec.Order.Source == "" {
 		m.status, err = engine.Replica(ctx, m.status, m.wantReplica(rec))
 		return err
@@ -329,10 +329,10 @@ func (m *Manager) follow(ctx context.Context, rec marker.Record, engine *role.En
 	}
 	m.status, err = engine.Replica(ctx, m.status, m.wantReplica(rec))
 	m.attached = m.attached || m.memory.Attached()
-	if !rec.Doubt || m.receivedAll(ctx, rec) {
-		m.endDoubt(rec)
+	if !rec.RelayLogSuspect || m.receivedAll(ctx, rec) {
+		m.clearRelayLogSuspect(rec)
 	}
-	m.endTail(rec)
+	m.clearTail(rec)
 	return err
 }
 
@@ -342,8 +342,8 @@ func inEffect(err error) bool {
 	return err == nil || errors.As(err, &pending)
 }
 
-// settle notes how far the role came.
-func (m *Manager) settle(ctx context.Context, rec marker.Record, err error) {
+// recordResult notes how far the role came.
+func (m *Manager) recordResult(ctx context.Context, rec marker.Record, err error) {
 	var waiting role.WaitingError
 	var pending role.PendingError
 	var restored role.RestoredError
@@ -352,7 +352,7 @@ func (m *Manager) settle(ctx context.Context, rec marker.Record, err error) {
 		m.setApplied(rec)
 	case errors.As(err, &restored):
 		m.why = err.Error()
-		m.renumber(restored.UUID)
+		m.assignNewUUID(restored.UUID)
 	case errors.As(err, &pending):
 		m.setApplied(rec)
 		m.why = pending.For
@@ -366,7 +366,7 @@ func (m *Manager) settle(ctx context.Context, rec marker.Record, err error) {
 		}
 	case ctx.Err() == nil:
 		m.why = err.Error()
-		if m.why != m.told {
+		if m.why != m.loggedWhy {
 			m.log.Error(err, "Taking the role", "role", rec.Order.Role.String())
 		}
 	}

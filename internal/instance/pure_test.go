@@ -41,7 +41,7 @@ func TestConfirms(t *testing.T) {
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			if why := confirms(rec, member, c.change(good())); (why == "") != c.want {
+			if why := whyUnconfirmed(rec, member, c.change(good())); (why == "") != c.want {
 				t.Errorf("confirms() = %q, want it to confirm: %v", why, c.want)
 			}
 		})
@@ -140,7 +140,7 @@ func TestDoubts(t *testing.T) {
 		"a marker whose data has vanished": {found: true, initialized: true, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if why := doubts(c.found, c.initialized, c.hasData); (why != "") != c.want {
+			if why := datadirMismatch(c.found, c.initialized, c.hasData); (why != "") != c.want {
 				t.Errorf("doubts() = %q, want any: %v", why, c.want)
 			}
 		})
@@ -179,7 +179,7 @@ func TestUnfit(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := good()
 			c.change(s)
-			if why := unfit(s, gtid.MustParse(uuid+":7-8")); (why == "") != c.want {
+			if why := whyNotRewindable(s, gtid.MustParse(uuid+":7-8")); (why == "") != c.want {
 				t.Errorf("unfit() = %q, want it to be fit: %v", why, c.want)
 			}
 		})
@@ -200,8 +200,8 @@ func TestAReplicaThatIsWrittenToIsNotReviewedForEver(t *testing.T) {
 		"a part of what had a change in it":          {false, ":2", false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := review{of: gtid.MustParse(uuid + ":1-2"), harmless: c.harmless}
-			if got := r.answers(gtid.MustParse(uuid + c.errant)); got != c.want {
+			r := noOpCheck{gtids: gtid.MustParse(uuid + ":1-2"), noOps: c.harmless}
+			if got := r.covers(gtid.MustParse(uuid + c.errant)); got != c.want {
 				t.Errorf("answers(%s) = %v", c.errant, got)
 			}
 		})
@@ -254,8 +254,8 @@ func TestAPodThatNeverRanMysqldSyncsItsVolumeToo(t *testing.T) {
 	m.unusable.Store(new("no memory"))
 	m.inbox.stop = true
 	done := m.step(t.Context())
-	if rec, _ := store.Get(); !done || rec.InDoubt("b") {
-		t.Errorf("it ended: %t; the next pod is in doubt: %t", done, rec.InDoubt("b"))
+	if rec, _ := store.Get(); !done || rec.IsRelayLogSuspect("b") {
+		t.Errorf("it ended: %t; the next pod is in doubt: %t", done, rec.IsRelayLogSuspect("b"))
 	}
 }
 
@@ -265,14 +265,14 @@ func TestAPrimaryThatLendsMayBecomeAReplica(t *testing.T) {
 	follow := func(source string) *wire.RoleOrder {
 		return &wire.RoleOrder{Role: wire.Role_ROLE_REPLICA, Source: source}
 	}
-	lends := &lending{}
+	lends := &donorLease{}
 	for _, order := range []*wire.RoleOrder{{Role: wire.Role_ROLE_PRIMARY}, follow(""), follow("db-1")} {
-		if lends.hinders(order) {
+		if lends.conflictsWith(order) {
 			t.Errorf("the clone ends for %v", order)
 		}
-		lends.follow(order)
+		lends.trackRole(order)
 	}
-	if lends.hinders(follow("db-1")) || !lends.hinders(follow("db-2")) || !lends.hinders(&wire.RoleOrder{Role: wire.Role_ROLE_PRIMARY}) {
+	if lends.conflictsWith(follow("db-1")) || !lends.conflictsWith(follow("db-2")) || !lends.conflictsWith(&wire.RoleOrder{Role: wire.Role_ROLE_PRIMARY}) {
 		t.Error("the clone of a replica ends for another source or the role of primary, and for nothing else")
 	}
 }

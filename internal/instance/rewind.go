@@ -29,11 +29,11 @@ func (m *Manager) Rewind(_ context.Context, order *wire.RewindOrder) error {
 	if err != nil || discard.IsEmpty() {
 		return status.Error(codes.InvalidArgument, "a rewind needs the set that is discarded")
 	}
-	said, _ := m.hub.Latest()
-	return m.announced(m.acceptRewind(order, discard, said))
+	snapshot, _ := m.hub.Latest()
+	return m.publishIfAccepted(m.acceptRewind(order, discard, snapshot))
 }
 
-func (m *Manager) acceptRewind(order *wire.RewindOrder, discard gtid.Set, said *wire.Snapshot) error {
+func (m *Manager) acceptRewind(order *wire.RewindOrder, discard gtid.Set, snapshot *wire.Snapshot) error {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
 	if err := m.usable(); err != nil {
@@ -49,7 +49,7 @@ func (m *Manager) acceptRewind(order *wire.RewindOrder, discard gtid.Set, said *
 		if r.Rewind != nil && r.Rewind.Discard == discard.String() {
 			return r, nil
 		}
-		if why := unfit(said, discard); why != "" {
+		if why := whyNotRewindable(snapshot, discard); why != "" {
 			return r, refuse(why)
 		}
 		r.Rewind = &marker.Rewind{Discard: discard.String()}
@@ -57,14 +57,14 @@ func (m *Manager) acceptRewind(order *wire.RewindOrder, discard gtid.Set, said *
 	}))
 }
 
-// unfit tells why an instance that has said this does not cut these transactions; empty when it does.
-func unfit(said *wire.Snapshot, discard gtid.Set) string {
-	errant, err := gtid.Parse(said.GetErrant())
+// whyNotRewindable tells why an instance that has said this does not cut these transactions; empty when it does.
+func whyNotRewindable(snapshot *wire.Snapshot, discard gtid.Set) string {
+	errant, err := gtid.Parse(snapshot.GetErrant())
 	switch {
-	case said.GetState() != wire.State_STATE_OFFLINE || said.Errant == nil || err != nil:
+	case snapshot.GetState() != wire.State_STATE_OFFLINE || snapshot.Errant == nil || err != nil:
 		return "the instance has not compared itself with its source, or mysqld runs"
-	case said.GetCannotRewind() != "":
-		return said.GetCannotRewind()
+	case snapshot.GetCannotRewind() != "":
+		return snapshot.GetCannotRewind()
 	case !errant.Equal(discard):
 		return fmt.Sprintf("the source lacks %q, and the order discards %q", errant, discard)
 	}
@@ -79,14 +79,14 @@ type rewinding struct {
 
 // rewindStep looks after a cut that was ordered. mysqld does not start before it is done.
 func (m *Manager) rewindStep(rec marker.Record) {
-	m.become(wire.State_STATE_OFFLINE, "cutting off transactions that nobody was told are committed")
+	m.setPhase(wire.State_STATE_OFFLINE, "cutting off transactions that nobody was told are committed")
 	if m.rewinding == nil {
 		r := &rewinding{finished: make(chan struct{})}
 		m.rewinding = r
 		m.tasks.Go(func() {
 			r.err = m.rewind(rec)
 			close(r.finished)
-			m.poke()
+			m.wakeLoop()
 		})
 	}
 	select {
@@ -96,19 +96,19 @@ func (m *Manager) rewindStep(rec marker.Record) {
 	}
 	err := m.rewinding.err
 	m.rewinding, m.offline = nil, nil // the files are not what they were
-	if m.cutsAgain(err) {
+	if m.retryTruncation(err) {
 		return
 	}
 	if err == nil {
-		m.compared = nil
+		m.lastComparison = nil
 	} else {
 		m.log.Error(err, "Cutting the binlog")
-		m.judged = judgement{of: gtid.MustParse(rec.Rewind.Discard), text: err.Error()} // only a clone helps
+		m.rewindCheck = rewindCheck{errant: gtid.MustParse(rec.Rewind.Discard), blocker: err.Error()} // only a clone helps
 	}
 	m.publish() // from here on a repeated order is refused
 	err = m.store.Update(func(r marker.Record) (marker.Record, error) {
-		promised, _ := gtid.Parse(r.Promised) // it was written here
-		r.Rewind, r.Promised = nil, promised.Subtract(gtid.MustParse(rec.Rewind.Discard)).String()
+		reported, _ := gtid.Parse(r.ReportedRelayGTIDs) // it was written here
+		r.Rewind, r.ReportedRelayGTIDs = nil, reported.Subtract(gtid.MustParse(rec.Rewind.Discard)).String()
 		return r, nil
 	})
 	if err != nil {
@@ -117,29 +117,29 @@ func (m *Manager) rewindStep(rec marker.Record) {
 }
 
 const (
-	// cutEvery is between two attempts to cut.
-	cutEvery = time.Second
-	// cutPatience is for how long they may fail. An election that began meanwhile waits to hear what is here.
-	cutPatience = 10 * time.Second
+	// truncateRetryInterval is between two attempts to cut.
+	truncateRetryInterval = time.Second
+	// truncateTimeout is for how long they may fail. An election that began meanwhile waits to hear what is here.
+	truncateTimeout = 10 * time.Second
 )
 
-// cutsAgain tells that a cut failed for a reason that may go away, and is tried again. A volume that was full for a moment cost a clone of everything.
-func (m *Manager) cutsAgain(err error) bool {
+// retryTruncation tells that a cut failed for a reason that may go away, and is tried again. A volume that was full for a moment cost a clone of everything.
+func (m *Manager) retryTruncation(err error) bool {
 	for _, final := range []error{nil, binlog.ErrNoTail, binlog.ErrDamaged, binlog.ErrEncrypted} {
 		if errors.Is(err, final) {
-			m.cutFailsSince = time.Time{}
+			m.truncateFailingSince = time.Time{}
 			return false
 		}
 	}
-	if m.cutFailsSince.IsZero() {
-		m.cutFailsSince = time.Now()
+	if m.truncateFailingSince.IsZero() {
+		m.truncateFailingSince = time.Now()
 	}
-	if time.Since(m.cutFailsSince) >= cutPatience {
-		m.cutFailsSince = time.Time{}
+	if time.Since(m.truncateFailingSince) >= truncateTimeout {
+		m.truncateFailingSince = time.Time{}
 		return false
 	}
 	m.log.Error(err, "Cutting the binlog; trying again")
-	m.notBefore, m.whyDown = time.Now().Add(cutEvery), "transactions that nobody was told are committed cannot be cut off yet: "+err.Error()
+	m.notBefore, m.whyDown = time.Now().Add(truncateRetryInterval), "transactions that nobody was told are committed cannot be cut off yet: "+err.Error()
 	return true
 }
 

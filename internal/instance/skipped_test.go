@@ -36,10 +36,10 @@ func withDamagedBinlog(t *testing.T) *Manager {
 	return m
 }
 
-// later has a review read the binlog to its end, and lets the pause after it pass.
-func later(m *Manager, r *review) {
+// expireRetryDelay has a review read the binlog to its end, and lets the pause after it pass.
+func expireRetryDelay(m *Manager, r *noOpCheck) {
 	m.tasks.Wait()
-	r.ended = r.ended.Add(-rescanEvery)
+	r.ended = r.ended.Add(-rescanInterval)
 }
 
 // A binlog that could not be read for a moment was taken for one that holds changes, and the replica was cloned for a FLUSH.
@@ -47,16 +47,16 @@ func TestABinlogThatCannotBeReadIsReadAgain(t *testing.T) {
 	m := withDamagedBinlog(t)
 	m.server = &mysqld.Server{}
 	ask := func() (known bool) {
-		_, known = m.harmless(t.Context(), marker.Record{}, gtid.MustParse("00000000-0000-0000-0000-000000000001:8"))
+		_, known = m.areNoOps(t.Context(), marker.Record{}, gtid.MustParse("00000000-0000-0000-0000-000000000001:8"))
 		return known
 	}
 	ask()
-	for try := 1; try < reviewTries; try++ {
+	for try := 1; try < noOpCheckAttempts; try++ {
 		m.tasks.Wait()
-		if ask() || m.review.try != try {
+		if ask() || m.errantCheck.try != try {
 			t.Fatal("it is taken for an answer, or read again at once")
 		}
-		later(m, m.review)
+		expireRetryDelay(m, m.errantCheck)
 		ask()
 	}
 	m.tasks.Wait()
@@ -71,18 +71,18 @@ func TestWhatTheBinlogCannotTellCountsAsSkipped(t *testing.T) {
 	m := withDamagedBinlog(t)
 	failed := gtid.MustParse("00000000-0000-0000-0000-000000000001:8")
 	m.failed = failed
-	for try := 1; try < reviewTries; try++ {
-		m.reviewFailed(failed)
-		if rec, _ := m.store.Get(); rec.Hollow != "" {
-			t.Fatalf("it gave up after %d tries: %s", try, rec.Hollow)
+	for try := 1; try < noOpCheckAttempts; try++ {
+		m.checkFailed(failed)
+		if rec, _ := m.store.Get(); rec.SkipReason != "" {
+			t.Fatalf("it gave up after %d tries: %s", try, rec.SkipReason)
 		}
-		later(m, m.skipped)
+		expireRetryDelay(m, m.skipCheck)
 	}
-	m.reviewFailed(failed) // the last try may be over before this returns
+	m.checkFailed(failed) // the last try may be over before this returns
 	m.tasks.Wait()
-	m.reviewFailed(failed)
-	if rec, _ := m.store.Get(); rec.Hollow == "" || !m.failed.IsEmpty() {
-		t.Errorf("it is hollow because of %q, and still asks for %q", rec.Hollow, m.failed)
+	m.checkFailed(failed)
+	if rec, _ := m.store.Get(); rec.SkipReason == "" || !m.failed.IsEmpty() {
+		t.Errorf("it is hollow because of %q, and still asks for %q", rec.SkipReason, m.failed)
 	}
 }
 
@@ -91,8 +91,8 @@ func TestASkipIsNotForgottenWhenItCannotBeStored(t *testing.T) {
 	m := withDamagedBinlog(t)
 	m.failed = gtid.MustParse("00000000-0000-0000-0000-000000000001:8")
 	m.status.Executed = m.failed
-	m.skipped = &review{of: m.failed, try: 1, harmless: true, finished: make(chan struct{})}
-	close(m.skipped.finished)
+	m.skipCheck = &noOpCheck{gtids: m.failed, try: 1, noOps: true, finished: make(chan struct{})}
+	close(m.skipCheck.finished)
 	replica := marker.Record{Order: marker.Order{Role: wire.Role_ROLE_REPLICA}}
 	if err := m.store.Close(); err != nil { // nothing can be stored
 		t.Fatal(err)
@@ -103,8 +103,8 @@ func TestASkipIsNotForgottenWhenItCannotBeStored(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.watchSkips(t.Context(), replica)
-	if rec, _ := m.store.Get(); rec.Hollow == "" || !m.failed.IsEmpty() {
-		t.Errorf("it is hollow because of %q, and still asks for %q", rec.Hollow, m.failed)
+	if rec, _ := m.store.Get(); rec.SkipReason == "" || !m.failed.IsEmpty() {
+		t.Errorf("it is hollow because of %q, and still asks for %q", rec.SkipReason, m.failed)
 	}
 }
 
@@ -114,12 +114,12 @@ func TestWhatANewPrimaryAppliesDoesNotCountAsSkipped(t *testing.T) {
 	m := withDamagedBinlog(t)
 	m.failed = gtid.MustParse("00000000-0000-0000-0000-000000000001:8")
 	m.status.Executed = m.failed
-	m.skipped = &review{of: m.failed, try: 1, finished: make(chan struct{})}
-	close(m.skipped.finished)
+	m.skipCheck = &noOpCheck{gtids: m.failed, try: 1, finished: make(chan struct{})}
+	close(m.skipCheck.finished)
 	m.watchSkips(t.Context(), marker.Record{Order: marker.Order{Role: wire.Role_ROLE_PRIMARY}})
 	m.status.Purged = m.status.Executed
 	m.watchSkips(t.Context(), marker.Record{Order: marker.Order{Role: wire.Role_ROLE_REPLICA}})
-	if rec, _ := m.store.Get(); rec.Hollow != "" {
-		t.Errorf("it counts as hollow: %s", rec.Hollow)
+	if rec, _ := m.store.Get(); rec.SkipReason != "" {
+		t.Errorf("it counts as hollow: %s", rec.SkipReason)
 	}
 }

@@ -19,9 +19,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// board is what the snapshots are made from: what the loop saw last. Publishing is serialised by it, so that a
+// published is what the snapshots are made from: what the loop saw last. Publishing is serialised by it, so that a
 // snapshot never tells of an older order than one before it.
-type board struct {
+type published struct {
 	mu   sync.Mutex
 	view view
 }
@@ -35,7 +35,7 @@ type view struct {
 	version     string
 	applied     *marker.Order
 	barrier     *gtid.Set
-	hearsay     *wire.Hearsay // not changed any more
+	relayed     *wire.Hearsay // not changed any more
 	opened      bool
 	attached    bool
 	offline     *gtid.Set
@@ -48,11 +48,11 @@ type view struct {
 	up, down     time.Duration
 	hang         *wire.Hang // not changed any more
 	// waits is for how long commits have waited and none has ended. The server's own measure is lost when somebody resets performance_schema.
-	waits     time.Duration
-	closed    bool
-	mustClone bool
-	compared  role.Comparison // of no order when its source is empty
-	judged    string
+	waits        time.Duration
+	closed       bool
+	mustClone    bool
+	compared     role.Comparison // of no order when its source is empty
+	cannotRewind string
 }
 
 // publish tells what the loop saw.
@@ -71,8 +71,8 @@ func (m *Manager) publish() {
 		v.outOfMemoryAt = m.outOfMemoryAt.Unix()
 	}
 	v.hang = m.hang()
-	if m.compared != nil {
-		v.compared, v.judged = *m.compared, m.judged.text
+	if m.lastComparison != nil {
+		v.compared, v.cannotRewind = *m.lastComparison, m.rewindCheck.blocker
 	}
 	if m.server == nil {
 		v.applied = m.applied // to be fenced, or to follow nobody, takes no server
@@ -85,15 +85,15 @@ func (m *Manager) publish() {
 		rec, _ := m.store.Get()
 		v.incarnation = rec.Incarnation
 	}
-	m.board.mu.Lock()
-	defer m.board.mu.Unlock()
-	m.board.view = v
+	m.published.mu.Lock()
+	defer m.published.mu.Unlock()
+	m.published.view = v
 	m.hub.Publish(m.snapshot(v))
 }
 
-// upTold is the most that is told of how long a server has answered: a number that rises for ever would make every snapshot
+// maxReportedUptime is the most that is told of how long a server has answered: a number that rises for ever would make every snapshot
 // a new one.
-const upTold = 10 * time.Second
+const maxReportedUptime = 10 * time.Second
 
 // viewServer adds what a server says that answers.
 func (m *Manager) viewServer(v *view) {
@@ -101,11 +101,11 @@ func (m *Manager) viewServer(v *view) {
 		v.waits = time.Since(m.commits.since)
 	}
 	v.receiverDown, v.closed, v.mustClone = m.receiverDown(), m.memory.Closed(), m.mustClone
-	v.up = min(time.Since(m.upSince), upTold)
+	v.up = min(time.Since(m.upSince), maxReportedUptime)
 	v.startID, v.status, v.applied, v.opened = m.server.StartID, m.status, m.applied, m.memory.Opened()
 	if b, ok := m.memory.Barrier(); ok {
 		rec, _ := m.store.Get()
-		v.barrier, v.hearsay = &b, m.hearsay(rec)
+		v.barrier, v.relayed = &b, m.relayedPeerStatus(rec)
 	}
 }
 
@@ -125,9 +125,9 @@ func (m *Manager) receiverDown() time.Duration {
 
 // republish tells of an order that was stored just now.
 func (m *Manager) republish() {
-	m.board.mu.Lock()
-	defer m.board.mu.Unlock()
-	m.hub.Publish(m.snapshot(m.board.view))
+	m.published.mu.Lock()
+	defer m.published.mu.Unlock()
+	m.hub.Publish(m.snapshot(m.published.view))
 }
 
 // snapshot builds the message. board is locked.
@@ -145,19 +145,19 @@ func (m *Manager) snapshot(v view) *wire.Snapshot {
 	if found {
 		s.Marker = rec.Wire(m.cfg.BootID)
 	}
-	s.Intact = !rec.Initialized || !rec.InDoubt(m.cfg.BootID) && (rec.Hollow == "" || rec.Order.Role == wire.Role_ROLE_PRIMARY)
+	s.Intact = !rec.Initialized || !rec.IsRelayLogSuspect(m.cfg.BootID) && (rec.SkipReason == "" || rec.Order.Role == wire.Role_ROLE_PRIMARY)
 	inEffect := v.inEffect(rec.Order)
 	if inEffect {
 		s.AppliedEpoch, s.AppliedRevision = rec.Order.Epoch, rec.Order.Revision
 	}
 	fillSets(s, v, rec)
 	if inEffect && v.answering && v.barrier != nil {
-		s.Server.Barrier, s.Server.Hearsay = v.barrier.String(), v.hearsay
+		s.Server.Barrier, s.Server.Hearsay = v.barrier.String(), v.relayed
 	}
 	s.Hang, s.OutOfMemoryAt = v.hang, v.outOfMemoryAt
 	s.Ready = ready(v, rec)
 	fillComparison(s, v, rec)
-	fillHollow(s, rec)
+	fillSkipped(s, rec)
 	return s
 }
 
@@ -194,20 +194,20 @@ func fillComparison(s *wire.Snapshot, v view, rec marker.Record) {
 	case v.answering:
 		s.CannotRewind = engineCommitted
 	default:
-		s.CannotRewind = v.judged
+		s.CannotRewind = v.cannotRewind
 	}
 }
 
-// fillHollow tells that changes are missing for good on a replica.
-func fillHollow(s *wire.Snapshot, rec marker.Record) {
-	if s.Server != nil && rec.Hollow != "" && rec.Order.Role == wire.Role_ROLE_REPLICA {
-		s.Server.NeedsClone, s.Server.ReceiverError = true, rec.Hollow+", and changes are missing here"
+// fillSkipped tells that changes are missing for good on a replica.
+func fillSkipped(s *wire.Snapshot, rec marker.Record) {
+	if s.Server != nil && rec.SkipReason != "" && rec.Order.Role == wire.Role_ROLE_REPLICA {
+		s.Server.NeedsClone, s.Server.ReceiverError = true, rec.SkipReason+", and changes are missing here"
 	}
 }
 
 // wireVolume rounds up, to a hundredth of the volume.
 func wireVolume(w *volume.Watch) *wire.Volume {
-	room := w.Room()
+	room := w.Space()
 	if room.Size == 0 {
 		return nil
 	}
@@ -218,7 +218,7 @@ func wireVolume(w *volume.Watch) *wire.Volume {
 func (m *Manager) fillInbox(s *wire.Snapshot) {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
-	s.StopRequested, s.Lending = m.inbox.stop, m.inbox.lend != nil
+	s.StopRequested, s.Lending = m.inbox.stop, m.inbox.lease != nil
 	j := m.inbox.job
 	if j == nil {
 		return
@@ -232,8 +232,8 @@ func (m *Manager) fillInbox(s *wire.Snapshot) {
 	}
 }
 
-// diskPatience is how long the disk of a replica may take no writes until it is not Ready: one that is busy does so for a moment.
-const diskPatience = 10 * time.Second
+// diskStallTimeout is how long the disk of a replica may take no writes until it is not Ready: one that is busy does so for a moment.
+const diskStallTimeout = 10 * time.Second
 
 // ready is what the readiness probe answers (I3): an open primary, or a replica with complete data that was attached
 // once, on a disk that takes writes. How far it lags does not matter.
@@ -245,7 +245,7 @@ func ready(v view, rec marker.Record) bool {
 	case wire.Role_ROLE_PRIMARY:
 		return isOpen(v)
 	case wire.Role_ROLE_REPLICA:
-		stalls := v.hang.GetKind() == wire.HangKind_HANG_KIND_DISK && v.hang.GetMilliseconds() >= diskPatience.Milliseconds()
+		stalls := v.hang.GetKind() == wire.HangKind_HANG_KIND_DISK && v.hang.GetMilliseconds() >= diskStallTimeout.Milliseconds()
 		return v.attached && !v.status.Offline && !stalls
 	}
 	return false
@@ -278,7 +278,7 @@ func count(n int) int32 { return int32(min(n, 1<<30)) } //nolint:gosec // bounde
 
 func dumpAccounts(st mysql.Status) []string {
 	var out []string
-	for _, d := range st.Dumps {
+	for _, d := range st.DumpThreads {
 		out = append(out, d.User)
 	}
 	slices.Sort(out)
@@ -308,11 +308,11 @@ func lag(st mysql.Status) int64 {
 
 // usage is what the metrics tell beside the snapshot.
 func (m *Manager) usage() server.Usage {
-	m.board.mu.Lock()
-	u := server.Usage{Restarts: m.board.view.restarts, DiskWrite: m.volume.Took()}
-	m.board.mu.Unlock()
+	m.published.mu.Lock()
+	u := server.Usage{Restarts: m.published.view.restarts, DiskWrite: m.volume.Took()}
+	m.published.mu.Unlock()
 	u.Watched = m.hub.Watched()
-	room, _ := volume.Look(m.cfg.Paths.Data) // without an answer there is no metric
+	room, _ := volume.Stat(m.cfg.Paths.Data) // without an answer there is no metric
 	u.DiskSize, u.DiskFree = room.Size, room.Free
 	return u
 }

@@ -22,7 +22,7 @@ func TestTheNextSourceHasItsOwnTimeToAnswer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := book.Learn(map[string]string{"db-0": "10.0.0.1", "db-1": "10.0.0.2"}); err != nil {
+		if err := book.Update(map[string]string{"db-0": "10.0.0.1", "db-1": "10.0.0.2"}); err != nil {
 			t.Fatal(err)
 		}
 		m := &Manager{hosts: book}
@@ -33,15 +33,15 @@ func TestTheNextSourceHasItsOwnTimeToAnswer(t *testing.T) {
 			return book.Address(source)
 		}
 		connects("db-0")
-		time.Sleep(unreachable)
+		time.Sleep(sourceAddressTimeout)
 		if address := connects("db-0"); address != "" {
 			t.Errorf("a source that does not answer is still looked for at %s", address)
 		}
 		if connects("db-1") == "" {
 			t.Error("the address of the next source was dropped before it could answer")
 		}
-		time.Sleep(unreachable - time.Second)
-		if err := book.Learn(map[string]string{"db-1": "10.0.0.3"}); err != nil {
+		time.Sleep(sourceAddressTimeout - time.Second)
+		if err := book.Update(map[string]string{"db-1": "10.0.0.3"}); err != nil {
 			t.Fatal(err)
 		}
 		connects("db-1")
@@ -49,7 +49,7 @@ func TestTheNextSourceHasItsOwnTimeToAnswer(t *testing.T) {
 		if connects("db-1") == "" {
 			t.Error("its pod was made anew, and the new address was dropped before it could answer")
 		}
-		time.Sleep(unreachable)
+		time.Sleep(sourceAddressTimeout)
 		if address := connects("db-1"); address != "" {
 			t.Errorf("the next source does not answer either, and is still looked for at %s", address)
 		}

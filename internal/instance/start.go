@@ -20,7 +20,7 @@ import (
 // startStep starts mysqld when it may.
 func (m *Manager) startStep(ctx context.Context, rec marker.Record) {
 	nobody := rec.Order.Role == wire.Role_ROLE_REPLICA && rec.Order.Source == ""
-	if nobody && rec.Rewind == nil && m.standBy(rec) {
+	if nobody && rec.Rewind == nil && m.stayOffline(rec) {
 		return
 	}
 	m.volume.Resume()
@@ -28,14 +28,14 @@ func (m *Manager) startStep(ctx context.Context, rec marker.Record) {
 		m.rewindStep(rec)
 		return
 	}
-	if why := m.volume.Refuses(); why != "" {
+	if why := m.volume.WriteFailure(); why != "" {
 		// mysqld would end again and again with errors that say nothing of the cause. And as it cannot create its test file, it
 		// takes the file system for one that ignores case.
-		m.become(wire.State_STATE_DOWN, why)
+		m.setPhase(wire.State_STATE_DOWN, why)
 		return
 	}
 	if wait := time.Until(m.notBefore); wait > 0 {
-		m.become(wire.State_STATE_DOWN, m.whyDown)
+		m.setPhase(wire.State_STATE_DOWN, m.whyDown)
 		return
 	}
 	if rec.Rewind != nil {
@@ -47,7 +47,7 @@ func (m *Manager) startStep(ctx context.Context, rec marker.Record) {
 	}
 	if err := m.start(rec); err != nil {
 		m.whyDown = "mysqld cannot be started: " + err.Error()
-		m.become(wire.State_STATE_DOWN, m.whyDown)
+		m.setPhase(wire.State_STATE_DOWN, m.whyDown)
 		m.log.Error(err, "Starting mysqld")
 		m.notBefore = time.Now().Add(m.backoff.After(0))
 	}
@@ -56,13 +56,13 @@ func (m *Manager) startStep(ctx context.Context, rec marker.Record) {
 // mayStart tells whether the role lets mysqld start now. A primary starts when the operator or all the peers confirm
 // the role; one that was primary, when its new source has all that it has. A replica comes up closed and follows only
 // whom it is told to. It waits until its logs are read, however many gigabytes they hold: mysqld may cut them (see
-// settlePromise), and nobody would know what is missing.
+// verifyRelayGTIDs), and nobody would know what is missing.
 func (m *Manager) mayStart(ctx context.Context, rec marker.Record) bool {
 	switch {
 	case rec.Order.Role == wire.Role_ROLE_PRIMARY:
 		return m.mayResume(ctx, rec)
-	case rec.Order.Role == wire.Role_ROLE_REPLICA && rec.Tail:
-		return m.mayFollow(ctx, rec)
+	case rec.Order.Role == wire.Role_ROLE_REPLICA && rec.MayHaveTail:
+		return m.mayRejoin(ctx, rec)
 	}
 	return m.readLogs(rec) && !m.awaitsVolume()
 }
@@ -71,17 +71,17 @@ func (m *Manager) mayStart(ctx context.Context, rec marker.Record) bool {
 // first, like a replica.
 func (m *Manager) mayResume(ctx context.Context, rec marker.Record) bool {
 	known := m.readLogs(rec)
-	if rec.Clean && rec.Led && m.isConfirmed() {
+	if rec.Clean && rec.WasPrimary && m.isConfirmed() {
 		return true
 	}
 	if !known || m.needsLogs(rec) {
 		return false
 	}
-	if !m.offline.told {
+	if !m.offline.published {
 		// Everybody hears the set before anything is done with it: asking the peers may take seconds.
-		m.offline.told = true
-		m.become(wire.State_STATE_OFFLINE, "")
-		m.poke()
+		m.offline.published = true
+		m.setPhase(wire.State_STATE_OFFLINE, "")
+		m.wakeLoop()
 		return false
 	}
 	return m.isConfirmed() || m.peersConfirm(ctx, rec)
@@ -90,32 +90,32 @@ func (m *Manager) mayResume(ctx context.Context, rec marker.Record) bool {
 // needsLogs keeps a primary offline whose logs cannot be read. After a crash mysqld may have lost what others have, and only its logs tell. Where no
 // other counts they are waited for no longer than those of a replica: a single instance was down for ever.
 func (m *Manager) needsLogs(rec marker.Record) bool {
-	if rec.Clean || rec.Alone() {
+	if rec.Clean || rec.IsSoleMember() {
 		return m.awaitsVolume()
 	}
 	if m.offline.err == nil {
 		return false
 	}
-	m.become(wire.State_STATE_OFFLINE, m.offline.err.Error())
+	m.setPhase(wire.State_STATE_OFFLINE, m.offline.err.Error())
 	return true
 }
 
 // peersConfirm asks the peers whether the instance still is the primary, when no operator says so.
 func (m *Manager) peersConfirm(ctx context.Context, rec marker.Record) bool {
-	if m.hub.Watched() && time.Since(m.offline.started) < m.cfg.Patience.Operator {
-		m.become(wire.State_STATE_OFFLINE, "waiting for the operator's word")
+	if m.hub.Watched() && time.Since(m.offline.started) < m.cfg.Timeouts.Operator {
+		m.setPhase(wire.State_STATE_OFFLINE, "waiting for the operator's word")
 		return false
 	}
-	if time.Since(m.peersAsk) < peersEvery {
+	if time.Since(m.peersAskedAt) < peerPollInterval {
 		return false
 	}
-	m.peersAsk = time.Now()
-	if why := m.askAll(ctx, rec.Order.Members).refuse(rec); why != "" {
-		m.become(wire.State_STATE_OFFLINE, "waiting for the operator, or for every member to confirm the role: "+why)
+	m.peersAskedAt = time.Now()
+	if why := m.askAll(ctx, rec.Order.Members).unconfirmed(rec); why != "" {
+		m.setPhase(wire.State_STATE_OFFLINE, "waiting for the operator, or for every member to confirm the role: "+why)
 		return false
 	}
-	if by := m.heardLaterEpoch(ctx, rec); by != "" {
-		m.become(wire.State_STATE_OFFLINE, "waiting for the operator: "+by+" has heard of a later epoch")
+	if by := m.laterEpochWitness(ctx, rec); by != "" {
+		m.setPhase(wire.State_STATE_OFFLINE, "waiting for the operator: "+by+" has heard of a later epoch")
 		return false
 	}
 	m.log.Info("Resuming as primary: every member confirmed it")
@@ -128,16 +128,16 @@ func (m *Manager) isConfirmed() bool {
 	return m.inbox.confirmed
 }
 
-// startsInDoubt tells whether mysqld, when it starts now, may lack the end of what others count on. It may cut damaged
+// startsWithSuspectRelayLog tells whether mysqld, when it starts now, may lack the end of what others count on. It may cut damaged
 // files, which costs nothing where all is in the tables: the role of primary took effect, and mysqld was stopped
 // cleanly.
-func (m *Manager) startsInDoubt(rec marker.Record) bool {
-	return rec.InDoubt(m.cfg.BootID) || m.offline.damaged() && (!rec.Led || !rec.Clean) && !rec.Alone()
+func (m *Manager) startsWithSuspectRelayLog(rec marker.Record) bool {
+	return rec.IsRelayLogSuspect(m.cfg.BootID) || m.offline.damaged() && (!rec.WasPrimary || !rec.Clean) && !rec.IsSoleMember()
 }
 
 // start starts mysqld on the datadir.
 func (m *Manager) start(rec marker.Record) error {
-	elected := rec.Tail || rec.Order.Role == wire.Role_ROLE_PRIMARY
+	elected := rec.MayHaveTail || rec.Order.Role == wire.Role_ROLE_PRIMARY
 	reset := rec.BootID != m.cfg.BootID
 	// What was begun for an earlier server is not for this one; and it begins only when there is one.
 	m.recovery = nil
@@ -151,9 +151,9 @@ func (m *Manager) start(rec marker.Record) error {
 		if r.Rewind != nil {
 			return r, errStarted
 		}
-		r.Doubt = m.startsInDoubt(r) // of the newest order: it may have ended the doubt just now
-		r.Clean, r.Synced, r.Begun, r.BootID = false, false, true, m.cfg.BootID
-		r.Promised = m.offline.promise(r.Promised) // one that ended before it was compared may have cut its logs already
+		r.RelayLogSuspect = m.startsWithSuspectRelayLog(r) // of the newest order: it may have ended the doubt just now
+		r.Clean, r.Synced, r.Starting, r.BootID = false, false, true, m.cfg.BootID
+		r.ReportedRelayGTIDs = m.offline.addRelayGTIDs(r.ReportedRelayGTIDs) // one that ended before it was compared may have cut its logs already
 		// After a node reset nothing is known of what this server handed out last (A1), nor where its logs cannot be read.
 		if elected && !rec.Clean && (reset || m.offline.err != nil) {
 			r.UUIDs++
@@ -166,7 +166,7 @@ func (m *Manager) start(rec marker.Record) error {
 	}
 	if err != nil {
 		m.setStarted(false)
-		return errors.Join(err, m.setBegun(rec.Begun))
+		return errors.Join(err, m.setStarting(rec.Starting))
 	}
 	m.recovery = check
 	return nil
@@ -178,23 +178,23 @@ func (m *Manager) launch(rec marker.Record) error {
 		return err
 	}
 	m.log.Info("Starting mysqld", "pid", s.PID(), "startID", s.StartID)
-	m.take(s)
-	m.become(wire.State_STATE_STARTING, "")
+	m.adoptServer(s)
+	m.setPhase(wire.State_STATE_STARTING, "")
 	return nil
 }
 
-// take makes s the server of this instance. What a source was heard to have counts for the one before: doubt begins
+// adoptServer makes s the server of this instance. What a source was heard to have counts for the one before: doubt begins
 // with a new server, which may have cut what was acknowledged since.
-func (m *Manager) take(s *mysqld.Server) {
+func (m *Manager) adoptServer(s *mysqld.Server) {
 	m.server, m.answering, m.served, m.memory, m.applied = s, false, false, &role.Memory{}, nil
-	m.offline, m.logs, m.status, m.mustClone = nil, logsSeen{}, mysql.Status{}, false
-	m.measures, m.warmed, m.isolation, m.sourceHad = false, time.Time{}, isolation{}, nil
+	m.offline, m.logs, m.status, m.mustClone = nil, logRotation{}, mysql.Status{}, false
+	m.measuresWaits, m.warmed, m.isolation, m.catchUpTarget = false, time.Time{}, isolation{}, nil
 	m.setStarted(true)
 	m.volume.Resume()
 }
 
-// noticeEnd takes in that mysqld has ended. Whoever confirmed a primary did so for a server that was there.
-func (m *Manager) noticeEnd() {
+// handleExit takes in that mysqld has ended. Whoever confirmed a primary did so for a server that was there.
+func (m *Manager) handleExit() {
 	if m.server == nil || m.server.Running() {
 		return
 	}
@@ -208,7 +208,7 @@ func (m *Manager) noticeEnd() {
 	if text := m.server.LastError(); text != "" {
 		m.whyDown += "; its last error was: " + text
 	}
-	m.forget()
+	m.releaseServer()
 	m.notBefore = time.Now().Add(m.backoff.After(ran))
 	m.restarts++
 }
@@ -224,13 +224,13 @@ func (m *Manager) lostData() bool {
 		if err := m.server.Kill(); err != nil {
 			m.log.Error(err, "Killing mysqld")
 		}
-		m.forget()
+		m.releaseServer()
 	}
 	return true
 }
 
-// forget drops what belongs to a process that has ended.
-func (m *Manager) forget() {
+// releaseServer drops what belongs to a process that has ended.
+func (m *Manager) releaseServer() {
 	m.setDB(nil)
 	m.volume.Pause()
 	m.memory.DropBackupLock()

@@ -18,11 +18,11 @@ const (
 	// leaveTimeout is how long a stopping replica waits to be dropped from the member list, so that no commit waits
 	// for it.
 	leaveTimeout = 10 * time.Second
-	// shutdownTimeout bounds a clean shutdown. With reliefPatience, or leaveTimeout, before it and half a minute to spare it
+	// shutdownTimeout bounds a clean shutdown. With switchoverTimeout, or leaveTimeout, before it and half a minute to spare it
 	// fits into the grace period of the pod.
 	shutdownTimeout = 4 * time.Minute
-	// beatEvery is how often a long stop says that the manager goes on.
-	beatEvery = time.Second
+	// heartbeatInterval is how often a long stop says that the manager goes on.
+	heartbeatInterval = time.Second
 )
 
 // stopping is the progress of an ordered end.
@@ -35,16 +35,16 @@ func (m *Manager) stopStep(ctx context.Context, rec marker.Record) (done bool) {
 	if m.stopping == nil {
 		m.stopping = &stopping{since: time.Now()}
 	}
-	if m.awaitsRelief(rec) {
+	if m.awaitsSwitchover(rec) {
 		m.runStep(ctx, rec)
 		if m.why == "" {
 			m.why = "must stop, and waits for another instance to take over"
 		}
 		return false
 	}
-	m.become(wire.State_STATE_STOPPING, "")
+	m.setPhase(wire.State_STATE_STOPPING, "")
 	if m.server == nil {
-		m.syncRest()
+		m.syncUnclean()
 		return true
 	}
 	if m.mustLeave(ctx, rec) {
@@ -55,14 +55,14 @@ func (m *Manager) stopStep(ctx context.Context, rec marker.Record) (done bool) {
 	if err := m.stopInRole(ctx, rec); err != nil {
 		m.log.Error(err, "Stopping mysqld")
 	}
-	m.forget()
-	m.syncRest()
+	m.releaseServer()
+	m.syncUnclean()
 	return true
 }
 
-// syncRest makes durable what a mysqld had written that was not stopped cleanly. One that could not start, say with too little memory, left an instance in
+// syncUnclean makes durable what a mysqld had written that was not stopped cleanly. One that could not start, say with too little memory, left an instance in
 // doubt whose pod was replaced to heal it, and nobody could lead when the other one was lost.
-func (m *Manager) syncRest() {
+func (m *Manager) syncUnclean() {
 	rec, _ := m.store.Get()
 	if !rec.Initialized || rec.Clean || rec.BootID != m.cfg.BootID { // what an earlier pod had written may be gone already
 		return
@@ -72,36 +72,36 @@ func (m *Manager) syncRest() {
 	}
 }
 
-// syncBarred is syncRest for a manager that could not start mysqld: with too little memory not even its version could be found out. A volume that nobody may touch
+// syncQuarantined is syncUnclean for a manager that could not start mysqld: with too little memory not even its version could be found out. A volume that nobody may touch
 // stays as it is.
-func (m *Manager) syncBarred() {
+func (m *Manager) syncQuarantined() {
 	if m.quarantine == "" && m.server == nil {
-		m.syncRest()
+		m.syncUnclean()
 	}
 }
 
 // syncAll makes everything on the volume durable, and stores that. Where a write had failed, a replica may lack what it had acknowledged: that is told only once, and
 // a second attempt, which found nothing to write, passed for success.
 func (m *Manager) syncAll(done func(*marker.Record)) error {
-	if m.unsynced == nil {
-		m.unsynced = mysqld.Sync(m.lock)
+	if m.syncErr == nil {
+		m.syncErr = mysqld.Sync(m.lock)
 	}
-	return errors.Join(m.unsynced, m.store.Update(func(r marker.Record) (marker.Record, error) {
-		if m.unsynced == nil {
+	return errors.Join(m.syncErr, m.store.Update(func(r marker.Record) (marker.Record, error) {
+		if m.syncErr == nil {
 			done(&r)
 		} else {
-			r.Doubt = r.Doubt || !r.Led && !r.Alone()
+			r.RelayLogSuspect = r.RelayLogSuspect || !r.WasPrimary && !r.IsSoleMember()
 		}
 		return r, nil
 	}))
 }
 
-// awaitsRelief tells whether a primary goes on serving although it must stop: while somebody may make another one primary,
+// awaitsSwitchover tells whether a primary goes on serving although it must stop: while somebody may make another one primary,
 // which takes a moment where nobody has to find out first that the old one has ended. It is over when nobody follows it any
 // more. An operator that is not connected may be about to come back: the drain of a node often ends both.
-func (m *Manager) awaitsRelief(rec marker.Record) bool {
+func (m *Manager) awaitsSwitchover(rec marker.Record) bool {
 	return rec.Order.Role == wire.Role_ROLE_PRIMARY && m.server != nil && m.answering && m.status.Clients > 0 &&
-		m.hub.Unwatched() < m.cfg.Patience.Relief && time.Since(m.stopping.since) < m.cfg.Patience.Relief
+		m.hub.Unwatched() < m.cfg.Timeouts.Switchover && time.Since(m.stopping.since) < m.cfg.Timeouts.Switchover
 }
 
 // mustLeave tells whether commits of the primary may still wait for this replica, and takes in an order that drops it.
@@ -119,7 +119,7 @@ func (m *Manager) mustLeave(ctx context.Context, rec marker.Record) bool {
 
 // stopInRole stops mysqld as its role demands.
 func (m *Manager) stopInRole(ctx context.Context, rec marker.Record) error {
-	if !m.acknowledges(rec) {
+	if !m.mayHaveWaitingCommits(rec) {
 		m.stopReplicating(ctx)
 		return m.stopCleanly(ctx)
 	}
@@ -143,23 +143,23 @@ func (m *Manager) stopInRole(ctx context.Context, rec marker.Record) error {
 		return errors.Join(err, m.server.Kill())
 	}
 	// Every commit is acknowledged now.
-	if err := m.dismissAll(ctx); err != nil {
+	if err := m.disconnectAll(ctx); err != nil {
 		return errors.Join(err, m.server.Kill())
 	}
 	return m.stopCleanly(ctx)
 }
 
-// dismissAll ends the sessions of clients and replicas; mysqld would wait ten seconds for its dump threads to end by themselves. While accounts are locked for
+// disconnectAll ends the sessions of clients and replicas; mysqld would wait ten seconds for its dump threads to end by themselves. While accounts are locked for
 // that the server is not super_read_only. Whoever may do everything came through then, and was told that a write is kept which only this server had.
-func (m *Manager) dismissAll(ctx context.Context) error {
-	if err := m.server.DB.KeepFromWriting(ctx); err != nil {
+func (m *Manager) disconnectAll(ctx context.Context) error {
+	if err := m.server.DB.BlockClientWrites(ctx); err != nil {
 		return err
 	}
-	return m.server.DB.DismissReplicas(ctx)
+	return m.server.DB.DisconnectReplicas(ctx)
 }
 
-// receiverPatience bounds the stop of a receiver whose server ends next.
-const receiverPatience = time.Second
+// receiverStopTimeout bounds the stop of a receiver whose server ends next.
+const receiverStopTimeout = time.Second
 
 // stopReplicating ends receiver and applier of a replica before its server is told to end. That would end the receiver at once, maybe in
 // the middle of a transaction, and the applier would wait for the rest of it for a minute. It would as well if it were told first.
@@ -167,7 +167,7 @@ func (m *Manager) stopReplicating(ctx context.Context) {
 	if !m.answering || !m.status.Channel.Applier {
 		return
 	}
-	if err := m.server.StopReceiver(ctx, receiverPatience); err != nil {
+	if err := m.server.StopReceiver(ctx, receiverStopTimeout); err != nil {
 		m.log.Error(err, "Stopping the receiver")
 	}
 	if err := m.server.DB.StopApplier(ctx); err != nil {
@@ -175,9 +175,9 @@ func (m *Manager) stopReplicating(ctx context.Context) {
 	}
 }
 
-// acknowledges tells whether clients may have commits in this process that wait. The process counts too: an order that
+// mayHaveWaitingCommits tells whether clients may have commits in this process that wait. The process counts too: an order that
 // makes a primary something else may be stored and not yet in effect.
-func (m *Manager) acknowledges(rec marker.Record) bool {
+func (m *Manager) mayHaveWaitingCommits(rec marker.Record) bool {
 	return rec.Order.Role == wire.Role_ROLE_PRIMARY || m.memory.Opened() || m.status.SourceEnabled
 }
 
@@ -206,19 +206,19 @@ func (m *Manager) stopProcess(ctx context.Context) (clean bool, err error) {
 	m.setDB(nil)
 	// mysqld waits two seconds for sessions to end by themselves.
 	_ = m.server.DB.Close() // nothing is asked any more
-	tick := time.NewTicker(beatEvery)
+	tick := time.NewTicker(heartbeatInterval)
 	defer tick.Stop()
 	if err := m.server.Signal(syscall.SIGTERM); err != nil {
 		return false, err
 	}
 	for {
 		select {
-		case <-m.server.Ended():
+		case <-m.server.Exited():
 			return m.server.Err() == nil, nil
 		case <-ctx.Done():
 			return false, m.server.Kill()
 		case <-tick.C:
-			m.beat()
+			m.heartbeat()
 			if layout.Gone(m.cfg.Paths.Datadir()) {
 				return false, m.server.Kill() // it would not end by itself: see lostData
 			}
@@ -254,7 +254,7 @@ func (m *Manager) fenceStep(ctx context.Context, rec marker.Record) {
 		m.log.Error(err, "Fencing")
 	}
 	if !m.server.Running() {
-		m.forget()
+		m.releaseServer()
 	}
 }
 

@@ -27,7 +27,7 @@ func (m *Manager) readOrder() marker.Record {
 // wantPrimary translates the stored order. A name that is no instance of the cluster has no account to admit.
 func (m *Manager) wantPrimary(rec marker.Record) role.Primary {
 	// Elected, and then reset with its node before it had applied what it received: another member may have more.
-	open := rec.Order.Open && !rec.Doubt && m.isolation.closed == ""
+	open := rec.Order.Open && !rec.RelayLogSuspect && m.isolation.closed == ""
 	want := role.Primary{WaitFor: int(rec.Order.WaitFor), Open: open, Drain: rec.Order.Drain}
 	for _, member := range rec.Order.Members {
 		ordinal, ok := naming.Ordinal(m.cfg.Cluster, member.Name)
@@ -46,7 +46,7 @@ func (m *Manager) wantReplica(rec marker.Record) role.Replica {
 	o := rec.Order
 	want := role.Replica{
 		Source: o.Source, Host: o.SourceHost, Port: int(o.SourcePort), Acking: o.Acking,
-		Account: naming.AccountCatchup, Password: m.passwords.source, Lent: m.lent(),
+		Account: naming.AccountCatchup, Password: m.passwords.source, Donor: m.isDonor(),
 		CA: m.cfg.Paths.CA(), Cert: m.cfg.Paths.Cert(), Key: m.cfg.Paths.Key(),
 	}
 	if o.Acking {
@@ -62,17 +62,17 @@ func (m *Manager) wantReplica(rec marker.Record) role.Replica {
 	return want
 }
 
-// endDoubt notes that nothing received is missing: the source was heard out, or the role of primary took effect, whose
+// clearRelayLogSuspect notes that nothing received is missing: the source was heard out, or the role of primary took effect, whose
 // binlog is synced before anybody hears of a transaction (A5b).
-func (m *Manager) endDoubt(rec marker.Record) {
+func (m *Manager) clearRelayLogSuspect(rec marker.Record) {
 	led := rec.Order.Role == wire.Role_ROLE_PRIMARY
-	if !rec.Doubt && rec.Led == led {
+	if !rec.RelayLogSuspect && rec.WasPrimary == led {
 		return
 	}
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
 		// Another order may have come since rec was read.
 		same := r.Order.Role == rec.Order.Role && r.Order.Epoch == rec.Order.Epoch
-		r.Doubt, r.Led = r.Doubt && !same, led && same
+		r.RelayLogSuspect, r.WasPrimary = r.RelayLogSuspect && !same, led && same
 		return r, nil
 	})
 	if err != nil {
@@ -84,19 +84,19 @@ func (m *Manager) endDoubt(rec marker.Record) {
 // since does not count: a session had set gtid_next and went away, and the replica waited for ever for what was never committed.
 func (m *Manager) receivedAll(ctx context.Context, rec marker.Record) bool {
 	if m.status.Channel.Receiver != mysql.ReceiverConnected {
-		m.sourceHad = nil
+		m.catchUpTarget = nil
 		return false
 	}
-	if m.sourceHad == nil || !m.status.Held().Contains(*m.sourceHad) {
+	if m.catchUpTarget == nil || !m.status.Held().Contains(*m.catchUpTarget) {
 		a, err := m.peers.Ask(ctx, rec.Order.Source)
-		if err != nil || !a.Known || a.Doubt {
+		if err != nil || !a.Known || a.RelayLogSuspect {
 			return false // two that had lost the same end confirmed each other, and led without it
 		}
 		had := a.Held
-		if m.sourceHad != nil {
-			had = had.Intersect(*m.sourceHad)
+		if m.catchUpTarget != nil {
+			had = had.Intersect(*m.catchUpTarget)
 		}
-		m.sourceHad = &had
+		m.catchUpTarget = &had
 	}
-	return m.status.Held().Contains(*m.sourceHad)
+	return m.status.Held().Contains(*m.catchUpTarget)
 }

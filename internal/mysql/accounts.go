@@ -103,8 +103,8 @@ func (s *Server) HasAccounts(ctx context.Context, a Accounts) (all bool, err err
 	return all, classify("look for accounts", err)
 }
 
-// Lock locks accounts locally.
-func (s *Server) Lock(ctx context.Context, accounts []string) error {
+// LockAccounts locks accounts locally.
+func (s *Server) LockAccounts(ctx context.Context, accounts []string) error {
 	return s.local(ctx, "lock accounts", func(ctx context.Context, conn *sql.Conn) error {
 		return execAll(ctx, conn, locks(accounts, nil))
 	})
@@ -122,7 +122,7 @@ func execAll(ctx context.Context, conn *sql.Conn, statements []string) error {
 // Eviction says whose sessions must end after their accounts were locked or got other credentials.
 type Eviction struct {
 	Accounts []string
-	// Last is the id of the newest session that may have passed before that, ConnectionsMade after it. A later login meets the lock (F9).
+	// Last is the id of the newest session that may have passed before that, LastConnectionID after it. A later login meets the lock (F9).
 	Last uint64
 	// Logins ends logins under way as well. Nobody can tell whose they are, and most are clients', who would get an error for another's
 	// fault: so give them a moment first, after which they have a name.
@@ -153,8 +153,8 @@ func (s *Server) Evict(ctx context.Context, out Eviction) (found bool, err error
 	return found, nil
 }
 
-// ConnectionsMade returns the newest session id that the server has handed out.
-func (s *Server) ConnectionsMade(ctx context.Context) (last uint64, err error) {
+// LastConnectionID returns the newest session id that the server has handed out.
+func (s *Server) LastConnectionID(ctx context.Context) (last uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	err = s.db.QueryRowContext(ctx, `SELECT VARIABLE_VALUE FROM performance_schema.global_status
@@ -171,7 +171,7 @@ func (s *Server) sessions(ctx context.Context) (list []Session, err error) {
 		FROM performance_schema.threads WHERE NAME = 'thread/sql/one_connection' AND PROCESSLIST_ID IS NOT NULL`, pendingLogin)
 	err = each(rows, err, func() error {
 		var session Session
-		err := rows.Scan(&session.ID, &session.User, &session.Host, &session.Dumps)
+		err := rows.Scan(&session.ID, &session.User, &session.Host, &session.IsDumpThread)
 		list = append(list, session)
 		return err
 	})
@@ -183,13 +183,13 @@ func (s *Server) KillSessions(ctx context.Context, account string) error {
 	return s.killWhere(ctx, func(user string) bool { return user == account })
 }
 
-// DismissClients ends the sessions of everybody but the operator's own accounts.
-func (s *Server) DismissClients(ctx context.Context) error {
+// KillClientSessions ends the sessions of everybody but the operator's own accounts.
+func (s *Server) KillClientSessions(ctx context.Context) error {
 	return s.killWhere(ctx, s.isClient)
 }
 
-// DismissComers ends also those who are logging in, whoever they are: a session has the mode that was in force when it began to.
-func (s *Server) DismissComers(ctx context.Context) error {
+// KillClientAndPendingSessions ends also those who are logging in, whoever they are: a session has the mode that was in force when it began to.
+func (s *Server) KillClientAndPendingSessions(ctx context.Context) error {
 	return s.killWhere(ctx, func(user string) bool { return user == pendingLogin || s.isClient(user) })
 }
 
@@ -221,8 +221,8 @@ func (s *Server) killWhere(ctx context.Context, is func(user string) bool) error
 	return nil
 }
 
-// DismissReplicas locks all replication accounts and ends the sessions of replicas, which could not come back before.
-func (s *Server) DismissReplicas(ctx context.Context) error {
+// DisconnectReplicas locks all replication accounts and ends the sessions of replicas, which could not come back before.
+func (s *Server) DisconnectReplicas(ctx context.Context) error {
 	st, err := s.Status(ctx)
 	if err != nil {
 		return err
@@ -231,13 +231,13 @@ func (s *Server) DismissReplicas(ctx context.Context) error {
 	for _, a := range st.Accounts {
 		accounts = append(accounts, a.Name)
 	}
-	if err := s.Lock(ctx, accounts); err != nil {
+	if err := s.LockAccounts(ctx, accounts); err != nil {
 		return err
 	}
 	if st, err = s.Status(ctx); err != nil {
 		return err
 	}
-	for _, d := range st.Dumps {
+	for _, d := range st.DumpThreads {
 		if err := s.kill(ctx, d.ID); err != nil {
 			return classify("end dump thread", err)
 		}
@@ -254,7 +254,7 @@ const askedFor = 100 * time.Millisecond
 func (s *Server) end(ctx context.Context, session Session) error {
 	now := time.Now //nolint:forbidigo // a real server lives in real time
 	since, asked := s.asked[session.ID]
-	if !session.Dumps || asked && now().Sub(since) >= askedFor {
+	if !session.IsDumpThread || asked && now().Sub(since) >= askedFor {
 		return s.kill(ctx, session.ID)
 	}
 	err := s.killing(ctx, `KILL QUERY %d`, session.ID)

@@ -65,7 +65,7 @@ func TestADumpIsAskedToEndFirst(t *testing.T) {
 // The time that a dump has to end ran from before it was asked. Where that failed, or took as long, its connection was closed unasked.
 func TestTheTimeOfADumpBeginsWhenItWasAsked(t *testing.T) {
 	f := &fakeServer{refuses: context.DeadlineExceeded}
-	s, dump := f.open(), Session{ID: 5, Dumps: true}
+	s, dump := f.open(), Session{ID: 5, IsDumpThread: true}
 	if err := s.end(t.Context(), dump); err == nil {
 		t.Fatal("the refusal is not told")
 	}

@@ -17,9 +17,9 @@ type Excluded struct {
 	Locked bool
 }
 
-// ExcludeAckers ends the sessions of replicas that acknowledge and have none of the members' accounts, and returns whose they were. Ended alone
+// ExcludeSemiSyncNonMembers ends the sessions of replicas that acknowledge and have none of the members' accounts, and returns whose they were. Ended alone
 // they would be back at once: so accounts that are not the operator's are kept out, here only.
-func (s *Server) ExcludeAckers(ctx context.Context, members []string) (excluded []Excluded, err error) {
+func (s *Server) ExcludeSemiSyncNonMembers(ctx context.Context, members []string) (excluded []Excluded, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	found, err := s.ackers(ctx)
@@ -52,7 +52,7 @@ func (s *Server) ackers(ctx context.Context) (list []Session, err error) {
 		JOIN performance_schema.user_variables_by_thread v USING (THREAD_ID)
 		WHERE t.PROCESSLIST_COMMAND LIKE 'Binlog Dump%' AND v.VARIABLE_NAME IN ('rpl_semi_sync_replica', 'rpl_semi_sync_slave') AND v.VARIABLE_VALUE = '1'`)
 	err = each(rows, err, func() error {
-		one := Session{Dumps: true}
+		one := Session{IsDumpThread: true}
 		err := rows.Scan(&one.ID, &one.User, &one.Host)
 		list = append(list, one)
 		return err
@@ -77,7 +77,7 @@ func (s *Server) exclude(ctx context.Context, conn *sql.Conn, one Session) error
 	if err := execAll(ctx, conn, statements); err != nil {
 		return err
 	}
-	last, err := s.ConnectionsMade(ctx)
+	last, err := s.LastConnectionID(ctx)
 	s.keptOut[one.User] = keptOut{locked: locked, last: max(last, one.ID)}
 	return err
 }

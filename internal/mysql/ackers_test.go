@@ -60,7 +60,7 @@ func TestAnAccountIsNotLockedForASessionThatWasKilled(t *testing.T) {
 		{"one comes although the right is gone", 9, 1, 1},
 	} {
 		dumps = [][]driver.Value{{c.session, "dr", "10.0.0.7"}}
-		excluded, err := s.ExcludeAckers(t.Context(), nil)
+		excluded, err := s.ExcludeSemiSyncNonMembers(t.Context(), nil)
 		if err != nil || len(excluded) != 1 || excluded[0].Locked != (c.locked > 0) {
 			t.Errorf("%s: excluded %+v, %v", c.name, excluded, err)
 		}
@@ -76,7 +76,7 @@ func TestAnInstanceThatWasLeftOutDoesNotAcknowledge(t *testing.T) {
 	f := &fakeServer{answer: func(string) [][]driver.Value {
 		return [][]driver.Value{{int64(5), "keelson_repl_1", "10.0.0.1"}, {int64(6), "keelson_repl_2", "10.0.0.2"}}
 	}}
-	excluded, err := f.open().ExcludeAckers(t.Context(), []string{"keelson_repl_1"})
+	excluded, err := f.open().ExcludeSemiSyncNonMembers(t.Context(), []string{"keelson_repl_1"})
 	if err != nil || len(excluded) != 1 || !excluded[0].Own {
 		t.Errorf("excluded %+v, %v", excluded, err)
 	}

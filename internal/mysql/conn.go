@@ -45,7 +45,7 @@ type Server struct {
 	locals atomic.Uint64
 	// asked is when dumps were asked to end, by session. As keptOut it belongs to whoever lets members in and leaves them out.
 	asked map[uint64]time.Time
-	// keptOut belongs to ExcludeAckers, by user.
+	// keptOut belongs to ExcludeSemiSyncNonMembers, by user.
 	keptOut map[string]keptOut
 }
 
@@ -98,8 +98,8 @@ func (s *Server) Ping(ctx context.Context) error {
 	return classify("ping mysqld", s.db.PingContext(ctx))
 }
 
-// Warm opens the connections that are missing, so that they are there when nobody can log in any more.
-func (s *Server) Warm(ctx context.Context) error {
+// WarmPool opens the connections that are missing, so that they are there when nobody can log in any more.
+func (s *Server) WarmPool(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	var conns []*sql.Conn
@@ -127,7 +127,7 @@ func (s *Server) exec(ctx context.Context, verb, statement string, args ...any) 
 
 // local runs f on a connection whose statements are not binlogged, and with super_read_only off if it was on: account
 // statements are refused under it (A6). read_only stays as it is, so nobody but accounts with CONNECTION_ADMIN could
-// write meanwhile; see LetSessionsWrite. The connection is given up if its state cannot be restored.
+// write meanwhile; see SetNewSessionsWritable. The connection is given up if its state cannot be restored.
 func (s *Server) local(ctx context.Context, verb string, f func(context.Context, *sql.Conn) error) error {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -151,7 +151,7 @@ func (s *Server) localIn(ctx context.Context, in *BackupLock, verb string, f fun
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	err := s.locally(ctx, in.conn, f)
-	in.spoilt = in.spoilt || err != nil
+	in.broken = in.broken || err != nil
 	return classify(verb, err)
 }
 

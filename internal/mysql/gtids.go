@@ -11,13 +11,13 @@ import (
 	"time"
 )
 
-// fillSlice bounds one call of FillEmpty: ten thousand would take longer than a manager may be silent.
+// fillSlice bounds one call of InjectEmpty: ten thousand would take longer than a manager may be silent.
 const fillSlice = time.Second
 
-// FillEmpty commits an empty transaction for each GTID of missing: what it stood for has happened here already, or
+// InjectEmpty commits an empty transaction for each GTID of missing: what it stood for has happened here already, or
 // never will, and its number must not be given out again (A2). Semi-sync must be off, or it would wait for ever. It ends
 // early after a while: call it until none are missing.
-func (s *Server) FillEmpty(ctx context.Context, missing []string) error {
+func (s *Server) InjectEmpty(ctx context.Context, missing []string) error {
 	slice, cancel := context.WithTimeout(ctx, fillSlice)
 	defer cancel()
 	return s.numbered(ctx, func(conn *sql.Conn) error {

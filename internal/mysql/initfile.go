@@ -24,15 +24,15 @@ type Accounts struct {
 	Mounted time.Time
 }
 
-// First is what a new cluster has.
-type First struct {
+// InitialData is what a new cluster has.
+type InitialData struct {
 	Accounts
 	Database string // may be empty
 }
 
-// FirstFile returns the statements that mysqld executes while it makes a new datadir, which it does without a binlog:
+// InitializeFile returns the statements that mysqld executes while it makes a new datadir, which it does without a binlog:
 // no GTID may exist before the cluster does (I9).
-func FirstFile(f First) string {
+func InitializeFile(f InitialData) string {
 	var b strings.Builder
 	for _, statement := range slices.Concat(f.own(), f.application(), []string{`DROP USER IF EXISTS 'root'@'localhost'`}) {
 		b.WriteString(statement + ";\n")
@@ -75,7 +75,7 @@ func memberAccounts(names []string) []string {
 	}
 }
 
-func (f First) application() []string {
+func (f InitialData) application() []string {
 	var out []string
 	if f.Database != "" {
 		out = append(out, fmt.Sprintf(`CREATE DATABASE %s`, quoteName(f.Database)))

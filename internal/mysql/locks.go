@@ -29,7 +29,7 @@ func (s *Server) LoginsBlocked(ctx context.Context) bool {
 const changesFor = 100 * time.Millisecond
 
 func (s *Server) keepsChangingAccounts(ctx context.Context) bool {
-	session, err := s.ChangesAccounts(ctx)
+	session, err := s.AccountStatementSession(ctx)
 	if err != nil || session == 0 {
 		return false
 	}
@@ -38,14 +38,14 @@ func (s *Server) keepsChangingAccounts(ctx context.Context) bool {
 		return false
 	case <-time.After(changesFor): //nolint:forbidigo // a real server lives in real time
 	}
-	again, err := s.ChangesAccounts(ctx)
+	again, err := s.AccountStatementSession(ctx)
 	return err == nil && again == session
 }
 
-// ChangesAccounts returns the session that executes a statement about accounts now, and keeps everybody from logging in meanwhile; 0 when
+// AccountStatementSession returns the session that executes a statement about accounts now, and keeps everybody from logging in meanwhile; 0 when
 // there is none. One that waits for its acknowledgement need not say so: it may wait for another commit that does. Our own statements, which
 // are not binlogged, never wait for one; but a person may use our account.
-func (s *Server) ChangesAccounts(ctx context.Context) (session uint64, err error) {
+func (s *Server) AccountStatementSession(ctx context.Context) (session uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	err = s.db.QueryRowContext(ctx, `SELECT COALESCE(MAX(t.PROCESSLIST_ID), 0) FROM performance_schema.metadata_locks l
@@ -55,8 +55,8 @@ func (s *Server) ChangesAccounts(ctx context.Context) (session uint64, err error
 	return session, classify("look for statements about accounts", err)
 }
 
-// Lock is a session that keeps statements about accounts waiting.
-type Lock struct {
+// LockAccounts is a session that keeps statements about accounts waiting.
+type LockHolder struct {
 	Session
 	// Accounts tells that it has locked or written a grant table, which is no backup.
 	Accounts bool
@@ -65,11 +65,11 @@ type Lock struct {
 	Waits time.Duration
 }
 
-// EndLocks ends the sessions of others that hold LOCK INSTANCE FOR BACKUP or FLUSH TABLES WITH READ LOCK, or that have locked or written a
+// KillLockHolders ends the sessions of others that hold LOCK INSTANCE FOR BACKUP or FLUSH TABLES WITH READ LOCK, or that have locked or written a
 // grant table as any other: every statement about accounts waits behind them, and Status too, where such a table is locked. So it does behind one that waits for such
 // a lock itself: a backup had begun while a commit waited for a replica, which could not be left out then. And so it does behind an applier that waits for
 // whoever has only read such a table, and left the transaction open. It returns whose they are.
-func (s *Server) EndLocks(ctx context.Context) (found []Lock, err error) {
+func (s *Server) KillLockHolders(ctx context.Context) (found []LockHolder, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	// A statement about accounts has the same locks for a moment, or waits for the next of them, and ALTER INSTANCE has that of a backup. What replicas apply is not theirs to end.
@@ -90,7 +90,7 @@ func (s *Server) EndLocks(ctx context.Context) (found []Lock, err error) {
 				WHERE a.OBJECT_TYPE = 'TABLE' AND a.OBJECT_SCHEMA = 'mysql' AND a.OBJECT_NAME = l.OBJECT_NAME AND a.LOCK_STATUS = 'PENDING'
 					AND r.NAME REGEXP '/(replica|slave)_'))`)
 	err = each(rows, err, func() error {
-		var one Lock
+		var one LockHolder
 		var picoseconds int64
 		err := rows.Scan(&one.ID, &one.User, &one.Host, &one.Accounts, &picoseconds)
 		one.Waits = time.Duration((picoseconds + 999) / 1000)
@@ -111,8 +111,8 @@ func (s *Server) EndLocks(ctx context.Context) (found []Lock, err error) {
 // Logins and writes go on.
 type BackupLock struct {
 	conn *sql.Conn
-	// spoilt tells that the state of the session is unknown.
-	spoilt bool
+	// broken tells that the state of the session is unknown.
+	broken bool
 }
 
 // LockForBackup begins a BackupLock. It fails where a long change of a table is under way.
@@ -125,8 +125,8 @@ func (s *Server) LockForBackup(ctx context.Context) (*BackupLock, error) {
 	}
 	l := &BackupLock{conn: conn}
 	if err := l.exec(ctx, `SET SESSION lock_wait_timeout = 1`, `LOCK INSTANCE FOR BACKUP`); err != nil {
-		l.spoilt = true
-		l.End(ctx)
+		l.broken = true
+		l.Release(ctx)
 		return nil, classify("lock the instance for backup", err)
 	}
 	return l, nil
@@ -134,21 +134,21 @@ func (s *Server) LockForBackup(ctx context.Context) (*BackupLock, error) {
 
 func (l *BackupLock) exec(ctx context.Context, statements ...string) error {
 	err := execAll(ctx, l.conn, statements)
-	l.spoilt = l.spoilt || err != nil
+	l.broken = l.broken || err != nil
 	return err
 }
 
-// Spoilt tells that a statement failed in it, so that nothing more can be said in it.
-func (l *BackupLock) Spoilt() bool { return l.spoilt }
+// Broken tells that a statement failed in it, so that nothing more can be said in it.
+func (l *BackupLock) Broken() bool { return l.broken }
 
-// End lets the others go on; a nil BackupLock never began.
-func (l *BackupLock) End(ctx context.Context) {
+// Release lets the others go on; a nil BackupLock never began.
+func (l *BackupLock) Release(ctx context.Context) {
 	if l == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
-	if l.spoilt || l.exec(ctx, `UNLOCK INSTANCE`, `SET SESSION lock_wait_timeout = DEFAULT`) != nil {
+	if l.broken || l.exec(ctx, `UNLOCK INSTANCE`, `SET SESSION lock_wait_timeout = DEFAULT`) != nil {
 		l.Drop()
 		return
 	}

@@ -39,18 +39,18 @@ func (s *Server) SetOffline(ctx context.Context, on bool) error {
 	return s.exec(ctx, "set offline mode", `SET GLOBAL offline_mode = ?`, on)
 }
 
-// LetSessionsWrite makes sessions that begin from now on able to write, or not: neither offline mode nor read_only binds accounts with CONNECTION_ADMIN. One
+// SetNewSessionsWritable makes sessions that begin from now on able to write, or not: neither offline mode nor read_only binds accounts with CONNECTION_ADMIN. One
 // that insists can still make itself able.
-func (s *Server) LetSessionsWrite(ctx context.Context, may bool) error {
+func (s *Server) SetNewSessionsWritable(ctx context.Context, may bool) error {
 	return s.exec(ctx, "set the mode of new sessions", `SET GLOBAL transaction_read_only = ?`, !may)
 }
 
-// KeepFromWriting ends the sessions of clients, and lets those that begin from now on not write.
-func (s *Server) KeepFromWriting(ctx context.Context) error {
-	if err := s.LetSessionsWrite(ctx, false); err != nil {
+// BlockClientWrites ends the sessions of clients, and lets those that begin from now on not write.
+func (s *Server) BlockClientWrites(ctx context.Context) error {
+	if err := s.SetNewSessionsWritable(ctx, false); err != nil {
 		return err
 	}
-	return s.DismissComers(ctx)
+	return s.KillClientAndPendingSessions(ctx)
 }
 
 // OpenForWrites lets clients in and accepts their writes.
@@ -62,8 +62,8 @@ func (s *Server) OpenForWrites(ctx context.Context) error {
 	return s.SetOffline(ctx, false)
 }
 
-// HasPrepared tells whether there are XA transactions that wait for their second phase.
-func (s *Server) HasPrepared(ctx context.Context) (has bool, err error) {
+// HasPreparedXA tells whether there are XA transactions that wait for their second phase.
+func (s *Server) HasPreparedXA(ctx context.Context) (has bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	rows, err := s.db.QueryContext(ctx, `XA RECOVER`)

@@ -122,8 +122,8 @@ func (s *Server) stop(ctx context.Context, verb, statement string) error {
 // failing is how mysqld names the transaction at which a worker of its applier stopped.
 var failing = regexp.MustCompile(`transaction '([^']+)'`)
 
-// Failed returns the transactions that could not be applied. The error of the channel may name another: the worker behind stops as well (3030).
-func (s *Server) Failed(ctx context.Context) (failed gtid.Set, err error) {
+// FailedTransactions returns the transactions that could not be applied. The error of the channel may name another: the worker behind stops as well (3030).
+func (s *Server) FailedTransactions(ctx context.Context) (failed gtid.Set, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	//nolint:sqlclosecheck // each closes them
@@ -167,9 +167,9 @@ func (s *Server) WaitForAcks(ctx context.Context, count int) error {
 	return s.exec(ctx, "switch waiting on", `SET GLOBAL rpl_semi_sync_source_enabled = 1`)
 }
 
-// Nudge commits a transaction that changes nothing, and returns once it is acknowledged: it has no deadline of its own,
+// CommitNoOp commits a transaction that changes nothing, and returns once it is acknowledged: it has no deadline of its own,
 // since a session that waits for an acknowledgement goes on waiting when its client has gone.
-func (s *Server) Nudge(ctx context.Context) error {
+func (s *Server) CommitNoOp(ctx context.Context) error {
 	_, err := s.db.ExecContext(ctx, `FLUSH OPTIMIZER_COSTS`)
 	return classify("commit a transaction that changes nothing", err)
 }

@@ -26,7 +26,7 @@ func TestALoginUnderWayIsEnded(t *testing.T) {
 	defer func() { _ = s.Close() }()
 	for name, end := range map[string]func() error{
 		"of a replica that was left out": func() error {
-			last, err := s.ConnectionsMade(t.Context())
+			last, err := s.LastConnectionID(t.Context())
 			if err != nil {
 				return err
 			}
@@ -36,7 +36,7 @@ func TestALoginUnderWayIsEnded(t *testing.T) {
 			}
 			return err
 		},
-		"of whoever comes to write": func() error { return s.DismissComers(t.Context()) },
+		"of whoever comes to write": func() error { return s.KillClientAndPendingSessions(t.Context()) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			conn := beginLogin(t, server.Socket)
@@ -88,7 +88,7 @@ func TestThreadsOfTheServerAreNoSessions(t *testing.T) {
 	const threads = `SELECT NAME, PROCESSLIST_ID FROM performance_schema.threads
 		WHERE PROCESSLIST_ID IS NOT NULL AND NAME <> 'thread/sql/one_connection' ORDER BY 2`
 	before := server.Query(t, threads)
-	if err := s.DismissComers(t.Context()); err != nil {
+	if err := s.KillClientAndPendingSessions(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if found, err := s.Evict(t.Context(), Eviction{Accounts: []string{"dba"}, Last: 1000, Logins: true}); err != nil || found {
@@ -110,7 +110,7 @@ func TestNoSettingHidesWhatWeAskFor(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = s.Close() }()
-	if err := errors.Join(s.MeasureWaits(t.Context()), s.WaitForAcks(t.Context(), 1), s.Warm(t.Context())); err != nil {
+	if err := errors.Join(s.MeasureWaits(t.Context()), s.WaitForAcks(t.Context(), 1), s.WarmPool(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 	var waits sync.WaitGroup
@@ -127,7 +127,7 @@ func TestNoSettingHidesWhatWeAskFor(t *testing.T) {
 	if err != nil || st.OldestWait == 0 {
 		t.Errorf("%d commits wait, and the oldest for %s: %v", st.WaitSessions, st.OldestWait, err)
 	}
-	if session, err := s.ChangesAccounts(t.Context()); err != nil || session == 0 {
+	if session, err := s.AccountStatementSession(t.Context()); err != nil || session == 0 {
 		t.Errorf("session %d changes accounts: %v", session, err)
 	}
 	if all, err := s.sessions(t.Context()); err != nil || len(all) < Connections {

@@ -37,9 +37,9 @@ type Status struct {
 	ReplicaEnabled bool // rpl_semi_sync_replica_enabled
 	ReplicaStatus  bool
 
-	Dumps    []Session // connected dump threads
-	Accounts []Account // the operator's replication accounts
-	Channel  Channel
+	DumpThreads []Session // connected dump threads
+	Accounts    []Account // the operator's replication accounts
+	Channel     Channel
 }
 
 // Session is a connected client.
@@ -47,8 +47,8 @@ type Session struct {
 	ID   uint64
 	User string
 	Host string
-	// Dumps tells that the binlog is being sent to a replica.
-	Dumps bool
+	// DumpThreads tells that the binlog is being sent to a replica.
+	IsDumpThread bool
 }
 
 // Account is an account and whether it is locked.
@@ -204,9 +204,9 @@ func gatherDumps(ctx context.Context, conn *sql.Conn, st *Status) error {
 	rows, err := conn.QueryContext(ctx, `SELECT ID, USER, HOST FROM performance_schema.processlist
 		WHERE COMMAND LIKE 'Binlog Dump%' ORDER BY USER, ID`)
 	return each(rows, err, func() error {
-		d := Session{Dumps: true}
+		d := Session{IsDumpThread: true}
 		err := rows.Scan(&d.ID, &d.User, &d.Host)
-		st.Dumps = append(st.Dumps, d)
+		st.DumpThreads = append(st.DumpThreads, d)
 		return err
 	})
 }
@@ -311,9 +311,9 @@ func (s *Server) BinlogFile(ctx context.Context) (file string, err error) {
 	return file, classify("name the current binlog file", err)
 }
 
-// Restore sets the global variables that are not what they must be, and returns their names. It reads them with @@: performance_schema asks
+// RestoreVariables sets the global variables that are not what they must be, and returns their names. It reads them with @@: performance_schema asks
 // for the reader's rights, and so gives no answer while a statement about accounts waits, when this server is needed most.
-func (s *Server) Restore(ctx context.Context, want map[string]string) (changed []string, err error) {
+func (s *Server) RestoreVariables(ctx context.Context, want map[string]string) (changed []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	names := slices.Sorted(maps.Keys(want))

@@ -34,7 +34,7 @@ func TestOwnersAreCutOff(t *testing.T) {
 }
 
 func TestFirstFile(t *testing.T) {
-	text := FirstFile(First{Database: "my_app", Accounts: Accounts{
+	text := InitializeFile(InitialData{Database: "my_app", Accounts: Accounts{
 		ManagerUser: "m", ManagerPassword: "a'b", CloneUser: "c", ClonePassword: "p", CatchupUser: "k", CatchupPassword: "p",
 		Owner: "o", OwnerPassword: "p\nq",
 	}})
@@ -49,7 +49,7 @@ func TestFirstFile(t *testing.T) {
 	if strings.Contains(text, "a'b") || strings.Contains(text, "a''b") {
 		t.Errorf("a password is in clear text, and so under the cluster's rules for passwords:\n%s", text)
 	}
-	if bare := FirstFile(First{}); strings.Contains(bare, "DATABASE") || strings.Contains(bare, "REQUIRE SSL") {
+	if bare := InitializeFile(InitialData{}); strings.Contains(bare, "DATABASE") || strings.Contains(bare, "REQUIRE SSL") {
 		t.Errorf("without database and owner:\n%s", bare)
 	}
 	if strings.Count(text, "\n") != strings.Count(text, ";\n") {
@@ -74,7 +74,7 @@ func TestAnInitFileLocksFirst(t *testing.T) {
 
 // An account that may log in without TLS shows its password to whoever listens. A locked one is unlocked some day.
 func TestNobodyLogsInOverTheNetworkWithoutTLS(t *testing.T) {
-	text := FirstFile(First{Accounts: Accounts{ManagerUser: "m", CloneUser: "c", CatchupUser: "k", Members: []string{"r0", "r1"}, Owner: "o"}})
+	text := InitializeFile(InitialData{Accounts: Accounts{ManagerUser: "m", CloneUser: "c", CatchupUser: "k", Members: []string{"r0", "r1"}, Owner: "o"}})
 	for line := range strings.Lines(text) {
 		if strings.HasPrefix(line, "CREATE USER") && strings.Contains(line, `@'%'`) && !strings.Contains(line, " REQUIRE ") {
 			t.Errorf("this account does not need TLS: %s", line)

@@ -51,9 +51,9 @@ func Initialize(ctx context.Context, l *mysqld.Launcher, database, owner string)
 	if owner != "" && owner != credentials.Owner {
 		return fmt.Errorf("the order names owner %q, the mounted Secret %q: wait for the kubelet to bring the new one", owner, credentials.Owner)
 	}
-	first := mysql.First{Accounts: mysqld.Accounts(credentials), Database: database}
+	first := mysql.InitialData{Accounts: mysqld.Accounts(credentials), Database: database}
 	first.Owner = owner
-	if err := l.Initialize(ctx, l.Paths.Incoming(), mysql.FirstFile(first)); err != nil {
+	if err := l.Initialize(ctx, l.Paths.Incoming(), mysql.InitializeFile(first)); err != nil {
 		return err
 	}
 	return adopt(l.Paths)
@@ -119,8 +119,8 @@ func Clone(ctx context.Context, l *mysqld.Launcher, scratch *mysqld.Server, s So
 	return adopt(l.Paths)
 }
 
-// progressEvery is how often the progress of a clone is read.
-const progressEvery = 500 * time.Millisecond
+// progressInterval is how often the progress of a clone is read.
+const progressInterval = 500 * time.Millisecond
 
 // stallTimeout is how long no byte may come at least: the donor keeps its applier stopped, and a clone that meets DDL there can
 // wait for ever.
@@ -133,36 +133,36 @@ type stall struct {
 	since time.Time
 }
 
-func (s *stall) stands(p mysql.CloneProgress, now time.Time) bool {
+func (s *stall) stalled(p mysql.CloneProgress, now time.Time) bool {
 	if s.began.IsZero() {
 		s.began = now
 	}
 	if s.since.IsZero() || p != s.last || !strings.HasSuffix(p.Stage, "COPY") {
 		s.last, s.since = p, now
 	}
-	return now.Sub(s.since) >= s.patience(now)
+	return now.Sub(s.since) >= s.timeout(now)
 }
 
-// patience grows with the clone. After the files the donor gathers which pages have changed meanwhile, and sends nothing: after nine hours that took over half a
+// timeout grows with the clone. After the files the donor gathers which pages have changed meanwhile, and sends nothing: after nine hours that took over half a
 // minute, the clone was given up, and each one after it.
-func (s *stall) patience(now time.Time) time.Duration { return max(stallTimeout, now.Sub(s.began)/20) }
+func (s *stall) timeout(now time.Time) time.Duration { return max(stallTimeout, now.Sub(s.began)/20) }
 
 func watch(ctx context.Context, scratch *mysqld.Server, done <-chan error, progress func(mysql.CloneProgress)) error {
-	tick := time.NewTicker(progressEvery)
+	tick := time.NewTicker(progressInterval)
 	defer tick.Stop()
 	var s stall
 	for {
 		select {
 		case err := <-done:
 			return err
-		case <-scratch.Ended():
+		case <-scratch.Exited():
 			return errors.Join(errors.New("scratch server ended during the clone"), scratch.Err(), <-done)
 		case <-tick.C:
 			if p, err := scratch.DB.CloneProgress(ctx); err == nil {
 				progress(p)
-				if s.stands(p, time.Now()) {
+				if s.stalled(p, time.Now()) {
 					// Its connections end with it, and the donor, which is given back, ends its own side.
-					return fmt.Errorf("the clone made no progress for %s", s.patience(time.Now()).Round(time.Second))
+					return fmt.Errorf("the clone made no progress for %s", s.timeout(time.Now()).Round(time.Second))
 				}
 			}
 		}

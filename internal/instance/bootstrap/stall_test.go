@@ -22,10 +22,10 @@ func TestACloneThatStandsStillIsGivenUp(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var s stall
-			if s.stands(copying(7), begin) {
+			if s.stalled(copying(7), begin) {
 				t.Error("given up at once")
 			}
-			if got := s.stands(c.then, begin.Add(stallTimeout)); got != c.want {
+			if got := s.stalled(c.then, begin.Add(stallTimeout)); got != c.want {
 				t.Errorf("stands() = %v, want %v", got, c.want)
 			}
 		})
@@ -36,14 +36,14 @@ func TestACloneThatStandsStillIsGivenUp(t *testing.T) {
 func TestALongCloneMayPauseForLonger(t *testing.T) {
 	var s stall
 	begin := time.Unix(1000, 0)
-	s.stands(mysql.CloneProgress{Stage: "FILE COPY", Bytes: 1}, begin)
+	s.stalled(mysql.CloneProgress{Stage: "FILE COPY", Bytes: 1}, begin)
 	paused := begin.Add(9 * time.Hour)
 	last := mysql.CloneProgress{Stage: "FILE COPY", Bytes: 5 << 40}
-	s.stands(last, paused)
-	if s.stands(last, paused.Add(5*time.Minute)) {
+	s.stalled(last, paused)
+	if s.stalled(last, paused.Add(5*time.Minute)) {
 		t.Error("given up after five minutes")
 	}
-	if !s.stands(last, paused.Add(time.Hour)) {
+	if !s.stalled(last, paused.Add(time.Hour)) {
 		t.Error("never given up")
 	}
 }

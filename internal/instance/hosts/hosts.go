@@ -14,8 +14,8 @@ import (
 	"sync"
 )
 
-// begin is the line after which everything is ours.
-const begin = "# The other instances, as the operator named their addresses.\n"
+// sectionHeader is the line after which everything is ours.
+const sectionHeader = "# The other instances, as the operator named their addresses.\n"
 
 // Book is what is known of the other instances' addresses, and the file /etc/hosts of the container. When a node is lost, a DNS server may be lost with it.
 // Kubernetes leads to that one for most of a minute more, and lookups hang: no replica could follow a new primary as fast as it is chosen.
@@ -44,7 +44,7 @@ func Open(path string, host func(instance string) string) (*Book, error) {
 	if err != nil {
 		return b, fmt.Errorf("read addresses: %w", err)
 	}
-	b.own, _, _ = bytes.Cut(text, []byte(begin))
+	b.own, _, _ = bytes.Cut(text, []byte(sectionHeader))
 	b.own = append(bytes.TrimRight(b.own, "\n"), '\n')
 	b.path, b.unwritten = path, true
 	if err := b.write(); err != nil {
@@ -54,8 +54,8 @@ func Open(path string, host func(instance string) string) (*Book, error) {
 	return b, nil
 }
 
-// Learn notes the address of each instance that is named. What is no address is left out.
-func (b *Book) Learn(addresses map[string]string) error {
+// Update notes the address of each instance that is named. What is no address is left out.
+func (b *Book) Update(addresses map[string]string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	before := maps.Clone(b.addresses)
@@ -105,7 +105,7 @@ func (b *Book) write() error {
 	if b.path == "" || !b.unwritten {
 		return nil
 	}
-	text := append(slices.Clone(b.own), begin...)
+	text := append(slices.Clone(b.own), sectionHeader...)
 	for _, instance := range slices.Sorted(maps.Keys(b.addresses)) {
 		text = fmt.Appendf(text, "%s\t%s\n", b.addresses[instance], b.host(instance))
 	}

@@ -54,9 +54,9 @@ func TestAddressesAreWrittenOverTheMountedFile(t *testing.T) {
 		}
 	}
 	wants("before anything is known")
-	must(t, b.Learn(map[string]string{"c-1": "10.0.0.2", "c-2": "fd00::3", "c-3": "", "c-4": "nowhere\n10.0.0.9 c-0"}))
+	must(t, b.Update(map[string]string{"c-1": "10.0.0.2", "c-2": "fd00::3", "c-3": "", "c-4": "nowhere\n10.0.0.9 c-0"}))
 	wants("what is no address is left out", "10.0.0.2\tc-1.c-instances.ns.svc", "fd00::3\tc-2.c-instances.ns.svc")
-	must(t, b.Learn(map[string]string{"c-1": "10.0.0.7"}))
+	must(t, b.Update(map[string]string{"c-1": "10.0.0.7"}))
 	must(t, b.Forget("c-1", "10.0.0.2")) // that was the one of before
 	must(t, b.Forget("c-2", "fd00::3"))
 	wants("a shorter text leaves nothing of the longer one", "10.0.0.7\tc-1.c-instances.ns.svc")
@@ -81,7 +81,7 @@ func TestWithoutAFileOnlyTheManagerKnows(t *testing.T) {
 		if (err == nil) != (name == "there is none") {
 			t.Errorf("%s: Open() gave the error %v", name, err)
 		}
-		must(t, b.Learn(map[string]string{"c-1": "10.0.0.2"}))
+		must(t, b.Update(map[string]string{"c-1": "10.0.0.2"}))
 		if b.Address("c-1") != "10.0.0.2" {
 			t.Errorf("%s: the address was not kept", name)
 		}

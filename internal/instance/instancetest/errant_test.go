@@ -60,11 +60,11 @@ func noFalseAlarm(w *world) {
 	}
 	lasting := role.Comparison{Epoch: w.ha.epoch, Source: w.ha.primary}
 	compare := func() (errant gtid.Set, answered bool) {
-		if err := lasting.Make(w.t.Context(), asker, w.ha.uid, mine()); err == nil && !lasting.Missed().IsEmpty() {
+		if err := lasting.Update(w.t.Context(), asker, w.ha.uid, mine()); err == nil && !lasting.Missed().IsEmpty() {
 			w.t.Fatalf("it takes itself for passed over: %s", lasting.Missed())
 		}
 		c := role.Comparison{Epoch: w.ha.epoch, Source: w.ha.primary}
-		if err := c.Make(w.t.Context(), asker, w.ha.uid, mine()); err != nil {
+		if err := c.Update(w.t.Context(), asker, w.ha.uid, mine()); err != nil {
 			return gtid.Set{}, false // it is busy
 		}
 		return c.Errant()

@@ -652,7 +652,7 @@ func TestARewindThatIsInterrupted(t *testing.T) {
 				t.Errorf("it has %s rows that were cut", got)
 			}
 			n.kill()
-			if r := n.stored(); r.Rewind != nil || r.Tail {
+			if r := n.stored(); r.Rewind != nil || r.MayHaveTail {
 				t.Errorf("it has stored %+v", r)
 			}
 		})

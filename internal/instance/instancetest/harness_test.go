@@ -111,7 +111,7 @@ func (w *world) newNode(name string, p ports, managers map[string]int) *node {
 	root := filepath.Join(w.dir, name)
 	n := &node{w: w, name: name, log: filepath.Join(w.dir, name+".log"), setup: setup{
 		Namespace: namespace, Cluster: cluster, Instance: name, Ports: p, Managers: managers, BootID: "boot-1",
-		Patience: instance.Patience{Isolation: patience, Hang: patience, Login: patience},
+		Patience: instance.Timeouts{Isolation: patience, Hang: patience, Login: patience},
 		Paths: layout.Paths{
 			Data: root + "/data", Run: root + "/run", Tmp: root + "/tmp", Config: root + "/config", Internal: root + "/internal",
 			App: root + "/app", TLS: root + "/tls", Mysqld: filepath.Join(w.bin, "mysqld"),

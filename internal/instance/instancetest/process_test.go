@@ -33,7 +33,7 @@ type setup struct {
 	Managers map[string]int
 	BootID   string
 	Options  []string
-	Patience instance.Patience
+	Patience instance.Timeouts
 	// Sealed makes everything read-only for the process but its own three volumes, as the pod does.
 	Sealed bool
 }
@@ -70,7 +70,7 @@ func runManager(file string) error {
 	cfg.ManagerAddress, cfg.ProbesAddress, cfg.MetricsAddress = local(s.Ports.Manager), local(s.Ports.Probes), local(s.Ports.Metrics)
 	cfg.BindAddress, cfg.Port, cfg.AdminPort = "127.0.0.1", s.Ports.MySQL, s.Ports.Admin
 	cfg.PeerAddress = func(peer string) string { return local(s.Managers[peer]) }
-	cfg.MemoryLimit, cfg.Patience = 512<<20, s.Patience
+	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Patience
 	cfg.Log = logr.FromSlogHandler(slog.NewJSONHandler(os.Stdout, &slog.HandlerOptions{Level: slog.Level(-2)}))
 	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM) //nolint:forbidigo // the main function of the child
 	defer cancel()

@@ -90,7 +90,7 @@ func underAnOperator(t *testing.T, all []scenario) {
 	t.Helper()
 	w := newWorld(t, 3)
 	for _, n := range w.instances {
-		n.setup.Patience.Operator, n.setup.Patience.Relief = patience, patience
+		n.setup.Patience.Operator, n.setup.Patience.Switchover = patience, patience
 	}
 	w.build(3)
 	w.connect("db-0").exec("CREATE TABLE ledger (id INT PRIMARY KEY)")

@@ -53,7 +53,7 @@ func expired(all []savedTail, now time.Time, maxBytes int64) (old []savedTail) {
 // saved, because nothing else adds one.
 func prune(dir string, share int64, log logr.Logger) {
 	all, err := listTails(dir)
-	space, statErr := volume.Look(dir)
+	space, statErr := volume.Stat(dir)
 	if err = errors.Join(err, statErr); err != nil {
 		log.Error(err, "Failed to list saved binlog tails")
 		return

@@ -13,13 +13,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// lockEvery is how often it is looked whether the lock is free.
-const lockEvery = 100 * time.Millisecond
+// lockPollInterval is how often it is looked whether the lock is free.
+const lockPollInterval = 100 * time.Millisecond
 
 // Lock waits until nobody else uses a volume, of which path is the lock file, and keeps it until the file is closed here and in every
 // process that was started since. A pod that is deleted by force is replaced at once, on the same node and volume, while its mysqld
 // runs: the new manager would read logs that still grow, and cut transactions that the old server is about to commit.
-func Lock(ctx context.Context, path string, waits func()) (*os.File, error) {
+func Lock(ctx context.Context, path string, onWait func()) (*os.File, error) {
 	if err := os.MkdirAll(filepath.Dir(path), dirMode); err != nil {
 		return nil, fmt.Errorf("make folder of lock: %w", err)
 	}
@@ -27,18 +27,18 @@ func Lock(ctx context.Context, path string, waits func()) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open lock: %w", err)
 	}
-	if err := acquire(ctx, f, waits); err != nil {
+	if err := acquire(ctx, f, onWait); err != nil {
 		return nil, errors.Join(fmt.Errorf("lock volume: %w", err), f.Close())
 	}
 	return f, nil
 }
 
-func acquire(ctx context.Context, f *os.File, waits func()) error {
+func acquire(ctx context.Context, f *os.File, onWait func()) error {
 	fd := int(f.Fd())
 	if err := unix.Flock(fd, unix.LOCK_EX|unix.LOCK_NB); errors.Is(err, unix.EWOULDBLOCK) {
-		waits()
+		onWait()
 	}
-	tick := time.NewTicker(lockEvery)
+	tick := time.NewTicker(lockPollInterval)
 	defer tick.Stop()
 	for {
 		err := unix.Flock(fd, unix.LOCK_EX|unix.LOCK_NB)

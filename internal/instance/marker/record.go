@@ -81,23 +81,23 @@ type Record struct {
 	UUIDs uint32 `json:"uuids,omitempty"`
 	// BootID is instance.Config's at the last start of mysqld.
 	BootID string `json:"bootID,omitempty"`
-	// Doubt tells that the end of what was received may be missing: the node was reset, or the pod killed, and an acknowledgement comes before
+	// RelayLogSuspect tells that the end of what was received may be missing: the node was reset, or the pod killed, and an acknowledgement comes before
 	// the relay log is on the disk (A5b); or mysqld has cut its relay logs, or was started on files that nobody could read.
 	// It ends when a source was heard out, or when nobody else counts (Alone). No stop ends it, however clean.
-	Doubt bool `json:"doubt,omitempty"`
-	// Led tells that the role of primary took effect, and no receiver was started since: all is in the binlog, which is on
+	RelayLogSuspect bool `json:"doubt,omitempty"`
+	// WasPrimary tells that the role of primary took effect, and no receiver was started since: all is in the binlog, which is on
 	// the disk before anybody hears of a transaction.
-	Led bool `json:"led,omitempty"`
-	// Tail tells that the instance was ordered to be primary since a source was last seen to have all that it has. Its
+	WasPrimary bool `json:"led,omitempty"`
+	// MayHaveTail tells that the instance was ordered to be primary since a source was last seen to have all that it has. Its
 	// binlog may end in transactions that nobody was told are committed, and mysqld would commit them when it starts.
-	Tail bool `json:"tail,omitempty"`
-	// Begun tells that mysqld was started and has not answered since: it may have committed what its binlog ended in
+	MayHaveTail bool `json:"tail,omitempty"`
+	// Starting tells that mysqld was started and has not answered since: it may have committed what its binlog ended in
 	// (see Tail), and not begun the next file.
-	Begun bool `json:"begun,omitempty"`
-	// Promised is what others were told that the relay logs hold and no binlog does, until it is known that mysqld has it.
-	Promised string `json:"promised,omitempty"`
-	// Hollow says why changes are missing although their GTIDs are there; empty when none are.
-	Hollow string `json:"hollow,omitempty"`
+	Starting bool `json:"begun,omitempty"`
+	// ReportedRelayGTIDs is what others were told that the relay logs hold and no binlog does, until it is known that mysqld has it.
+	ReportedRelayGTIDs string `json:"promised,omitempty"`
+	// SkipReason says why changes are missing although their GTIDs are there; empty when none are.
+	SkipReason string `json:"hollow,omitempty"`
 	// Rewind is a cut that was ordered and is not finished.
 	Rewind *Rewind `json:"rewind,omitempty"`
 	// Lost is set from the order that replaces such a datadir until that is removed.
@@ -127,10 +127,10 @@ func (r Record) Clone() Record {
 	return r
 }
 
-// InDoubt tells whether the end of what was received may be missing: that is stored, or the node was reset or the pod killed since mysqld
+// IsRelayLogSuspect tells whether the end of what was received may be missing: that is stored, or the node was reset or the pod killed since mysqld
 // was started last. One that is alone would never open again.
-func (r Record) InDoubt(bootID string) bool {
-	return !r.Alone() && (r.Doubt || r.BootID != bootID && !r.Clean && !r.Synced && !r.Led)
+func (r Record) IsRelayLogSuspect(bootID string) bool {
+	return !r.IsSoleMember() && (r.RelayLogSuspect || r.BootID != bootID && !r.Clean && !r.Synced && !r.WasPrimary)
 }
 
 // Wire returns what others are told of the record, on a node that was booted so. A reset is told of at once, and stored
@@ -142,13 +142,13 @@ func (r Record) Wire(bootID string) *wire.Marker {
 		Epoch: o.Epoch, Revision: o.Revision, Primary: o.Primary, Role: o.Role,
 		InSync: wireMembers(o.InSync), MinInSync: o.MinInSync,
 		Members: wireMembers(o.Members), WaitFor: o.WaitFor, Open: o.Open,
-		Drain: o.Drain, Acking: o.Acking, Source: o.Source, Series: r.Series, Doubt: r.Initialized && r.InDoubt(bootID), Hollow: r.Hollow != "",
+		Drain: o.Drain, Acking: o.Acking, Source: o.Source, Series: r.Series, Doubt: r.Initialized && r.IsRelayLogSuspect(bootID), Hollow: r.SkipReason != "",
 	}
 }
 
 // WithRole returns the record after a role order, which must have been accepted.
 func (r Record) WithRole(o *wire.RoleOrder) Record {
-	r.Tail = r.Tail || r.Order.Role == wire.Role_ROLE_PRIMARY || o.GetRole() == wire.Role_ROLE_PRIMARY
+	r.MayHaveTail = r.MayHaveTail || r.Order.Role == wire.Role_ROLE_PRIMARY || o.GetRole() == wire.Role_ROLE_PRIMARY
 	r = r.withHeader(o.GetOrder())
 	r.Order = Order{
 		Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary, Role: o.GetRole(),
@@ -156,8 +156,8 @@ func (r Record) WithRole(o *wire.RoleOrder) Record {
 	}
 	switch o.GetRole() {
 	case wire.Role_ROLE_PRIMARY:
-		if r.Alone() {
-			r.Doubt, r.Hollow, r.Led = false, "", true
+		if r.IsSoleMember() {
+			r.RelayLogSuspect, r.SkipReason, r.WasPrimary = false, "", true
 		}
 		r.Order.Members, r.Order.WaitFor, r.Order.Open = members(o.GetMembers()), o.GetWaitFor(), o.GetOpen()
 		r.Order.Drain = o.GetDrain()
@@ -169,8 +169,8 @@ func (r Record) WithRole(o *wire.RoleOrder) Record {
 	return r
 }
 
-// Alone tells that this is the primary and nobody else counts, so that nothing which counts can be missing here.
-func (r Record) Alone() bool {
+// IsSoleMember tells that this is the primary and nobody else counts, so that nothing which counts can be missing here.
+func (r Record) IsSoleMember() bool {
 	set := r.Order.InSync
 	return r.Order.Role == wire.Role_ROLE_PRIMARY && len(set) == 1 && set[0].Incarnation == r.Incarnation
 }
@@ -191,7 +191,7 @@ func (r Record) WithNewData(o *wire.Order, incarnation string) Record {
 	r.Order = Order{Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary}
 	r.Series = ""
 	r.Incarnation, r.Initialized, r.Base, r.Logs, r.UUIDs, r.BootID, r.Clean, r.Synced = incarnation, false, nil, nil, 0, "", false, false
-	r.Doubt, r.Led, r.Tail, r.Begun, r.Promised, r.Hollow, r.Rewind = false, false, false, false, "", "", nil
+	r.RelayLogSuspect, r.WasPrimary, r.MayHaveTail, r.Starting, r.ReportedRelayGTIDs, r.SkipReason, r.Rewind = false, false, false, false, "", "", nil
 	return r
 }
 

@@ -12,12 +12,12 @@ import (
 // it caught up, passed for whole afterwards, and was made primary.
 func TestACleanStopDoesNotEndDoubt(t *testing.T) {
 	r := Record{BootID: "a"}
-	if !r.InDoubt("b") {
+	if !r.IsRelayLogSuspect("b") {
 		t.Fatal("a node reset leaves no doubt")
 	}
-	r.Doubt, r.BootID = true, "b" // as the start after the reset stores it
+	r.RelayLogSuspect, r.BootID = true, "b" // as the start after the reset stores it
 	r.Clean = true
-	if !r.InDoubt("b") || !r.InDoubt("c") {
+	if !r.IsRelayLogSuspect("b") || !r.IsRelayLogSuspect("c") {
 		t.Error("a clean stop ended the doubt")
 	}
 }
@@ -30,11 +30,11 @@ func TestWhatANodeResetPutsInDoubt(t *testing.T) {
 		"the same boot":                    {Record{BootID: "a"}, false},
 		"another boot after a clean stop":  {Record{BootID: "b", Clean: true}, false},
 		"a replica":                        {Record{BootID: "b"}, true},
-		"a primary whose role took effect": {Record{BootID: "b", Led: true}, false},
+		"a primary whose role took effect": {Record{BootID: "b", WasPrimary: true}, false},
 		"nobody else counts":               {Record{BootID: "b", Incarnation: "i", Order: Order{Role: wire.Role_ROLE_PRIMARY, InSync: []Member{{Incarnation: "i"}}}}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := c.record.InDoubt("a"); got != c.want {
+			if got := c.record.IsRelayLogSuspect("a"); got != c.want {
 				t.Errorf("InDoubt() = %v, want %v", got, c.want)
 			}
 		})
@@ -43,9 +43,9 @@ func TestWhatANodeResetPutsInDoubt(t *testing.T) {
 
 // A primary that an election fenced, or that was told whom to follow and has not begun, has received nothing meanwhile.
 func TestAnOrderAlonePutsNoLeaderInDoubt(t *testing.T) {
-	led := Record{Led: true, Order: Order{Epoch: 3, Role: wire.Role_ROLE_PRIMARY}}
+	primary := Record{WasPrimary: true, Order: Order{Epoch: 3, Role: wire.Role_ROLE_PRIMARY}}
 	for _, role := range []wire.Role{wire.Role_ROLE_PRIMARY, wire.Role_ROLE_FENCED, wire.Role_ROLE_REPLICA} {
-		if !led.WithRole(&wire.RoleOrder{Order: &wire.Order{Epoch: 4}, Role: role}).Led {
+		if !primary.WithRole(&wire.RoleOrder{Order: &wire.Order{Epoch: 4}, Role: role}).WasPrimary {
 			t.Errorf("the order %s ended it", role)
 		}
 	}
@@ -54,33 +54,33 @@ func TestAnOrderAlonePutsNoLeaderInDoubt(t *testing.T) {
 // Its binlog may end in what nobody else has, until a source was seen to have it.
 func TestATailOutlivesTheRole(t *testing.T) {
 	r := Record{}.WithRole(&wire.RoleOrder{Role: wire.Role_ROLE_REPLICA})
-	if r.Tail {
+	if r.MayHaveTail {
 		t.Error("a replica has a tail")
 	}
 	for _, role := range []wire.Role{wire.Role_ROLE_PRIMARY, wire.Role_ROLE_FENCED, wire.Role_ROLE_REPLICA} {
-		if r = r.WithRole(&wire.RoleOrder{Role: role}); !r.Tail {
+		if r = r.WithRole(&wire.RoleOrder{Role: role}); !r.MayHaveTail {
 			t.Errorf("the order %s ended it", role)
 		}
 	}
-	if r.WithNewData(&wire.Order{}, "i").Tail {
+	if r.WithNewData(&wire.Order{}, "i").MayHaveTail {
 		t.Error("new data has a tail")
 	}
 }
 
 // A person accepted the loss of data: what this instance has is the truth, whatever happened to its node.
 func TestTheOnlyMemberOfTheSetIsBeyondDoubt(t *testing.T) {
-	doubtful := Record{Incarnation: "i", Doubt: true, BootID: "a"}
+	suspect := Record{Incarnation: "i", RelayLogSuspect: true, BootID: "a"}
 	order := func(members ...*wire.Member) *wire.RoleOrder {
 		return &wire.RoleOrder{Order: &wire.Order{Epoch: 4}, Role: wire.Role_ROLE_PRIMARY, InSync: members}
 	}
-	if !doubtful.WithRole(order(&wire.Member{Incarnation: "i"}, &wire.Member{Incarnation: "j"})).InDoubt("b") {
+	if !suspect.WithRole(order(&wire.Member{Incarnation: "i"}, &wire.Member{Incarnation: "j"})).IsRelayLogSuspect("b") {
 		t.Error("another member may have more, and there is no doubt")
 	}
-	alone := doubtful.WithRole(order(&wire.Member{Incarnation: "i"}))
-	if alone.InDoubt("b") || !alone.Alone() {
+	alone := suspect.WithRole(order(&wire.Member{Incarnation: "i"}))
+	if alone.IsRelayLogSuspect("b") || !alone.IsSoleMember() {
 		t.Error("nobody else counts, and there is doubt")
 	}
-	if (Record{Incarnation: "i"}).WithRole(order(&wire.Member{Incarnation: "j"})).Alone() {
+	if (Record{Incarnation: "i"}).WithRole(order(&wire.Member{Incarnation: "j"})).IsSoleMember() {
 		t.Error("another one counts, and it is alone")
 	}
 }

@@ -23,23 +23,23 @@ const (
 type errorLog struct {
 	mu        sync.Mutex
 	last      string // error
-	semaphore complaint
-	// surprised is called when the server begins to end, unless it was asked to: see Server.Signal.
-	surprised func()
+	semaphore recurringWarning
+	// unexpectedShutdown is called when the server begins to end, unless it was asked to: see Server.Signal.
+	unexpectedShutdown func()
 }
 
-func (l *errorLog) onShutdown(surprised func()) {
+func (l *errorLog) onShutdown(handler func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.surprised = surprised
+	l.unexpectedShutdown = handler
 }
 
 func (l *errorLog) add(e supervisor.LogLine, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
-	case e.Code == codeShutdown && l.surprised != nil:
-		l.surprised()
+	case e.Code == codeShutdown && l.unexpectedShutdown != nil:
+		l.unexpectedShutdown()
 	case e.Code == codeSemaphore:
 		l.semaphore.repeat(now)
 	case e.Priority == priorityError && e.Code != codeAborting: // that one only says that the server gives up
@@ -57,26 +57,26 @@ func (l *errorLog) lastError() string {
 func (l *errorLog) semaphoreWait(now time.Time) (lasts time.Duration, is bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.semaphore.stands(now)
+	return l.semaphore.active(now)
 }
 
-// repeatedAfter is how soon a complaint is repeated while its reason stands. Seen on MySQL 9.7.4 over a frozen file system: the
+// warningRepeatTimeout is how soon a complaint is repeated while its reason stands. Seen on MySQL 9.7.4 over a frozen file system: the
 // storage engine says it first after 240 s, and again each 31 s.
-const repeatedAfter = 45 * time.Second
+const warningRepeatTimeout = 45 * time.Second
 
-// complaint is something that the server says again and again while it is so; it does not say when it is over.
-type complaint struct{ first, last time.Time }
+// recurringWarning is something that the server says again and again while it is so; it does not say when it is over.
+type recurringWarning struct{ first, last time.Time }
 
-func (c *complaint) repeat(now time.Time) {
-	if _, stands := c.stands(now); !stands {
+func (c *recurringWarning) repeat(now time.Time) {
+	if _, active := c.active(now); !active {
 		c.first = now
 	}
 	c.last = now
 }
 
-// stands tells whether the reason is there still, and for how long it has been seen to be: one line proves no more than a moment.
-func (c *complaint) stands(now time.Time) (lasts time.Duration, is bool) {
-	if c.last.IsZero() || now.Sub(c.last) > repeatedAfter {
+// active tells whether the reason is there still, and for how long it has been seen to be: one line proves no more than a moment.
+func (c *recurringWarning) active(now time.Time) (lasts time.Duration, is bool) {
+	if c.last.IsZero() || now.Sub(c.last) > warningRepeatTimeout {
 		return 0, false
 	}
 	return c.last.Sub(c.first), true

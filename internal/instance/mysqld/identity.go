@@ -43,8 +43,8 @@ func (i Identity) UUID() string {
 	return strings.Join([]string{s[:8], s[8:12], s[12:16], s[16:20], s[20:]}, "-")
 }
 
-// Count returns the counter in a server_uuid that UUID has made; 0 for any other.
-func Count(uuid string) uint32 {
+// UUIDCounter returns the counter in a server_uuid that UUID has made; 0 for any other.
+func UUIDCounter(uuid string) uint32 {
 	n, _ := strconv.ParseUint(uuid[max(0, len(uuid)-8):], 16, 32) // 0 with an error
 	return uint32(n)
 }

@@ -164,8 +164,8 @@ func (l *Launcher) start(args []string, config mysql.Config) (*Server, error) {
 }
 
 // Initialize makes a datadir in folder and executes the statements of first in it. ctx ends it with SIGKILL.
-func (l *Launcher) Initialize(ctx context.Context, folder, first string) error {
-	args := mycnf.InitializeFlags(l.paths(folder, "", ""))
+func (l *Launcher) Initialize(ctx context.Context, dir, first string) error {
+	args := mycnf.InitializeFlags(l.paths(dir, "", ""))
 	if first != "" {
 		path := l.Paths.InitFile()
 		if err := os.WriteFile(path, []byte(first), fileMode); err != nil {
@@ -182,13 +182,13 @@ func (l *Launcher) Initialize(ctx context.Context, folder, first string) error {
 	select {
 	case <-ctx.Done():
 		return errors.Join(ctx.Err(), process.Kill())
-	case <-process.Ended():
+	case <-process.Exited():
 	}
 	if err := process.Err(); err != nil {
 		if text := log.lastError(); text != "" {
 			err = fmt.Errorf("%w: %s", err, text)
 		}
-		return fmt.Errorf("initialize %s: %w", filepath.Base(folder), err)
+		return fmt.Errorf("initialize %s: %w", filepath.Base(dir), err)
 	}
 	return nil
 }

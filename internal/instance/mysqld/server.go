@@ -70,8 +70,8 @@ func (s *Server) SetAccounts(ctx context.Context, c layout.Credentials) error {
 	return nil
 }
 
-// signalEvery is how often a receiver is told again to stop.
-const signalEvery = 50 * time.Millisecond
+// signalInterval is how often a receiver is told again to stop.
+const signalInterval = 50 * time.Millisecond
 
 // StopReceiver stops the receiver and returns once it is off. One that is connecting to a node that has vanished misses the
 // server's signal, which comes again only after two seconds: longer than the rest of a failover. So it is sent meanwhile,
@@ -89,7 +89,7 @@ func (s *Server) StopReceiver(ctx context.Context, within time.Duration) error {
 	}
 	done := make(chan error, 1)
 	go func() { done <- s.DB.StopReceiver(ctx) }()
-	tick, late := time.NewTicker(signalEvery), time.After(within)
+	tick, late := time.NewTicker(signalInterval), time.After(within)
 	defer tick.Stop()
 	for {
 		select {
@@ -121,12 +121,12 @@ func (s *Server) SemaphoreWait() (lasts time.Duration, is bool) {
 	return s.log.semaphoreWait(time.Now())
 }
 
-// awaitEvery is how often a starting server is asked.
-const awaitEvery = 50 * time.Millisecond
+// awaitInterval is how often a starting server is asked.
+const awaitInterval = 50 * time.Millisecond
 
 // Await returns once the server answers; the error tells that it ended, or ctx did.
 func (s *Server) Await(ctx context.Context) error {
-	tick := time.NewTicker(awaitEvery)
+	tick := time.NewTicker(awaitInterval)
 	defer tick.Stop()
 	for {
 		if s.DB.Ping(ctx) == nil {
@@ -135,7 +135,7 @@ func (s *Server) Await(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-s.Ended():
+		case <-s.Exited():
 			return s.Err()
 		case <-tick.C:
 		}

@@ -31,9 +31,9 @@ const (
 	dialTimeout = time.Second
 	retryMin    = 100 * time.Millisecond
 	retryMax    = time.Second
-	// keepaliveEvery is the least that gRPC allows a client.
-	keepaliveEvery   = 10 * time.Second
-	keepaliveTimeout = 5 * time.Second
+	// keepaliveInterval is the least that gRPC allows a client.
+	keepaliveInterval = 10 * time.Second
+	keepaliveTimeout  = 5 * time.Second
 )
 
 // Client keeps one connection to each peer that was asked.
@@ -79,7 +79,7 @@ func (c *Client) conn(instance string) (*grpc.ClientConn, error) {
 			return dialer.DialContext(ctx, "tcp", c.resolve(instance, address))
 		}),
 		// A donor that vanished with its node must not hold a clone for the kernel's two hours.
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveEvery, Timeout: keepaliveTimeout}),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveInterval, Timeout: keepaliveTimeout}),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: retryMin, Multiplier: 2, Jitter: 0.2, MaxDelay: retryMax},
 			MinConnectTimeout: dialTimeout,
@@ -119,8 +119,8 @@ func (c *Client) forget(instance string, why error) {
 	}
 }
 
-// Raw asks and returns the reply as it is.
-func (c *Client) Raw(ctx context.Context, instance string) (*wire.AskReply, error) {
+// AskRaw asks and returns the reply as it is.
+func (c *Client) AskRaw(ctx context.Context, instance string) (*wire.AskReply, error) {
 	conn, err := c.conn(instance)
 	if err != nil {
 		return nil, err
@@ -137,14 +137,14 @@ func (c *Client) Raw(ctx context.Context, instance string) (*wire.AskReply, erro
 
 // Ask asks, for the role engine.
 func (c *Client) Ask(ctx context.Context, instance string) (role.Answer, error) {
-	reply, err := c.Raw(ctx, instance)
+	reply, err := c.AskRaw(ctx, instance)
 	if err != nil {
 		return role.Answer{}, err
 	}
 	a := role.Answer{
 		ClusterUID: reply.GetMarker().GetClusterUid(), Incarnation: reply.GetMarker().GetIncarnation(),
 		SourceUUID: reply.GetSourceUuid(), Primary: reply.GetMarker().GetRole() == wire.Role_ROLE_PRIMARY,
-		Locked: reply.GetLocked(), Doubt: reply.GetMarker().GetDoubt(),
+		Locked: reply.GetLocked(), RelayLogSuspect: reply.GetMarker().GetDoubt(),
 	}
 	var invalid error
 	a.Executed, invalid = gtid.Parse(reply.GetGtid().GetExecuted())
@@ -183,18 +183,18 @@ func (c *Client) CommitEmpty(ctx context.Context, primary, clusterUID string, al
 	return err
 }
 
-// Loan is a donor that keeps itself ready for a clone.
-type Loan struct {
+// DonorLease is a donor that keeps itself ready for a clone.
+type DonorLease struct {
 	Settings map[string]string // its variables that the recipient must share
 	Lost     <-chan struct{}   // closed when the donor gave up
 	Release  func()            // ends the loan
 }
 
-// Borrow asks a donor to make itself ready for a clone, and waits until it is.
-func (c *Client) Borrow(ctx context.Context, donor string) (Loan, error) {
+// LeaseDonor asks a donor to make itself ready for a clone, and waits until it is.
+func (c *Client) LeaseDonor(ctx context.Context, donor string) (DonorLease, error) {
 	conn, err := c.conn(donor)
 	if err != nil {
-		return Loan{}, err
+		return DonorLease{}, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	stream, err := wire.NewInstanceClient(conn).LendClone(ctx, &wire.LendCloneRequest{Recipient: c.Self})
@@ -204,12 +204,12 @@ func (c *Client) Borrow(ctx context.Context, donor string) (Loan, error) {
 	}
 	if err != nil {
 		cancel()
-		return Loan{}, fmt.Errorf("borrow %s: %w", donor, err)
+		return DonorLease{}, fmt.Errorf("borrow %s: %w", donor, err)
 	}
 	gone := make(chan struct{})
 	go func() {
 		defer close(gone)
 		_, _ = stream.Recv() // nothing more is sent: it returns at the end
 	}()
-	return Loan{Settings: reply.GetSettings(), Lost: gone, Release: func() { cancel(); <-gone }}, nil
+	return DonorLease{Settings: reply.GetSettings(), Lost: gone, Release: func() { cancel(); <-gone }}, nil
 }

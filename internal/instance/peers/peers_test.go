@@ -81,7 +81,7 @@ func TestNoProxyStandsBetweenInstances(t *testing.T) {
 		},
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	if reply, err := c.Raw(t.Context(), "db-1"); err != nil || reply.GetSourceUuid() != "u" {
+	if reply, err := c.AskRaw(t.Context(), "db-1"); err != nil || reply.GetSourceUuid() != "u" {
 		t.Errorf("the peer answered %v, %v", reply, err)
 	}
 }

@@ -20,12 +20,12 @@ var errLoginsBlocked = fmt.Errorf("%w: a statement about accounts waits behind a
 
 // changeAccounts runs statements about accounts, and says what they waited for in vain. Clients may be waiting for them: so it does not
 // wait until they time out when that is certain to come. inVain tells whether the commits that wait now do so in vain.
-func (p *pass) changeAccounts(inVain func(mysql.Status) bool, change func(context.Context) error) error {
-	ctx, giveUp := context.WithCancelCause(p.ctx)
+func (p *pass) changeAccounts(stalled func(mysql.Status) bool, change func(context.Context) error) error {
+	ctx, abort := context.WithCancelCause(p.ctx)
 	var watch sync.WaitGroup
-	watch.Go(func() { p.watchLogins(ctx.Done(), giveUp, inVain) })
+	watch.Go(func() { p.watchLogins(ctx.Done(), abort, stalled) })
 	err := change(ctx)
-	giveUp(nil)
+	abort(nil)
 	watch.Wait()
 	switch {
 	case err == nil:
@@ -33,7 +33,7 @@ func (p *pass) changeAccounts(inVain func(mysql.Status) bool, change func(contex
 	case errors.Is(context.Cause(ctx), errLoginsBlocked):
 		return errLoginsBlocked
 	case errors.Is(err, mysql.ErrTimeout):
-		return p.heldUp(err)
+		return p.diagnoseTimeout(err)
 	}
 	return err
 }
@@ -58,10 +58,10 @@ func (p *pass) lockForBackup() {
 // further attempt would fail in it while commits wait.
 func (p *pass) unlockForBackup(want Primary) {
 	m := p.Memory
-	if m.backupLock == nil || !m.backupLock.Spoilt() && p.st.Clients < want.WaitFor && time.Since(m.lockedSince) < p.LoginPatience {
+	if m.backupLock == nil || !m.backupLock.Broken() && p.st.Clients < want.WaitFor && time.Since(m.lockedSince) < p.LoginTimeout {
 		return
 	}
-	m.backupLock.End(p.ctx)
+	m.backupLock.Release(p.ctx)
 	m.backupLock = nil
 }
 
@@ -71,14 +71,14 @@ func (m *Memory) DropBackupLock() {
 	m.backupLock = nil
 }
 
-// blockerEvery is between two looks for such a statement. It must be there at both: one that is done in a moment is there at one.
-const blockerEvery = 100 * time.Millisecond
+// blockerPollInterval is between two looks for such a statement. It must be there at both: one that is done in a moment is there at one.
+const blockerPollInterval = 100 * time.Millisecond
 
-// someoneIsMissing tells that commits wait for a replica that must log in to acknowledge them.
-func someoneIsMissing(st mysql.Status) bool { return st.Clients < st.WaitFor }
+// ackerMissing tells that commits wait for a replica that must log in to acknowledge them.
+func ackerMissing(st mysql.Status) bool { return st.Clients < st.WaitFor }
 
-func (p *pass) watchLogins(over <-chan struct{}, giveUp context.CancelCauseFunc, inVain func(mysql.Status) bool) {
-	tick := time.NewTicker(blockerEvery)
+func (p *pass) watchLogins(over <-chan struct{}, abort context.CancelCauseFunc, stalled func(mysql.Status) bool) {
+	tick := time.NewTicker(blockerPollInterval)
 	defer tick.Stop()
 	var before uint64
 	for {
@@ -87,9 +87,9 @@ func (p *pass) watchLogins(over <-chan struct{}, giveUp context.CancelCauseFunc,
 			return
 		case <-tick.C:
 		}
-		now := p.loginBlocker(inVain)
+		now := p.loginBlocker(stalled)
 		if now != 0 && now == before {
-			giveUp(errLoginsBlocked)
+			abort(errLoginsBlocked)
 			return
 		}
 		before = now
@@ -97,51 +97,53 @@ func (p *pass) watchLogins(over <-chan struct{}, giveUp context.CancelCauseFunc,
 }
 
 // loginBlocker returns the session that keeps everybody from logging in while commits wait in vain; 0 when there is none, or nobody can tell.
-func (p *pass) loginBlocker(inVain func(mysql.Status) bool) (session uint64) {
+func (p *pass) loginBlocker(stalled func(mysql.Status) bool) (session uint64) {
 	st, err := p.DB.Status(p.ctx)
-	if err != nil || st.WaitSessions == 0 || !inVain(st) {
+	if err != nil || st.WaitSessions == 0 || !stalled(st) {
 		return 0
 	}
-	session, err = p.DB.ChangesAccounts(p.ctx)
+	session, err = p.DB.AccountStatementSession(p.ctx)
 	if err != nil {
 		return 0
 	}
 	return session
 }
 
-// heldUp says what a statement about accounts waited for until it timed out. Behind a commit that waits for its acknowledgement only the
+// diagnoseTimeout says what a statement about accounts waited for until it timed out. Behind a commit that waits for its acknowledgement only the
 // end of the process helps, or that it waits for fewer (B1); otherwise a backup may be in the way, and is ended.
-func (p *pass) heldUp(err error) error {
-	session, unknown := p.DB.ChangesAccounts(p.ctx)
-	st, silent := p.DB.Status(p.ctx)
-	if unknown != nil || silent != nil {
-		return errors.Join(err, unknown, silent)
+func (p *pass) diagnoseTimeout(err error) error {
+	session, sessionErr := p.DB.AccountStatementSession(p.ctx)
+	st, statusErr := p.DB.Status(p.ctx)
+	if sessionErr != nil || statusErr != nil {
+		return errors.Join(err, sessionErr, statusErr)
 	}
 	if session != 0 && st.WaitSessions > 0 {
 		return fmt.Errorf("%w: %w", errLoginsBlocked, err)
 	}
-	return errors.Join(err, p.endLocks(BackupsElsewhere))
+	return errors.Join(err, p.killLockHolders(AdviceBackUpReplica))
 }
 
-func (p *pass) endLocks(advice string) error { return p.Memory.EndLocks(p.ctx, p.DB, p.Log, advice) }
+func (p *pass) killLockHolders(advice string) error {
+	return p.Memory.KillLockHolders(p.ctx, p.DB, p.Log, advice)
+}
 
-// BackupsElsewhere is advice for whoever locks an instance that clients wait for.
-const BackupsElsewhere = "take backups from a replica that is in sync"
+// AdviceBackUpReplica is advice for whoever locks an instance that clients wait for.
+const AdviceBackUpReplica = "take backups from a replica that is in sync"
 
-// stuckLock is for how long a commit may wait while accounts are locked for it. One is waited for again and again while a dump is loaded.
-const stuckLock = 3 * time.Second
+// stuckLockTimeout is for how long a commit may wait while accounts are locked for it. One is waited for again and again while a dump is loaded.
+const stuckLockTimeout = 3 * time.Second
 
-// EndLocks ends the sessions that keep accounts from being read or changed: a backup may hold its lock for hours, while clients wait for a member to be let
+// KillLockHolders ends the sessions that keep accounts from being read or changed: a backup may hold its lock for hours, while clients wait for a member to be let
 // in or left out, or for a new primary. It is ErrStuck when one waits for its acknowledgement, which may need just that. advice is for the owners of backups.
-func (m *Memory) EndLocks(ctx context.Context, db *mysql.Server, log logr.Logger, advice string) error {
-	found, err := db.EndLocks(ctx)
+func (m *Memory) KillLockHolders(ctx context.Context, db *mysql.Server, log logr.Logger, advice string) error {
+	found, err := db.KillLockHolders(ctx)
 	for _, one := range found {
 		what, instead := "the instance, as backups do", advice
 		if one.Accounts {
 			what, instead = "tables of accounts", "use statements like CREATE USER, and load a dump without the database mysql"
 		}
 		switch {
-		case one.Waits >= stuckLock:
+		case one.Waits >= stuckLockTimeout:
 			return fmt.Errorf("%w: a session that has locked %s waits for an acknowledgement, and no member can be let in or left out", ErrStuck, what)
 		case one.Waits == 0:
 			log.Info("Ended a session that had locked "+what+": clients waited for it", "account", one.User, "host", one.Host)

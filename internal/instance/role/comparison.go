@@ -10,18 +10,18 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// compareEvery is how often an attached replica compares itself with its source again: somebody may have written to it.
-const compareEvery = 8 * time.Second
+// compareInterval is how often an attached replica compares itself with its source again: somebody may have written to it.
+const compareInterval = 8 * time.Second
 
-// comparePatience is how long it waits for the answer then: a source that has died gives none, and an election may be waiting.
-const comparePatience = 300 * time.Millisecond
+// compareTimeout is how long it waits for the answer then: a source that has died gives none, and an election may be waiting.
+const compareTimeout = 300 * time.Millisecond
 
-// hasty is an Asker that does not wait for long.
-type hasty struct{ Asker }
+// quickAsker is an Asker that does not wait for long.
+type quickAsker struct{ Asker }
 
 // Ask asks another instance.
-func (h hasty) Ask(ctx context.Context, instance string) (Answer, error) {
-	ctx, cancel := context.WithTimeout(ctx, comparePatience)
+func (h quickAsker) Ask(ctx context.Context, instance string) (Answer, error) {
+	ctx, cancel := context.WithTimeout(ctx, compareTimeout)
 	defer cancel()
 	return h.Asker.Ask(ctx, instance)
 }
@@ -31,9 +31,9 @@ func (h hasty) Ask(ctx context.Context, instance string) (Answer, error) {
 type Comparison struct {
 	Epoch  int64
 	Source string
-	// Harmless tells whether none of the transactions that the source lacks has changed data; known is false until that is found out.
+	// AreNoOps tells whether none of the transactions that the source lacks has changed data; known is false until that is found out.
 	// They count for nothing then. Nil: whatever the source lacks counts.
-	Harmless func(ctx context.Context, errant gtid.Set) (are, known bool)
+	AreNoOps func(ctx context.Context, errant gtid.Set) (noOps, known bool)
 
 	tried  time.Time // when the source was asked last
 	asked  time.Time // when it answered last; zero: never
@@ -52,9 +52,9 @@ func (c *Comparison) Errant() (errant gtid.Set, known bool) { return c.errant, !
 // Missed returns what the source has and will never send to this instance, so that only a clone helps.
 func (c *Comparison) Missed() gtid.Set { return c.missed }
 
-// Make asks the source. held was read before, so that nothing which is on its way is taken for errant. The error tells why
+// Update asks the source. held was read before, so that nothing which is on its way is taken for errant. The error tells why
 // the source cannot be compared with, and leaves what was known.
-func (c *Comparison) Make(ctx context.Context, asker Asker, clusterUID string, held gtid.Set) error {
+func (c *Comparison) Update(ctx context.Context, asker Asker, clusterUID string, held gtid.Set) error {
 	c.tried = time.Now()
 	a, err := asker.Ask(ctx, c.Source)
 	if err != nil {
@@ -69,25 +69,25 @@ func (c *Comparison) Make(ctx context.Context, asker Asker, clusterUID string, h
 		return waitf("the source %s cannot tell its set", c.Source)
 	}
 	errant := held.Subtract(a.Held)
-	if !errant.IsEmpty() && c.Harmless != nil {
-		are, known := c.Harmless(ctx, errant)
+	if !errant.IsEmpty() && c.AreNoOps != nil {
+		noOps, known := c.AreNoOps(ctx, errant)
 		if !known {
 			c.tried = time.Time{} // soon
 			return waitf("looking whether what %s lacks has changed data", c.Source)
 		}
-		if are {
+		if noOps {
 			errant = gtid.Set{}
 		}
 	}
-	c.missed = c.missed.Union(passedOver(c.answer, a, held)).Subtract(held)
+	c.missed = c.missed.Union(skippedBySource(c.answer, a, held)).Subtract(held)
 	c.asked, c.errant, c.answer = time.Now(), errant, a
 	return nil
 }
 
-// passedOver returns what a source had executed when it answered before, and will never send: it sends in the order of its binlog, and something has come that it wrote
+// skippedBySource returns what a source had executed when it answered before, and will never send: it sends in the order of its binlog, and something has come that it wrote
 // after that. A commit without an XID (ANALYZE, XA COMMIT) is in no Previous_gtids when the binlog is rotated while it waits for its acknowledgement, and a replica that
 // connects anew just then is sent only what is in the new file. It lacked the rows of an XA transaction for good, and might have led.
-func passedOver(before, now Answer, held gtid.Set) gtid.Set {
+func skippedBySource(before, now Answer, held gtid.Set) gtid.Set {
 	later := held.Intersect(now.Held).Subtract(before.Held)
 	if later.WithUUIDPrefix(now.Incarnation).IsEmpty() { // what others have numbered may have come here first, such as a FLUSH on this replica
 		return gtid.Set{}
@@ -99,4 +99,4 @@ func passedOver(before, now Answer, held gtid.Set) gtid.Set {
 // wait for it when the primary was changed.
 func (c *Comparison) refuses(account string) bool { return slices.Contains(c.answer.Locked, account) }
 
-func (c *Comparison) due(now time.Time) bool { return now.Sub(c.tried) >= compareEvery }
+func (c *Comparison) due(now time.Time) bool { return now.Sub(c.tried) >= compareInterval }

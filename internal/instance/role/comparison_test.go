@@ -42,7 +42,7 @@ func TestComparisonWithASource(t *testing.T) {
 			a := good
 			c.change(&a)
 			found := Comparison{Source: "db-0"}
-			err := found.Make(t.Context(), fakeAsker{"db-0": a}, "u", mine)
+			err := found.Update(t.Context(), fakeAsker{"db-0": a}, "u", mine)
 			errant, known := found.Errant()
 			if known != c.known || (err == nil) != c.known || errant.String() != c.errant {
 				t.Errorf("known %v, errant %q, error %v", known, errant, err)
@@ -50,17 +50,17 @@ func TestComparisonWithASource(t *testing.T) {
 		})
 	}
 	found := Comparison{Source: "db-0"}
-	if err := found.Make(t.Context(), fakeAsker{"db-0": good}, "u", mine); err != nil {
+	if err := found.Update(t.Context(), fakeAsker{"db-0": good}, "u", mine); err != nil {
 		t.Fatal(err)
 	}
-	if err := found.Make(t.Context(), fakeAsker{}, "u", mine); err == nil {
+	if err := found.Update(t.Context(), fakeAsker{}, "u", mine); err == nil {
 		t.Fatal("nobody answered, and there is no error")
 	}
 	if errant, known := found.Errant(); !known || errant.IsEmpty() {
 		t.Error("a source that does not answer any more made it forget what was known")
 	}
 	good.Locked = []string{"keelson_repl_1"}
-	if err := found.Make(t.Context(), fakeAsker{"db-0": good}, "u", mine); err != nil || !found.refuses("keelson_repl_1") || found.refuses("keelson_repl_2") {
+	if err := found.Update(t.Context(), fakeAsker{"db-0": good}, "u", mine); err != nil || !found.refuses("keelson_repl_1") || found.refuses("keelson_repl_2") {
 		t.Errorf("who is locked out is not told from who may come: %v", err)
 	}
 }
@@ -76,8 +76,8 @@ func TestWhatChangedNoDataCountsForNothing(t *testing.T) {
 		"it has changed data": {found: true, known: true, errant: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			made := Comparison{Source: "db-0", Harmless: func(context.Context, gtid.Set) (are, known bool) { return c.are, c.found }}
-			err := made.Make(t.Context(), source, "u", gtid.MustParse(uuid+":1-8"))
+			made := Comparison{Source: "db-0", AreNoOps: func(context.Context, gtid.Set) (noOps, known bool) { return c.are, c.found }}
+			err := made.Update(t.Context(), source, "u", gtid.MustParse(uuid+":1-8"))
 			errant, known := made.Errant()
 			if known != c.known || (err == nil) != c.known || errant.IsEmpty() == c.errant || made.due(time.Now()) == c.known {
 				t.Errorf("known %v, errant %q, error %v, due again %v", known, errant, err, made.due(time.Now()))
@@ -103,7 +103,7 @@ func TestWhoWasPassedOverIsToldFromWhoIsSlow(t *testing.T) {
 			for i, held := range c.held {
 				theirs := gtid.MustParse(uuid + all[i])
 				source := fakeAsker{"db-0": {ClusterUID: "u", Primary: true, Known: true, Held: theirs, Executed: theirs}}
-				if err := made.Make(t.Context(), source, "u", gtid.MustParse(uuid+held)); err != nil {
+				if err := made.Update(t.Context(), source, "u", gtid.MustParse(uuid+held)); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -117,11 +117,11 @@ func TestWhoWasPassedOverIsToldFromWhoIsSlow(t *testing.T) {
 // A job ran FLUSH on a replica that had hours to receive. The source was told of that GTID, and it passed for something later that had come.
 func TestAFlushHereIsNothingThatCame(t *testing.T) {
 	const ours, theirs = "00000000-0000-0000-0000-000000000001", "99999999-0000-0000-0000-000000000001"
-	made := Comparison{Source: "db-0", Harmless: func(context.Context, gtid.Set) (are, known bool) { return true, true }}
+	made := Comparison{Source: "db-0", AreNoOps: func(context.Context, gtid.Set) (noOps, known bool) { return true, true }}
 	for _, has := range []string{theirs + ":1-9", theirs + ":1-9," + ours + ":1"} {
 		set := gtid.MustParse(has)
 		source := fakeAsker{"db-0": {ClusterUID: "u", Incarnation: "999999990000000000000000", Primary: true, Known: true, Held: set, Executed: set}}
-		if err := made.Make(t.Context(), source, "u", gtid.MustParse(theirs+":1-2,"+ours+":1")); err != nil {
+		if err := made.Update(t.Context(), source, "u", gtid.MustParse(theirs+":1-2,"+ours+":1")); err != nil {
 			t.Fatal(err)
 		}
 	}

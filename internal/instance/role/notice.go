@@ -2,17 +2,17 @@
 
 package role
 
-// noticeLapse tells when somebody has changed for how many acknowledgements commits wait. It is as it was in a moment, but what was written
+// noticeAckCountChange tells when somebody has changed for how many acknowledgements commits wait. It is as it was in a moment, but what was written
 // meanwhile may be lost with this instance, although it was acknowledged.
-func (p *pass) noticeLapse() {
-	if lapsed := !p.st.SourceStatus || p.st.WaitFor < p.Memory.waits; lapsed && p.Memory.waits > 0 && p.Memory.opened {
+func (p *pass) noticeAckCountChange() {
+	if lapsed := !p.st.SourceStatus || p.st.WaitFor < p.Memory.ackCount; lapsed && p.Memory.ackCount > 0 && p.Memory.opened {
 		p.Log.Info("Commits were not waiting for all acknowledgements")
 		p.Memory.Note("somebody had changed for how many acknowledgements commits wait: a write of that moment may be on fewer instances than it should")
 	}
 }
 
-// noticeUndone tells of what somebody had done to the open primary, and would take for done.
-func (p *pass) noticeUndone(what, instead string) {
+// noticeReverted tells of what somebody had done to the open primary, and would take for done.
+func (p *pass) noticeReverted(what, instead string) {
 	p.Log.Info("Taking back what somebody has done to the open primary", "what", what)
 	p.Memory.Note("somebody had " + what + ", which was taken back: " + instead)
 }
@@ -23,10 +23,10 @@ func (p *pass) noticeClosed() {
 	switch {
 	case !p.Memory.serves:
 	case p.st.SuperReadOnly:
-		p.noticeUndone("set super_read_only", instead)
+		p.noticeReverted("set super_read_only", instead)
 	case p.st.ReadOnly:
-		p.noticeUndone("set read_only", instead)
+		p.noticeReverted("set read_only", instead)
 	case p.st.Offline:
-		p.noticeUndone("set offline_mode", instead)
+		p.noticeReverted("set offline_mode", instead)
 	}
 }

@@ -18,68 +18,68 @@ import (
 // admit brings the list and the count into effect. A count that rises comes before the list, one that falls after it:
 // at no moment may fewer acknowledge than the larger of the old and the new rule asks.
 func (p *pass) admit(want Primary) error {
-	before := p.Memory.waits
-	p.noticeLapse()
-	if gaveUp := p.st.SourceEnabled && !p.st.SourceStatus; gaveUp && want.WaitFor > 0 {
+	before := p.Memory.ackCount
+	p.noticeAckCountChange()
+	if fellBack := p.st.SourceEnabled && !p.st.SourceStatus; fellBack && want.WaitFor > 0 {
 		// It has given up waiting, and would begin again only when the members have caught up. No commit waits that this could release.
-		if err := p.did(p.setCount(0)); err != nil {
+		if err := p.do(p.setCount(0)); err != nil {
 			return err
 		}
 	}
-	if rises(p.st, want.WaitFor) && !p.leaves(want) {
+	if countRises(p.st, want.WaitFor) && !p.drained(want) {
 		// Only for somebody new: where a person had lowered the count, clients were told of writes that had no copy while a long change of a table held it up.
 		if want.WaitFor > before {
 			p.lockForBackup()
 		}
-		if err := p.did(p.setCount(want.WaitFor)); err != nil {
+		if err := p.do(p.setCount(want.WaitFor)); err != nil {
 			return err
 		}
 	}
 	if err := p.admitList(want); err != nil {
 		return err
 	}
-	return p.lower(want)
+	return p.lowerCount(want)
 }
 
-// lower lets commits wait for fewer, when they are to.
-func (p *pass) lower(want Primary) error {
-	if !falls(p.st, want.WaitFor) {
+// lowerCount lets commits wait for fewer, when they are to.
+func (p *pass) lowerCount(want Primary) error {
+	if !countFalls(p.st, want.WaitFor) {
 		return nil
 	}
-	if err := p.did(p.setCount(want.WaitFor)); err != nil {
+	if err := p.do(p.setCount(want.WaitFor)); err != nil {
 		return err
 	}
 	p.Log.Info("Commits wait for fewer replicas", "replicas", want.WaitFor)
-	if !p.Memory.Shut() {
+	if !p.Memory.ConnectionsBlocked() {
 		return nil
 	}
-	p.Memory.door.since = time.Now()
+	p.Memory.block.since = time.Now()
 	return p.admitList(want) // accounts can be locked now
 }
 
-// leaves tells that a primary has closed gently and somebody knows: another may have been chosen already. It needs no acknowledgements
+// drained tells that a primary has closed gently and somebody knows: another may have been chosen already. It needs no acknowledgements
 // then, unless something is to be written: statements about accounts take super_read_only away, and a person with the rights of one could
 // commit meanwhile.
-func (p *pass) leaves(want Primary) bool {
-	_, _, changed := p.compare(want)
+func (p *pass) drained(want Primary) bool {
+	_, _, changed := p.diffAccounts(want)
 	return want.Drain && p.Memory.closed && p.st.SuperReadOnly && !changed
 }
 
-func rises(st mysql.Status, count int) bool {
+func countRises(st mysql.Status, count int) bool {
 	return count > 0 && (!st.SourceEnabled || count > st.WaitFor)
 }
 
-func falls(st mysql.Status, count int) bool {
+func countFalls(st mysql.Status, count int) bool {
 	return st.SourceEnabled && (count == 0 || count < st.WaitFor)
 }
 
 func (p *pass) setCount(count int) func(context.Context) error {
 	return func(ctx context.Context) error {
-		p.Memory.waits = 0 // until it is done
+		p.Memory.ackCount = 0 // until it is done
 		if err := p.DB.WaitForAcks(ctx, count); err != nil {
 			return err
 		}
-		p.Memory.waits = count
+		p.Memory.ackCount = count
 		return nil
 	}
 }
@@ -87,55 +87,55 @@ func (p *pass) setCount(count int) func(context.Context) error {
 // admitList unlocks the members' accounts and locks all others, then ends what the others have open. The account for
 // catching up is unlocked on every primary; it never acknowledges. Where accounts cannot be locked, nobody at all can connect meanwhile.
 func (p *pass) admitList(want Primary) error {
-	logins, lock, changed := p.compare(want)
+	logins, lock, changed := p.diffAccounts(want)
 	if !changed {
-		return errors.Join(p.evict(), p.openDoor())
+		return errors.Join(p.evict(), p.unblockConnections())
 	}
-	err := p.tellAccounts(want, logins, lock)
-	if err != nil && (p.Memory.Shut() || errors.Is(err, errLoginsBlocked) && len(logins) == 0 && leavesOut(want)) {
-		return p.shutDoor(want, err) // nil: the list is in force
+	err := p.updateAccounts(want, logins, lock)
+	if err != nil && (p.Memory.ConnectionsBlocked() || errors.Is(err, errLoginsBlocked) && len(logins) == 0 && removesMember(want)) {
+		return p.blockConnections(want, err) // nil: the list is in force
 	}
 	if err != nil {
 		return err
 	}
 	p.Memory.remember(want)
-	if err := errors.Join(p.evict(), p.openDoor()); err != nil {
+	if err := errors.Join(p.evict(), p.unblockConnections()); err != nil {
 		return err
 	}
-	return p.look()
+	return p.refresh()
 }
 
-// tellAccounts has the accounts of members as they must be, and those of all others locked.
-func (p *pass) tellAccounts(want Primary, logins []mysql.Login, lock []string) error {
+// updateAccounts has the accounts of members as they must be, and those of all others locked.
+func (p *pass) updateAccounts(want Primary, logins []mysql.Login, lock []string) error {
 	m := p.Memory
 	if out := slices.Concat(lock, m.stale(want)); len(out) > 0 {
 		m.mustEvict(out)
 	}
-	if m.Shut() && p.loginBlocker(someoneIsMissing) != 0 {
+	if m.ConnectionsBlocked() && p.loginBlocker(ackerMissing) != 0 {
 		return errLoginsBlocked // each try would cost a connection
 	}
 	m.barrier = nil
-	if err := p.guardAlone(want); err != nil {
+	if err := p.blockUnreplicatedWrites(want); err != nil {
 		return err
 	}
-	inVain := someoneIsMissing
-	if leavesOut(want) {
-		inVain = waitsInVain
+	stalled := ackerMissing
+	if removesMember(want) {
+		stalled = waitsForRemovedMember
 	}
-	return p.changeAccounts(inVain, func(ctx context.Context) error {
+	return p.changeAccounts(stalled, func(ctx context.Context) error {
 		return p.DB.AdmitMembers(ctx, m.backupLock, logins, lock, []string{naming.AccountCatchup})
 	})
 }
 
-// compare returns what must be told to mysqld; changed is false when it was told already.
-func (p *pass) compare(want Primary) (logins []mysql.Login, lock []string, changed bool) {
+// diffAccounts returns what must be told to mysqld; changed is false when it was told already.
+func (p *pass) diffAccounts(want Primary) (logins []mysql.Login, lock []string, changed bool) {
 	listed, stored := map[string]bool{naming.AccountCatchup: true}, map[string]mysql.Account{}
 	for _, a := range p.st.Accounts {
 		stored[a.Name] = a
 	}
 	changed = p.Memory.admitted == nil || stored[naming.AccountCatchup].Locked
 	for _, peer := range want.Peers {
-		if !complete(peer, stored[peer.Account]) {
+		if !hasCredentials(peer, stored[peer.Account]) {
 			continue
 		}
 		listed[peer.Account] = true
@@ -153,11 +153,11 @@ func (p *pass) compare(want Primary) (logins []mysql.Login, lock []string, chang
 	return logins, lock, changed || len(logins) > 0 || len(lock) > 0
 }
 
-// complete tells that a member's account can be let in: its password came with an order to this process, or the account was set for this
+// hasCredentials tells that a member's account can be let in: its password came with an order to this process, or the account was set for this
 // very incarnation. A container may end between the order and that, and the primary resume without an operator: what is stored is then an
 // account without rights, or the password of the incarnation before, which would acknowledge what it does not keep (F4). It stays locked
 // until an order brings the password.
-func complete(peer Peer, stored mysql.Account) bool {
+func hasCredentials(peer Peer, stored mysql.Account) bool {
 	return peer.Password != "" || stored.Incarnation != "" && stored.Incarnation == peer.Incarnation
 }
 
@@ -202,9 +202,9 @@ func (m *Memory) remember(want Primary) {
 const loginGrace = 200 * time.Millisecond
 
 const (
-	// evictEvery is between two looks, and evictFor bounds one pass.
-	evictEvery = 2 * time.Millisecond
-	evictFor   = 2 * loginGrace
+	// evictPollInterval is between two looks, and evictTimeout bounds one pass.
+	evictPollInterval = 2 * time.Millisecond
+	evictTimeout      = 2 * loginGrace
 	// dumpGrace is until something is sent to those who are still there: the dump for a replica that is gone ends only then, and where all
 	// clients wait for its acknowledgement nobody else writes. They waited for a second.
 	dumpGrace = 50 * time.Millisecond
@@ -217,7 +217,7 @@ func (p *pass) evict() error {
 		return nil
 	}
 	if out.last == 0 {
-		last, err := p.DB.ConnectionsMade(p.ctx)
+		last, err := p.DB.LastConnectionID(p.ctx)
 		if err != nil {
 			return err
 		}
@@ -235,12 +235,12 @@ func (p *pass) evict() error {
 
 // untilGone ends sessions again and again until none is left.
 func (p *pass) untilGone(end func(context.Context) (gone bool, err error)) error {
-	again := time.NewTicker(evictEvery)
+	again := time.NewTicker(evictPollInterval)
 	defer again.Stop()
-	for began, nudged := time.Now(), false; time.Since(began) < evictFor; <-again.C {
-		if waiting := p.st.WaitSessions > 0 && p.Memory.MayCommit(p.st); waiting && !nudged && time.Since(began) > dumpGrace {
-			p.Nudge()
-			nudged = true
+	for began, sentNoOp := time.Now(), false; time.Since(began) < evictTimeout; <-again.C {
+		if waiting := p.st.WaitSessions > 0 && p.Memory.MayCommit(p.st); waiting && !sentNoOp && time.Since(began) > dumpGrace {
+			p.CommitNoOp()
+			sentNoOp = true
 		}
 		if gone, err := end(p.ctx); err != nil || gone {
 			return err
@@ -249,25 +249,25 @@ func (p *pass) untilGone(end func(context.Context) (gone bool, err error)) error
 	return waitf("sessions of accounts that were locked out are still there")
 }
 
-// police excludes replicas that acknowledge and are no members: another cluster that follows this one with its semi-sync plugin on, or an
+// excludeNonMembers excludes replicas that acknowledge and are no members: another cluster that follows this one with its semi-sync plugin on, or an
 // instance that was left out and is still there. The server counts whoever acknowledges, and a member would lack what clients were told is kept (A6).
-func (p *pass) police(want Primary) {
+func (p *pass) excludeNonMembers(want Primary) {
 	var members []string
 	here := 0
 	for _, peer := range want.Peers {
 		members = append(members, peer.Account)
-		if p.dumps(peer.Account) {
+		if p.hasDumpThread(peer.Account) {
 			here++
 		}
 	}
 	if want.WaitFor == 0 || want.Drain || p.st.Clients <= here {
 		return
 	}
-	strangers, err := p.DB.ExcludeAckers(p.ctx, members)
+	excluded, err := p.DB.ExcludeSemiSyncNonMembers(p.ctx, members)
 	if err != nil {
 		p.Log.Error(err, "Excluding replicas that acknowledge and are no members")
 	}
-	for _, one := range strangers {
+	for _, one := range excluded {
 		p.Log.Info("Excluded a replica that acknowledges and is no member", "account", one.User, "host", one.Host)
 		if !one.Own {
 			p.Memory.Note(whyExcluded(one))
@@ -296,7 +296,7 @@ func (p *pass) readBarrier(want Primary) error {
 	}
 	// The status is told beside it. One that was older lacked a commit that had begun meanwhile, which passed for rolled back: it was released by the
 	// acknowledgement of whoever was left out.
-	if err := p.look(); err != nil {
+	if err := p.refresh(); err != nil {
 		return err
 	}
 	barrier := p.st.Executed.Union(p.st.Owned)
@@ -327,7 +327,7 @@ func (p *pass) drain(want Primary) error {
 		return nil
 	}
 	if !p.st.SuperReadOnly {
-		err := p.did(p.DB.SetReadOnly)
+		err := p.do(p.DB.SetReadOnly)
 		if errors.Is(err, mysql.ErrTimeout) {
 			return PendingError{For: "not closed yet: a write does not end"}
 		}
@@ -335,48 +335,48 @@ func (p *pass) drain(want Primary) error {
 			return err
 		}
 	}
-	known := p.leaves(want)
-	if err := p.seeClosed(); err != nil || !known || !p.st.SourceEnabled {
+	known := p.drained(want)
+	if err := p.confirmClosed(); err != nil || !known || !p.st.SourceEnabled {
 		return err
 	}
-	if err := p.partWithClients(); err != nil {
+	if err := p.disconnectBeforeHandover(); err != nil {
 		return err
 	}
 	// A replica does not wait for acknowledgements. Told now, while the replicas are connected, the server is done when the first of them
 	// leaves for the new primary; told later it takes up to a second, since its thread that listens to them looks up that seldom.
-	return p.did(p.setCount(0))
+	return p.do(p.setCount(0))
 }
 
-// guardAlone keeps clients from writing to a closed primary that waits for nobody, while accounts are changed: the server is not super_read_only then, and
+// blockUnreplicatedWrites keeps clients from writing to a closed primary that waits for nobody, while accounts are changed: the server is not super_read_only then, and
 // whoever may do everything was told that a write is kept which is here alone.
-func (p *pass) guardAlone(want Primary) error {
+func (p *pass) blockUnreplicatedWrites(want Primary) error {
 	if !p.st.SuperReadOnly || want.WaitFor > 0 {
 		return nil
 	}
-	return p.keepFromWriting()
+	return p.blockWrites()
 }
 
-// keepFromWriting sends clients away, and keeps those who come from writing; see endGuard. It is noted first, since it may be done in part.
-func (p *pass) keepFromWriting() error {
-	p.Memory.guarded, p.Memory.former, p.Memory.left = true, true, time.Now()
-	return p.DB.KeepFromWriting(p.ctx)
+// blockWrites sends clients away, and keeps those who come from writing; see unblockWrites. It is noted first, since it may be done in part.
+func (p *pass) blockWrites() error {
+	p.Memory.writesBlocked, p.Memory.demoted, p.Memory.demotedAt = true, true, time.Now()
+	return p.DB.BlockClientWrites(p.ctx)
 }
 
-// partWithClients ends their sessions before commits wait for nobody any more. XA COMMIT heeds no read-only mode: a transaction manager was told that all is
+// disconnectBeforeHandover ends their sessions before commits wait for nobody any more. XA COMMIT heeds no read-only mode: a transaction manager was told that all is
 // done, and on the new primary the transaction stayed prepared.
-func (p *pass) partWithClients() error {
-	if err := errors.Join(p.keepFromWriting(), p.did(p.dismissClients)); err != nil {
+func (p *pass) disconnectBeforeHandover() error {
+	if err := errors.Join(p.blockWrites(), p.do(p.disconnectClients)); err != nil {
 		return err
 	}
-	return p.seeClosed()
+	return p.confirmClosed()
 }
 
-// seeClosed notes that nothing can be committed any more. The sets that are told with it are read after that was seen: a
+// confirmClosed notes that nothing can be committed any more. The sets that are told with it are read after that was seen: a
 // commit could have come between the two within one look.
-func (p *pass) seeClosed() error {
+func (p *pass) confirmClosed() error {
 	is := func() bool { return p.st.SuperReadOnly && p.st.WaitSessions == 0 }
 	if is() && !p.Memory.closed {
-		if err := p.look(); err != nil {
+		if err := p.refresh(); err != nil {
 			return err
 		}
 	}
@@ -390,7 +390,7 @@ func (p *pass) open(want Primary) error {
 	if !want.Open {
 		return nil
 	}
-	if err := p.endGuard(); err != nil {
+	if err := p.unblockWrites(); err != nil {
 		return err
 	}
 	if !p.Memory.opened {
@@ -399,28 +399,28 @@ func (p *pass) open(want Primary) error {
 		}
 	}
 	p.noticeClosed()
-	if err := p.letIn(want); err != nil {
+	if err := p.openForWrites(want); err != nil {
 		return err
 	}
 	p.Memory.opened, p.Memory.serves, p.Memory.closed = true, true, false
 	return nil
 }
 
-// letIn lets clients in, and lets them write.
-func (p *pass) letIn(want Primary) error {
+// openForWrites lets clients in, and lets them write.
+func (p *pass) openForWrites(want Primary) error {
 	switch {
 	case p.st.AcceptsWrites():
 		return nil
 	case want.WaitFor > 0 && !p.st.SourceStatus:
 		// A server that cannot start the thread for it says that it is done all the same.
 		return PendingError{For: "not open yet: commits would not wait for acknowledgements"}
-	case p.Memory.former || !p.Memory.strays.IsZero(): // it leads again, and who came meanwhile may not be able to write: see endGuard
-		if err := p.DB.DismissComers(p.ctx); err != nil {
+	case p.Memory.demoted || !p.Memory.sweepAt.IsZero(): // it leads again, and who came meanwhile may not be able to write: see unblockWrites
+		if err := p.DB.KillClientAndPendingSessions(p.ctx); err != nil {
 			return err
 		}
-		p.Memory.former, p.Memory.strays = false, time.Time{}
+		p.Memory.demoted, p.Memory.sweepAt = false, time.Time{}
 	}
-	if err := p.did(p.DB.OpenForWrites); err != nil {
+	if err := p.do(p.DB.OpenForWrites); err != nil {
 		return err
 	}
 	p.Log.Info("Opened for writes")
@@ -432,7 +432,7 @@ func (p *pass) letIn(want Primary) error {
 func (p *pass) closeToClients() error {
 	p.Memory.opened = false
 	if !p.st.SuperReadOnly {
-		if err := p.did(p.DB.SetReadOnly); err != nil {
+		if err := p.do(p.DB.SetReadOnly); err != nil {
 			return fmt.Errorf("close to clients: %w", stuckOnTimeout(err))
 		}
 	}
@@ -440,16 +440,16 @@ func (p *pass) closeToClients() error {
 		return nil
 	}
 	p.Log.Info("Closing to clients")
-	return p.did(p.dismissClients)
+	return p.do(p.disconnectClients)
 }
 
-// dismissClients lets nobody in and ends who is there: whoever came to write must go and look for the primary, and a pool that
+// disconnectClients lets nobody in and ends who is there: whoever came to write must go and look for the primary, and a pool that
 // keeps its session would get refusals for ever. Offline mode alone leaves those in who hold CONNECTION_ADMIN.
-func (p *pass) dismissClients(ctx context.Context) error {
+func (p *pass) disconnectClients(ctx context.Context) error {
 	if err := p.DB.SetOffline(ctx, true); err != nil {
 		return err
 	}
-	return p.DB.DismissClients(ctx)
+	return p.DB.KillClientSessions(ctx)
 }
 
 // everyMemberHolds is the condition to open (B3, C11): each member says itself that it has our executed set and that
@@ -486,12 +486,12 @@ func (p *pass) memberLacks(peer Peer) string {
 		// The set changes with each look, and what is told is kept in the cluster's status.
 		p.Log.V(1).Info("A member lacks transactions", "member", peer.Name, "gtid", p.st.Executed.Subtract(a.Held).String())
 		return "lacks transactions"
-	case a.SourceUUID != p.st.ServerUUID || !p.dumps(peer.Account):
+	case a.SourceUUID != p.st.ServerUUID || !p.hasDumpThread(peer.Account):
 		return "is not connected to this server"
 	}
 	return ""
 }
 
-func (p *pass) dumps(account string) bool {
-	return slices.ContainsFunc(p.st.Dumps, func(d mysql.Session) bool { return d.User == account })
+func (p *pass) hasDumpThread(account string) bool {
+	return slices.ContainsFunc(p.st.DumpThreads, func(d mysql.Session) bool { return d.User == account })
 }

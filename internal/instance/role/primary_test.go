@@ -46,12 +46,12 @@ func TestAnAccountIsNotLetInBeforeItIsSet(t *testing.T) {
 			c.stored.Name = peer.Account
 			p := &pass{Engine: &Engine{Memory: &Memory{}}, st: mysql.Status{Accounts: []mysql.Account{c.stored}}}
 			want := Primary{Peers: []Peer{c.peer}}
-			logins, lock, _ := p.compare(want)
+			logins, lock, _ := p.diffAccounts(want)
 			if len(logins) == 1 != c.letIn || slices.Contains(lock, peer.Account) != c.lock {
 				t.Errorf("it lets in %+v and locks %v, want to let in: %t, to lock: %t", logins, lock, c.letIn, c.lock)
 			}
 			p.Memory.remember(want)
-			if _, _, again := p.compare(want); !c.letIn && !c.lock && again {
+			if _, _, again := p.diffAccounts(want); !c.letIn && !c.lock && again {
 				t.Error("mysqld is told the same at each pass")
 			}
 		})
@@ -69,7 +69,7 @@ func TestItIsNotedThatRelayLogsAreNotNeededBeforeTheyGo(t *testing.T) {
 		ctx: t.Context(), Engine: &Engine{DB: gone, Memory: &Memory{}, AllInBinlog: func() { noted = true }},
 		st: mysql.Status{Channel: mysql.Channel{Configured: true, Receiver: mysql.ReceiverOff, ApplierError: "it was ended"}},
 	}
-	if err := p.stopFollowing(); err == nil || !noted {
+	if err := p.stopReplication(); err == nil || !noted {
 		t.Errorf("noted %t, error %v", noted, err)
 	}
 }

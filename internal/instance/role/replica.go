@@ -40,7 +40,7 @@ func (p *pass) detach(want Replica) error {
 		}
 	}
 	p.Memory.detached = true
-	return p.look()
+	return p.refresh()
 }
 
 // stopReceiver stops the receiver, or says that the server is stuck.
@@ -56,7 +56,7 @@ func (p *pass) stopServing() error {
 		return err
 	}
 	if p.Memory.opened || p.st.SourceEnabled { // one that was cut off has closed before
-		if err := errors.Join(p.keepFromWriting(), p.did(p.dismissClients)); err != nil {
+		if err := errors.Join(p.blockWrites(), p.do(p.disconnectClients)); err != nil {
 			return err
 		}
 		p.Memory.opened, p.Memory.attached = false, false
@@ -67,7 +67,7 @@ func (p *pass) stopServing() error {
 	if p.st.WaitSessions > 0 {
 		return fmt.Errorf("%w: %d commits wait for an acknowledgement", ErrStuck, p.st.WaitSessions)
 	}
-	return p.did(p.setCount(0))
+	return p.do(p.setCount(0))
 }
 
 // close makes the server read-only. After accounts were set that may take as long as the applier's statement, and an election must not
@@ -76,7 +76,7 @@ func (p *pass) close() error {
 	if p.st.SuperReadOnly {
 		return nil
 	}
-	err := p.did(p.DB.SetReadOnly)
+	err := p.do(p.DB.SetReadOnly)
 	switch applies := !p.Memory.opened && !p.st.SourceEnabled; {
 	case !errors.Is(err, mysql.ErrTimeout):
 		return err
@@ -91,16 +91,16 @@ func (p *pass) close() error {
 
 const applierBusy = "not read-only yet: the applier is at a statement that does not end"
 
-// endGuard lets new sessions write again, as far as the server does. While accounts are locked it is not super_read_only, and nobody acknowledges any more:
+// unblockWrites lets new sessions write again, as far as the server does. While accounts are locked it is not super_read_only, and nobody acknowledges any more:
 // whoever may do everything was told that a write is kept which only this former primary had.
-func (p *pass) endGuard() error {
-	if !p.Memory.guarded {
+func (p *pass) unblockWrites() error {
+	if !p.Memory.writesBlocked {
 		return nil
 	}
-	if err := p.DB.LetSessionsWrite(p.ctx, true); err != nil {
+	if err := p.DB.SetNewSessionsWritable(p.ctx, true); err != nil {
 		return err
 	}
-	p.Memory.guarded = false
+	p.Memory.writesBlocked = false
 	return nil
 }
 
@@ -117,10 +117,10 @@ func (p *pass) lockAll() error {
 		return p.evict()
 	}
 	p.Memory.mustEvict(unlocked)
-	if err := p.changeAccounts(someoneIsMissing, func(ctx context.Context) error { return p.DB.Lock(ctx, unlocked) }); err != nil {
+	if err := p.changeAccounts(ackerMissing, func(ctx context.Context) error { return p.DB.LockAccounts(ctx, unlocked) }); err != nil {
 		return err
 	}
-	if err := p.look(); err != nil {
+	if err := p.refresh(); err != nil {
 		return err
 	}
 	return p.evict()
@@ -132,10 +132,10 @@ func (p *pass) apply(want Replica) error {
 	switch {
 	case !p.st.Channel.Configured:
 		return nil
-	case want.Lent && p.st.Channel.Applier:
+	case want.Donor && p.st.Channel.Applier:
 		// A pass that was under way when the donor was lent may have started it again.
-		return p.did(p.DB.StopApplier)
-	case want.Lent:
+		return p.do(p.DB.StopApplier)
+	case want.Donor:
 		return nil
 	}
 	err := p.keepApplying()
@@ -146,8 +146,8 @@ func (p *pass) apply(want Replica) error {
 	return err
 }
 
-// isSound says what the applier keeps from being as it should. One that follows nobody is what it should be, whether or not it can apply.
-func (p *pass) isSound(want Replica) error {
+// applierHealth says what the applier keeps from being as it should. One that follows nobody is what it should be, whether or not it can apply.
+func (p *pass) applierHealth(want Replica) error {
 	if want.Source == "" {
 		return nil
 	}
@@ -164,23 +164,23 @@ func (p *pass) keepApplying() error {
 		a.running(now)
 		return nil
 	case c.ApplierError == "":
-		p.Memory.applying = now
-		err := p.did(p.DB.StartApplier)
-		p.Memory.rest = p.st.Channel.Received // read after the start: what has come since the look before it may be what cannot be applied
+		p.Memory.applierStarted = now
+		err := p.do(p.DB.StartApplier)
+		p.Memory.backlog = p.st.Channel.Received // read after the start: what has come since the look before it may be what cannot be applied
 		return err
 	case a.failed(now, c.ApplierError):
-		if err := p.did(p.DB.StartApplier); err != nil {
+		if err := p.do(p.DB.StartApplier); err != nil {
 			return err
 		}
 	}
 	return waitf("the applier stopped: %s", c.ApplierError)
 }
 
-// told returns the status as others are to see it: an applier is not running only when its error stands, and then also
+// reportedStatus returns the status as others are to see it: an applier is not running only when its error stands, and then also
 // at the moments when it is being tried again. Until an error is over nobody knows how far it is behind.
-func (m *Memory) told(now time.Time, st mysql.Status) mysql.Status {
+func (m *Memory) reportedStatus(now time.Time, st mysql.Status) mysql.Status {
 	a := &m.applier
-	if !a.standing() {
+	if !a.failing() {
 		return st
 	}
 	st.Channel.Applier, st.Channel.ApplierError, st.Channel.LagSeconds = true, "", -1
@@ -190,8 +190,8 @@ func (m *Memory) told(now time.Time, st mysql.Status) mysql.Status {
 	return st
 }
 
-// follow points the receiver at the source and starts it, if the source has all that is here.
-func (p *pass) follow(want Replica) error {
+// replicate points the receiver at the source and starts it, if the source has all that is here.
+func (p *pass) replicate(want Replica) error {
 	if want.Source == "" {
 		return nil
 	}
@@ -226,7 +226,7 @@ func (p *pass) awaitAdmission(want Replica) error {
 	if !want.Acking || p.st.ReplicaEnabled || c.Receiver != mysql.ReceiverConnected || c.SourceHost != want.Host {
 		return nil
 	}
-	if err := p.Compared.Make(p.ctx, p.Asker, p.ClusterUID, p.st.Held()); err != nil {
+	if err := p.Compared.Update(p.ctx, p.Asker, p.ClusterUID, p.st.Held()); err != nil {
 		return err
 	}
 	if p.Compared.refuses(want.Account) {
@@ -241,7 +241,7 @@ func (p *pass) compareAgain() {
 	if !p.Compared.due(time.Now()) {
 		return
 	}
-	if err := p.Compared.Make(p.ctx, hasty{p.Asker}, p.ClusterUID, p.st.Held()); err != nil {
+	if err := p.Compared.Update(p.ctx, quickAsker{p.Asker}, p.ClusterUID, p.st.Held()); err != nil {
 		p.Log.V(1).Info("Comparing with the source", "err", err.Error())
 	}
 }
@@ -251,7 +251,7 @@ func (p *pass) compareAgain() {
 func (p *pass) receiverMayStart(now time.Time) error {
 	c, m := p.st.Channel, p.Memory
 	switch {
-	case m.pointed || c.ReceiverErrno == 0:
+	case m.repointed || c.ReceiverErrno == 0:
 		return nil
 	case c.NeedsClone():
 		return waitf("the source has purged what this instance lacks: only a clone helps")
@@ -275,8 +275,8 @@ func (p *pass) pointsElsewhere(want Replica) bool {
 		return true
 	}
 	refused := c.ReceiverErrno == erAccessDenied || c.ReceiverErrno == erAccountLocked
-	anew := want.Password != "" && p.Memory.configured != configKey(want) && (p.Memory.configured != "" || refused)
-	return anew && !p.losesReceived()
+	changed := want.Password != "" && p.Memory.configured != configKey(want) && (p.Memory.configured != "" || refused)
+	return changed && !p.losesReceived()
 }
 
 func (p *pass) hasSource(want Replica) bool {
@@ -289,13 +289,13 @@ func configKey(want Replica) string {
 }
 
 // losesReceived tells whether pointing the receiver elsewhere would lose what was received: while the applier stands still, mysqld deletes the relay
-// logs then, and an acknowledged write may be nowhere else (A5d). One that was started less than firmAfter ago counts as standing still until it has
+// logs then, and an acknowledged write may be nowhere else (A5d). One that was started less than provenAfter ago counts as standing still until it has
 // applied all that was there at its start: only that shows that it can apply. Without this exception commits waited a second for each replica that came back.
 func (p *pass) losesReceived() bool {
 	c := p.st.Channel
-	firm := time.Since(p.Memory.applying) >= firmAfter || p.st.Executed.Contains(p.Memory.rest)
-	stands := !c.Applier || p.Memory.applier.standing() || !firm
-	return c.Configured && stands && !c.Received.Subtract(p.st.Executed).IsEmpty()
+	proven := time.Since(p.Memory.applierStarted) >= provenAfter || p.st.Executed.Contains(p.Memory.backlog)
+	stopped := !c.Applier || p.Memory.applier.failing() || !proven
+	return c.Configured && stopped && !c.Received.Subtract(p.st.Executed).IsEmpty()
 }
 
 // errKeepsReceived is why a receiver is left as it is.
@@ -309,18 +309,18 @@ func (p *pass) repoint(want Replica) error {
 		p.compareAgain()
 		return errKeepsReceived
 	}
-	if err := p.endReceiver(); err != nil {
+	if err := p.ensureReceiverStopped(); err != nil {
 		return err
 	}
 	if !p.pointsElsewhere(want) {
-		return p.did(func(ctx context.Context) error { return p.DB.SetAcknowledging(ctx, want.Acking) })
+		return p.do(func(ctx context.Context) error { return p.DB.SetAcknowledging(ctx, want.Acking) })
 	}
 	if p.losesReceived() {
 		p.compareAgain()
 		return errKeepsReceived
 	}
 	first := !p.st.Channel.Configured
-	return p.did(func(ctx context.Context) error {
+	return p.do(func(ctx context.Context) error {
 		if err := p.DB.SetAcknowledging(ctx, want.Acking); err != nil {
 			return err
 		}
@@ -330,8 +330,8 @@ func (p *pass) repoint(want Replica) error {
 		}); err != nil {
 			return err
 		}
-		p.Memory.configured, p.Memory.pointed, p.Memory.receiver = configKey(want), true, trouble{}
-		if !first || want.Lent {
+		p.Memory.configured, p.Memory.repointed, p.Memory.receiver = configKey(want), true, threadRetry{}
+		if !first || want.Donor {
 			return nil
 		}
 		// Now, while a new primary makes itself ready: after that clients wait for each step of its former one.
@@ -339,20 +339,20 @@ func (p *pass) repoint(want Replica) error {
 	})
 }
 
-// endReceiver stops the receiver if it runs, and looks what has come until then.
-func (p *pass) endReceiver() error {
+// ensureReceiverStopped stops the receiver if it runs, and looks what has come until then.
+func (p *pass) ensureReceiverStopped() error {
 	if !p.st.Channel.Configured || p.st.Channel.Receiver == mysql.ReceiverOff {
 		return nil
 	}
 	if err := p.stopReceiver(stopTimeout); err != nil {
 		return err
 	}
-	return p.look()
+	return p.refresh()
 }
 
 // start starts the receiver, if the source has, or is about to commit, everything that is here.
 func (p *pass) start(want Replica) error {
-	if err := p.Compared.Make(p.ctx, p.Asker, p.ClusterUID, p.st.Held()); err != nil {
+	if err := p.Compared.Update(p.ctx, p.Asker, p.ClusterUID, p.st.Held()); err != nil {
 		return err
 	}
 	if errant, _ := p.Compared.Errant(); !errant.IsEmpty() {
@@ -367,10 +367,10 @@ func (p *pass) start(want Replica) error {
 		return waitf("the source %s does not let this instance in yet", want.Source)
 	}
 	before := p.st.Channel
-	if err := p.did(p.DB.StartReceiver); err != nil {
+	if err := p.do(p.DB.StartReceiver); err != nil {
 		return err
 	}
-	p.Memory.pointed = false
+	p.Memory.repointed = false
 	p.keepReceiverError(before)
 	return nil
 }
@@ -378,13 +378,13 @@ func (p *pass) start(want Replica) error {
 // keepReceiverError keeps an error to be read that the start has cleared, until it is known whether it helped.
 func (p *pass) keepReceiverError(before mysql.Channel) {
 	c := &p.st.Channel
-	if c.ReceiverErrno == 0 && c.Receiver != mysql.ReceiverConnected && p.Memory.receiver.standing() {
+	if c.ReceiverErrno == 0 && c.Receiver != mysql.ReceiverConnected && p.Memory.receiver.failing() {
 		c.ReceiverErrno, c.ReceiverError = before.ReceiverErrno, before.ReceiverError
 	}
 }
 
-// waysChange is for how long a Service may yet lead to a former primary.
-const waysChange = 3 * time.Second
+// serviceUpdateDelay is for how long a Service may yet lead to a former primary.
+const serviceUpdateDelay = 3 * time.Second
 
 // goOnline lets clients read once the replica was attached (F8). Who wanted to write, and came before the way there had changed, would keep
 // a read-only session for as long as the pool lives: all are sent away once more.
@@ -392,26 +392,26 @@ func (p *pass) goOnline() error {
 	if !p.Memory.attached {
 		return nil
 	}
-	if at := p.Memory.strays; !at.IsZero() && time.Now().After(at) {
-		if err := p.DB.DismissClients(p.ctx); err != nil {
+	if at := p.Memory.sweepAt; !at.IsZero() && time.Now().After(at) {
+		if err := p.DB.KillClientSessions(p.ctx); err != nil {
 			return err
 		}
-		p.Memory.strays = time.Time{}
+		p.Memory.sweepAt = time.Time{}
 	}
 	if !p.st.Offline {
 		return nil
 	}
-	if p.Memory.former {
-		prepared, err := p.DB.HasPrepared(p.ctx)
+	if p.Memory.demoted {
+		prepared, err := p.DB.HasPreparedXA(p.ctx)
 		if err != nil {
 			return err
 		}
-		if prepared && time.Since(p.Memory.left) < waysChange {
+		if prepared && time.Since(p.Memory.demotedAt) < serviceUpdateDelay {
 			return nil // whoever comes for XA COMMIT must not find this one: a replica cannot refuse it
 		}
-		p.Memory.former, p.Memory.strays = false, time.Now().Add(waysChange)
+		p.Memory.demoted, p.Memory.sweepAt = false, time.Now().Add(serviceUpdateDelay)
 	}
-	return p.did(func(ctx context.Context) error { return p.DB.SetOffline(ctx, false) })
+	return p.do(func(ctx context.Context) error { return p.DB.SetOffline(ctx, false) })
 }
 
 func stuckOnTimeout(err error) error {

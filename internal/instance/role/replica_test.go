@@ -55,11 +55,11 @@ func TestWhenAnotherSourceWouldCostWhatWasReceived(t *testing.T) {
 	}{
 		"it applies":                             {applies, Memory{}, part, false},
 		"it applies nothing":                     {mysql.Channel{}, Memory{}, part, true},
-		"it has just begun again after an error": {applies, Memory{applier: trouble{since: time.Now()}}, part, true},
+		"it has just begun again after an error": {applies, Memory{applier: threadRetry{since: time.Now()}}, part, true},
 		"it has applied everything":              {mysql.Channel{}, Memory{}, received, false},
-		"it was started just now, and has not applied what was there":                  {applies, Memory{applying: time.Now(), rest: received}, part, true},
-		"it was started just now, and has applied what was there, not what came since": {applies, Memory{applying: time.Now(), rest: part}, part, false},
-		"it was started long ago, and has not applied what was there":                  {applies, Memory{applying: time.Now().Add(-firmAfter), rest: received}, part, false},
+		"it was started just now, and has not applied what was there":                  {applies, Memory{applierStarted: time.Now(), backlog: received}, part, true},
+		"it was started just now, and has applied what was there, not what came since": {applies, Memory{applierStarted: time.Now(), backlog: part}, part, false},
+		"it was started long ago, and has not applied what was there":                  {applies, Memory{applierStarted: time.Now().Add(-provenAfter), backlog: received}, part, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.channel.Configured, c.channel.Received = true, received

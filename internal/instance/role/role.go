@@ -53,8 +53,8 @@ type Answer struct {
 	Known bool
 	// Executed is what it has committed; all of that is in its binlog, or was.
 	Executed gtid.Set
-	// Doubt tells that it may lack the end of what it had received itself.
-	Doubt bool
+	// RelayLogSuspect tells that it may lack the end of what it had received itself.
+	RelayLogSuspect bool
 	// SourceUUID is the server_uuid its receiver is connected to.
 	SourceUUID string
 	// Locked are the replication accounts that nobody can log in with there.
@@ -73,15 +73,15 @@ type Engine struct {
 	StopReceiver func(ctx context.Context, within time.Duration) error
 	// AllInBinlog notes that all that was received is, before relay logs are removed. A new primary that was killed meanwhile waited for them for ever.
 	AllInBinlog func()
-	// Nudge has a transaction sent that changes nothing, unless the one before is still under way. It waits for nothing.
-	Nudge      func()
+	// CommitNoOp has a transaction sent that changes nothing, unless the one before is still under way. It waits for nothing.
+	CommitNoOp func()
 	Asker      Asker
 	ClusterUID string
 	// Incarnation is that of the datadir: its server_uuids begin with it.
 	Incarnation string
 	Memory      *Memory
-	// LoginPatience is how long statements about accounts are kept waiting for a member that may log in and does not.
-	LoginPatience time.Duration
+	// LoginTimeout is how long statements about accounts are kept waiting for a member that may log in and does not.
+	LoginTimeout time.Duration
 	// Compared belongs to the order of a replica.
 	Compared *Comparison
 	Log      logr.Logger
@@ -93,9 +93,9 @@ func (e *Engine) primarySteps(want Primary) []func(*pass) error {
 		// Before the count falls: it releases commits that wait, and their writers would take them for acknowledged. And before the
 		// rest is applied: whoever came to the new primary meanwhile would read without what the old one had acknowledged.
 		func(p *pass) error { return p.closeFirst(want) },
-		func(p *pass) error { return p.stopFollowing() },
+		func(p *pass) error { return p.stopReplication() },
 		func(p *pass) error { return p.admit(want) },
-		func(p *pass) error { p.police(want); return nil },
+		func(p *pass) error { p.excludeNonMembers(want); return nil },
 		func(p *pass) error { return p.resetReplicaLate(want) },
 		func(p *pass) error { return p.readBarrier(want) },
 		func(p *pass) error { return p.open(want) },
@@ -109,11 +109,11 @@ func (e *Engine) replicaSteps(want Replica) []func(*pass) error {
 		func(p *pass) error { return p.detach(want) },
 		func(p *pass) error { return p.stopServing() },
 		func(p *pass) error { return p.lockAll() },
-		func(p *pass) error { return p.openDoor() },
-		func(p *pass) error { return p.endGuard() },
+		func(p *pass) error { return p.unblockConnections() },
+		func(p *pass) error { return p.unblockWrites() },
 		func(p *pass) error { return p.apply(want) },
-		func(p *pass) error { return p.follow(want) },
-		func(p *pass) error { return p.isSound(want) },
+		func(p *pass) error { return p.replicate(want) },
+		func(p *pass) error { return p.applierHealth(want) },
 		func(p *pass) error { return p.goOnline() },
 	}
 }
@@ -133,10 +133,10 @@ func (e *Engine) run(ctx context.Context, st mysql.Status, steps []func(*pass) e
 	p := &pass{Engine: e, ctx: ctx, st: st}
 	for _, step := range steps {
 		if err := step(p); err != nil {
-			return e.Memory.told(time.Now(), p.st), err
+			return e.Memory.reportedStatus(time.Now(), p.st), err
 		}
 	}
-	return e.Memory.told(time.Now(), p.st), nil
+	return e.Memory.reportedStatus(time.Now(), p.st), nil
 }
 
 // pass is one walk through the steps.
@@ -148,11 +148,11 @@ type pass struct {
 	stalled error
 }
 
-// look reads the status anew.
-func (p *pass) look() error { return p.did(func(context.Context) error { return nil }) }
+// refresh reads the status anew.
+func (p *pass) refresh() error { return p.do(func(context.Context) error { return nil }) }
 
-// did runs an act and reads the status anew, so that the next step decides from what is.
-func (p *pass) did(act func(context.Context) error) error {
+// do runs an act and reads the status anew, so that the next step decides from what is.
+func (p *pass) do(act func(context.Context) error) error {
 	if err := act(p.ctx); err != nil {
 		return err
 	}

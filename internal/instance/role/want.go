@@ -39,8 +39,8 @@ type Replica struct {
 	Account  string
 	Password string // empty: as stored in mysqld
 	Acking   bool
-	// Lent tells that a clone is being taken: the applier stays stopped.
-	Lent bool
+	// Donor tells that a clone is being taken: the applier stays stopped.
+	Donor bool
 	// CA, Cert and Key are what the receiver shows and verifies with.
 	CA, Cert, Key string
 }
@@ -54,40 +54,40 @@ type Memory struct {
 	barrier *gtid.Set
 	// toEvict is what was locked out and may still have sessions; nothing counts as done while it is set.
 	toEvict *eviction
-	// door is set while nobody can connect.
-	door *door
+	// block is set while nobody can connect.
+	block *connectionBlock
 	// notice is what a person should know, as of noticeAt: a session was ended, or somebody had changed a setting.
 	notice   string
 	noticeAt time.Time
 	// backupLock keeps accounts from being changed since lockedSince.
 	backupLock  *mysql.BackupLock
 	lockedSince time.Time
-	// waits is how many acknowledgements commits were last told to wait for.
-	waits int
+	// ackCount is how many acknowledgements commits were last told to wait for.
+	ackCount int
 	// opened tells that clients were let in, after every member held the executed set (B3).
 	opened bool
 	// serves tells that they were, and that nobody has ordered the server to close since: if it is closed, a person did that.
 	serves bool
-	// former tells that clients were sent away, at left, and nobody was let in since; strays is when those are sent away who came back.
-	former bool
-	left   time.Time
-	strays time.Time
-	// guarded tells that new sessions cannot write: see endGuard.
-	guarded bool
+	// demoted tells that clients were sent away, at left, and nobody was let in since; strays is when those are sent away who came back.
+	demoted   bool
+	demotedAt time.Time
+	sweepAt   time.Time
+	// writesBlocked tells that new sessions cannot write: see unblockWrites.
+	writesBlocked bool
 	// closed tells that nothing can be committed any more, and that the status was read after that.
 	closed bool
 	// detached tells the same of a receiver that was seen off.
 	detached bool
 	// configured is what the receiver was last told.
 	configured string
-	// pointed tells that the receiver was told and not started since: what it says of errors is about another source.
-	pointed  bool
-	attached bool
+	// repointed tells that the receiver was told and not started since: what it says of errors is about another source.
+	repointed bool
+	attached  bool
 	// applier and receiver are how these threads fare.
-	applier, receiver trouble
-	// applying is when the applier was started last, but for tries after an error, and rest what had been received then.
-	applying time.Time
-	rest     gtid.Set
+	applier, receiver threadRetry
+	// applierStarted is when the applier was started last, but for tries after an error, and rest what had been received then.
+	applierStarted time.Time
+	backlog        gtid.Set
 }
 
 // eviction is remembered from before the lock until a look finds nothing: an attempt that broke off in between would
@@ -129,15 +129,15 @@ func (m *Memory) MayCommit(st mysql.Status) bool { return m.opened && !st.SuperR
 // Closed tells that nothing can be committed any more, and that the status was read after that.
 func (m *Memory) Closed() bool { return m.closed }
 
-// noticeFor is how long it is told: nobody else tells why a session has ended, or that a setting was another.
-const noticeFor = time.Hour
+// noticeTTL is how long it is told: nobody else tells why a session has ended, or that a setting was another.
+const noticeTTL = time.Hour
 
 // Note keeps a sentence for those who wonder.
-func (m *Memory) Note(sentence string) { m.notice, m.noticeAt = sentence, time.Now() }
+func (m *Memory) Note(message string) { m.notice, m.noticeAt = message, time.Now() }
 
 // Notice returns what was noted last; empty when that was long ago.
 func (m *Memory) Notice() string {
-	if time.Since(m.noticeAt) > noticeFor {
+	if time.Since(m.noticeAt) > noticeTTL {
 		return ""
 	}
 	return m.notice

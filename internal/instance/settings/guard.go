@@ -40,7 +40,7 @@ func (g *Guard) Enforce(ctx context.Context, server *mysqld.Server) {
 		return
 	}
 	g.checked = time.Now()
-	changed, err := server.DB.Restore(ctx, mycnf.Guarded())
+	changed, err := server.DB.RestoreVariables(ctx, mycnf.Guarded())
 	if err != nil {
 		g.Log.Error(err, "Failed to check the guarded variables")
 	}

@@ -7,7 +7,7 @@ import "time"
 // Limits of the wait before a process that ended by itself is started again.
 const (
 	backoffFirst = 100 * time.Millisecond
-	backoffMost  = 30 * time.Second
+	backoffMax   = 30 * time.Second
 	// steady is how long a process must have run for its end to count as the first. One start in ten seconds harms nobody.
 	steady = 10 * time.Second
 )
@@ -24,6 +24,6 @@ func (b *Backoff) After(ran time.Duration) time.Duration {
 		b.next = backoffFirst
 	}
 	wait := b.next
-	b.next = min(2*b.next, backoffMost)
+	b.next = min(2*b.next, backoffMax)
 	return wait
 }

@@ -35,7 +35,7 @@ func memoryKills(cgroups string) int {
 
 // OutOfMemory tells whether the kernel killed the process since its container had used up its memory. It waits for the end.
 func (p *Process) OutOfMemory() bool {
-	<-p.ended
+	<-p.exited
 	return p.outOfMemory
 }
 
@@ -52,11 +52,11 @@ func wasKilled(err error) bool {
 // isDying tells that a process has got SIGKILL, or is gone. One with much memory takes a while to go, and answers nobody meanwhile.
 func isDying(pid int) bool {
 	status, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/status")
-	return err != nil || saysDying(string(status))
+	return err != nil || statusShowsDying(string(status))
 }
 
-// saysDying reads that from proc_pid_status(5): the signal stays among those that are pending for all threads, and none is left of one that is being reaped.
-func saysDying(status string) bool {
+// statusShowsDying reads that from proc_pid_status(5): the signal stays among those that are pending for all threads, and none is left of one that is being reaped.
+func statusShowsDying(status string) bool {
 	for line := range strings.Lines(status) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ":\t")
 		pending, _ := strconv.ParseUint(value, 16, 64)

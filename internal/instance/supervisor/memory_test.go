@@ -63,7 +63,7 @@ func TestWhatTheKernelSaysOfAProcessThatIsDying(t *testing.T) {
 		"Threads:\t0\nShdPnd:\t0000000000000000\n":                             true,
 		"Threads:\t41\nShdPnd:\t0000000000004000\nSigBlk:\t0000000000000100\n": false, // SIGTERM
 	} {
-		if got := saysDying(status); got != want {
+		if got := statusShowsDying(status); got != want {
 			t.Errorf("%q: %v, want %v", status, got, want)
 		}
 	}

@@ -28,8 +28,8 @@ type Command struct {
 
 // Process is one that was started. It is waited for, whether anybody asks or not.
 type Process struct {
-	cmd   *exec.Cmd
-	ended chan struct{}
+	cmd    *exec.Cmd
+	exited chan struct{}
 	// Valid after ended is closed.
 	err         error
 	outOfMemory bool
@@ -47,7 +47,7 @@ func New() *Supervisor { return &Supervisor{table: newTable()} }
 // Start starts a process. It gets SIGKILL if this process dies: a mysqld without its manager would serve without
 // anybody to fence it.
 func (s *Supervisor) Start(c Command) (*Process, error) {
-	p := &Process{ended: make(chan struct{})}
+	p := &Process{exited: make(chan struct{})}
 	path, err := exec.LookPath(c.Path)
 	if err != nil {
 		return nil, fmt.Errorf("find program: %w", err)
@@ -98,19 +98,19 @@ func (s *Supervisor) run(p *Process, lines io.Closer, started chan<- error) {
 	p.outOfMemory = wasKilled(p.err) && !p.killed.Load() && memoryKills(cgroups) > before
 	_ = lines.Close() // flushes the last line; it cannot fail
 	s.table.remove(p.cmd.Process.Pid)
-	close(p.ended)
+	close(p.exited)
 }
 
 // PID returns the process id.
 func (p *Process) PID() int { return p.cmd.Process.Pid }
 
-// Ended is closed once the process has ended and was reaped.
-func (p *Process) Ended() <-chan struct{} { return p.ended }
+// Exited is closed once the process has ended and was reaped.
+func (p *Process) Exited() <-chan struct{} { return p.exited }
 
 // Running tells whether it has not ended yet.
 func (p *Process) Running() bool {
 	select {
-	case <-p.ended:
+	case <-p.exited:
 		return false
 	default:
 		return true
@@ -119,7 +119,7 @@ func (p *Process) Running() bool {
 
 // Err returns how the process ended: nil for exit status 0. It waits for the end.
 func (p *Process) Err() error {
-	<-p.ended
+	<-p.exited
 	if errors.Is(p.err, exec.ErrWaitDelay) {
 		return nil
 	}
@@ -141,7 +141,7 @@ func (p *Process) Kill() error {
 	}
 	err := p.Signal(syscall.SIGKILL)
 	if err == nil {
-		<-p.ended
+		<-p.exited
 	}
 	return err
 }

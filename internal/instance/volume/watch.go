@@ -19,46 +19,46 @@ import (
 )
 
 const (
-	// every is how long it rests between two writes: each costs the disk one more sync.
-	every = 2 * time.Second
-	// stall is how long a write may take: a disk that is busy takes longer than usual, and takes it all the same.
-	stall = time.Second
-	// size is a block, so that a full volume has no room for it.
-	size = 4096
+	// probeInterval is how long it rests between two writes: each costs the disk one more sync.
+	probeInterval = 2 * time.Second
+	// stallThreshold is how long a write may take: a disk that is busy takes longer than usual, and takes it all the same.
+	stallThreshold = time.Second
+	// probeSize is a block, so that a full volume has no room for it.
+	probeSize = 4096
 )
 
 // Watch writes a little to a volume now and then, each time to a new file: an old one has its blocks, full volume or not.
 type Watch struct {
 	write  func() error
-	look   func() (Room, error)
-	wanted atomic.Bool
+	stat   func() (Space, error)
+	active atomic.Bool
 
 	mu      sync.Mutex
-	begun   time.Time // of the write that is under way; zero: none is
+	started time.Time // of the write that is under way; zero: none is
 	failing time.Time // since when no write has worked; zero: the last one did
 	err     error     // of the last write
 	took    time.Duration
-	pace    pace
-	room    Room
+	latency latency
+	space   Space
 }
 
-// Room is the size of a file system and how much of it is free, in bytes. It is zero where the file system could not be asked.
-type Room struct{ Size, Free int64 }
+// Space is the size of a file system and how much of it is free, in bytes. It is zero where the file system could not be asked.
+type Space struct{ Size, Free int64 }
 
-// Look asks the file system that dir is on.
-func Look(dir string) (Room, error) {
+// Stat asks the file system that dir is on.
+func Stat(dir string) (Space, error) {
 	var has unix.Statfs_t
 	if err := unix.Statfs(dir, &has); err != nil {
-		return Room{}, fmt.Errorf("ask the file system of %s for its room: %w", dir, err)
+		return Space{}, fmt.Errorf("ask the file system of %s for its room: %w", dir, err)
 	}
-	return Room{Size: int64(has.Blocks) * has.Bsize, Free: int64(has.Bavail) * has.Bsize}, nil //nolint:gosec // no volume has 8 EiB
+	return Space{Size: int64(has.Blocks) * has.Bsize, Free: int64(has.Bavail) * has.Bsize}, nil //nolint:gosec // no volume has 8 EiB
 }
 
 // New returns a watch that writes a file at path.
 func New(path string) *Watch {
 	return &Watch{
-		write: func() error { return errors.Join(marker.WriteSynced(path, make([]byte, size)), os.Remove(path)) },
-		look:  func() (Room, error) { return Look(filepath.Dir(path)) },
+		write: func() error { return errors.Join(marker.WriteSynced(path, make([]byte, probeSize)), os.Remove(path)) },
+		stat:  func() (Space, error) { return Stat(filepath.Dir(path)) },
 	}
 }
 
@@ -66,21 +66,21 @@ func New(path string) *Watch {
 func (w *Watch) Resume() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.wanted.Swap(true) && !w.failing.IsZero() {
+	if !w.active.Swap(true) && !w.failing.IsZero() {
 		w.failing = time.Now()
 	}
 }
 
 // Pause makes it write nothing any more, and tell of no trouble.
-func (w *Watch) Pause() { w.wanted.Store(false) }
+func (w *Watch) Pause() { w.active.Store(false) }
 
 // Run watches until ctx ends. It begins paused.
 func (w *Watch) Run(ctx context.Context) {
-	tick := time.NewTicker(every)
+	tick := time.NewTicker(probeInterval)
 	defer tick.Stop()
 	for {
-		if w.wanted.Load() {
-			w.try(ctx)
+		if w.active.Load() {
+			w.probe(ctx)
 		}
 		select {
 		case <-ctx.Done():
@@ -90,17 +90,17 @@ func (w *Watch) Run(ctx context.Context) {
 	}
 }
 
-// try writes once. Nothing ends a write that does not return, so it has a goroutine that is left behind with it when ctx ends.
-func (w *Watch) try(ctx context.Context) {
+// probe writes once. Nothing ends a write that does not return, so it has a goroutine that is left behind with it when ctx ends.
+func (w *Watch) probe(ctx context.Context) {
 	w.mu.Lock()
-	w.begun = time.Now()
+	w.started = time.Now()
 	w.mu.Unlock()
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		err := w.write()
-		room, _ := w.look() // it is asked again in a moment
-		w.ended(err, room)
+		space, _ := w.stat() // it is asked again in a moment
+		w.record(err, space)
 	}()
 	select {
 	case <-ctx.Done():
@@ -108,30 +108,30 @@ func (w *Watch) try(ctx context.Context) {
 	}
 }
 
-func (w *Watch) ended(err error, room Room) {
+func (w *Watch) record(err error, space Space) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.took, w.room = time.Since(w.begun), room
+	w.took, w.space = time.Since(w.started), space
 	switch {
 	case err == nil:
-		w.failing, w.pace = time.Time{}, w.pace.after(w.took)
+		w.failing, w.latency = time.Time{}, w.latency.after(w.took)
 	case w.failing.IsZero():
-		w.failing = w.begun
+		w.failing = w.started
 	}
-	w.begun, w.err = time.Time{}, err
+	w.started, w.err = time.Time{}, err
 }
 
-// Trouble is for how long the volume has taken no write, and why; 0 while it does.
-func (w *Watch) Trouble() (lasts time.Duration, why string) {
+// Fault is for how long the volume has taken no write, and why; 0 while it does.
+func (w *Watch) Fault() (lasts time.Duration, why string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	stalls := !w.begun.IsZero() && time.Since(w.begun) > stall
+	stalls := !w.started.IsZero() && time.Since(w.started) > stallThreshold
 	switch {
-	case !w.wanted.Load():
+	case !w.active.Load():
 	case !w.failing.IsZero():
-		return time.Since(w.failing), refuses(w.err)
+		return time.Since(w.failing), describeFailure(w.err)
 	case stalls:
-		return time.Since(w.begun), "writes to the volume do not return"
+		return time.Since(w.started), "writes to the volume do not return"
 	}
 	return 0, ""
 }
@@ -142,19 +142,19 @@ func (w *Watch) Took() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {
-	case !w.wanted.Load():
+	case !w.active.Load():
 		return 0
-	case w.begun.IsZero():
+	case w.started.IsZero():
 		return w.took
 	}
-	return max(w.took, time.Since(w.begun))
+	return max(w.took, time.Since(w.started))
 }
 
 // Slow tells that most of the last writes took longer than naming.SlowDiskWrite; false while nobody cares.
 func (w *Watch) Slow() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.wanted.Load() && w.pace.slow
+	return w.active.Load() && w.latency.slow
 }
 
 // Full tells that the volume had no room when it was written to last.
@@ -164,24 +164,24 @@ func (w *Watch) Full() bool {
 	return errors.Is(w.err, unix.ENOSPC) || errors.Is(w.err, unix.EDQUOT)
 }
 
-// Room is what the volume had when it was written to last.
-func (w *Watch) Room() Room {
+// Space is what the volume had when it was written to last.
+func (w *Watch) Space() Space {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.room
+	return w.space
 }
 
-// Refuses says why the volume took no write when that was tried last; empty when it did, or when a write has not ended yet.
-func (w *Watch) Refuses() (why string) {
+// WriteFailure says why the volume took no write when that was tried last; empty when it did, or when a write has not ended yet.
+func (w *Watch) WriteFailure() (why string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.failing.IsZero() {
 		return ""
 	}
-	return refuses(w.err)
+	return describeFailure(w.err)
 }
 
-func refuses(err error) string { return "the volume takes no writes: " + cause(err) }
+func describeFailure(err error) string { return "the volume takes no writes: " + cause(err) }
 
 // cause leaves out the path, which says nothing to people.
 func cause(err error) string {

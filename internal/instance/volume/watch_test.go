@@ -49,13 +49,13 @@ func (d *disk) written() int {
 func TestADiskThatStallsAndIsFullAndHeals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := &disk{}
-		w := &Watch{write: d.write, look: func() (Room, error) { return Room{Size: 100, Free: 40}, nil }}
+		w := &Watch{write: d.write, stat: func() (Space, error) { return Space{Size: 100, Free: 40}, nil }}
 		// want lets time pass; least 0 stands for no trouble.
 		want := func(after, least time.Duration, text string) {
 			t.Helper()
 			time.Sleep(after) // by the bubble's clock
 			synctest.Wait()
-			if got, why := w.Trouble(); got < least || got > least+every || least == 0 && got > 0 || !strings.Contains(why, text) {
+			if got, why := w.Fault(); got < least || got > least+probeInterval || least == 0 && got > 0 || !strings.Contains(why, text) {
 				t.Errorf("Trouble() = %s %q, want %s %q", got, why, least, text)
 			}
 		}
@@ -66,13 +66,13 @@ func TestADiskThatStallsAndIsFullAndHeals(t *testing.T) {
 		}
 		w.Resume()
 		want(time.Minute, 0, "")
-		if got := w.Room(); got != (Room{Size: 100, Free: 40}) {
+		if got := w.Space(); got != (Space{Size: 100, Free: 40}) {
 			t.Errorf("Room() = %+v, want what the file system says", got)
 		}
 
 		stalled := make(chan struct{})
 		d.become(stalled, nil)
-		want(every+stall, 0, "") // the write has just begun, or lasts for a moment only
+		want(probeInterval+stallThreshold, 0, "") // the write has just begun, or lasts for a moment only
 		want(time.Minute, time.Minute, "do not return")
 		if took := w.Took(); took < time.Minute {
 			t.Errorf("Took() = %s while a write has not returned for longer", took)
@@ -82,26 +82,26 @@ func TestADiskThatStallsAndIsFullAndHeals(t *testing.T) {
 		want(0, 0, "")
 
 		d.become(nil, &fs.PathError{Op: "write", Path: "/x", Err: syscall.ENOSPC})
-		want(time.Minute, time.Minute-every, "takes no writes: no space left on device")
+		want(time.Minute, time.Minute-probeInterval, "takes no writes: no space left on device")
 		if !w.Full() {
 			t.Error("it does not say that the volume is full")
 		}
 		d.become(nil, nil)
-		want(every, 0, "")
+		want(probeInterval, 0, "")
 
 		d.become(nil, syscall.EIO)
-		want(time.Minute, time.Minute-every, "takes no writes: input/output error")
+		want(time.Minute, time.Minute-probeInterval, "takes no writes: input/output error")
 		if w.Full() {
 			t.Error("it takes a broken volume for a full one")
 		}
 		w.Pause()
 		want(0, 0, "")
-		if why := w.Refuses(); !strings.Contains(why, "input/output error") {
+		if why := w.WriteFailure(); !strings.Contains(why, "input/output error") {
 			t.Errorf("Refuses() = %q after it was paused", why)
 		}
 		time.Sleep(time.Hour)
 		w.Resume()
-		want(every, every, "input/output error") // not since an hour ago
+		want(probeInterval, probeInterval, "input/output error") // not since an hour ago
 	})
 }
 

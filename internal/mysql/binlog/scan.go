@@ -53,8 +53,8 @@ func ScanRelay(index string) (Result, error) { return series{torn: true}.scan(in
 // newest bounds how far back Harmless looks: what is asked about was written a moment ago.
 const newest = 16
 
-// Harmless tells whether the newest binlog files hold all of these transactions, and none of them is substantial. The server may run.
-func Harmless(index string, all gtid.Set) (are bool, err error) {
+// AreNoOps tells whether the newest binlog files hold all of these transactions, and none of them is substantial. The server may run.
+func AreNoOps(index string, all gtid.Set) (are bool, err error) {
 	files, _, err := readIndex(index)
 	if err != nil {
 		return false, err

@@ -65,7 +65,7 @@ func TestACloneRightAfterARestartSavesWhatWasGivenUp(t *testing.T) {
 		"it knows that it has nothing": {&wire.Snapshot{Errant: new("")}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := losing(c.said, order); got != c.want {
+			if got := lostByClone(c.said, order); got != c.want {
 				t.Errorf("losing() = %q, want %q", got, c.want)
 			}
 		})

@@ -19,7 +19,7 @@ func TestOneWriteDoesNotDecideWhetherADiskIsSlow(t *testing.T) {
 		"SSSSS....":       true,
 		"SSSSSSSSSS.....": false,
 	} {
-		var p pace
+		var p latency
 		for _, write := range writes {
 			p = p.after(took[write])
 		}

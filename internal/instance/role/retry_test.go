@@ -13,7 +13,7 @@ import (
 const step = 100 * time.Millisecond
 
 func TestAnApplierThatKeepsFailingIsNotRestartedAtEachPass(t *testing.T) {
-	var a trouble
+	var a threadRetry
 	begin := time.Unix(1000, 0)
 	starts := 0
 	for now := begin; now.Before(begin.Add(time.Minute)); now = now.Add(step) {
@@ -35,14 +35,14 @@ func TestAnApplierErrorIsToldOnceItStands(t *testing.T) {
 	running := mysql.Status{Channel: mysql.Channel{Configured: true, Applier: true}}
 	look := func(what string, st mysql.Status, wantRuns bool) {
 		t.Helper()
-		if got := m.told(now, st).Channel; got.Applier != wantRuns || (got.ApplierError == "") != wantRuns {
+		if got := m.reportedStatus(now, st).Channel; got.Applier != wantRuns || (got.ApplierError == "") != wantRuns {
 			t.Errorf("%s: running %v error %q, want running %v", what, got.Applier, got.ApplierError, wantRuns)
 		}
 	}
 	look("a thread that is well", running, true)
 	m.applier.failed(now, "duplicate key")
 	look("at the first error", failing, true)
-	if got := m.told(now, running).Channel.LagSeconds; got != -1 {
+	if got := m.reportedStatus(now, running).Channel.LagSeconds; got != -1 {
 		t.Errorf("an applier that has just failed is said to be %d s behind: clients would wait for it", got)
 	}
 	now = now.Add(brokenAfter)
@@ -50,7 +50,7 @@ func TestAnApplierErrorIsToldOnceItStands(t *testing.T) {
 		t.Error("it is not started again after the wait")
 	}
 	look("just started again", running, false)
-	now = now.Add(soundAfter)
+	now = now.Add(healthyAfter)
 	m.applier.running(now)
 	look("after it ran for long", running, true)
 }
@@ -67,7 +67,7 @@ func TestTheReceiverIsNotStartedAgainWhenOnlyACloneHelps(t *testing.T) {
 		"it was stopped without an error":        {mysql.Channel{Receiver: mysql.ReceiverOff}, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &pass{Engine: &Engine{Memory: &Memory{pointed: c.pointed}}, st: mysql.Status{Channel: c.channel}}
+			p := &pass{Engine: &Engine{Memory: &Memory{repointed: c.pointed}}, st: mysql.Status{Channel: c.channel}}
 			if err := p.receiverMayStart(time.Unix(1000, 0)); (err != nil) != c.waits {
 				t.Errorf("receiverMayStart() = %v, want to wait: %v", err, c.waits)
 			}

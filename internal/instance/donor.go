@@ -14,8 +14,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// lending is a clone that is being taken from this instance.
-type lending struct {
+// donorLease is a clone that is being taken from this instance.
+type donorLease struct {
 	recipient string
 	replica   bool // its applier is stopped for it
 	source    string
@@ -25,26 +25,26 @@ type lending struct {
 // evictTimeout bounds the end of a clone session whose recipient has gone.
 const evictTimeout = 10 * time.Second
 
-// hinders tells that the clone keeps the instance from what it is ordered to be. A winner must apply what it has received; so must one
+// conflictsWith tells that the clone keeps the instance from what it is ordered to be. A winner must apply what it has received; so must one
 // that is to follow another source, since it would lose that, and writes may wait for it to follow (A5d, M9).
-func (l *lending) hinders(order *wire.RoleOrder) bool {
+func (l *donorLease) conflictsWith(order *wire.RoleOrder) bool {
 	if order.GetRole() == wire.Role_ROLE_PRIMARY {
 		return l.replica
 	}
 	return l.replica && order.GetSource() != "" && order.GetSource() != l.source
 }
 
-// follow notes that a primary which lends its data is a replica now: its applier stops for the clone as well. It kept a new primary waiting for hours.
-func (l *lending) follow(order *wire.RoleOrder) {
+// convergeReplica notes that a primary which lends its data is a replica now: its applier stops for the clone as well. It kept a new primary waiting for hours.
+func (l *donorLease) trackRole(order *wire.RoleOrder) {
 	if order.GetRole() == wire.Role_ROLE_REPLICA && order.GetSource() != "" {
 		l.replica, l.source = true, order.GetSource()
 	}
 }
 
-func (m *Manager) lent() bool {
+func (m *Manager) isDonor() bool {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
-	return m.inbox.lend != nil
+	return m.inbox.lease != nil
 }
 
 // LendClone keeps this instance ready as a donor until ctx ends or its role needs it. A replica's applier is stopped
@@ -53,16 +53,16 @@ func (m *Manager) lent() bool {
 func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(settings map[string]string) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	s, err := m.beginLending(recipient, cancel)
+	s, err := m.grantLease(recipient, cancel)
 	if err != nil {
 		return err
 	}
 	m.log.Info("Lending data for a clone", "recipient", recipient)
-	defer m.endLending(ctx, s, recipient)
+	defer m.endLease(ctx, s, recipient)
 	if err := m.stopApplier(ctx, s); err != nil {
 		return status.Error(codes.Unavailable, err.Error())
 	}
-	m.poke()
+	m.wakeLoop()
 	settings, err := s.DB.PrepareDonor(ctx)
 	if err != nil {
 		return status.Error(codes.Unavailable, err.Error())
@@ -73,12 +73,12 @@ func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(se
 	select {
 	case <-ctx.Done():
 		return status.FromContextError(ctx.Err()).Err()
-	case <-s.Ended():
+	case <-s.Exited():
 		return status.Error(codes.Unavailable, "the donor's mysqld ended")
 	}
 }
 
-func (m *Manager) beginLending(recipient string, cancel context.CancelFunc) (*mysqld.Server, error) {
+func (m *Manager) grantLease(recipient string, cancel context.CancelFunc) (*mysqld.Server, error) {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
 	if err := m.usable(); err != nil {
@@ -86,12 +86,12 @@ func (m *Manager) beginLending(recipient string, cancel context.CancelFunc) (*my
 	}
 	rec, _ := m.store.Get()
 	switch {
-	case m.inbox.lend != nil:
-		return nil, refuse("another clone is being taken, by " + m.inbox.lend.recipient)
+	case m.inbox.lease != nil:
+		return nil, refuse("another clone is being taken, by " + m.inbox.lease.recipient)
 	case m.inbox.db == nil || m.inbox.job != nil || !rec.Initialized:
 		return nil, refuse("the donor's mysqld does not answer, or its data is not complete")
 	}
-	m.inbox.lend = &lending{recipient: recipient, replica: rec.Order.Role != wire.Role_ROLE_PRIMARY, source: rec.Order.Source, cancel: cancel}
+	m.inbox.lease = &donorLease{recipient: recipient, replica: rec.Order.Role != wire.Role_ROLE_PRIMARY, source: rec.Order.Source, cancel: cancel}
 	return m.inbox.db, nil
 }
 
@@ -103,7 +103,7 @@ func (m *Manager) stopApplier(ctx context.Context, s *mysqld.Server) error {
 	return s.DB.StopApplier(ctx)
 }
 
-func (m *Manager) endLending(ctx context.Context, s *mysqld.Server, recipient string) {
+func (m *Manager) endLease(ctx context.Context, s *mysqld.Server, recipient string) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), evictTimeout)
 	defer cancel()
 	// Closing the recipient's sockets is not enough: the session waits five minutes for it to come back.
@@ -111,8 +111,8 @@ func (m *Manager) endLending(ctx context.Context, s *mysqld.Server, recipient st
 		m.log.Error(err, "Ending clone sessions", "recipient", recipient)
 	}
 	m.inbox.mu.Lock()
-	m.inbox.lend = nil
+	m.inbox.lease = nil
 	m.inbox.mu.Unlock()
 	m.log.Info("Clone ended", "recipient", recipient)
-	m.poke()
+	m.wakeLoop()
 }

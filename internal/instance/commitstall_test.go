@@ -19,14 +19,14 @@ func TestACommitThatBeganBetweenTwoQuestionsIsWaitedFor(t *testing.T) {
 	status := func(executed, owned string) mysql.Status {
 		return mysql.Status{Executed: gtid.MustParse(executed), Owned: gtid.MustParse(owned)}
 	}
-	w := &waiting{}
-	w.look(status(uuid+":1-7", ""))
-	w.look(status(uuid+":1-7", uuid+":8"))
+	w := &commitWait{}
+	w.observe(status(uuid+":1-7", ""))
+	w.observe(status(uuid+":1-7", uuid+":8"))
 	began := w.since
 	if !w.first.Contains(gtid.MustParse(uuid + ":8")) {
 		t.Errorf("members are asked for %s only", w.first)
 	}
-	w.look(status(uuid+":1-7", uuid+":8-9"))
+	w.observe(status(uuid+":1-7", uuid+":8-9"))
 	if w.first.Contains(gtid.MustParse(uuid + ":9")) {
 		t.Errorf("members are asked for %s, some of which may be on its way", w.first)
 	}
@@ -37,15 +37,15 @@ func TestACommitThatBeganBetweenTwoQuestionsIsWaitedFor(t *testing.T) {
 
 // What a primary would commit by itself waits until it is open; see role.Memory.MayCommit.
 func TestWhatAClosedPrimaryWouldCommitWaits(t *testing.T) {
-	spent := gtid.MustParse("00000000-0000-0000-0000-000000000001:8")
-	m := &Manager{state: state{memory: &role.Memory{}, echoes: echoesSent}}
-	m.inbox.spent = spent
-	m.nudging.Store(1) // there is no server to send anything to
-	m.filling.Store(true)
-	m.commitSpent(t.Context())
-	m.echo(t.Context())
-	if !m.inbox.spent.Equal(spent) || m.echoes != echoesSent {
-		t.Errorf("it has yet to commit %q and to send %d, want %s and %d", m.inbox.spent, m.echoes, spent, echoesSent)
+	noOps := gtid.MustParse("00000000-0000-0000-0000-000000000001:8")
+	m := &Manager{state: state{memory: &role.Memory{}, gapProbesLeft: gapProbeCount}}
+	m.inbox.noOpGTIDs = noOps
+	m.noOpsInFlight.Store(1) // there is no server to send anything to
+	m.injecting.Store(true)
+	m.injectNoOps(t.Context())
+	m.sendGapProbe(t.Context())
+	if !m.inbox.noOpGTIDs.Equal(noOps) || m.gapProbesLeft != gapProbeCount {
+		t.Errorf("it has yet to commit %q and to send %d, want %s and %d", m.inbox.noOpGTIDs, m.gapProbesLeft, noOps, gapProbeCount)
 	}
 }
 
@@ -66,17 +66,17 @@ func TestOnlyCommitsThatMayWaitForEverAreAHang(t *testing.T) {
 		blocked bool
 		hangs   string
 	}{
-		"every member has them":                         {2, says(5, ":6-7"), false, nobodyAcknowledges},
+		"every member has them":                         {2, says(5, ":6-7"), false, hangUnacknowledged},
 		"one lacks some of them":                        {2, says(5, ":6"), false, ""},
 		"one does not answer":                           {2, nil, false, ""},
 		"one is not connected":                          {1, says(5, ":6-7"), false, ""},
-		"one cannot log in":                             {1, says(5, ":6"), true, nobodyCanLogIn},
+		"one cannot log in":                             {1, says(5, ":6"), true, hangLoginsBlocked},
 		"one cannot log in, and follows another by now": {1, says(6, ":6"), true, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			all := replies{members[0]: says(5, ":6-7"), members[1]: c.second}
 			st := mysql.Status{WaitFor: 2, Clients: c.clients}
-			if got := all.explain(rec, st, gtid.MustParse(uuid+":1-7"), func() bool { return c.blocked }).hangs; got != c.hangs {
+			if got := all.diagnose(rec, st, gtid.MustParse(uuid+":1-7"), func() bool { return c.blocked }).hangs; got != c.hangs {
 				t.Errorf("it hangs because %q, want %q", got, c.hangs)
 			}
 		})

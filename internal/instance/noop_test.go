@@ -29,13 +29,13 @@ func TestACloneWaitsUntilItsDonorHasToldOfAFlush(t *testing.T) {
 			m := &Manager{wake: make(chan struct{}, 1)}
 			m.cfg.Paths.Data = t.TempDir()
 			m.server, m.upSince = &mysqld.Server{}, time.Now().Add(-c.runs)
-			ask := func() (are, known bool) {
-				return m.harmless(t.Context(), marker.Record{Base: &base}, gtid.MustParse(c.errant))
+			ask := func() (noOps, known bool) {
+				return m.areNoOps(t.Context(), marker.Record{Base: &base}, gtid.MustParse(c.errant))
 			}
 			ask()
 			m.tasks.Wait() // it has read the binlog
-			if are, known := ask(); are || known != c.known {
-				t.Errorf("harmless() = %t, %t, want known: %t", are, known, c.known)
+			if noOps, known := ask(); noOps || known != c.known {
+				t.Errorf("harmless() = %t, %t, want known: %t", noOps, known, c.known)
 			}
 		})
 	}

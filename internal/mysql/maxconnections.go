@@ -21,8 +21,8 @@ func (s *Server) SetMaxConnections(ctx context.Context, most int) error {
 	return s.exec(ctx, "set how many may connect", `SET GLOBAL max_connections = ?`, most)
 }
 
-// Expel ends the sessions of accounts, and all logins under way, while nobody else gets in. It returns whether none of them was left: call it until none is.
-func (s *Server) Expel(ctx context.Context, accounts []string) (gone bool, err error) {
+// EvictWhileBlocked ends the sessions of accounts, and all logins under way, while nobody else gets in. It returns whether none of them was left: call it until none is.
+func (s *Server) EvictWhileBlocked(ctx context.Context, accounts []string) (gone bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	// One that was accepted a moment ago counts already, and is not on the list yet.

@@ -12,14 +12,14 @@ import (
 // at least. Every disk is slow for a moment now and then, and each change of mind is a write to the cluster's status.
 const margin = 5
 
-// pace is what the last writes say of a volume.
-type pace struct {
+// latency is what the last writes say of a volume.
+type latency struct {
 	lead int // of slow writes over others, from 0 to margin
 	slow bool
 }
 
 // after counts one more write.
-func (p pace) after(took time.Duration) pace {
+func (p latency) after(took time.Duration) latency {
 	if took > naming.SlowDiskWrite {
 		p.lead = min(margin, p.lead+1)
 	} else {

@@ -36,7 +36,7 @@ func TestAChangeIsNotTakenForAFlush(t *testing.T) {
 		"FLUSH and what is purged": {flushed.Union(gtid.MustParse("11111111-2222-3333-4444-555555555555:1")), false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if are, err := Harmless(index, c.all); are != c.want || err != nil {
+			if are, err := AreNoOps(index, c.all); are != c.want || err != nil {
 				t.Errorf("Harmless(%s) = %v, %v, want %v", c.all, are, err, c.want)
 			}
 		})

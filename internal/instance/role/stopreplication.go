@@ -4,33 +4,33 @@ package role
 
 import "github.com/keelson-dev/mysql-operator/internal/mysql"
 
-// stopFollowing stops the receiver, has the rest applied, and stops the applier. The source side of semi-sync comes after it: an applier would wait for
+// stopReplication stops the receiver, has the rest applied, and stops the applier. The source side of semi-sync comes after it: an applier would wait for
 // acknowledgements too (F7). The channel stays for resetReplicaLate, unless it shows an error: others would take the new primary for broken.
-func (p *pass) stopFollowing() error {
+func (p *pass) stopReplication() error {
 	c := p.st.Channel
 	if !c.Configured {
 		return nil
 	}
 	if p.Memory.serves {
-		p.noticeUndone("told the primary to follow "+c.SourceHost, "load a dump instead")
+		p.noticeReverted("told the primary to follow "+c.SourceHost, "load a dump instead")
 	}
 	if c.Receiver != mysql.ReceiverOff {
 		if err := p.stopReceiver(stopTimeout); err != nil {
 			return err
 		}
-		if err := p.look(); err != nil {
+		if err := p.refresh(); err != nil {
 			return err
 		}
 	}
 	if left := p.st.Channel.Received.Subtract(p.st.Executed); !left.IsEmpty() {
-		return p.applyRest()
+		return p.applyBacklog()
 	}
 	if p.st.Channel.Applier {
-		if err := p.did(p.DB.StopApplier); err != nil {
+		if err := p.do(p.DB.StopApplier); err != nil {
 			return stuckOnTimeout(err)
 		}
 	}
-	p.Memory.applier, p.Memory.receiver = trouble{}, trouble{} // it is over: nobody would note that later
+	p.Memory.applier, p.Memory.receiver = threadRetry{}, threadRetry{} // it is over: nobody would note that later
 	if p.st.Channel.ApplierError != "" || p.st.Channel.NeedsClone() {
 		return p.resetReplica() // one that had begun half a transaction was replaced at once
 	}
@@ -49,12 +49,12 @@ func (p *pass) resetReplicaLate(want Primary) error {
 func (p *pass) resetReplica() error {
 	p.AllInBinlog()
 	p.Memory.configured = ""
-	return p.did(p.DB.ResetReplica)
+	return p.do(p.DB.ResetReplica)
 }
 
-// applyRest keeps the applier at what was received and is not applied. A backup may hold it up for hours.
-func (p *pass) applyRest() error {
-	if err := p.endLocks("this instance is to be the primary; take the backup from another one"); err != nil {
+// applyBacklog keeps the applier at what was received and is not applied. A backup may hold it up for hours.
+func (p *pass) applyBacklog() error {
+	if err := p.killLockHolders("this instance is to be the primary; take the backup from another one"); err != nil {
 		p.Log.Error(err, "Looking for backups that hold up the applier")
 	}
 	if err := p.keepApplying(); err != nil {

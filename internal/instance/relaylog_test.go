@@ -38,9 +38,9 @@ const (
 	left = "00000000-0000-0000-0000-000000000001:1-5"
 )
 
-// stopped returns the manager of an instance whose mysqld does not run, and ends at once when it is started. Made again in the same folder it is that of the next
+// newStoppedManager returns the manager of an instance whose mysqld does not run, and ends at once when it is started. Made again in the same folder it is that of the next
 // container.
-func stopped(t *testing.T, dir string) *Manager {
+func newStoppedManager(t *testing.T, dir string) *Manager {
 	t.Helper()
 	paths := layout.Paths{Data: dir, Run: dir, Tmp: dir, Config: dir, Internal: dir, App: dir, TLS: dir, Mysqld: "false"}
 	for _, file := range []string{
@@ -71,8 +71,8 @@ func stopped(t *testing.T, dir string) *Manager {
 	}
 }
 
-// stores changes what the marker says of an instance with data.
-func (m *Manager) stores(t *testing.T, change func(*marker.Record)) {
+// storeRecord changes what the marker says of an instance with data.
+func (m *Manager) storeRecord(t *testing.T, change func(*marker.Record)) {
 	t.Helper()
 	err := m.store.Update(func(marker.Record) (marker.Record, error) {
 		r := marker.Record{Initialized: true, Incarnation: "0123456789abcdef01234567", BootID: m.cfg.BootID}
@@ -126,31 +126,31 @@ func TestTwoThatLostTheSameEndDoNotConfirmEachOther(t *testing.T) {
 		want   bool
 	}{
 		"the source lost nothing":                      {func(*marker.Record) {}, true},
-		"its node was reset":                           {func(r *marker.Record) { r.Doubt = true }, false},
+		"its node was reset":                           {func(r *marker.Record) { r.RelayLogSuspect = true }, false},
 		"its node was reset, and mysqld is not up yet": {func(r *marker.Record) { r.BootID = "before" }, false},
-		"its node was reset while it led":              {func(r *marker.Record) { r.BootID, r.Led = "before", true }, true},
+		"its node was reset while it led":              {func(r *marker.Record) { r.BootID, r.WasPrimary = "before", true }, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			replica, source := stopped(t, t.TempDir()), stopped(t, t.TempDir())
+			replica, source := newStoppedManager(t, t.TempDir()), newStoppedManager(t, t.TempDir())
 			connect(t, replica, source)
-			source.stores(t, c.source)
-			source.has(left)
-			if got := replica.hears(t, left); got != c.want {
+			source.storeRecord(t, c.source)
+			source.setOfflineSet(left)
+			if got := replica.caughtUp(t, left); got != c.want {
 				t.Errorf("receivedAll() = %t", got)
 			}
 		})
 	}
 }
 
-// has lets an instance whose mysqld does not run tell that it has this.
-func (m *Manager) has(text string) {
+// setOfflineSet lets an instance whose mysqld does not run tell that it has this.
+func (m *Manager) setOfflineSet(text string) {
 	set := gtid.MustParse(text)
 	rec, _ := m.store.Get()
-	m.board.view = view{offline: &set, incarnation: rec.Incarnation}
+	m.published.view = view{offline: &set, incarnation: rec.Incarnation}
 }
 
-// hears tells whether a replica that has this and is connected to its source has heard it out.
-func (m *Manager) hears(t *testing.T, text string) bool {
+// caughtUp tells whether a replica that has this and is connected to its source has heard it out.
+func (m *Manager) caughtUp(t *testing.T, text string) bool {
 	t.Helper()
 	m.status = mysql.Status{Executed: gtid.MustParse(text), Channel: mysql.Channel{Configured: true, Receiver: mysql.ReceiverConnected}}
 	return m.receivedAll(t.Context(), marker.Record{Order: marker.Order{Source: "db-0"}})
@@ -159,20 +159,20 @@ func (m *Manager) hears(t *testing.T, text string) bool {
 // A replica had heard its source out. Hours later mysqld ended, and cut what it had acknowledged since. The receiver was connected again before anybody looked, and
 // the replica was held against what the source had in the morning: it counted, and could be elected without the rest.
 func TestWhatWasHeardEndsOneDoubtOnly(t *testing.T) {
-	replica, source := stopped(t, t.TempDir()), stopped(t, t.TempDir())
+	replica, source := newStoppedManager(t, t.TempDir()), newStoppedManager(t, t.TempDir())
 	connect(t, replica, source)
-	replica.stores(t, func(r *marker.Record) { r.Doubt = true })
-	source.stores(t, func(*marker.Record) {})
-	source.has(left)
-	if !replica.hears(t, left) {
+	replica.storeRecord(t, func(r *marker.Record) { r.RelayLogSuspect = true })
+	source.storeRecord(t, func(*marker.Record) {})
+	source.setOfflineSet(left)
+	if !replica.caughtUp(t, left) {
 		t.Fatal("the first doubt does not end")
 	}
-	source.has(all)
-	replica.startAndEnd(t, gtid.MustParse(all))
-	if replica.hears(t, left) {
+	source.setOfflineSet(all)
+	replica.startAndExit(t, gtid.MustParse(all))
+	if replica.caughtUp(t, left) {
 		t.Error("it counts again, and lacks what it had acknowledged")
 	}
-	if !replica.hears(t, all) {
+	if !replica.caughtUp(t, all) {
 		t.Error("the second doubt does not end")
 	}
 }
@@ -187,14 +187,14 @@ func TestAPodThatEndsAsItIsToldLeavesNoDoubt(t *testing.T) {
 		"nor since the node was reset or pod killed": {"before", true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := stopped(t, t.TempDir())
+			m := newStoppedManager(t, t.TempDir())
 			m.hub = server.NewHub(&wire.Snapshot{})
-			m.stores(t, func(r *marker.Record) { r.BootID = c.boot })
+			m.storeRecord(t, func(r *marker.Record) { r.BootID = c.boot })
 			rec, _ := m.store.Get()
 			if !m.stopStep(t.Context(), rec) {
 				t.Fatal("it does not end")
 			}
-			if rec, _ := m.store.Get(); rec.InDoubt("next") != c.want {
+			if rec, _ := m.store.Get(); rec.IsRelayLogSuspect("next") != c.want {
 				t.Errorf("the next pod is in doubt: %t", !c.want)
 			}
 		})
@@ -203,9 +203,9 @@ func TestAPodThatEndsAsItIsToldLeavesNoDoubt(t *testing.T) {
 
 // A relay log could not be written, and the first attempt to sync the volume said so. The second had nothing left to write, and passed for success.
 func TestAVolumeThatLostAWriteLeavesADoubt(t *testing.T) {
-	m := stopped(t, t.TempDir())
+	m := newStoppedManager(t, t.TempDir())
 	m.hub = server.NewHub(&wire.Snapshot{})
-	m.stores(t, func(*marker.Record) {})
+	m.storeRecord(t, func(*marker.Record) {})
 	good := m.lock
 	closed, err := os.Open(t.TempDir())
 	if err = errors.Join(err, closed.Close()); err != nil {
@@ -214,7 +214,7 @@ func TestAVolumeThatLostAWriteLeavesADoubt(t *testing.T) {
 	for _, m.lock = range []*os.File{closed, good} {
 		rec, _ := m.store.Get()
 		m.stopStep(t.Context(), rec)
-		if rec, _ := m.store.Get(); !rec.InDoubt("next") {
+		if rec, _ := m.store.Get(); !rec.IsRelayLogSuspect("next") {
 			t.Error("the next pod counts as whole")
 		}
 	}
@@ -233,13 +233,13 @@ func TestAPrimaryThatWasReplacedWhileItStoodStillCloses(t *testing.T) {
 		"the other one has not heard yet": {marker.Order{Epoch: 4, Primary: "db-0"}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m, other := stopped(t, t.TempDir()), stopped(t, t.TempDir())
+			m, other := newStoppedManager(t, t.TempDir()), newStoppedManager(t, t.TempDir())
 			connect(t, m, other)
 			m.cfg.Cluster, m.cfg.Instance, m.hub = "db", "db-1", server.NewHub(&wire.Snapshot{})
-			m.stores(t, func(r *marker.Record) {
+			m.storeRecord(t, func(r *marker.Record) {
 				r.Order = marker.Order{Epoch: 5, Primary: "db-1", Role: wire.Role_ROLE_PRIMARY}
 			})
-			other.stores(t, func(r *marker.Record) { r.Order = c.theirs })
+			other.storeRecord(t, func(r *marker.Record) { r.Order = c.theirs })
 			rec, _ := m.store.Get()
 			m.watchIsolation(t.Context(), rec)
 			m.tasks.Wait()
@@ -264,23 +264,23 @@ func TestACutIsTriedAgain(t *testing.T) {
 		want   bool
 	}{
 		"the volume is full":         {syscall.ENOSPC, 0, true},
-		"it has been for long":       {syscall.ENOSPC, cutPatience, false},
+		"it has been for long":       {syscall.ENOSPC, truncateTimeout, false},
 		"they cannot be cut at all":  {binlog.ErrNoTail, 0, false},
 		"what is there is not whole": {binlog.ErrDamaged, 0, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := stopped(t, t.TempDir())
+			m := newStoppedManager(t, t.TempDir())
 			m.hub = server.NewHub(&wire.Snapshot{})
-			m.stores(t, func(r *marker.Record) { r.Rewind, r.Order.Source = &marker.Rewind{Discard: left}, "db-0" })
+			m.storeRecord(t, func(r *marker.Record) { r.Rewind, r.Order.Source = &marker.Rewind{Discard: left}, "db-0" })
 			m.rewinding = &rewinding{finished: make(chan struct{}), err: c.err}
 			close(m.rewinding.finished)
 			if c.failed > 0 {
-				m.cutFailsSince = time.Now().Add(-c.failed)
+				m.truncateFailingSince = time.Now().Add(-c.failed)
 			}
 			rec, _ := m.store.Get()
 			m.rewindStep(rec)
-			if rec, _ := m.store.Get(); (rec.Rewind != nil) != c.want || (m.judged.text == "") != c.want {
-				t.Errorf("it is to be cut: %+v, it cannot be: %q", rec.Rewind, m.judged.text)
+			if rec, _ := m.store.Get(); (rec.Rewind != nil) != c.want || (m.rewindCheck.blocker == "") != c.want {
+				t.Errorf("it is to be cut: %+v, it cannot be: %q", rec.Rewind, m.rewindCheck.blocker)
 			}
 		})
 	}
@@ -288,21 +288,21 @@ func TestACutIsTriedAgain(t *testing.T) {
 
 // A session on the source had taken a number with gtid_next, and went away without a commit. The replica that had just asked what there was never counted again.
 func TestWhatTheSourceGaveUpIsNotWaitedFor(t *testing.T) {
-	replica, source := stopped(t, t.TempDir()), stopped(t, t.TempDir())
+	replica, source := newStoppedManager(t, t.TempDir()), newStoppedManager(t, t.TempDir())
 	connect(t, replica, source)
-	source.stores(t, func(*marker.Record) {})
-	source.has(all)
-	if replica.hears(t, left) {
+	source.storeRecord(t, func(*marker.Record) {})
+	source.setOfflineSet(all)
+	if replica.caughtUp(t, left) {
 		t.Fatal("it counts, and lacks what the source has")
 	}
-	source.has(left)
-	if !replica.hears(t, left) {
+	source.setOfflineSet(left)
+	if !replica.caughtUp(t, left) {
 		t.Error("it goes on waiting for what was never committed")
 	}
 }
 
-// startAndEnd starts mysqld on relay logs that hold this, and takes in that it has ended.
-func (m *Manager) startAndEnd(t *testing.T, received gtid.Set) {
+// startAndExit starts mysqld on relay logs that hold this, and takes in that it has ended.
+func (m *Manager) startAndExit(t *testing.T, received gtid.Set) {
 	t.Helper()
 	m.offline = &offlineScan{finished: make(chan struct{}), set: &received, received: received}
 	close(m.offline.finished)
@@ -310,8 +310,8 @@ func (m *Manager) startAndEnd(t *testing.T, received gtid.Set) {
 	if err := m.start(rec); err != nil {
 		t.Fatal(err)
 	}
-	<-m.server.Ended()
-	m.noticeEnd()
+	<-m.server.Exited()
+	m.handleExit()
 }
 
 // An instance was elected for what its relay logs held. mysqld cut them, and ended before anybody had looked what it has. The next one had all that the files held by
@@ -319,22 +319,22 @@ func (m *Manager) startAndEnd(t *testing.T, received gtid.Set) {
 func TestWhatItWasElectedForOutlivesAServerThatEndsTooSoon(t *testing.T) {
 	for name, next := range map[string]func(*Manager) *Manager{
 		"mysqld alone":       func(m *Manager) *Manager { return m },
-		"with its container": func(m *Manager) *Manager { return stopped(t, m.cfg.Paths.Data) },
+		"with its container": func(m *Manager) *Manager { return newStoppedManager(t, m.cfg.Paths.Data) },
 	} {
 		for has, lacks := range map[string]bool{all: false, left: true} {
 			t.Run(name+", and the next has "+has, func(t *testing.T) {
-				m := stopped(t, t.TempDir())
-				m.stores(t, func(*marker.Record) {})
-				m.startAndEnd(t, gtid.MustParse(all))
+				m := newStoppedManager(t, t.TempDir())
+				m.storeRecord(t, func(*marker.Record) {})
+				m.startAndExit(t, gtid.MustParse(all))
 				m = next(m)
-				m.startAndEnd(t, gtid.MustParse(has))
+				m.startAndExit(t, gtid.MustParse(has))
 				m.status = mysql.Status{Executed: gtid.MustParse(has)}
 				rec, _ := m.store.Get()
-				if goesOn := m.settlePromise(rec); goesOn == lacks {
+				if goesOn := m.verifyRelayGTIDs(rec); goesOn == lacks {
 					t.Errorf("settlePromise() = %t", goesOn)
 				}
-				if rec, _ = m.store.Get(); rec.Doubt != lacks || rec.Promised != "" {
-					t.Errorf("it is in doubt: %t, and still to be compared with %q", rec.Doubt, rec.Promised)
+				if rec, _ = m.store.Get(); rec.RelayLogSuspect != lacks || rec.ReportedRelayGTIDs != "" {
+					t.Errorf("it is in doubt: %t, and still to be compared with %q", rec.RelayLogSuspect, rec.ReportedRelayGTIDs)
 				}
 			})
 		}
@@ -351,24 +351,24 @@ func TestAReplicaWithDamagedLogsIsInDoubt(t *testing.T) {
 		want   bool
 	}{
 		"a replica":                             {marker.Record{Order: replica}, true},
-		"it was elected and did not lead":       {marker.Record{Order: replica, Tail: true}, true},
-		"it led until it crashed":               {marker.Record{Order: replica, Tail: true, Led: true}, true},
-		"it led, and all is in its tables":      {marker.Record{Order: replica, Tail: true, Led: true, Clean: true}, false},
-		"a primary that was stopped":            {marker.Record{Order: primary, Tail: true, Led: true, Clean: true}, false},
-		"it was stopped before it led":          {marker.Record{Order: primary, Tail: true, Clean: true}, true},
-		"nobody else counts, or it never opens": {marker.Record{Order: alone, Tail: true, Clean: true}, false},
-		"nobody else counts, and it crashed":    {marker.Record{Order: alone, Tail: true, Led: true}, false},
+		"it was elected and did not lead":       {marker.Record{Order: replica, MayHaveTail: true}, true},
+		"it led until it crashed":               {marker.Record{Order: replica, MayHaveTail: true, WasPrimary: true}, true},
+		"it led, and all is in its tables":      {marker.Record{Order: replica, MayHaveTail: true, WasPrimary: true, Clean: true}, false},
+		"a primary that was stopped":            {marker.Record{Order: primary, MayHaveTail: true, WasPrimary: true, Clean: true}, false},
+		"it was stopped before it led":          {marker.Record{Order: primary, MayHaveTail: true, Clean: true}, true},
+		"nobody else counts, or it never opens": {marker.Record{Order: alone, MayHaveTail: true, Clean: true}, false},
+		"nobody else counts, and it crashed":    {marker.Record{Order: alone, MayHaveTail: true, WasPrimary: true}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := stopped(t, t.TempDir())
+			m := newStoppedManager(t, t.TempDir())
 			m.hub = server.NewHub(&wire.Snapshot{})
 			m.inbox.confirmed = true
-			m.stores(t, func(r *marker.Record) {
-				r.Order, r.Tail, r.Led, r.Clean = c.stored.Order, c.stored.Tail, c.stored.Led, c.stored.Clean
+			m.storeRecord(t, func(r *marker.Record) {
+				r.Order, r.MayHaveTail, r.WasPrimary, r.Clean = c.stored.Order, c.stored.MayHaveTail, c.stored.WasPrimary, c.stored.Clean
 			})
 			rec, _ := m.store.Get()
-			m.offline = &offlineScan{finished: make(chan struct{}), told: true, ended: time.Now(), err: binlog.ErrDamaged}
-			if (!rec.Led || !rec.Clean) && m.mayStart(t.Context(), rec) {
+			m.offline = &offlineScan{finished: make(chan struct{}), published: true, ended: time.Now(), err: binlog.ErrDamaged}
+			if (!rec.WasPrimary || !rec.Clean) && m.mayStart(t.Context(), rec) {
 				t.Fatal("it starts before its logs are read")
 			}
 			close(m.offline.finished)
@@ -378,10 +378,10 @@ func TestAReplicaWithDamagedLogsIsInDoubt(t *testing.T) {
 			if err := m.start(rec); err != nil {
 				t.Fatal(err)
 			}
-			if rec, _ := m.store.Get(); rec.Doubt != c.want {
-				t.Errorf("it is in doubt: %t", rec.Doubt)
+			if rec, _ := m.store.Get(); rec.RelayLogSuspect != c.want {
+				t.Errorf("it is in doubt: %t", rec.RelayLogSuspect)
 			}
-			if rec, _ := m.store.Get(); rec.UUIDs != 0 != (c.stored.Tail && !c.stored.Clean) {
+			if rec, _ := m.store.Get(); rec.UUIDs != 0 != (c.stored.MayHaveTail && !c.stored.Clean) {
 				t.Errorf("it has had %d new server_uuids: where it may have written, it may give a number out again", rec.UUIDs)
 			}
 		})
@@ -393,37 +393,37 @@ func TestAReplicaWithDamagedLogsIsInDoubt(t *testing.T) {
 func TestAReplicaWaitsUntilItsLogsCanBeRead(t *testing.T) {
 	for name, former := range map[string]bool{"a replica": false, "a former primary": true} {
 		t.Run(name, func(t *testing.T) {
-			m := stopped(t, t.TempDir())
-			m.stores(t, func(r *marker.Record) {
-				r.Order, r.Tail = marker.Order{Role: wire.Role_ROLE_REPLICA, Source: "db-0"}, former
+			m := newStoppedManager(t, t.TempDir())
+			m.storeRecord(t, func(r *marker.Record) {
+				r.Order, r.MayHaveTail = marker.Order{Role: wire.Role_ROLE_REPLICA, Source: "db-0"}, former
 			})
 			if err := os.WriteFile(m.cfg.Paths.RelayIndex(), []byte("./relay.000001\n"), 0o600); err != nil { // whose only file is gone
 				t.Fatal(err)
 			}
 			rec, _ := m.store.Get()
-			if m.reads(t, rec) || m.phase != wire.State_STATE_OFFLINE || m.why == "" {
+			if m.mayStartAfterScan(t, rec) || m.phase != wire.State_STATE_OFFLINE || m.why == "" {
 				t.Errorf("it starts, or does not say why not: %s, %q", m.phase, m.why)
 			}
-			m.offline.ended = m.offline.ended.Add(-rescanEvery)
-			if m.reads(t, rec) {
+			m.offline.ended = m.offline.ended.Add(-rescanInterval)
+			if m.mayStartAfterScan(t, rec) {
 				t.Error("it starts after the second attempt")
 			}
-			m.offline.ended, m.offline.failing = m.offline.ended.Add(-rescanEvery), m.offline.failing.Add(-readPatience)
-			if !m.reads(t, rec) {
+			m.offline.ended, m.offline.failingSince = m.offline.ended.Add(-rescanInterval), m.offline.failingSince.Add(-unreadableLogsTimeout)
+			if !m.mayStartAfterScan(t, rec) {
 				t.Fatal("it never starts")
 			}
 			if err := m.start(rec); err != nil {
 				t.Fatal(err)
 			}
-			if rec, _ := m.store.Get(); !rec.Doubt {
+			if rec, _ := m.store.Get(); !rec.RelayLogSuspect {
 				t.Error("nobody has read what it had, and it counts")
 			}
 		})
 	}
 }
 
-// reads tells whether mysqld may start once the logs are read.
-func (m *Manager) reads(t *testing.T, rec marker.Record) bool {
+// mayStartAfterScan tells whether mysqld may start once the logs are read.
+func (m *Manager) mayStartAfterScan(t *testing.T, rec marker.Record) bool {
 	t.Helper()
 	m.scan(rec)
 	<-m.offline.finished
@@ -438,15 +438,15 @@ func TestAReplicaStartsWithoutLogs(t *testing.T) {
 		"empty files":   {mycnf.RelayIndex: "./relay.000001\n", mycnf.BinlogIndex: "./binlog.000001\n", "relay.000001": "", "binlog.000001": ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := stopped(t, t.TempDir())
-			m.stores(t, func(r *marker.Record) { r.Order = marker.Order{Role: wire.Role_ROLE_REPLICA, Source: "db-0"} })
+			m := newStoppedManager(t, t.TempDir())
+			m.storeRecord(t, func(r *marker.Record) { r.Order = marker.Order{Role: wire.Role_ROLE_REPLICA, Source: "db-0"} })
 			for file, text := range files {
 				if err := os.WriteFile(filepath.Join(m.cfg.Paths.Datadir(), file), []byte(text), 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
 			rec, _ := m.store.Get()
-			if !m.reads(t, rec) || m.offline.err != nil {
+			if !m.mayStartAfterScan(t, rec) || m.offline.err != nil {
 				t.Errorf("it does not start: %s, %v", m.why, m.offline.err)
 			}
 		})
@@ -455,8 +455,8 @@ func TestAReplicaStartsWithoutLogs(t *testing.T) {
 
 // A new primary was killed while it removed its relay logs, and their list was still there. It needs none of them, and stayed offline.
 func TestANewPrimaryNeedsNoRelayLogs(t *testing.T) {
-	m := stopped(t, t.TempDir())
-	m.stores(t, func(r *marker.Record) { r.Order, r.Led = marker.Order{Role: wire.Role_ROLE_PRIMARY}, true })
+	m := newStoppedManager(t, t.TempDir())
+	m.storeRecord(t, func(r *marker.Record) { r.Order, r.WasPrimary = marker.Order{Role: wire.Role_ROLE_PRIMARY}, true })
 	if err := os.WriteFile(m.cfg.Paths.RelayIndex(), []byte("./relay.000001\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -470,30 +470,30 @@ func TestANewPrimaryNeedsNoRelayLogs(t *testing.T) {
 
 // To its peers an instance said that it may lack something, and to the operator that it does not, until its mysqld was up.
 func TestAnInstanceSaysTheSameToEverybody(t *testing.T) {
-	m := stopped(t, t.TempDir())
-	m.stores(t, func(r *marker.Record) { r.BootID = "before" })
+	m := newStoppedManager(t, t.TempDir())
+	m.storeRecord(t, func(r *marker.Record) { r.BootID = "before" })
 	asked, err := m.Ask(t.Context(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if said := m.snapshot(view{}).GetMarker(); !said.GetDoubt() || !asked.GetMarker().GetDoubt() {
-		t.Errorf("its node was reset. It says by itself: %t, and when asked: %t", said.GetDoubt(), asked.GetMarker().GetDoubt())
+	if snapshot := m.snapshot(view{}).GetMarker(); !snapshot.GetDoubt() || !asked.GetMarker().GetDoubt() {
+		t.Errorf("its node was reset. It says by itself: %t, and when asked: %t", snapshot.GetDoubt(), asked.GetMarker().GetDoubt())
 	}
 }
 
 // What a rewind cuts off on purpose is no broken promise. The rest was forgotten with it, and mysqld could cut that unnoticed.
 func TestARewindForgetsWhatItCutsAlone(t *testing.T) {
-	m := stopped(t, t.TempDir())
+	m := newStoppedManager(t, t.TempDir())
 	m.hub = server.NewHub(&wire.Snapshot{})
-	m.stores(t, func(r *marker.Record) {
-		r.Promised, r.Rewind = all, &marker.Rewind{Discard: "00000000-0000-0000-0000-000000000001:6-7"}
+	m.storeRecord(t, func(r *marker.Record) {
+		r.ReportedRelayGTIDs, r.Rewind = all, &marker.Rewind{Discard: "00000000-0000-0000-0000-000000000001:6-7"}
 	})
 	m.rewinding = &rewinding{finished: make(chan struct{})}
 	close(m.rewinding.finished)
 	rec, _ := m.store.Get()
 	m.rewindStep(rec)
-	if rec, _ = m.store.Get(); rec.Promised != left || rec.Rewind != nil {
-		t.Errorf("still to be compared is %q; the rewind is %v", rec.Promised, rec.Rewind)
+	if rec, _ = m.store.Get(); rec.ReportedRelayGTIDs != left || rec.Rewind != nil {
+		t.Errorf("still to be compared is %q; the rewind is %v", rec.ReportedRelayGTIDs, rec.Rewind)
 	}
 }
 
@@ -502,10 +502,10 @@ func TestAScanThatTookLongIsLookedAt(t *testing.T) {
 	now := time.Now()
 	s := &offlineScan{finished: make(chan struct{}), started: now.Add(-time.Hour), ended: now, err: binlog.ErrDamaged}
 	close(s.finished)
-	if s.again(now) {
+	if s.retryDue(now) {
 		t.Error("it is made again at once")
 	}
-	if !s.again(now.Add(rescanEvery)) {
+	if !s.retryDue(now.Add(rescanInterval)) {
 		t.Error("it is never made again")
 	}
 }
