@@ -14,6 +14,8 @@ import (
 type ledger struct {
 	// acked is what was acknowledged, and what could be read: neither may ever be gone. answered is the first alone.
 	acked, answered counters
+	// everAcked is like acked, but still includes the writes whose loss the user has accepted.
+	everAcked counters
 	// members is the in-sync set with which a primary was last open: whoever is whole among them can go on.
 	members []planner.Member
 	// epoch is the highest in which a write was acknowledged, by whom.
@@ -28,7 +30,7 @@ type ledger struct {
 }
 
 func (l *ledger) show(t transaction) {
-	l.acked = l.acked.with(t)
+	l.acked, l.everAcked = l.acked.with(t), l.everAcked.with(t)
 	l.dirty = true
 }
 
@@ -208,10 +210,37 @@ func (w *World) overwritten(i *Instance, log []int32) {
 	for _, t := range log {
 		tx := w.written[t]
 		if (kept || tx.number <= w.ledger.acked.of(tx.source)) && !w.heldElsewhere(i, tx) {
-			w.failf("I6: the last copy of acknowledged %s:%d is overwritten on %s", w.sources[tx.source], tx.number, i.Name)
+			w.failLastCopy(i, tx)
 			return
 		}
 	}
+}
+
+// checkRewind checks I6 when a rewind removes log from an instance. keptWhenOrdered reports whether the instance was in
+// HA.Kept when it accepted the order.
+//
+// An accepted rewind is stored on the volume and cannot be recalled, so an adoption may add the instance to HA.Kept
+// while it runs. That does not protect transactions that were never acknowledged or visible to a client. It does
+// protect all others.
+func (w *World) checkRewind(i *Instance, log []int32, keptWhenOrdered bool) {
+	for _, t := range log {
+		tx := w.written[t]
+		protected := keptWhenOrdered ||
+			tx.number <= w.ledger.acked.of(tx.source) ||
+			w.HA.Keeps(i.member()) && tx.number <= w.ledger.everAcked.of(tx.source)
+		if protected && !w.heldElsewhere(i, tx) {
+			w.failLastCopy(i, tx)
+			return
+		}
+	}
+}
+
+func (w *World) failLastCopy(i *Instance, tx transaction) {
+	kind := "kept"
+	if tx.number <= w.ledger.everAcked.of(tx.source) {
+		kind = "acknowledged"
+	}
+	w.failf("I6: the last copy of %s transaction %s:%d is overwritten on %s", kind, w.sources[tx.source], tx.number, i.Name)
 }
 
 func (w *World) heldElsewhere(than *Instance, t transaction) bool {

@@ -145,13 +145,14 @@ func (i *Instance) rewind(from planner.HA, o planner.Order) string {
 	}
 	i.disk.numbered(from)
 	i.cutting = true
+	kept := i.w.HA.Keeps(i.member())
 	takes := i.w.between(time.Millisecond, soon)
 	if i.w.oneIn(3) {
 		takes += i.w.between(0, aLongCut)
 	}
 	i.later(takes, func() {
 		i.cutting = false
-		i.cut(o.Discard)
+		i.cut(o.Discard, kept)
 		i.changed()
 		i.poke(i.w.soon())
 	})
@@ -162,7 +163,7 @@ func (i *Instance) rewind(from planner.HA, o planner.Order) string {
 const aLongCut = 3 * time.Second
 
 // cut ends a rewind. The server_uuid changes with it, or its numbers would be given out again (A1).
-func (i *Instance) cut(discard gtid.Set) {
+func (i *Instance) cut(discard gtid.Set, keptWhenOrdered bool) {
 	d := i.disk
 	keep := len(d.log)
 	for keep > 0 && discard.Contains(i.w.single(d.log[keep-1])) {
@@ -176,7 +177,7 @@ func (i *Instance) cut(discard gtid.Set) {
 		// Seen only once mysqld runs: the GTID is there again, so that nothing but a clone helps (C2).
 		i.verdict.cannotRewind = "the engine has committed what was cut"
 	default:
-		i.w.overwritten(i, d.log[keep:])
+		i.w.checkRewind(i, d.log[keep:], keptWhenOrdered)
 		d.cut(i.w, keep)
 		i.w.counts.Rewinds++
 		if !i.w.Bug.KeepsUUID {
