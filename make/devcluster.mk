@@ -1,4 +1,4 @@
-# The development cluster and the images, without Docker. docs/development-cluster.md explains both.
+# The development cluster and the images, without Docker. docs/development/dev-cluster.md explains both.
 
 DEVCLUSTER ?= go run -C test/devcluster ./cmd/devcluster
 DEVIMAGES = go run -C test/devcluster ./cmd/images

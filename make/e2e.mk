@@ -33,7 +33,7 @@ chaos: $(TOOL_gotestsum) ## Faults of servers, disks, nodes, network and control
 	$(call on_cluster,$(call gotest,chaos,.,-tags e2e -count=1 -timeout 150m -run "^Test(Primary|Chaos|Clones|Outages|Nodes|DeadNode|Disks|Servers)" ./test/e2e))
 
 .PHONY: evidence
-evidence: ## Print for how long nobody could write in the last run of e2e or chaos, beside the bars, for docs/evidence/failover.md.
+evidence: ## Print for how long nobody could write in the last run of e2e or chaos, beside the bars, for docs/benchmarks.md.
 	@echo '| what happened | acknowledged | longest pause | bar |'
 	@echo '|---|---|---|---|'
 	@sed -n 's/.*_test.go:[0-9]*: \(| .* |\)\\n"}$$/\1/p' $(or $(wildcard $(RESULTS)/e2e.jsonl $(RESULTS)/chaos.jsonl),/dev/null)

@@ -1,5 +1,5 @@
 # What the Operator Lifecycle Manager installs from: the bundle of this release, and the catalog of all releases.
-# docs/olm.md says how they are used.
+# docs/development/releasing.md says how they are used.
 
 OLM_PACKAGE := keelson-mysql-operator
 OLM_CSV := config/manifests/bases/$(OLM_PACKAGE).clusterserviceversion.yaml
@@ -62,7 +62,7 @@ lint-bundle: $(TOOL_operator-sdk) ## Judge bundle/ as OperatorHub does: neither 
 scorecard: $(TOOL_operator-sdk) ## Run the scorecard's tests of bundle/ in pods of the cluster of your KUBECONFIG.
 	$(TOOL_operator-sdk) scorecard ./bundle --wait-time 180s --untar-image '$(UNTAR_IMAGE)'
 
-# RELEASED_BUNDLES has the bundle of every release as it is published. None ever changes: docs/adr/0021-released-bundles-never-change.md.
+# RELEASED_BUNDLES has the bundle of every release as it is published. None ever changes: docs/adr/0021-immutable-released-bundles.md.
 RELEASED_BUNDLES := test/olm/bundles
 
 # Judged before it is kept: an image by its tag can be changed behind a mirror's back.
@@ -153,13 +153,13 @@ bundle-build: docker-daemon ## Build the bundle's image with Docker.
 catalog-build: docker-daemon ## Build the catalog's image with Docker.
 	docker build -f catalog.Dockerfile --build-arg OPM_IMAGE='$(OPM_IMAGE)' -t '$(CATALOG_IMG)' .
 
-# OLM_DIR is a folder with the Operator Lifecycle Manager itself. docs/olm.md says how to make one.
+# OLM_DIR is a folder with the Operator Lifecycle Manager itself. docs/development/releasing.md says how to make one.
 OLM_DIR ?=
 
 .PHONY: test-olm
 ifeq ($(OLM_DIR),)
 test-olm: ## Scorecard, bundles and catalog with a real OLM: install, upgrade, uninstall, install again (OLM_DIR=…, root, 30 minutes).
-	@echo "test-olm: SKIPPED, since OLM is no part of this repository: set OLM_DIR to a folder that has it (docs/olm.md says how to make one)"
+	@echo "test-olm: SKIPPED, since OLM is no part of this repository: set OLM_DIR to a folder that has it (docs/development/releasing.md says how to make one)"
 else
 test-olm: DEVCLUSTER_NAME = olm
 test-olm: $(TOOL_gotestsum) $(TOOL_operator-sdk)

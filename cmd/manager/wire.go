@@ -40,7 +40,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		return fmt.Errorf("create uncached client: %w", err)
 	}
 	// First: by its OperatorCondition, an operator that ends at each start must not keep out the release that mends it. Where there are clusters
-	// OLM asks for their conversion as well, and docs/olm.md says what helps.
+	// OLM asks for their conversion as well, and docs/upgrades.md says what helps.
 	if err := addOLM(ctx, mgr, uncached, options); err != nil {
 		return err
 	}

@@ -1,5 +1,5 @@
 # Lets cert-manager make the certificate of the webhooks instead of the operator. A component: config/overlays/certmanager
-# adds it to production; docs/webhooks.md says how to add it to an overlay of your own.
+# adds it to production; docs/reference/webhooks.md says how to add it to an overlay of your own.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 

@@ -1,5 +1,5 @@
 # How OperatorHub.io takes the operator in: operators/keelson-mysql-operator/ci.yaml of github.com/k8s-operatorhub/community-operators.
-# docs/olm.md says how to submit a release. Who submits often adds `reviewers:` there, a list of GitHub names whose changes are merged
+# docs/development/releasing.md says how to submit a release. Who submits often adds `reviewers:` there, a list of GitHub names whose changes are merged
 # without a person.
 fbc:
   enabled: true

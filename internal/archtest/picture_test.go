@@ -23,9 +23,9 @@ const (
 	endPicture   = "<!-- end: drawn by internal/archtest -->"
 )
 
-// TestLayersPicture fails when docs/architecture.md shows other rules, or other imports, than there are.
+// TestLayersPicture fails when docs/development/imports.md shows other rules, or other imports, than there are.
 func TestLayersPicture(t *testing.T) {
-	file := filepath.Join(root(t), "docs", "architecture.md")
+	file := filepath.Join(root(t), "docs", "development", "imports.md")
 	have, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -33,7 +33,7 @@ func TestLayersPicture(t *testing.T) {
 	before, rest, begun := strings.Cut(string(have), beginPicture)
 	_, after, ended := strings.Cut(rest, endPicture)
 	if !begun || !ended {
-		t.Fatalf("docs/architecture.md lacks the lines %q and %q", beginPicture, endPicture)
+		t.Fatalf("docs/development/imports.md lacks the lines %q and %q", beginPicture, endPicture)
 	}
 	want := before + beginPicture + "\n\n" + draw(layers, goList(t)) + "\n" + endPicture + after
 	compareOrUpdate(t, file, []byte(want))
@@ -60,10 +60,19 @@ func compareOrUpdate(t *testing.T, file string, want []byte) {
 func draw(rows []row, packages []listed) string {
 	var out strings.Builder
 	drawImports(&out, rows, packages)
-	out.WriteString("\nEach row holds for a whole tree; the narrowest row counts.\n\n")
-	out.WriteString("| layer | package | may import from this module | must not depend on, even indirectly | why |\n|---|---|---|---|---|\n")
+	out.WriteString("\nEach row applies to a directory tree; the most specific row wins.\n\n")
+	out.WriteString("| Layer | Package | May import from this module | Must not depend on, even indirectly | Role |\n|---|---|---|---|---|\n")
+	// The table may have rules for packages that do not exist yet. The page omits them.
+	absent := func(pattern string) bool {
+		return pattern != anything && !slices.ContainsFunc(packages, func(p listed) bool {
+			return tree(pattern, strings.TrimPrefix(p.ImportPath, module+"/")) != ""
+		})
+	}
 	for _, r := range rows {
-		fmt.Fprintf(&out, "| %s | `%s` | %s | %s | %s |\n", r.layer, short(r.path), names(r.may), names(r.ban), r.why)
+		if !absent(r.path) {
+			may := slices.DeleteFunc(slices.Clone(r.may), absent)
+			fmt.Fprintf(&out, "| %s | `%s` | %s | %s | %s |\n", r.layer, short(r.path), names(may), names(r.ban), r.why)
+		}
 	}
 
 	return out.String()

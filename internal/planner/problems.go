@@ -140,7 +140,7 @@ func Reasons() []Reason {
 // problem pairs a question with its answer. decide returns false when the row does not apply. Plan takes the first
 // row that does, so the order of the table is the order of precedence.
 type problem struct {
-	// wrong and answer are for docs/failover.md.
+	// wrong and answer are for docs/development/ha-protocol.md.
 	wrong, answer string
 	decide        func(View) (Decision, bool)
 }

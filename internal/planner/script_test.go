@@ -96,24 +96,24 @@ type accident struct{ what, where string }
 // elsewhere are accidents that no decision can prevent or cause, and where they are closed.
 func elsewhere() map[string]accident {
 	return map[string]accident{
-		"C5":  {"`SET PERSIST` beats my.cnf: options that must hold from the first moment are on the command line.", "../internal/mycnf/safety.go"},
-		"C10": {"A timeout of a day ends, and commits are asynchronous then: it is the longest that the server knows.", "../internal/mycnf/safety.go"},
-		"C13": {"Two servers with one `server_id` are one to the source: it changes with the incarnation.", "../internal/instance/mysqld/identity.go"},
-		"F7":  {"An applier waits for acknowledgements: they are switched on only in a primary that has applied all.", "../internal/instance/role/primary.go"},
-		"F8":  {"`offline_mode` locks replicas out: their accounts may log in all the same.", "../internal/mysql/readonly.go"},
-		"F9":  {"Locking accounts takes seconds: a replica keeps all of them locked, so that a new primary only unlocks.", "../internal/instance/role/replica.go"},
-		"F12": {"The binlogs of a cloned instance do not tell all that it holds: what they lack is in its marker.", "../internal/instance/marker/record.go"},
-		"F13": {"Each crash adds a `server_uuid` to the sets: the old one is kept where no GTID can be given out twice.", "../internal/instance/instancetest/crash_test.go"},
-		"M3":  {"A GTID that a session owned is never committed: it is not waited for.", "../internal/instance/role/primary.go"},
+		"C5":  {"`SET PERSIST` beats my.cnf: options that must hold from the first moment are on the command line.", "../../internal/mycnf/safety.go"},
+		"C10": {"A timeout of a day ends, and commits are asynchronous then: it is the longest that the server knows.", "../../internal/mycnf/safety.go"},
+		"C13": {"Two servers with one `server_id` are one to the source: it changes with the incarnation.", "../../internal/instance/mysqld/identity.go"},
+		"F7":  {"An applier waits for acknowledgements: they are switched on only in a primary that has applied all.", "../../internal/instance/role/primary.go"},
+		"F8":  {"`offline_mode` locks replicas out: their accounts may log in all the same.", "../../internal/mysql/readonly.go"},
+		"F9":  {"Locking accounts takes seconds: a replica keeps all of them locked, so that a new primary only unlocks.", "../../internal/instance/role/replica.go"},
+		"F12": {"The binlogs of a cloned instance do not tell all that it holds: what they lack is in its marker.", "../../internal/instance/marker/record.go"},
+		"F13": {"Each crash adds a `server_uuid` to the sets: the old one is kept where no GTID can be given out twice.", "../../internal/instance/instancetest/crash_test.go"},
+		"M3":  {"A GTID that a session owned is never committed: it is not waited for.", "../../internal/instance/role/primary.go"},
 	}
 }
 
-// TestEveryAccidentHasAStory writes docs/failover-stories.md from the remarks in the stories.
+// TestEveryAccidentHasAStory writes docs/development/scenarios.md from the remarks in the stories.
 func TestEveryAccidentHasAStory(t *testing.T) {
-	const page = "../../docs/failover-stories.md"
+	const page = "../../docs/development/scenarios.md"
 	told := remarks(t)
 	for id, a := range elsewhere() {
-		if _, err := os.Stat(filepath.Join("../../docs", a.where)); err != nil {
+		if _, err := os.Stat(filepath.Join("../../docs/development", a.where)); err != nil {
 			t.Errorf("%s: %v", id, err)
 		}
 		if told[id] != nil {
@@ -127,7 +127,7 @@ func TestEveryAccidentHasAStory(t *testing.T) {
 Each accident that broke an earlier design of the failover (A to M), or that users of other operators have suffered (T), is
 played in a story: a text that a test carries out in a simulated cluster. Below the commands stands what the operator decides,
 after how many seconds, and what clients notice. Where no decision can cause or prevent one, the link leads to what does.
-[How a cluster stays available](failover.md) explains the terms.
+[The glossary](../reference/glossary.md) explains the terms.
 
 <!-- written by internal/planner from the remarks in its stories; make generate rewrites it -->
 
@@ -160,7 +160,7 @@ func remarks(t *testing.T) map[string][]accident {
 			text := strings.Join(strings.Fields(strings.ReplaceAll(m[2], "\n#", "\n")), " ")
 			what, _, _ := strings.Cut(text, ". ")
 			for id := range strings.SplitSeq(m[1], ", ") {
-				told[id] = append(told[id], accident{strings.TrimSuffix(what, ".") + ".", "../internal/planner/" + filepath.ToSlash(file)})
+				told[id] = append(told[id], accident{strings.TrimSuffix(what, ".") + ".", "../../internal/planner/" + filepath.ToSlash(file)})
 			}
 		}
 	}

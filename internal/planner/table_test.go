@@ -13,12 +13,12 @@ import (
 )
 
 const (
-	page      = "../../docs/failover.md"
+	page      = "../../docs/development/ha-protocol.md"
 	beginPage = "<!-- begin: written by internal/planner; make generate rewrites it -->\n"
 	endPage   = "<!-- end: written by internal/planner -->"
 )
 
-// TestTable keeps docs/failover.md equal to the table, so that the page and the code have one order.
+// TestTable keeps docs/development/ha-protocol.md equal to the table, so that the page and the code have one order.
 func TestTable(t *testing.T) {
 	have, err := os.ReadFile(page)
 	if err != nil {

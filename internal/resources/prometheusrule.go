@@ -11,7 +11,7 @@ import (
 )
 
 // runbooks is where somebody who was woken goes on reading.
-const runbooks = "https://github.com/keelson-dev/mysql-operator/blob/main/docs/runbooks.md#"
+const runbooks = "https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#"
 
 // Severities, as the rules of kube-prometheus have them: somebody is woken, or looks in the morning.
 const (
@@ -28,7 +28,7 @@ type Alert struct {
 	For      string
 	Severity string
 	Summary  string
-	// Runbook is a heading of docs/runbooks.md, as part of a link.
+	// Runbook is a heading of docs/troubleshooting.md, as part of a link.
 	Runbook string
 }
 

@@ -186,7 +186,7 @@ func dashboard(t *testing.T) (out []string) {
 
 // TestRunbooksExist: whoever is woken follows this link.
 func TestRunbooksExist(t *testing.T) {
-	page, err := os.ReadFile("../../docs/runbooks.md")
+	page, err := os.ReadFile("../../docs/troubleshooting.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -196,9 +196,9 @@ func TestRunbooksExist(t *testing.T) {
 		headings[strings.ReplaceAll(anchor, " ", "-")] = true
 	}
 	for name, r := range rules(t) {
-		_, anchor, _ := strings.Cut(r.Annotations["runbook_url"], "docs/runbooks.md#")
+		_, anchor, _ := strings.Cut(r.Annotations["runbook_url"], "docs/troubleshooting.md#")
 		if !headings[anchor] {
-			t.Errorf("%s leads to %q, and docs/runbooks.md has no such heading", name, r.Annotations["runbook_url"])
+			t.Errorf("%s leads to %q, and docs/troubleshooting.md has no such heading", name, r.Annotations["runbook_url"])
 		}
 	}
 }

@@ -60,7 +60,7 @@ func took(t *testing.T, what string, since time.Time, bar time.Duration) {
 // The benchmarks print what it takes without.
 const tolerance = 2 * time.Second
 
-// keeps fails the test when nobody could write for longer than the bar, and prints the numbers for a row in docs/evidence/failover.md (`make evidence`). The
+// keeps fails the test when nobody could write for longer than the bar, and prints the numbers for a row in docs/benchmarks.md (`make evidence`). The
 // time excused does not count: nobody could have led.
 func keeps(t *testing.T, bar time.Duration, name string, got ledger.Report, excused time.Duration) {
 	t.Helper()

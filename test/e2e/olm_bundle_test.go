@@ -29,7 +29,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// TestOLMBundles: a bundle is tried without a catalog, as docs/olm.md says. It leaves a cluster that never had the operator, which
+// TestOLMBundles: a bundle is tried without a catalog, as docs/installation.md says. It leaves a cluster that never had the operator, which
 // TestOLM begins with.
 func TestOLMBundles(t *testing.T) {
 	newest := version.Releases()[0]
@@ -63,7 +63,7 @@ func TestOLMBundles(t *testing.T) {
 	})
 	sdk("cleanup", olmPackage)
 	if err := env.Get(t.Context(), client.ObjectKey{Name: naming.ClusterCRD}, definition()); !apierrors.IsNotFound(err) {
-		t.Errorf("docs/olm.md says that cleanup deletes the definitions; reading one gives %v", err)
+		t.Errorf("docs/installation.md says that cleanup deletes the definitions; reading one gives %v", err)
 	}
 }
 

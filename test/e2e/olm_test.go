@@ -291,7 +291,7 @@ func subscribe(t *testing.T, spec map[string]any) {
 	must(t, env.Create(t.Context(), s))
 }
 
-// unsubscribe uninstalls the operator as docs/olm.md says, and waits until its last pod is gone. That one cannot give its Lease back: OLM
+// unsubscribe uninstalls the operator as docs/installation.md says, and waits until its last pod is gone. That one cannot give its Lease back: OLM
 // takes its rights away before it ends.
 func unsubscribe(t *testing.T) {
 	t.Helper()

@@ -95,10 +95,10 @@ spec:
 
     ## Links
 
-    * [How failover works](https://github.com/keelson-dev/mysql-operator/blob/main/docs/failover.md), and
-      [what was tried](https://github.com/keelson-dev/mysql-operator/blob/main/docs/evidence/failover.md)
-    * [When something is wrong](https://github.com/keelson-dev/mysql-operator/blob/main/docs/runbooks.md)
-    * [Installing, upgrading and uninstalling with OLM](https://github.com/keelson-dev/mysql-operator/blob/main/docs/olm.md)
+    * [How failover works](https://github.com/keelson-dev/mysql-operator/blob/main/docs/high-availability.md), and
+      [what was tried](https://github.com/keelson-dev/mysql-operator/blob/main/docs/benchmarks.md)
+    * [When something is wrong](https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md)
+    * [Installing, upgrading and uninstalling with OLM](https://github.com/keelson-dev/mysql-operator/blob/main/docs/installation.md)
   keywords:
   - mysql
   - database

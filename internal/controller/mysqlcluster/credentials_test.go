@@ -142,7 +142,7 @@ func TestAnAuthorityIsTrustedBeforeAndAfterItIsUsed(t *testing.T) {
 	e.clock.SetTime(e.clock.Now().Add(25 * time.Hour))
 	check("after two", ca(), 1)
 
-	// As docs/runbooks.md says, where the key has leaked.
+	// As docs/maintenance.md says, where the key has leaked.
 	e.must(e.api.Delete(t.Context(), stored(naming.SecretCA(clusterName))))
 	e.mustSettle()
 	e.must(e.api.Delete(t.Context(), stored(naming.SecretTLS(clusterName))))

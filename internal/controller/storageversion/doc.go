@@ -6,5 +6,5 @@
 //	stored in a version that this operator does not know   a newer one has written it: refuse to start
 //	stored in one that is no longer the storage version    write every object once, then forget the old version
 //
-// docs/api-versions.md tells people the same, and the way back to an older operator.
+// docs/reference/api-versions.md tells people the same, and the way back to an older operator.
 package storageversion

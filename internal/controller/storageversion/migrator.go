@@ -47,7 +47,7 @@ func (m *Migrator) Check(ctx context.Context) error {
 		return m.Client.Scheme().Recognizes(kindIn(definition, version))
 	})
 	if len(unknown) > 0 {
-		return fmt.Errorf("objects of %s are stored in version %s, which this operator does not know, because a newer one has written them: install the newer operator again, or first go back with it as docs/api-versions.md says",
+		return fmt.Errorf("objects of %s are stored in version %s, which this operator does not know, because a newer one has written them: install the newer operator again, or first go back with it as docs/reference/api-versions.md says",
 			definition.Name, strings.Join(unknown, ", "))
 	}
 	return nil

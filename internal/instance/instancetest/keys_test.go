@@ -25,7 +25,7 @@ func TestRowsHaveTheSameNumbersEverywhere(t *testing.T) {
 		if !strings.Contains(err.Error(), "there can be only one auto column") {
 			t.Error(err)
 		}
-		app.exec(number + ", DROP COLUMN my_row_id") // as docs/runbooks.md has it
+		app.exec(number + ", DROP COLUMN my_row_id") // as docs/troubleshooting.md has it
 	}
 	app.exec("UPDATE ledger SET v = 10 WHERE id = 1")
 	w.equal()

@@ -1,4 +1,4 @@
-# The catalog, and the namespace that the operator is installed into, as docs/olm.md has them.
+# The catalog, and the namespace that the operator is installed into, as docs/installation.md has them.
 apiVersion: operators.coreos.com/v1alpha1
 kind: CatalogSource
 metadata:

@@ -18,7 +18,7 @@ type UnsuitableError []string
 // Error says everything that is missing at once, so that nobody has to fix one thing to hear of the next.
 func (u UnsuitableError) Error() string {
 	return "this machine cannot run the development cluster:\n  - " + strings.Join(u, "\n  - ") +
-		"\nUse kind (https://kind.sigs.k8s.io) or any existing cluster instead: docs/development-cluster.md says how."
+		"\nUse kind (https://kind.sigs.k8s.io) or any existing cluster instead: docs/development/dev-cluster.md says how."
 }
 
 // check is one thing that a machine must have.
