@@ -58,6 +58,13 @@ test-devcluster: $(TOOL_gotestsum) ## Show on real nodes what the cluster promis
 
 ##@ Images
 
+# The archive is kept out of IMAGE_DIR, so that cluster-load and the quickstart never need it. Prints the image name.
+.PHONY: cluster-load-s3
+cluster-load-s3: $(TOOL_versitygw)
+	@$(DEVIMAGES) s3 --binary '$(TOOL_versitygw)' --image '$(S3_IMAGE)' --out '$(ROOT)/_output/s3.tar' >&2
+	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$(ROOT)/_output/s3.tar' >&2
+	@echo '$(S3_IMAGE)'
+
 .PHONY: images
 images: images-operator ## Write the images as OCI archives into dist/images, without Docker.
 	$(DEVIMAGES) mysql --series '$(MYSQL_SERIES)' --out '$(IMAGE_DIR)/mysql.tar'

@@ -9,6 +9,8 @@ CATALOG_IMAGE ?= $(IMAGE_REGISTRY)/mysql-operator-catalog
 MYSQL_IMAGE ?= docker.io/library/mysql
 # Holds the namespaces of each pod in the development cluster.
 PAUSE_IMAGE ?= docker.io/keelson/pause:1
+# The S3 server of the end-to-end tests (tools/versitygw). It exists only in the development cluster's registry.
+S3_IMAGE ?= docker.io/keelson/s3-test-server:1
 # Builder and base of the ordinary Dockerfile.
 GO_IMAGE ?= docker.io/library/golang:1.26.8
 BASE_IMAGE ?= gcr.io/distroless/static:nonroot

@@ -9,6 +9,9 @@ FUZZED ?= ./...
 # gotest NAME DIRECTORY ARGUMENTS
 gotest = mkdir -p $(RESULTS) && cd $(2) && $(TOOL_gotestsum) --format pkgname --format-hide-empty-pkg --jsonfile $(ROOT)/$(RESULTS)/$(1).jsonl -- $(3)
 
+# KEELSON_S3_SERVER is the versitygw binary that tests start as their S3 server.
+test-unit test-mysql: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
+
 ##@ Test
 
 .PHONY: test
@@ -18,7 +21,7 @@ test: test-unit test-modules e2e-core ## Unit tests, tests on real mysqld and a 
 # kube-apiserver, etcd and mysqld are real; test/devcluster builds them once per machine. The package that takes longest is the first: its tests wait
 # for servers while others compute.
 .PHONY: test-unit
-test-unit: $(TOOL_gotestsum) ## Tests of the product's module.
+test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Tests of the product's module.
 	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
 	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"; \
 	$(call gotest,unit,.,-race -shuffle=on -timeout 40m ./internal/instance/instancetest ./...)
@@ -30,7 +33,7 @@ MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal
 TESTS ?=
 
 .PHONY: test-mysql
-test-mysql: $(TOOL_gotestsum) ## Of the unit tests those on a real mysqld, which may be one of the other series (MYSQL_SERIES=8.4).
+test-mysql: $(TOOL_gotestsum) $(TOOL_versitygw) ## Of the unit tests those on a real mysqld, which may be one of the other series (MYSQL_SERIES=8.4).
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
 	$(call gotest,mysql-$(MYSQL_SERIES),.,-shuffle=on -timeout 40m $(if $(TESTS),-run '$(TESTS)') $(MYSQL_TESTED))
 

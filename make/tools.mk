@@ -16,7 +16,7 @@ TOOL_TAGS := containers_image_openpgp
 define tool_rule
 TOOL_$(1) := $$(call tool_path,$(1))
 $$(TOOL_$(1)):
-	@echo "building $(1) (once per machine)"
+	@echo "building $(1) (once per machine)" >&2
 	@mkdir -p $$(@D)
 	@CGO_ENABLED=0 nice go build -C tools/$(1) -tags $(TOOL_TAGS) -o $$@.$$$$$$$$ "$$$$(awk '$$$$1 == "tool" {print $$$$2}' tools/$(1)/go.mod)" && mv $$@.$$$$$$$$ $$@
 endef

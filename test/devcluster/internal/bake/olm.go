@@ -16,7 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/image"
 )
 
-// Files is an image that holds files for the Operator Lifecycle Manager: a bundle or a catalog.
+// Files is an image made from existing files, such as an OLM bundle or a catalog.
 type Files struct {
 	Entries    []image.Entry
 	Config     v1.Config
