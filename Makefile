@@ -12,7 +12,7 @@ export PATH := $(PATH):/usr/local/go/bin
 endif
 
 # VERSION is the release; images, manifests and the binary carry it.
-VERSION ?= 0.2.0
+VERSION ?= 0.3.0
 # make/images.mk holds all names of images.
 include make/images.mk
 # IMG is the operator's image.

@@ -78,7 +78,7 @@ bundle-release: ## Keep the bundle of this release, with every image by digest. 
 	$(MAKE) --no-print-directory catalog
 
 # Earlier releases by their commits. Tests upgrade from them, and `make olm-push` publishes them.
-RELEASED := 0.1.0=24601ab
+RELEASED := 0.1.0=24601ab 0.2.0=1bd0e48
 
 .PHONY: images-released
 images-released: $(foreach release,$(RELEASED),$(IMAGE_DIR)/mysql-operator-$(firstword $(subst =, ,$(release))).tar) ## Write the operator's image of earlier releases, from their commits.

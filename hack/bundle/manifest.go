@@ -15,12 +15,15 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/version"
 	"sigs.k8s.io/yaml"
 )
 
 const (
+	// mainKind is the kind that a console offers to create after installation.
+	mainKind = "MySQLCluster"
 	// relatedPrefix begins the variables that name images which the operator starts.
 	relatedPrefix = "RELATED_IMAGE_"
 	// unknownBuilder is how operator-sdk calls itself when it is built from the module proxy.
@@ -180,32 +183,31 @@ func byDigest(images []relatedImage) bool {
 	return true
 }
 
-// mainExample returns the example that a console offers first, on one line: that of the most mature version of the API.
+// mainExample returns, on one line, the example that a console offers after installation: the MySQLCluster with the
+// most mature API version. The other kinds refer to a cluster, so they cannot be the first resource.
 func mainExample(examples string) (string, error) {
 	var list []json.RawMessage
 	if err := json.Unmarshal([]byte(examples), &list); err != nil {
 		return "", fmt.Errorf("parse alm-examples: %w", err)
 	}
+	list = slices.DeleteFunc(list, func(example json.RawMessage) bool { return typeOf(example).Kind != mainKind })
 	if len(list) == 0 {
-		return "", errors.New("alm-examples is empty: config/samples has no manifests")
+		return "", errors.New("alm-examples has no " + mainKind + ": add one to config/samples")
 	}
 	var line bytes.Buffer
 	if err := json.Compact(&line, slices.MaxFunc(list, byMaturity)); err != nil {
-		return "", fmt.Errorf("shorten example: %w", err)
+		return "", fmt.Errorf("compact example: %w", err)
 	}
 	return line.String(), nil
 }
 
-// byMaturity orders manifests by the version of their API: v1alpha1, v1beta1, v1, v2.
+// byMaturity orders manifests by API version: v1alpha1, v1beta1, v1, v2.
 func byMaturity(a, b json.RawMessage) int {
-	return version.CompareKubeAwareVersionStrings(apiVersion(a), apiVersion(b))
+	return version.CompareKubeAwareVersionStrings(path.Base(typeOf(a).APIVersion), path.Base(typeOf(b).APIVersion))
 }
 
-func apiVersion(manifest json.RawMessage) string {
-	var object struct {
-		APIVersion string `json:"apiVersion"`
-	}
-	// What is no object was refused when the list was read by the generator.
-	_ = json.Unmarshal(manifest, &object)
-	return path.Base(object.APIVersion)
+func typeOf(manifest json.RawMessage) metav1.TypeMeta {
+	var meta metav1.TypeMeta
+	_ = json.Unmarshal(manifest, &meta) // operator-sdk has already rejected examples that are not objects.
+	return meta
 }

@@ -20,7 +20,8 @@ metadata:
   annotations:
     alm-examples: |-
       [
-        {"apiVersion": "mysql.keelson.dev/v1alpha1"},
+        {"kind": "MySQLBackup", "apiVersion": "mysql.keelson.dev/v1"},
+        {"kind": "MySQLCluster", "apiVersion": "mysql.keelson.dev/v1alpha1"},
         {"kind": "MySQLCluster",
          "apiVersion": "mysql.keelson.dev/v1"}
       ]
@@ -64,7 +65,12 @@ func TestVersionSaysWhatTheGeneratorCannotKnow(t *testing.T) {
 	want := map[string]any{
 		"name": "keelson-mysql-operator.v1.2.3",
 		"annotations": map[string]any{
-			"alm-examples":   "[\n  {\"apiVersion\": \"mysql.keelson.dev/v1alpha1\"},\n  {\"kind\": \"MySQLCluster\",\n   \"apiVersion\": \"mysql.keelson.dev/v1\"}\n]",
+			"alm-examples": `[
+  {"kind": "MySQLBackup", "apiVersion": "mysql.keelson.dev/v1"},
+  {"kind": "MySQLCluster", "apiVersion": "mysql.keelson.dev/v1alpha1"},
+  {"kind": "MySQLCluster",
+   "apiVersion": "mysql.keelson.dev/v1"}
+]`,
 			"containerImage": "example.com/operator@sha256:1",
 			"createdAt":      "2026-12-17T00:00:00Z",
 			"features.operators.openshift.io/disconnected": "true",

@@ -51,6 +51,10 @@ func Releases() []Release {
 	// Debian's build of 9.7 and conda-forge's of 8.4 can be had where this project is developed.
 	mysql := []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.2", EvidenceRun}, {"other 8.4.x", EvidenceNone}}
 	return []Release{
+		{
+			Version: "0.3.0", Kubernetes: kubernetes, Replaces: []Edge{{"0.2.0", EvidenceNone}},
+			MySQL: []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}},
+		},
 		{Version: "0.2.0", Kubernetes: kubernetes, MySQL: mysql, Replaces: []Edge{{"0.1.0", EvidenceRun}}},
 		{Version: "0.1.0", Kubernetes: kubernetes, MySQL: []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}}},
 	}

@@ -239,7 +239,7 @@ func examples(t *testing.T, csv *v1alpha1.ClusterServiceVersion) []unstructured.
 func TestScorecard(t *testing.T) {
 	csv := load(t, filepath.Join(root, "bundle")).CSV
 	for _, owned := range csv.Spec.CustomResourceDefinitions.Owned {
-		t.Run(owned.Version, func(t *testing.T) {
+		t.Run(owned.Kind+"/"+owned.Version, func(t *testing.T) {
 			if len(owned.Resources) == 0 || owned.DisplayName == "" || owned.Description == "" {
 				t.Errorf("%s lacks resources, a name for people or a description: %+v", owned.Kind, owned)
 			}

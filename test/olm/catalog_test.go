@@ -51,8 +51,8 @@ func TestCatalog(t *testing.T) {
 	}
 }
 
-// TestNobodyGetsADeprecatedRelease: who subscribes without a channel gets the newest release of the default. That was one that can lose data.
-func TestNobodyGetsADeprecatedRelease(t *testing.T) {
+// A subscription installs the newest release of its channel, so no channel may end with one that can lose data.
+func TestChannelsDoNotEndWithDeprecatedRelease(t *testing.T) {
 	config, err := declcfg.LoadFS(t.Context(), os.DirFS(filepath.Join(root, "catalog")))
 	if err != nil {
 		t.Fatal(err)
@@ -64,12 +64,15 @@ func TestNobodyGetsADeprecatedRelease(t *testing.T) {
 		}
 	}
 	if !deprecated[packageCSV+".v0.1.0"] {
-		t.Errorf("the catalog deprecates %v, and not 0.1.0", deprecated)
+		t.Errorf("the catalog deprecates %v, want 0.1.0 among them", deprecated)
 	}
-	last := config.Packages[0].DefaultChannel
-	entries := channels(t)[last]
-	if newest := entries[len(entries)-1].Name; deprecated[newest] {
-		t.Errorf("the default channel, %s, ends with %s, which is deprecated", last, newest)
+	for name, entries := range channels(t) {
+		if newest := entries[len(entries)-1].Name; deprecated[newest] {
+			t.Errorf("channel %s ends with %s, which is deprecated", name, newest)
+		}
+	}
+	if got := config.Packages[0].DefaultChannel; got != "stable-v0" {
+		t.Errorf("the default channel is %s, want stable-v0", got)
 	}
 }
 

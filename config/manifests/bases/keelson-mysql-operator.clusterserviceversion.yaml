@@ -6,7 +6,7 @@ metadata:
   name: keelson-mysql-operator.v0.0.0
   annotations:
     # The day of the release. The generator would write the time at which it ran, and no two bundles would be equal.
-    createdAt: "2026-12-17T00:00:00Z"
+    createdAt: "2026-12-26T00:00:00Z"
     # Level 1 of 5. "Seamless Upgrades" needs rolling restarts and changes of the MySQL series, which are refused today.
     capabilities: Basic Install
     categories: Database
