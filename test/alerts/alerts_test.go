@@ -25,7 +25,7 @@ type rule struct {
 	Labels, Annotations map[string]string
 }
 
-// rules reads the alerts of the cluster that internal/resources keeps a picture of, by name.
+// rules returns the alerts in the golden file of internal/resources, by name.
 func rules(t *testing.T) map[string]rule {
 	t.Helper()
 	text, err := os.ReadFile("../../internal/resources/testdata/minimal.golden.yaml")
@@ -55,7 +55,8 @@ func rules(t *testing.T) map[string]rule {
 	return out
 }
 
-// TestAlertsFireWhenTheyShould plays metrics of ten minutes. JOB stands for the labels that select the cluster.
+// TestAlertsFireWhenTheyShould evaluates each alert over ten minutes of samples. JOB stands for the labels that select
+// the cluster.
 func TestAlertsFireWhenTheyShould(t *testing.T) {
 	open := "mysql_instance_open{JOB,pod=\"0\"} 1x20\nmysql_instance_open{JOB,pod=\"1\"} 0x20\n"
 	commits := func(waiting, executed string) string {
@@ -67,52 +68,52 @@ func TestAlertsFireWhenTheyShould(t *testing.T) {
 	ready := func(last string) string {
 		return "mysql_instance_ready{JOB,pod=\"0\"} 1x20\nmysql_instance_ready{JOB,pod=\"1\"} 1x20\nmysql_instance_ready{JOB,pod=\"2\"} " + last + "\n"
 	}
-	// A manager that is killed with its mysqld begins to count anew.
-	ends := func(ended, started string) string {
-		return "mysql_instance_mysqld_ends_total{JOB} " + ended + "\nprocess_start_time_seconds{JOB} " + started + "\n"
+	// The counter restarts at zero when the manager is killed together with mysqld.
+	exits := func(exited, started string) string {
+		return "mysql_instance_mysqld_ends_total{JOB} " + exited + "\nprocess_start_time_seconds{JOB} " + started + "\n"
 	}
 	all := rules(t)
 	tried := map[string]int{}
-	for _, story := range []struct {
+	for _, scenario := range []struct {
 		name, alert, metrics string
 		fires                bool
 	}{
 		{"a primary is open", "MySQLClusterNotWritable", open, false},
-		{"nobody is open", "MySQLClusterNotWritable", strings.ReplaceAll(open, " 1x20", " 0x20"), true},
+		{"no primary is open", "MySQLClusterNotWritable", strings.ReplaceAll(open, " 1x20", " 0x20"), true},
 		{"every pod is gone", "MySQLClusterNotWritable", strings.ReplaceAll(open, "JOB", `job="other/cluster"`), true},
 		{"commits wait for a moment each", "MySQLWritesHang", commits("3x20", "0+50x20"), false},
 		{"nothing is written", "MySQLWritesHang", commits("0x20", "700x20"), false},
-		{"commits wait and none ends", "MySQLWritesHang", commits("3x20", "700x20"), true},
+		{"commits wait and none completes", "MySQLWritesHang", commits("3x20", "700x20"), true},
 		{"all are ready", "MySQLInstancesMissing", ready("1x20"), false},
-		{"one is not", "MySQLInstancesMissing", ready("0x20"), true},
-		{"an operator listens", "MySQLOperatorMissing", "mysql_instance_watched{JOB} 1x20", false},
-		{"none does", "MySQLOperatorMissing", "mysql_instance_watched{JOB} 0x20", true},
+		{"one instance is not ready", "MySQLInstancesMissing", ready("0x20"), true},
+		{"an operator is connected", "MySQLOperatorMissing", "mysql_instance_watched{JOB} 1x20", false},
+		{"no operator is connected", "MySQLOperatorMissing", "mysql_instance_watched{JOB} 0x20", true},
 		{"half of a volume is free", "MySQLVolumeFillsUp", disk("50x20"), false},
-		{"a tenth is", "MySQLVolumeFillsUp", disk("10x20"), true},
+		{"a tenth of a volume is free", "MySQLVolumeFillsUp", disk("10x20"), true},
 		{"a disk was slow once", "MySQLDiskIsSlow", "mysql_instance_disk_write_seconds{JOB} 0.01x15 60 0.01x4", false},
 		{"a disk is slow", "MySQLDiskIsSlow", "mysql_instance_disk_write_seconds{JOB} 0.5x20", true},
-		{"mysqld ended once", "MySQLServerKeepsEnding", ends("0x10 1x10", "7x20"), false},
-		{"mysqld ends every minute", "MySQLServerKeepsEnding", ends("0+0.5x20", "7x20"), true},
-		{"the whole container was killed once", "MySQLServerKeepsEnding", ends("0x20", "7x10 300x10"), false},
-		{"the whole container is killed every two minutes", "MySQLServerKeepsEnding", ends("0x20", "7x4 120x4 240x4 360x4 480x4"), true},
+		{"mysqld exited once", "MySQLServerKeepsEnding", exits("0x10 1x10", "7x20"), false},
+		{"mysqld exits every minute", "MySQLServerKeepsEnding", exits("0+0.5x20", "7x20"), true},
+		{"the whole container was killed once", "MySQLServerKeepsEnding", exits("0x20", "7x10 300x10"), false},
+		{"the whole container is killed every two minutes", "MySQLServerKeepsEnding", exits("0x20", "7x4 120x4 240x4 360x4 480x4"), true},
 	} {
-		t.Run(story.name, func(t *testing.T) {
-			r, known := all[story.alert]
+		t.Run(scenario.name, func(t *testing.T) {
+			r, known := all[scenario.alert]
 			if !known {
-				t.Fatalf("there is no alert %s", story.alert)
+				t.Fatalf("there is no alert %s", scenario.alert)
 			}
 			job := regexp.MustCompile(`job="[^"]+"`).FindString(r.Expr)
 			script := "load 30s\n"
-			for line := range strings.Lines(strings.ReplaceAll(story.metrics, "JOB", job)) {
+			for line := range strings.Lines(strings.ReplaceAll(scenario.metrics, "JOB", job)) {
 				script += "  " + strings.TrimSpace(line) + "\n"
 			}
 			script += "\neval instant at 10m count(" + r.Expr + ")\n"
-			if story.fires {
+			if scenario.fires {
 				script += "  {} 1\n"
 			}
 			promqltest.RunTest(t, script, promqltest.NewTestEngine(t, false, 5*time.Minute, promqltest.DefaultMaxSamplesPerQuery))
 		})
-		tried[story.alert]++
+		tried[scenario.alert]++
 	}
 	for name := range all {
 		if tried[name] < 2 {
@@ -121,13 +122,13 @@ func TestAlertsFireWhenTheyShould(t *testing.T) {
 	}
 }
 
-// TestTheDashboardTellsWhenAReplicaHasCaughtUp: one that is an hour behind and applies twice as fast as the primary writes needs an hour, one that
-// falls back further has no such time, and one that has caught up needs none.
-func TestTheDashboardTellsWhenAReplicaHasCaughtUp(t *testing.T) {
+// A replica that is an hour behind and applies twice as fast as the primary writes needs an hour. A replica that is
+// falling behind or has caught up has no estimate.
+func TestDashboardEstimatesCatchUpTime(t *testing.T) {
 	all := dashboard(t)
 	at := slices.IndexFunc(all, func(expression string) bool { return strings.Contains(expression, "deriv") })
 	if at < 0 {
-		t.Fatal("the dashboard does not tell")
+		t.Fatal("the dashboard has no catch-up estimate")
 	}
 	const lag = "\n  mysql_instance_replication_lag_seconds"
 	script := "load 30s" + lag + `{job="a/b",pod="0"} 4200-30x20` + lag + `{job="a/b",pod="1"} 60+30x20` + lag + `{job="a/b",pod="2"} 0x20` +
@@ -135,7 +136,7 @@ func TestTheDashboardTellsWhenAReplicaHasCaughtUp(t *testing.T) {
 	promqltest.RunTest(t, script, promqltest.NewTestEngine(t, false, 5*time.Minute, promqltest.DefaultMaxSamplesPerQuery))
 }
 
-// TestMetricsExist: an expression over a metric that nobody has is silent for ever.
+// An expression over a metric that does not exist never fires.
 func TestMetricsExist(t *testing.T) {
 	page, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
@@ -167,24 +168,24 @@ func dashboard(t *testing.T) (out []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var board struct {
+	var parsed struct {
 		Panels []struct{ Targets []struct{ Expr string } }
 	}
-	if err := json.Unmarshal(text, &board); err != nil {
+	if err := json.Unmarshal(text, &parsed); err != nil {
 		t.Fatal(err)
 	}
-	for _, panel := range board.Panels {
+	for _, panel := range parsed.Panels {
 		for _, target := range panel.Targets {
 			out = append(out, strings.NewReplacer("$cluster", "a/b", "$__rate_interval", "5m").Replace(target.Expr))
 		}
 	}
 	if len(out) == 0 {
-		t.Fatal("the dashboard shows nothing")
+		t.Fatal("the dashboard has no expressions")
 	}
 	return out
 }
 
-// TestRunbooksExist: whoever is woken follows this link.
+// Each runbook_url must point to a heading that exists.
 func TestRunbooksExist(t *testing.T) {
 	page, err := os.ReadFile("../../docs/troubleshooting.md")
 	if err != nil {
@@ -198,12 +199,11 @@ func TestRunbooksExist(t *testing.T) {
 	for name, r := range rules(t) {
 		_, anchor, _ := strings.Cut(r.Annotations["runbook_url"], "docs/troubleshooting.md#")
 		if !headings[anchor] {
-			t.Errorf("%s leads to %q, and docs/troubleshooting.md has no such heading", name, r.Annotations["runbook_url"])
+			t.Errorf("%s links to %q, and docs/troubleshooting.md has no such heading", name, r.Annotations["runbook_url"])
 		}
 	}
 }
 
-// TestPageHasEveryAlert: somebody who is woken looks the name up.
 func TestPageHasEveryAlert(t *testing.T) {
 	page, err := os.ReadFile("../../docs/monitoring.md")
 	if err != nil {

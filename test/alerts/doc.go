@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package alerts has Prometheus' own engine judge the alerts and the dashboard. It is a module of its own, since that engine is heavy.
+// Package alerts tests the alerts and the dashboard with the Prometheus query engine. It is a separate module because
+// that engine has many dependencies.
 package alerts

@@ -12,11 +12,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// TestBootstrap prints how long it takes from apply to Ready for three instances of a MySQLCluster, next to three
-// bare pods of the same image in a StatefulSet, which initialise a server each and do not replicate.
+// TestBootstrap prints the time from apply to Ready for a MySQLCluster with three instances. The baseline is a
+// StatefulSet with three pods of the same image, which each initialize a server and do not replicate.
 func TestBootstrap(t *testing.T) {
 	var bare, keelson []time.Duration
-	for range runs { // alternating, so that a slow minute of the machine meets both
+	for range runs { // alternate, so that machine load affects both equally
 		bare = append(bare, measure(t, func(t *testing.T, ns string) { plainServers(t, ns, "bare", "") }))
 		keelson = append(keelson, measure(t, func(t *testing.T, ns string) { cluster(t, ns, "bench", 3, nil) }))
 	}
@@ -26,13 +26,13 @@ func TestBootstrap(t *testing.T) {
 	fmt.Printf("\nmedian ratio: %.2f\n", ledger.Percentile(keelson, 50).Seconds()/ledger.Percentile(bare, 50).Seconds())
 }
 
-// row is one of a table with the fastest, the median and the slowest.
+// row formats a table row with the minimum, median and maximum.
 func row(what string, d []time.Duration) string {
 	at := func(p int) time.Duration { return ledger.Percentile(d, p).Round(100 * time.Millisecond) }
 	return fmt.Sprintf("| %s | %s | %s | %s |", what, at(0), at(50), at(100))
 }
 
-// measure applies something in a new namespace, waits until it is ready, and takes all of it away again before it returns.
+// measure returns how long apply takes in a new namespace, and deletes the namespace before it returns.
 func measure(t *testing.T, apply func(t *testing.T, ns string)) time.Duration {
 	t.Helper()
 	var took time.Duration

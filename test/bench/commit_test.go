@@ -13,8 +13,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// TestCommit prints what a commit takes, and how many there are in a second, for one client and for eight: a MySQLCluster, in
-// which both replicas have a commit before it is acknowledged; plain servers of which one replica must; Group Replication.
+// TestCommit prints commit latency and throughput for one and for eight clients. It compares a MySQLCluster (both
+// replicas acknowledge), plain semi-synchronous replication (one replica acknowledges) and Group Replication.
 func TestCommit(t *testing.T) {
 	ns := namespace(t)
 	ours, semi, group := keelson{cluster(t, ns, "ours", 3, nil)}, semiSync(t, ns), groupReplication(t, ns)
@@ -36,7 +36,7 @@ func TestCommit(t *testing.T) {
 	for _, writers := range []int{1, 8} {
 		seen := map[string][]ledger.Report{}
 		for range runs {
-			for _, c := range contenders { // alternating, so that a slow minute of the machine meets all
+			for _, c := range contenders { // alternate, so that machine load affects all equally
 				load, err := env.Load(t.Context(), c.client, "-host", c.host, "-rows-only", "-writers", fmt.Sprint(writers), "-at-most", "10s")
 				must(t, err)
 				r, err := load.Wait(t.Context())

@@ -27,8 +27,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// env is the cluster that is measured on, made once by TestMain. runs is how often each thing is measured, and peerRuns how often
-// what a failover is compared with.
+// env is the cluster under test, set by TestMain. runs is the number of repetitions, and peerRuns the number for the
+// alternative that failovers are compared with.
 var (
 	env            *framework.Kubernetes
 	runs, peerRuns int
@@ -58,14 +58,14 @@ func eventually(t *testing.T, ask func() error) {
 	must(t, framework.Poll(t.Context(), 10*time.Minute, ask))
 }
 
-// namespace makes a namespace that is deleted, and gone, when the test ends.
+// namespace creates a namespace that is deleted when the test ends.
 func namespace(t *testing.T) string {
 	t.Helper()
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "bench-"}}
 	must(t, env.Create(t.Context(), ns))
 	t.Cleanup(func() {
 		ctx := context.WithoutCancel(t.Context())
-		// First: it would make its pods again.
+		// Delete the StatefulSets first, because they would recreate their pods.
 		err := env.DeleteAllOf(ctx, &appsv1.StatefulSet{}, client.InNamespace(ns.Name), client.HasLabels{labelPlain})
 		if err := errors.Join(err, env.DeleteNamespace(ctx, ns)); err != nil {
 			t.Errorf("delete namespace: %v", err)
@@ -81,7 +81,7 @@ func resources() corev1.ResourceRequirements {
 	}
 }
 
-// cluster creates a MySQLCluster after the changes, and waits until it is whole.
+// cluster creates a MySQLCluster, after applying change to its spec, and waits until it is healthy.
 func cluster(t *testing.T, ns, name string, replicas int32, change func(*mysqlv1.MySQLClusterSpec)) *mysqlv1.MySQLCluster {
 	t.Helper()
 	c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
@@ -92,19 +92,19 @@ func cluster(t *testing.T, ns, name string, replicas int32, change func(*mysqlv1
 		change(&c.Spec)
 	}
 	must(t, env.Create(t.Context(), c))
-	eventually(t, func() error { return whole(t.Context(), c) })
+	eventually(t, func() error { return healthy(t.Context(), c) })
 	return c
 }
 
-func whole(ctx context.Context, c *mysqlv1.MySQLCluster) error {
+func healthy(ctx context.Context, c *mysqlv1.MySQLCluster) error {
 	now, err := env.Read(ctx, c)
 	if err != nil {
 		return err
 	}
-	return framework.Whole(now)
+	return framework.Healthy(now)
 }
 
-// title says what was measured, where and on which commit.
+// title returns a heading with the subject, the environment and the commit of a measurement.
 func title(t *testing.T, what string) string {
 	t.Helper()
 	commit, err := exec.CommandContext(t.Context(), "git", "describe", "--always", "--dirty").Output()

@@ -14,8 +14,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// group is Group Replication on three plain servers, single-primary and with default settings. What its user would do by hand or
-// by another program is done here: a server that was restarted or expelled is told to join again, as soon as it can be.
+// group is single-primary Group Replication with default settings on three plain servers. A server that was restarted
+// or removed from the group is rejoined as soon as possible, as an administrator or another tool would do.
 type group struct{ plain }
 
 func groupReplication(t *testing.T, ns string) group {
@@ -39,7 +39,7 @@ func groupReplication(t *testing.T, ns string) group {
 			"' FOR CHANNEL 'group_replication_recovery'; "+join)
 		must(t, err)
 	}
-	eventually(t, func() error { return g.whole(t.Context()) })
+	eventually(t, func() error { return g.healthy(t.Context()) })
 	g.application(t, g.server(0))
 	return g
 }
@@ -50,10 +50,10 @@ func (g group) secret() string { return g.name }
 
 func (g group) hosts() string { return strings.Join([]string{g.host(0), g.host(1), g.host(2)}, ",") }
 
-// member is what one server says of another, or of itself.
+// member is a row of performance_schema.replication_group_members.
 type member struct{ state, role, pod string }
 
-// members asks a server for the group. One that is in none names itself without a name.
+// members returns a server's view of the group. A server outside any group reports itself with an empty host.
 func (g group) members(ctx context.Context, asked framework.Container) ([]member, error) {
 	out, err := g.sql(ctx, asked, "SELECT CONCAT_WS(',', member_state, member_role, SUBSTRING_INDEX(member_host, '.', 1)) FROM performance_schema.replication_group_members")
 	if err != nil {
@@ -71,7 +71,7 @@ func (g group) primary(ctx context.Context, not framework.Container) (framework.
 	failed := errors.New("the group has no other primary")
 	for n := range 3 {
 		if g.server(n) == not {
-			continue // it may not answer, or not know yet
+			continue // it may be down or have a stale view
 		}
 		members, err := g.members(ctx, g.server(n))
 		failed = errors.Join(failed, err)
@@ -95,8 +95,9 @@ func (g group) promote(ctx context.Context, to framework.Container) error {
 	return err
 }
 
-// whole tells every server that left the group to join again. Each sees to itself: the others see only that it is not there.
-func (g group) whole(ctx context.Context) error {
+// healthy rejoins every server that has left the group. Each server is asked about itself, because the others only see
+// that it is missing.
+func (g group) healthy(ctx context.Context) error {
 	var failed error
 	for n := range 3 {
 		members, err := g.members(ctx, g.server(n))

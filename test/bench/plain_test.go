@@ -20,21 +20,22 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// labelPlain is on what belongs to servers without an operator; its value is their name.
+// labelPlain marks the objects of servers that run without an operator. Its value is their name.
 const labelPlain = "plain"
 
-// servers runs a mysqld as most service managers do: made once, and started again a second after it has ended. The shell stays
-// process 1, which the kernel lets nobody in the container kill or stop.
+// servers runs mysqld like a typical service manager: it initializes once and restarts mysqld a second after it exits.
+// The shell stays PID 1, because PID 1 cannot be killed or stopped from inside the container.
 const servers = `cd /var/lib/mysql
 	[ -d data ] || { rm -rf new; mysqld --no-defaults --initialize-insecure --datadir="$PWD/new" && mv new data; }
 	while true; do mysqld --no-defaults --datadir="$PWD/data" --socket=/tmp/mysqld.sock --mysqlx=OFF %s; sleep 1; done`
 
-// plainServers starts three servers of the same image in a StatefulSet, each on a node of its own where there are enough, and
-// waits until they answer. options are expanded by the shell of each pod.
+// plainServers starts three servers of the same image in a StatefulSet, on separate nodes if possible, and waits until
+// they accept connections. The shell of each pod expands options.
 func plainServers(t *testing.T, ns, name, options string) {
 	t.Helper()
 	size := resources()
-	size.Limits[corev1.ResourceMemory] = resource.MustParse("2Gi") // Group Replication keeps up to 1 GB of messages by default
+	// Group Replication keeps up to 1 GB of messages by default.
+	size.Limits[corev1.ResourceMemory] = resource.MustParse("2Gi")
 	three, uid, labels := int32(3), int64(999), map[string]string{labelPlain: name}
 	must(t, env.Create(t.Context(), &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
@@ -61,7 +62,7 @@ func plainServers(t *testing.T, ns, name, options string) {
 				Name: "mysql", Image: env.Image(), Resources: size,
 				Command: []string{"sh", "-c", fmt.Sprintf(servers, options)},
 				ReadinessProbe: &corev1.Probe{
-					PeriodSeconds: 1, // by TCP: a command each second in three containers takes half a core from what is measured
+					PeriodSeconds: 1, // TCP, because an exec probe per second in three containers takes half a core
 					ProbeHandler:  corev1.ProbeHandler{TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt32(3306)}},
 				},
 				VolumeMounts: []corev1.VolumeMount{{Name: "data", MountPath: "/var/lib/mysql"}},
@@ -80,7 +81,7 @@ func plainServers(t *testing.T, ns, name, options string) {
 	})
 }
 
-// plain are three servers that replicate without an operator.
+// plain is a set of three servers that replicate without an operator.
 type plain struct{ ns, name string }
 
 func (p plain) server(n int) framework.Container {
@@ -90,18 +91,18 @@ func (p plain) server(n int) framework.Container {
 // host returns the DNS name of a server.
 func (p plain) host(n int) string { return fmt.Sprintf("%s-%d.%s.%s.svc", p.name, n, p.name, p.ns) }
 
-// sql runs statements on a server as root. One that is stopped does not answer: nobody waits for it long.
+// sql runs statements on a server as root, with a timeout because the server may be stopped.
 func (p plain) sql(ctx context.Context, server framework.Container, statements string) (string, error) {
 	return env.Execute(ctx, server, nil, "timeout", "70", "mysql", "--no-defaults", "-uroot", "-S/tmp/mysqld.sock", "--connect-timeout=2", "-N", "-B", "-e", statements)
 }
 
 const password = "bench"
 
-// accounts makes, on one server only, the account that the others replicate with.
+// accounts creates the replication account on one server, without writing to the binlog.
 const accounts = `SET GLOBAL super_read_only = OFF; SET SQL_LOG_BIN = 0; CREATE USER repl IDENTIFIED BY '` + password + `';
 	GRANT REPLICATION SLAVE, BACKUP_ADMIN, GROUP_REPLICATION_STREAM ON *.* TO repl; SET SQL_LOG_BIN = 1; RESET BINARY LOGS AND GTIDS;`
 
-// application makes the application's database and account on the primary, and the Secret that names them.
+// application creates the application's database and account on the primary, and a Secret for them.
 func (p plain) application(t *testing.T, primary framework.Container) {
 	t.Helper()
 	_, err := p.sql(t.Context(), primary, "CREATE DATABASE app; CREATE USER app IDENTIFIED BY '"+password+"'; GRANT ALL ON app.* TO app")
@@ -112,7 +113,7 @@ func (p plain) application(t *testing.T, primary framework.Container) {
 	}))
 }
 
-// semiSync makes the servers a source with two replicas, of which one must have a commit before it is acknowledged.
+// semiSync starts a source with two replicas, one of which must acknowledge each commit.
 func semiSync(t *testing.T, ns string) plain {
 	t.Helper()
 	p := plain{ns, "semisync"}

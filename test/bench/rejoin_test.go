@@ -22,8 +22,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// TestRejoin prints how long an old primary takes to be in sync again when it has transactions that nobody was told are
-// committed, next to a clone of all data, which is what other ways of replication do then. Only the clone may grow with the data.
+// TestRejoin prints how long an old primary with unacknowledged transactions takes to be in sync again. The baseline is
+// a full clone, which other replication setups need in that case. Only the clone time should grow with the data.
 func TestRejoin(t *testing.T) {
 	table := []string{"| data | | fastest | median | slowest |", "|---|---|---|---|---|"}
 	for _, megabytes := range []int{64, 1024} {
@@ -32,12 +32,12 @@ func TestRejoin(t *testing.T) {
 			fill(t, c, megabytes)
 			var cut, rewound, cloned []time.Duration
 			for range runs {
-				back, rewind := cutOff(t, c)
+				back, rewind := measureRewind(t, c)
 				cut, rewound = append(cut, back), append(rewound, rewind)
-				cloned = append(cloned, wiped(t, c))
+				cloned = append(cloned, measureClone(t, c))
 			}
-			table = append(table, row(fmt.Sprintf("%d MiB | cut off and back", megabytes), cut),
-				row(fmt.Sprintf("%d MiB | of that, the rewind: from the end of mysqld to its start", megabytes), rewound),
+			table = append(table, row(fmt.Sprintf("%d MiB | partitioned and rejoined", megabytes), cut),
+				row(fmt.Sprintf("%d MiB | of that, the rewind: from the exit of mysqld to its start", megabytes), rewound),
 				row(fmt.Sprintf("%d MiB | volume lost (clone)", megabytes), cloned))
 		})
 	}
@@ -61,11 +61,11 @@ func fill(t *testing.T, c *mysqlv1.MySQLCluster, megabytes int) {
 	}
 }
 
-// lengthenBinlog has the primary begin another binlog and fill three quarters of it, without more data. A rewind reads the last one: that would else
-// be as long as what happened to be left of the filling, or next to empty.
+// lengthenBinlog starts a new binlog on the primary and fills three quarters of it without adding data. A rewind reads
+// the last binlog, whose size would otherwise vary between runs.
 func lengthenBinlog(t *testing.T, namespace, primary string) {
 	t.Helper()
-	const want = 48 << 20 // each row is a megabyte, and is logged as it was and as it is
+	const want = 48 << 20 // each row is a megabyte, and its before and after images are logged
 	out, err := env.SQL(t.Context(), namespace, primary, "FLUSH BINARY LOGS; UPDATE filler.t SET b = REVERSE(b) ORDER BY id LIMIT 24; SHOW BINARY LOG STATUS")
 	must(t, err)
 	var file string
@@ -75,17 +75,18 @@ func lengthenBinlog(t *testing.T, namespace, primary string) {
 	}
 }
 
-// cutOff cuts the primary off together with a client that goes on writing to it, and returns how long it takes from the end of
-// that until the old primary is in sync again, without the transactions that only it has; and how much of that the rewind took. The rest is
-// for mysqld: it ended with commits that waited, and reads what was written since its last checkpoint.
-func cutOff(t *testing.T, c *mysqlv1.MySQLCluster) (back, rewind time.Duration) {
+// measureRewind partitions the primary together with a client that keeps writing to it. It returns the time from
+// healing the partition until the old primary is in sync again, and the part of that time spent on the rewind. The
+// remainder is mysqld's crash recovery.
+func measureRewind(t *testing.T, c *mysqlv1.MySQLCluster) (back, rewind time.Duration) {
 	t.Helper()
 	k := keelson{c}
-	old := bystanders{node: operatorsNode(t)}.settle(t, k).Pod // cut off with its node, a single operator would be replaced after five minutes
+	// On the partitioned node, a single operator pod would be replaced only after five minutes.
+	old := observers{node: operatorsNode(t)}.settle(t, k).Pod
 	lengthenBinlog(t, c.Namespace, old)
 	before, err := env.Read(t.Context(), c)
 	must(t, err)
-	had := lost(t, c, old)
+	had := truncatedFiles(t, c, old)
 	node, err := env.Node(t.Context(), c.Namespace, old)
 	must(t, err)
 	pod := env.Application(c.Namespace, "client", k.secret())
@@ -105,13 +106,13 @@ func cutOff(t *testing.T, c *mysqlv1.MySQLCluster) (back, rewind time.Duration) 
 		if now, err = env.Read(t.Context(), c); err != nil {
 			return err
 		}
-		return framework.Whole(now)
+		return framework.Healthy(now)
 	})
 	back = time.Since(begin)
-	if has := lost(t, c, old); has == had || framework.Incarnation(now, old) != framework.Incarnation(before, old) {
-		t.Errorf("%s was not rewound: it has cut %q, and before %q; %+v, before %+v", old, has, had, now.Status.HA, before.Status.HA)
+	if has := truncatedFiles(t, c, old); has == had || framework.Incarnation(now, old) != framework.Incarnation(before, old) {
+		t.Errorf("%s was not rewound: truncated files are %q, were %q; %+v, before %+v", old, has, had, now.Status.HA, before.Status.HA)
 	}
-	// This client was the only one that could still be told of a commit by the old primary.
+	// Only this client could still get an acknowledgement from the old primary.
 	got, err := load.Report(t.Context())
 	must(t, err)
 	if err := got.Check(); err != nil {
@@ -127,21 +128,21 @@ func cutOff(t *testing.T, c *mysqlv1.MySQLCluster) (back, rewind time.Duration) 
 	return back, rewindOf(t, c.Namespace, old, begin)
 }
 
-// rewindOf returns how long an instance was without mysqld until its data were rewound, by its log since then.
+// rewindOf returns, from an instance's log, how long its mysqld was stopped for the rewind.
 func rewindOf(t *testing.T, namespace, instance string, since time.Time) time.Duration {
 	t.Helper()
 	pod := &corev1.Pod{}
 	must(t, env.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: instance}, pod))
-	at, err := moments(t.Context(), rewindSteps, since, *pod)
+	at, err := stepTimes(t.Context(), rewindSteps, since, *pod)
 	must(t, err)
 	if !slices.IsSortedFunc(at, time.Time.Compare) {
-		t.Fatalf("%s: %+v came to pass in another order: %v", instance, rewindSteps, at)
+		t.Fatalf("%s: %+v happened in a different order: %v", instance, rewindSteps, at)
 	}
 	return at[len(at)-1].Sub(at[0])
 }
 
-// lost lists what was ever cut off the binlog of an instance.
-func lost(t *testing.T, c *mysqlv1.MySQLCluster, instance string) string {
+// truncatedFiles lists the files with the transactions that were truncated from an instance's binlog.
+func truncatedFiles(t *testing.T, c *mysqlv1.MySQLCluster, instance string) string {
 	t.Helper()
 	out, err := env.Execute(t.Context(), framework.Container{Namespace: c.Namespace, Pod: instance, Name: naming.ContainerMySQL}, nil,
 		"find", path.Join(naming.PathData, naming.DirManager, naming.DirLost), "-type", "f")
@@ -151,8 +152,8 @@ func lost(t *testing.T, c *mysqlv1.MySQLCluster, instance string) string {
 	return out
 }
 
-// wiped deletes pod and volume of a replica, and returns how long it takes until another incarnation is in sync.
-func wiped(t *testing.T, c *mysqlv1.MySQLCluster) time.Duration {
+// measureClone deletes a replica's pod and PVC, and returns the time until a new incarnation is in sync.
+func measureClone(t *testing.T, c *mysqlv1.MySQLCluster) time.Duration {
 	t.Helper()
 	before, err := env.Read(t.Context(), c)
 	must(t, err)
@@ -167,7 +168,7 @@ func wiped(t *testing.T, c *mysqlv1.MySQLCluster) time.Duration {
 		if framework.Incarnation(now, replica) == framework.Incarnation(before, replica) {
 			return errors.New(replica + " has not been lost yet")
 		}
-		return framework.Whole(now)
+		return framework.Healthy(now)
 	})
 	return time.Since(begin)
 }

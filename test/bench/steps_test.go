@@ -20,34 +20,34 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// step is something that takes time, with what the log of the operator or an instance says at its end.
+// step is a phase whose end is marked by a log message of the operator or an instance.
 type step struct{ name, message, reason string }
 
-// switchoverSteps are those of a planned change of primary.
+// switchoverSteps are the steps of a switchover.
 var switchoverSteps = []step{
 	{"the request is stored", "Stored decision", "SwitchingOver"},
 	{"the old primary is closed, and the new one stored", "Stored decision", "PromotingPrimary"},
 	{"the last replica has logged in to it", "Replica receiver thread for channel", ""},
-	{"that all have what it has is stored", "Stored decision", "Opening"},
+	{"the decision to open it is stored", "Stored decision", "Opening"},
 	{"it is open", "Opened for writes", ""},
 }
 
-// shrinkSteps are those by which a primary goes on without a replica whose mysqld has ended.
+// shrinkSteps are the steps by which a primary continues without a replica whose mysqld has exited.
 var shrinkSteps = []step{
-	{"mysqld has ended", "mysqld ended", ""},
-	{"the set without it is stored", "Stored decision", "ReplicaLost"},
-	{"it is locked out, the other one has the barrier, and commits wait for fewer", "Commits wait for fewer", ""},
+	{"mysqld has exited", "mysqld ended", ""},
+	{"the smaller in-sync set is stored", "Stored decision", "ReplicaLost"},
+	{"the replica is locked out, the other has the barrier, and commits wait for fewer replicas", "Commits wait for fewer", ""},
 }
 
-// rewindSteps are those of an instance that must not start mysqld with the data it has.
+// rewindSteps are the steps of a rewind.
 var rewindSteps = []step{
-	{"mysqld has ended", "mysqld ended", ""},
-	{"transactions are cut off", "Cut transactions", ""},
+	{"mysqld has exited", "mysqld ended", ""},
+	{"transactions are truncated", "Cut transactions", ""},
 	{"mysqld is started again", "Starting mysqld", ""},
 }
 
-// everywhere returns the pods of the operator and a cluster.
-func everywhere(ctx context.Context, k keelson) ([]corev1.Pod, error) {
+// allPods returns the pods of the operator and of a cluster.
+func allPods(ctx context.Context, k keelson) ([]corev1.Pod, error) {
 	var out []corev1.Pod
 	for _, namespace := range []string{naming.OperatorNamespace, k.Namespace} {
 		pods := &corev1.PodList{}
@@ -59,15 +59,15 @@ func everywhere(ctx context.Context, k keelson) ([]corev1.Pod, error) {
 	return out, nil
 }
 
-// moments returns when each step ended for the last time, by the logs of these pods since then.
-func moments(ctx context.Context, steps []step, since time.Time, pods ...corev1.Pod) ([]time.Time, error) {
+// stepTimes returns the last time at which each step ended, from the logs of the pods since the given time.
+func stepTimes(ctx context.Context, steps []step, since time.Time, pods ...corev1.Pod) ([]time.Time, error) {
 	out := make([]time.Time, len(steps))
 	for _, p := range pods {
 		log, err := env.Core.CoreV1().Pods(p.Namespace).GetLogs(p.Name, &corev1.PodLogOptions{SinceTime: &metav1.Time{Time: since}}).DoRaw(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("log of %s: %w", p.Name, err)
 		}
-		note(steps, out, log)
+		recordSteps(steps, out, log)
 	}
 	for i, at := range out {
 		if at.IsZero() {
@@ -77,29 +77,29 @@ func moments(ctx context.Context, steps []step, since time.Time, pods ...corev1.
 	return out, nil
 }
 
-func note(steps []step, moments []time.Time, log []byte) {
+func recordSteps(steps []step, stepTimes []time.Time, log []byte) {
 	for line := range bytes.Lines(log) {
 		var entry struct {
-			TS, Time    time.Time // the operator's, and an instance's
+			TS, Time    time.Time // the operator logs ts, and instances log time
 			Msg, Reason string
 		}
 		if json.Unmarshal(line, &entry) != nil {
-			continue // a client's
+			continue // not JSON, such as a client's output
 		}
 		at := entry.TS
 		if at.IsZero() {
 			at = entry.Time
 		}
 		for i, s := range steps {
-			if strings.HasPrefix(entry.Msg, s.message) && (s.reason == "" || s.reason == entry.Reason) && at.After(moments[i]) {
-				moments[i] = at
+			if strings.HasPrefix(entry.Msg, s.message) && (s.reason == "" || s.reason == entry.Reason) && at.After(stepTimes[i]) {
+				stepTimes[i] = at
 			}
 		}
 	}
 }
 
-// breakdown tells how long each step of a change took after the one before, as the median of all of them.
-func breakdown(steps []step, all []accident) string {
+// breakdown returns a table with the median and maximum duration of each step.
+func breakdown(steps []step, all []outcome) string {
 	out := "| step | p50 | max |\n|---|---|---|\n"
 	for i := 1; i < len(steps); i++ {
 		var took []time.Duration

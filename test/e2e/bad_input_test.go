@@ -25,9 +25,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// TestCoreMissingImageHeals: a wrong image shows as a condition with the kubelet's reason, and fixing the spec
-// heals, although every pod is broken. Core lane.
-func TestCoreMissingImageHeals(t *testing.T) {
+// A wrong image is reported in a condition with the kubelet's reason. Correcting the spec recovers the cluster even
+// though every pod is broken.
+func TestCoreMissingImageRecovers(t *testing.T) {
 	t.Parallel()
 	c := create(t, namespace(t), "missing_image")
 	now := becomes(t, c, 2*time.Minute, state{mysqlv1.ConditionReady, metav1.ConditionFalse, mysqlv1.ReasonImagePullFailed})
@@ -37,8 +37,7 @@ func TestCoreMissingImageHeals(t *testing.T) {
 	ready(t, c, 3*time.Minute)
 }
 
-// TestCoreDeletionPolicyDelete: deleting the MySQLCluster removes all that it owned, volumes and Secrets included.
-// Core lane.
+// Deleting the MySQLCluster removes everything that it owns, including PVCs and Secrets.
 func TestCoreDeletionPolicyDelete(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
@@ -55,7 +54,7 @@ func TestCoreDeletionPolicyDelete(t *testing.T) {
 	nothingLeft(t, ns)
 }
 
-// objects lists what belongs to clusters in a namespace.
+// objects lists the objects in a namespace that belong to a MySQLCluster.
 func objects(t *testing.T, ns string) ([]string, error) {
 	t.Helper()
 	var names []string
@@ -81,7 +80,7 @@ func objects(t *testing.T, ns string) ([]string, error) {
 	return names, nil
 }
 
-// nothingLeft waits until nothing of any cluster is left in a namespace.
+// nothingLeft waits until a namespace has no objects that belong to a MySQLCluster.
 func nothingLeft(t *testing.T, ns string) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
@@ -93,11 +92,11 @@ func nothingLeft(t *testing.T, ns string) {
 	})
 }
 
-// TestCoreBadInputIsRefused: what can be refused at admission is, with a sentence that says what to do. Core lane.
-func TestCoreBadInputIsRefused(t *testing.T) {
+// Invalid specs are rejected at admission, with an error message that names the remedy.
+func TestCoreBadInputIsRejected(t *testing.T) {
 	ns := namespace(t)
 	for name, tc := range map[string]struct {
-		path  string // below the object, parts separated by a dot
+		path  string // dot-separated field path
 		value any
 		want  string
 	}{
@@ -122,8 +121,8 @@ func TestCoreBadInputIsRefused(t *testing.T) {
 	}
 }
 
-// TestOtherSizes: one, two and five instances work too.
-func TestOtherSizes(t *testing.T) {
+// Clusters with one, two and five instances work.
+func TestOtherReplicaCountsBecomeReady(t *testing.T) {
 	for _, name := range []string{"one_instance", "two_instances", "five_instances"} {
 		t.Run(name, func(t *testing.T) {
 			c := create(t, namespace(t), name)

@@ -24,37 +24,37 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// fault is something that goes wrong with a whole cluster of three instances.
+// fault is injected into a healthy cluster of three instances.
 type fault struct {
 	name string
-	// bar is for how long nobody may be able to write; 0: that depends on more than the operator.
-	bar time.Duration
-	// prepare moves the primary to where it can be struck, before anybody writes; nil: nothing is to be prepared.
+	// threshold is the maximum write gap. It is 0 if the gap does not depend on the operator alone.
+	threshold time.Duration
+	// prepare, if set, moves the primary to a suitable node before the load starts.
 	prepare func(*testing.T, *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster
-	// strike does it, and returns the cluster as it was just before; end takes away what lasts.
-	strike func(*testing.T, *mysqlv1.MySQLCluster) (before *mysqlv1.MySQLCluster, end func())
-	// shows waits until the cluster has noticed; nil: until it has another primary.
+	// inject injects the fault. It returns the cluster's state just before, and a function that removes the fault.
+	inject func(*testing.T, *mysqlv1.MySQLCluster) (before *mysqlv1.MySQLCluster, end func())
+	// shows waits until the cluster has reacted. If nil, the test waits for a new primary.
 	shows func(*testing.T, *mysqlv1.MySQLCluster)
-	// beside lets a client on the primary's node write as well.
+	// beside adds a client on the primary's node.
 	beside bool
 }
 
 func faults() []fault {
 	return []fault{
-		{name: "the primary's mysqld is frozen", bar: 15 * time.Second, strike: frozen},
-		{name: "a replica's mysqld is killed", bar: 300 * time.Millisecond, shows: changes, strike: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
+		{name: "the primary's mysqld is frozen", threshold: 15 * time.Second, inject: frozen},
+		{name: "a replica's mysqld is killed", threshold: 300 * time.Millisecond, shows: changes, inject: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
 			signal(t, c, aReplica(c), "KILL")
 			return c, func() {}
 		}},
-		{name: "a replica is killed, and its pod made anew", bar: 4 * time.Second, shows: changes, strike: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
+		{name: "a replica is killed, and its pod is recreated", threshold: 4 * time.Second, shows: changes, inject: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
 			kill(t, c, aReplica(c))
 			return c, func() {}
 		}},
-		{name: "the primary and a replica are killed at once", shows: changes, strike: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
+		{name: "the primary and a replica are killed at once", shows: changes, inject: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
 			kill(t, c, c.Status.HA.Primary, aReplica(c))
 			return c, func() {}
 		}},
-		{name: "the operator is killed, and then the primary", shows: func(*testing.T, *mysqlv1.MySQLCluster) {}, strike: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
+		{name: "the operator is killed, and then the primary", shows: func(*testing.T, *mysqlv1.MySQLCluster) {}, inject: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
 			before, err := env.Leader(t.Context())
 			must(t, err)
 			killOperator(t)
@@ -62,18 +62,18 @@ func faults() []fault {
 			eventually(t, 2*time.Minute, func() error { return led(t, before) })
 			return c, func() {}
 		}},
-		{name: "the primary's node is cut off the network", bar: 8 * time.Second, prepare: leadAside, beside: true, shows: replacedOnce, strike: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
+		{name: "the primary's node is partitioned", threshold: 8 * time.Second, prepare: promoteBystander, beside: true, shows: replacedOnce, inject: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
 			return c, isolated(t, c)
 		}},
-		{name: "the primary's node hears nobody", bar: 15 * time.Second, prepare: leadAside, beside: true, shows: replacedOnce, strike: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
+		{name: "the primary's node receives no packets", threshold: 15 * time.Second, prepare: promoteBystander, beside: true, shows: replacedOnce, inject: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
 			return c, isolated(t, c, "--direction", "in")
 		}},
-		{name: "nobody hears the primary's node", bar: 15 * time.Second, prepare: leadAside, beside: true, shows: replacedOnce, strike: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
+		{name: "the primary's node sends no packets", threshold: 15 * time.Second, prepare: promoteBystander, beside: true, shows: replacedOnce, inject: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
 			return c, isolated(t, c, "--direction", "out")
 		}},
-		{name: "a replica's node is cut off, and then the primary is killed", bar: 8 * time.Second, prepare: leadHere, shows: changes, strike: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
+		{name: "a replica's node is partitioned, and then the primary is killed", threshold: 8 * time.Second, prepare: promoteNonBystander, shows: changes, inject: func(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
 			away := bystander(t, c)
-			heal := cutOff(t, c, away)
+			heal := partition(t, c, away)
 			changes(t, c)
 			signal(t, c, c.Status.HA.Primary, "KILL")
 			return c, heal
@@ -81,7 +81,7 @@ func faults() []fault {
 	}
 }
 
-// TestChaos: after each of these the cluster is whole again by itself, and no acknowledged write is missing.
+// After each fault the cluster recovers automatically, and no acknowledged write is missing.
 func TestChaos(t *testing.T) {
 	c := create(t, namespace(t), "three_instances")
 	now := ready(t, c, 4*time.Minute)
@@ -92,12 +92,12 @@ func TestChaos(t *testing.T) {
 			if f.prepare != nil {
 				now = f.prepare(t, now)
 			}
-			judge := func(ledger.Report) {}
+			verify := func(ledger.Report) {}
 			if f.beside {
-				judge = beside(t, now)
+				verify = beside(t, now)
 			}
-			judge(a.within(f.bar).underLoad(t, func() {
-				before, end := f.strike(t, now)
+			verify(a.within(f.threshold).underLoad(t, func() {
+				before, end := f.inject(t, now)
 				if f.shows == nil {
 					f.shows = replaced
 				}
@@ -107,12 +107,13 @@ func TestChaos(t *testing.T) {
 			}))
 			equalSets(t, now)
 		}) {
-			now = mended(t, now)
+			now = recoverAfterFailure(t, now)
 		}
 	}
 }
 
-// frozen: a server that was taken for dead must not wake up as a primary, so its manager kills it.
+// frozen stops the primary's mysqld. A server that was declared dead must not resume as a primary, so its manager must
+// kill it.
 func frozen(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func()) {
 	old := c.Status.HA.Primary
 	before, err := processOf(t.Context(), c.Namespace, old)
@@ -130,12 +131,12 @@ func frozen(t *testing.T, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, func(
 	}
 }
 
-// isolated cuts the primary's node off, all of it or in one direction. The function returned heals that, and shows that the old primary had
-// closed to clients by itself.
+// isolated partitions the primary's node, completely or in one direction. The returned function heals the partition and
+// verifies that the old primary had closed to clients without a command.
 func isolated(t *testing.T, c *mysqlv1.MySQLCluster, how ...string) (heal func()) {
 	t.Helper()
 	begin, old := metav1.Now(), c.Status.HA.Primary
-	undo := cutOff(t, c, old, how...)
+	undo := partition(t, c, old, how...)
 	return func() {
 		undo()
 		eventually(t, time.Minute, func() error {
@@ -143,40 +144,42 @@ func isolated(t *testing.T, c *mysqlv1.MySQLCluster, how ...string) (heal func()
 			if err != nil {
 				return err
 			}
-			at, closed := closedByItself(log)
+			at, closed := selfClosedAt(log)
 			if !closed || at.Sub(begin.Time) > closesWithin {
-				return fmt.Errorf("%s did not close within %s after it was cut off", old, closesWithin)
+				return fmt.Errorf("%s did not close within %s after it was partitioned", old, closesWithin)
 			}
-			t.Logf("%s closed by itself after %s", old, at.Sub(begin.Time).Round(100*time.Millisecond))
+			t.Logf("%s closed automatically after %s", old, at.Sub(begin.Time).Round(100*time.Millisecond))
 			return nil
 		})
 	}
 }
 
-// closesWithin is when a primary that is cut off has closed: it waits for 15 s from when it notices, which takes longer where only one direction is cut.
+// closesWithin is the deadline for a partitioned primary to close. It waits 15 s after detecting the partition, and
+// detection takes longer if only one direction is blocked.
 const closesWithin = 30 * time.Second
 
-// closedByItself returns when a log says that the primary has closed, and not for what others told it once it heard them again.
-func closedByItself(log []byte) (at time.Time, closed bool) {
+// selfClosedAt returns when, according to its log, a primary closed without having learned of a new primary.
+func selfClosedAt(log []byte) (at time.Time, closed bool) {
 	for line := range bytes.Lines(log) {
-		var said struct{ Time time.Time }
-		if json.Unmarshal(line, &said) == nil && bytes.Contains(line, []byte("Closing to clients")) && !bytes.Contains(line, []byte("has heard of another")) {
-			return said.Time, true
+		var logged struct{ Time time.Time }
+		if json.Unmarshal(line, &logged) == nil && bytes.Contains(line, []byte("Closing to clients")) && !bytes.Contains(line, []byte("has heard of another")) {
+			return logged.Time, true
 		}
 	}
 	return time.Time{}, false
 }
 
-// beside lets a client on the primary's node write: when that is cut off, the old primary could tell nobody else that something is committed.
-// The function returned ends it, and shows that all it was told is there, and that the old primary told it nothing once others heard a new one.
-func beside(t *testing.T, c *mysqlv1.MySQLCluster) (judge func(others ledger.Report)) {
+// beside starts a client on the primary's node, which is the only client that a partitioned primary could still
+// acknowledge writes to. The returned function stops it, and verifies that its writes exist and that none was
+// acknowledged after a new primary opened.
+func beside(t *testing.T, c *mysqlv1.MySQLCluster) (verify func(others ledger.Report)) {
 	t.Helper()
 	node, err := env.Node(t.Context(), c.Namespace, c.Status.HA.Primary)
 	must(t, err)
 	pod := env.Application(c.Namespace, c.Name+"-beside", naming.SecretApp(c.Name))
 	pod.Spec.NodeName = node
 	from, err := env.Run(t.Context(), pod)
-	t.Cleanup(func() { // the next one has the same name
+	t.Cleanup(func() { // the next subtest uses the same name
 		must(t, client.IgnoreNotFound(env.DeleteByForce(context.WithoutCancel(t.Context()), pod.Namespace, pod.Name)))
 	})
 	must(t, err)
@@ -184,7 +187,7 @@ func beside(t *testing.T, c *mysqlv1.MySQLCluster) (judge func(others ledger.Rep
 	must(t, err)
 	must(t, load.Flows(t.Context()))
 	return func(others ledger.Report) {
-		got := judged(t, load, func(*framework.Load) {})
+		got := verifyLoad(t, load, func(*framework.Load) {})
 		if both := ledger.Overlap(others, got); both > 0 {
 			t.Errorf("the old primary and the new one acknowledged at once for %s", both)
 		}
@@ -211,16 +214,16 @@ func replaced(t *testing.T, before *mysqlv1.MySQLCluster) {
 	})
 }
 
-// replacedOnce waits until another instance is the primary, and sees for a minute that it stays so.
+// replacedOnce waits for a new primary, and verifies for a minute that it does not change again.
 func replacedOnce(t *testing.T, before *mysqlv1.MySQLCluster) {
 	t.Helper()
 	replaced(t, before)
 	if all := primaries(t, read(t, before)); len(all) > 1 {
-		t.Errorf("the role went from one to the next: %v", all)
+		t.Errorf("the primary changed too often: %v", all)
 	}
 }
 
-// changes waits until the operator has decided something.
+// changes waits until the operator has stored a decision.
 func changes(t *testing.T, before *mysqlv1.MySQLCluster) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
@@ -232,11 +235,11 @@ func changes(t *testing.T, before *mysqlv1.MySQLCluster) {
 	})
 }
 
-// led tells that another operator than before leads.
+// led returns an error unless a different operator pod holds the Lease.
 func led(t *testing.T, before string) error {
 	now, err := env.Leader(t.Context())
 	if err == nil && (now == "" || now == before) {
-		err = errors.New("no new operator leads")
+		err = errors.New("the operator has no new leader")
 	}
 	return err
 }
@@ -246,7 +249,7 @@ func signal(t *testing.T, c *mysqlv1.MySQLCluster, instance, name string) {
 	must(t, env.SignalMysqld(t.Context(), framework.Container{Namespace: c.Namespace, Pod: instance, Name: naming.ContainerMySQL}, name))
 }
 
-// kill ends instances at once, with their pods and without a word to them.
+// kill kills instances at the same time and deletes their pods.
 func kill(t *testing.T, c *mysqlv1.MySQLCluster, instances ...string) {
 	t.Helper()
 	must(t, env.KillPods(t.Context(), c.Namespace, instances...))
@@ -273,14 +276,14 @@ func bystander(t *testing.T, c *mysqlv1.MySQLCluster) string {
 	return ""
 }
 
-// leadAside makes the instance the primary that has a node for itself.
-func leadAside(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
+// promoteBystander promotes the instance whose node runs neither the application nor the operator.
+func promoteBystander(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	t.Helper()
 	return lead(t, c, bystander(t, c))
 }
 
-// leadHere makes another one the primary.
-func leadHere(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
+// promoteNonBystander makes sure that the bystander is not the primary.
+func promoteNonBystander(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	t.Helper()
 	if c.Status.HA.Primary != bystander(t, c) {
 		return c
@@ -298,8 +301,8 @@ func lead(t *testing.T, c *mysqlv1.MySQLCluster, instance string) *mysqlv1.MySQL
 	return another(t, c)
 }
 
-// cutOff cuts the node of an instance off the network: off everybody, or as framework.Partition is told.
-func cutOff(t *testing.T, c *mysqlv1.MySQLCluster, instance string, how ...string) (heal func()) {
+// partition isolates an instance's node, with the arguments of framework.Partition.
+func partition(t *testing.T, c *mysqlv1.MySQLCluster, instance string, how ...string) (heal func()) {
 	t.Helper()
 	node, err := env.Node(t.Context(), c.Namespace, instance)
 	must(t, err)
@@ -308,7 +311,7 @@ func cutOff(t *testing.T, c *mysqlv1.MySQLCluster, instance string, how ...strin
 	return once(t, undo)
 }
 
-// once returns a function that ends a fault. When the test ends before, it is called then.
+// once returns a function that removes a fault at most once. It is also called when the test ends.
 func once(t *testing.T, undo func() error) (end func()) {
 	t.Helper()
 	ended := false

@@ -17,11 +17,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// app is an application of a cluster.
+// app is a client application of a cluster.
 type app struct {
 	framework.Container
-	cluster string
-	bar     time.Duration // of those who write from it; see within
+	cluster   string
+	threshold time.Duration // maximum write gap; see within
 }
 
 // application starts the pod of an application.
@@ -37,7 +37,7 @@ func (a app) execute(ctx context.Context, command ...string) (string, error) {
 	return env.Execute(ctx, a.Container, nil, command...)
 }
 
-// sql runs statements through a Service with what the Secret says, and with the server's certificate verified.
+// sql runs statements through a Service with the Secret's credentials, and verifies the server certificate.
 func (a app) sql(ctx context.Context, service, statements string) (string, error) {
 	return a.mysql(ctx, service, "--ssl-mode=VERIFY_IDENTITY", statements)
 }
@@ -51,8 +51,8 @@ func (a app) mysql(ctx context.Context, service, ssl, statements string) (string
 	return a.execute(ctx, "sh", "-c", script, statements)
 }
 
-// write runs statements on the primary. It connects again while there is no connection to be had (error 2003, so nothing
-// was executed): kube-proxy takes a moment to follow a pod that became Ready.
+// write runs statements on the primary. It retries on error 2003 (cannot connect, so nothing was executed), because
+// kube-proxy takes a moment to route to a pod that has become Ready.
 func (a app) write(t *testing.T, statements string) string {
 	t.Helper()
 	var out string
@@ -78,9 +78,8 @@ func (a app) isServed(t *testing.T) {
 	})
 }
 
-// writer is one session that commits one row after the other until the file $0 is there, from number $1 on. It ends
-// with "rows microseconds": how many were acknowledged, and the longest that one of them took. A session that is lost
-// is not made again: it ends the script with an error.
+// writer commits rows in one session, starting at ID $1, until the file $0 exists. It then prints the number of
+// acknowledged rows and the longest commit time in microseconds. It fails if the session is lost.
 const writer = `export LC_ALL=C MYSQL_PWD=$(cat /app/password)
 	coproc SQL { exec mysql --no-defaults --skip-reconnect --unbuffered --connect-timeout=60 --ssl-mode=VERIFY_IDENTITY --ssl-ca=/app/ca.crt \
 		-h "$2" -P "$(cat /app/port)" -u "$(cat /app/username)" -N -B "$(cat /app/database)"; }
@@ -95,7 +94,7 @@ const writer = `export LC_ALL=C MYSQL_PWD=$(cat /app/password)
 	done
 	echo "$rows $longest"`
 
-// writesGoOn commits rows through one session while something happens, and returns the longest time that one took.
+// writesGoOn commits rows through one session while during runs, and returns the longest commit time.
 func (a app) writesGoOn(t *testing.T, from int, during func()) time.Duration {
 	t.Helper()
 	type result struct {
@@ -117,7 +116,7 @@ func (a app) writesGoOn(t *testing.T, from int, during func()) time.Duration {
 	var rows int
 	var longest int64
 	if _, err := fmt.Sscan(r.out, &rows, &longest); err != nil || rows == 0 {
-		t.Fatalf("the writer ended with %q (%v)", r.out, err)
+		t.Fatalf("the writer exited with %q (%v)", r.out, err)
 	}
 	if got := a.write(t, fmt.Sprintf("SELECT COUNT(*) FROM t WHERE id >= %d AND id < %d", from, from+rows)); got != fmt.Sprint(rows) {
 		t.Errorf("%d writes were acknowledged, %s are there", rows, got)
@@ -125,7 +124,7 @@ func (a app) writesGoOn(t *testing.T, from int, during func()) time.Duration {
 	return time.Duration(longest) * time.Microsecond
 }
 
-// hasRow waits until the first of them is there: a session that is still being opened may be refused for what happens next.
+// hasRow waits until a row exists. A session that is still connecting could be rejected because of the next fault.
 func (a app) hasRow(t *testing.T, id int) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
@@ -150,15 +149,16 @@ func (a app) seesHello(t *testing.T, query string) {
 	})
 }
 
-// waits begins a statement that cannot be acknowledged, and returns once it waits for that.
+// waits starts a statement that cannot be acknowledged, and returns when it is waiting for the acknowledgement.
 func (a app) waits(t *testing.T, statement string) {
 	t.Helper()
-	go func() { _, _ = a.sql(t.Context(), naming.ServiceRW(a.cluster), statement) }() // its server is about to end
+	// Its server is about to be killed.
+	go func() { _, _ = a.sql(t.Context(), naming.ServiceRW(a.cluster), statement) }()
 	eventually(t, time.Minute, func() error {
 		n, err := a.sql(t.Context(), naming.ServiceRW(a.cluster), "SELECT COUNT(*) FROM performance_schema.processlist WHERE INFO = '"+statement+
 			"' AND (STATE LIKE 'Waiting for semi-sync ACK%' OR STATE = 'waiting for handler commit')")
 		if err == nil && strings.TrimSpace(n) == "0" {
-			err = errors.New("it does not wait yet: " + statement)
+			err = errors.New("the statement is not waiting yet: " + statement)
 		}
 		return err
 	})

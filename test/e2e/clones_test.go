@@ -17,9 +17,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// TestClonesBreak: an instance has lost its volume, and something breaks while it is given the data again, at the beginning, half-way and
-// near the end. It has them in the end. Half of them are nobody's: the instance is never Ready, and never has a datadir (I3).
-func TestClonesBreak(t *testing.T) {
+// An instance loses its volume, and its clone is interrupted at the start, in the middle and near the end. The clone
+// must succeed eventually. With partial data the instance is never Ready and has no data directory.
+func TestClonesRecoverFromInterruption(t *testing.T) {
 	c := manifest(t, namespace(t), "three_instances")
 	c.Spec.Storage.Size = *resourceQuantity(t, "2Gi")
 	must(t, env.Create(t.Context(), c))
@@ -27,7 +27,7 @@ func TestClonesBreak(t *testing.T) {
 	must(t, env.Fill(t.Context(), c, 256)) // so that a clone takes seconds
 	table := []string{"| clone interrupted at | by | in sync after |", "|---|---|---|"}
 	var clean time.Duration
-	mishaps := []mishap{{"nothing", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+	scenarios := []scenario{{"nothing", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 		name := aReplica(c)
 		must(t, env.Wipe(t.Context(), c.Namespace, name))
 		clean = recovery(t, c, name)
@@ -38,13 +38,13 @@ func TestClonesBreak(t *testing.T) {
 			name string
 			do   func(t *testing.T, c *mysqlv1.MySQLCluster, recipient string)
 		}{
-			{"the death of the instance", func(t *testing.T, c *mysqlv1.MySQLCluster, recipient string) { kill(t, c, recipient) }},
-			{"the death of the donor's mysqld", donorDies},
-			{"a network that is cut until the donor gives up", cutFromDonor},
+			{"killing the instance", func(t *testing.T, c *mysqlv1.MySQLCluster, recipient string) { kill(t, c, recipient) }},
+			{"killing the donor's mysqld", donorDies},
+			{"a partition that lasts until the donor times out", partitionFromDonor},
 		} {
 			name := fmt.Sprintf("%d %%, %s", percent, end.name)
-			mishaps = append(mishaps, mishap{name, 0, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
-				c = leadHere(t, c)
+			scenarios = append(scenarios, scenario{name, 0, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+				c = promoteNonBystander(t, c)
 				recipient := bystander(t, c)
 				must(t, env.Wipe(t.Context(), c.Namespace, recipient))
 				at := stopClone(t, c, recipient, percent)
@@ -52,16 +52,16 @@ func TestClonesBreak(t *testing.T) {
 				again := recovery(t, c, recipient)
 				table = append(table, fmt.Sprintf("| %d %% | %s | %.1f s |", at, end.name, again.Seconds()))
 				if clean > 0 && again > 2*clean+tolerance {
-					t.Errorf("%s was in sync after %s, want twice the time of a clone that nothing interrupts at most, which is %s", recipient, again, 2*clean)
+					t.Errorf("%s was in sync after %s, want at most twice the time of an uninterrupted clone (%s)", recipient, again, 2*clean)
 				}
 			}})
 		}
 	}
-	survives(t, c, mishaps...)
+	survives(t, c, scenarios...)
 	t.Log("\n" + strings.Join(table, "\n"))
 }
 
-// recovery waits until an instance has other data than before, and returns how long that took.
+// recovery waits until an instance has been re-cloned, and returns how long that took.
 func recovery(t *testing.T, before *mysqlv1.MySQLCluster, instance string) time.Duration {
 	t.Helper()
 	begin := time.Now()
@@ -69,9 +69,9 @@ func recovery(t *testing.T, before *mysqlv1.MySQLCluster, instance string) time.
 	return time.Since(begin)
 }
 
-// copying waits until the server at the socket $1 has received $0 percent of a clone, stops it there, and prints how many it has. It prints "over"
-// when the clone has ended before. All of it happens beside the server: a clone does not wait for a command from far away. And since it tells how
-// far it is only once a second, it is held to so many megabytes in one; the next attempt, by another server, is not.
+// copying waits until the server at socket $1 has received $0 percent of a clone, stops it, and prints the percentage.
+// It prints "over" if the clone finished first. The script runs in the container, because a remote command would be too
+// slow. Clone progress is updated only once a second, so the script also limits the bandwidth of this attempt.
 const copying = `trap "" PIPE
 	until mysql --no-defaults -u root -S "$1" -e "SET GLOBAL clone_max_data_bandwidth = 16" 2>/dev/null; do sleep 0.1; done
 	coproc SQL { exec mysql --no-defaults --unbuffered -u root -S "$1" -N -B; }
@@ -82,11 +82,12 @@ const copying = `trap "" PIPE
 	done 2>/dev/null
 	echo over`
 
-// stopClone stops the server that receives a clone when it has so many percent, and returns how many it has. What is there is no data yet.
+// stopClone stops the clone recipient at the given percentage, verifies that the partial data is unused, and returns
+// the actual percentage.
 func stopClone(t *testing.T, c *mysqlv1.MySQLCluster, recipient string, percent int) (at int) {
 	t.Helper()
 	var out string
-	eventually(t, 2*time.Minute, func() (err error) { // its new container may not run yet
+	eventually(t, 2*time.Minute, func() (err error) { // the new container may not be running yet
 		out, err = execute(t.Context(), c.Namespace, recipient, naming.ContainerMySQL, "bash", "-c", copying, fmt.Sprint(percent), layout.Pod().ScratchSocket())
 		return err
 	})
@@ -110,9 +111,9 @@ func donorDies(t *testing.T, c *mysqlv1.MySQLCluster, recipient string) {
 	signal(t, c, recipient, "CONT")
 }
 
-func cutFromDonor(t *testing.T, c *mysqlv1.MySQLCluster, recipient string) {
+func partitionFromDonor(t *testing.T, c *mysqlv1.MySQLCluster, recipient string) {
 	from := donor(t, c, recipient)
-	heal := cutOff(t, c, recipient)
+	heal := partition(t, c, recipient)
 	eventually(t, 2*time.Minute, func() error {
 		gives, err := isDonor(t, c, from)
 		if gives {
@@ -124,7 +125,7 @@ func cutFromDonor(t *testing.T, c *mysqlv1.MySQLCluster, recipient string) {
 	signal(t, c, recipient, "CONT")
 }
 
-// donor waits until data are copied to an instance, and returns from which one.
+// donor waits until an instance is being cloned, and returns the donor.
 func donor(t *testing.T, c *mysqlv1.MySQLCluster, recipient string) (name string) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
@@ -136,12 +137,12 @@ func donor(t *testing.T, c *mysqlv1.MySQLCluster, recipient string) (name string
 				return err
 			}
 		}
-		return errors.New("nothing is copied to " + recipient)
+		return errors.New("no donor is cloning to " + recipient)
 	})
 	return name
 }
 
-// isDonor tells that a clone is taken from an instance now.
+// isDonor reports whether an instance is currently a clone donor.
 func isDonor(t *testing.T, c *mysqlv1.MySQLCluster, instance string) (bool, error) {
 	sessions, err := env.SQL(t.Context(), c.Namespace, instance,
 		"SELECT COUNT(*) FROM performance_schema.processlist WHERE user = '"+naming.AccountClone+"'")

@@ -26,7 +26,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// env is the cluster under test, made once by TestMain.
+// env is the cluster under test, set by TestMain.
 var env *framework.Kubernetes
 
 func TestMain(m *testing.M) {
@@ -38,8 +38,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// namespace makes a namespace under Pod Security "restricted", deleted when the test ends. When the test has
-// failed, what the cluster looked like is printed first.
+// namespace creates a namespace that enforces restricted Pod Security and is deleted when the test ends. If the test
+// has failed, the state of the cluster is logged first.
 func namespace(t *testing.T) string {
 	t.Helper()
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
@@ -89,7 +89,7 @@ func create(t *testing.T, ns, name string) *mysqlv1.MySQLCluster {
 	return c
 }
 
-// state is a condition that a test waits for; an empty reason is any.
+// state is a condition that a test waits for. An empty reason matches any reason.
 type state struct {
 	condition mysqlv1.ConditionType
 	status    metav1.ConditionStatus
@@ -112,7 +112,7 @@ func becomes(t *testing.T, c *mysqlv1.MySQLCluster, atMost time.Duration, want s
 	return now
 }
 
-// ready waits until the cluster is Ready, all of it in sync.
+// ready waits until the cluster is Ready with all instances in sync.
 func ready(t *testing.T, c *mysqlv1.MySQLCluster, atMost time.Duration) *mysqlv1.MySQLCluster {
 	t.Helper()
 	var now *mysqlv1.MySQLCluster
@@ -120,7 +120,7 @@ func ready(t *testing.T, c *mysqlv1.MySQLCluster, atMost time.Duration) *mysqlv1
 		if now, err = env.Read(t.Context(), c); err != nil {
 			return err
 		}
-		return framework.Whole(now)
+		return framework.Healthy(now)
 	})
 	return now
 }
@@ -149,7 +149,7 @@ func pods(ctx context.Context, c *mysqlv1.MySQLCluster) (map[string]corev1.Pod, 
 	return out, err
 }
 
-// dump prints what there is to see, for the log of a failed test.
+// dump logs the clusters, pods and pod logs of a namespace after a failure.
 func dump(ctx context.Context, t *testing.T, ns string) {
 	clusters := &mysqlv1.MySQLClusterList{}
 	if err := env.List(ctx, clusters, client.InNamespace(ns)); err != nil {
@@ -173,7 +173,7 @@ func dump(ctx context.Context, t *testing.T, ns string) {
 	dumpLogs(ctx, t, naming.OperatorNamespace)
 }
 
-// dumpLogs prints what the pods of a namespace said last.
+// dumpLogs logs the last lines of each container in a namespace.
 func dumpLogs(ctx context.Context, t *testing.T, ns string) {
 	list := &corev1.PodList{}
 	if err := env.List(ctx, list, client.InNamespace(ns)); err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// another waits until another instance than before is primary, and the cluster is whole again.
+// another waits until a different instance is the primary and the cluster has fully recovered.
 func another(t *testing.T, before *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	t.Helper()
 	eventually(t, 2*time.Minute, func() error {
@@ -30,7 +30,7 @@ func another(t *testing.T, before *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	return ready(t, before, 3*time.Minute)
 }
 
-// primaryKilled: the README's promise of failover. The old primary comes back as a replica by itself.
+// primaryKilled verifies a failover. The old primary must rejoin automatically as a replica.
 func primaryKilled(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	var now *mysqlv1.MySQLCluster
 	a.within(8*time.Second).underLoad(t, func() {
@@ -40,20 +40,20 @@ func primaryKilled(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	equalSets(t, now)
 }
 
-// TestPrimaryIsReplaced: each way to lose or move a primary, one after the other on one cluster, under load.
+// Each way to lose or move a primary is applied in turn to one cluster under load.
 func TestPrimaryIsReplaced(t *testing.T) {
 	c := create(t, namespace(t), "three_instances")
 	now := ready(t, c, 4*time.Minute)
 	must(t, env.LetCreateUsers(t.Context(), c))
 	a := application(t, c)
 	for _, way := range []struct {
-		name string
-		bar  time.Duration
-		do   func(*testing.T, *mysqlv1.MySQLCluster)
+		name      string
+		threshold time.Duration
+		do        func(*testing.T, *mysqlv1.MySQLCluster)
 	}{
 		{"its mysqld is killed", 3 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) { killMysqld(t, c.Namespace, c.Status.HA.Primary) }},
 		{"its pod is deleted", time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) {
-			planned := nobodyElected(t, c)
+			planned := expectNoElection(t, c)
 			deletePrimary(t, c)
 			replaced(t, c)
 			planned()
@@ -61,31 +61,31 @@ func TestPrimaryIsReplaced(t *testing.T) {
 		{"its pod is deleted without grace", 5 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) {
 			deletePrimary(t, c, client.GracePeriodSeconds(0))
 		}},
-		{"it is killed, and its pod made anew", 5 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) { kill(t, c, c.Status.HA.Primary) }},
-		{"a person asks for another", time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) { must(t, env.Promote(t.Context(), c, aReplica(c))) }},
+		{"it is killed, and its pod is recreated", 5 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) { kill(t, c, c.Status.HA.Primary) }},
+		{"a switchover is requested", time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) { must(t, env.Promote(t.Context(), c, aReplica(c))) }},
 		{"its pod and volume are deleted", 5 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster) {
 			must(t, env.Wipe(t.Context(), c.Namespace, c.Status.HA.Primary))
 		}},
 	} {
 		if !t.Run(way.name, func(t *testing.T) {
-			a.within(way.bar).underLoad(t, func() {
+			a.within(way.threshold).underLoad(t, func() {
 				begin := time.Now()
 				way.do(t, now)
 				now = another(t, now)
-				took(t, "the cluster was whole again", begin, time.Minute)
+				took(t, "the cluster had fully recovered", begin, time.Minute)
 			})
 			equalSets(t, now)
 		}) {
-			now = mended(t, now)
+			now = recoverAfterFailure(t, now)
 		}
 	}
-	t.Run("the container of whoever leads ends again and again", func(t *testing.T) { containersEnd(t, now, a) })
+	t.Run("the primary's container is killed repeatedly", func(t *testing.T) { containersCrash(t, now, a) })
 }
 
-// containersEnd: the kubelet starts a container at once when it has ended for the first time, and waits for ten seconds the next time, for twenty
-// the time after. By then somebody else leads.
-func containersEnd(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	const times, bar = 4, 8 * time.Second // there are three containers: one of them ends twice at least
+// containersCrash kills the primary's container repeatedly. The kubelet restarts a container immediately the first
+// time, and then backs off for 10 s, 20 s and so on. A failover must not wait for that.
+func containersCrash(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	const times, threshold = 4, 8 * time.Second // with three instances, one is killed at least twice
 	ended := map[string]bool{}
 	got := a.report(t, func(load *framework.Load) {
 		for range times {
@@ -94,16 +94,16 @@ func containersEnd(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 				must(t, env.KillContainer(t.Context(), framework.Container{Namespace: c.Namespace, Pod: primary, Name: naming.ContainerMySQL}))
 				must(t, load.Flows(t.Context()))
 				if ended[primary] && read(t, c).Status.HA.Primary == primary {
-					t.Errorf("%s leads, and the kubelet was to wait before it starts its container again", primary)
+					t.Errorf("%s is still the primary, although its container is in restart backoff", primary)
 				}
 				ended[primary] = true
 			})
 			c = ready(t, c, 4*time.Minute)
 		}
-	}, "-pause", think)
+	}, "-pause", thinkTime)
 	for n, gap := range got.GapsAfterMarks {
-		if gap > bar.Milliseconds() {
-			t.Errorf("nobody could write for %d ms after container %d of %d had ended, want %s at most", gap, n+1, times, bar)
+		if gap > threshold.Milliseconds() {
+			t.Errorf("the write gap was %d ms after container kill %d of %d, want %s at most", gap, n+1, times, threshold)
 		}
 	}
 	equalSets(t, c)

@@ -22,8 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// TestOperatorKilledDuringBootstrap: the operator is killed again and again while a cluster comes up; the end is the
-// same.
+// Bootstrap completes once, even if the operator is killed at each of its stages.
 func TestOperatorKilledDuringBootstrap(t *testing.T) {
 	c := create(t, namespace(t), "three_instances")
 	for _, reached := range []func(*mysqlv1.MySQLCluster) bool{
@@ -42,17 +41,16 @@ func TestOperatorKilledDuringBootstrap(t *testing.T) {
 	}
 	now := ready(t, c, 5*time.Minute)
 	if now.Status.HA.Epoch != 1 {
-		t.Errorf("epoch = %d: the data was made twice", now.Status.HA.Epoch)
+		t.Errorf("epoch = %d: the cluster was initialized twice", now.Status.HA.Epoch)
 	}
 	mustLocal(t, c.Namespace, now.Status.Primary, "CREATE DATABASE afterwards")
 	equalSets(t, now)
 }
 
-// TestDeletedWhileComingUp: a MySQLCluster that is deleted before it has data, and while an instance is cloned, goes
-// away with all that it has made by then.
-func TestDeletedWhileComingUp(t *testing.T) {
+// A MySQLCluster that is deleted during initialization or during a clone leaves no objects behind.
+func TestDeletionDuringBootstrapLeavesNothing(t *testing.T) {
 	for name, reached := range map[string]func(*mysqlv1.MySQLCluster) bool{
-		"while the first instance makes its data": func(c *mysqlv1.MySQLCluster) bool {
+		"while the first instance is initialized": func(c *mysqlv1.MySQLCluster) bool {
 			return c.Status.HA != nil && c.Status.HA.Bootstrapping != ""
 		},
 		"while another instance is cloned": func(c *mysqlv1.MySQLCluster) bool {
@@ -77,7 +75,7 @@ func TestDeletedWhileComingUp(t *testing.T) {
 	}
 }
 
-// killOperator deletes the operator's pods without any grace.
+// killOperator deletes the operator's pods with a grace period of zero.
 func killOperator(t *testing.T) {
 	t.Helper()
 	d, err := operator(t.Context())
@@ -86,8 +84,7 @@ func killOperator(t *testing.T) {
 		client.MatchingLabels(d.Spec.Selector.MatchLabels), client.GracePeriodSeconds(0)))
 }
 
-// TestTwoInstancesLoseOne: of two instances the replica loses its volume while a write waits for it; the cluster
-// heals by itself (ADR 0011).
+// The only replica loses its volume while a write waits for it. The cluster recovers automatically (ADR 0011).
 func TestTwoInstancesLoseOne(t *testing.T) {
 	c := create(t, namespace(t), "two_instances")
 	now := ready(t, c, 4*time.Minute)
@@ -113,7 +110,7 @@ func TestTwoInstancesLoseOne(t *testing.T) {
 	}
 	select {
 	case err := <-waiting:
-		// Closing the primary ends the session, unless the write came through before or after; then it must be there.
+		// Closing the primary kills the session. If the write was acknowledged before or after that, it must exist.
 		if got := a.write(t, "SELECT COUNT(*) FROM t WHERE id = 2"); err == nil && got != "1" {
 			t.Errorf("the write that waited was acknowledged, and %s rows are there", got)
 		}
@@ -123,8 +120,8 @@ func TestTwoInstancesLoseOne(t *testing.T) {
 	equalSets(t, now)
 }
 
-// TestKeptVolumesAllThere: the same name over all of its kept volumes has the data, and its Secrets, lost or not, fit.
-func TestKeptVolumesAllThere(t *testing.T) {
+// A cluster that is recreated over its retained PVCs has its data, and gets working Secrets even if they were deleted.
+func TestRetainedVolumesAreAdopted(t *testing.T) {
 	c := create(t, namespace(t), "three_instances")
 	ready(t, c, 4*time.Minute)
 	a := application(t, c)
@@ -146,8 +143,9 @@ func TestKeptVolumesAllThere(t *testing.T) {
 	a.seesHello(t, "SELECT v FROM t WHERE id = 1") // the new password is set as soon as the primary has opened
 }
 
-// TestScaleAndStorageGrow: replicas 1 to 3 by clone, larger volumes while they are in use, and one more instance with such a volume. The
-// size is changed several times at once: the garbage collector took all pods then. The StorageClass must enforce sizes and allow growth: E2E_STORAGE_CLASS names one, without it the default is taken.
+// The cluster scales from one instance to three, expands its volumes online, and adds an instance with the larger
+// volume. The size changes several times in quick succession, which must not let the garbage collector delete the pods.
+// The StorageClass (E2E_STORAGE_CLASS, or the default one) must enforce sizes and allow expansion.
 func TestScaleAndStorageGrow(t *testing.T) {
 	c := manifest(t, namespace(t), "one_instance")
 	if env.StorageClass != "" {
@@ -194,7 +192,7 @@ func mustHaveGrown(t *testing.T, c *mysqlv1.MySQLCluster) {
 	t.Helper()
 	eventually(t, 3*time.Minute, func() error {
 		for instance, size := range fileSystems(t, c) {
-			if size <= 3<<29 { // Of 2Gi, the file system keeps some for itself.
+			if size <= 3<<29 { // The file system uses part of the 2Gi for metadata.
 				return fmt.Errorf("the file system of %s has %d bytes", instance, size)
 			}
 		}
@@ -218,7 +216,7 @@ func fileSystems(t *testing.T, c *mysqlv1.MySQLCluster) map[string]int64 {
 	return sizes
 }
 
-// TestPendingRestart: a changed setting is recorded and applied to nothing that runs.
+// A changed setting is reported as pending and does not restart anything.
 func TestPendingRestart(t *testing.T) {
 	c := create(t, namespace(t), "one_instance")
 	now := ready(t, c, 3*time.Minute)

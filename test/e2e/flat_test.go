@@ -17,8 +17,8 @@ import (
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
 )
 
-// TestCoreFlatManifest: the sample of v1alpha1 ends Running, and a client of v1alpha1 that writes it back changes nothing of the
-// state that failover rests on. Core lane.
+// The v1alpha1 sample reaches Running, and an update through v1alpha1 does not change the state that failover depends
+// on.
 func TestCoreFlatManifest(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../config/samples/mysql_v1alpha1_mysqlcluster.yaml")

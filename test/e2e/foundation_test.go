@@ -25,8 +25,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// TestCoreThreeInstances is the README's first promise: one manifest gives a replicating cluster on which every
-// commit is acknowledged by both replicas, reached by the application through TLS only. Core lane.
+// One manifest creates a replicated cluster in which both replicas acknowledge every commit and clients must use TLS.
 func TestCoreThreeInstances(t *testing.T) {
 	c := create(t, namespace(t), "three_instances")
 	now := ready(t, c, 4*time.Minute)
@@ -43,7 +42,7 @@ func TestCoreThreeInstances(t *testing.T) {
 	t.Run("every commit is acknowledged by both replicas", func(t *testing.T) { acknowledgedByBoth(t, now, a) })
 	t.Run("all GTID sets are equal after the writes", func(t *testing.T) { equalSets(t, now) })
 	t.Run("no network account may connect without TLS", func(t *testing.T) { tlsIsRequired(t, now, a) })
-	t.Run("others reach MySQL and not the managers", func(t *testing.T) { networkPolicyHolds(t, now, a) })
+	t.Run("other pods reach MySQL but not the managers", func(t *testing.T) { networkPolicyHolds(t, now, a) })
 	t.Run("replicas accept no writes", func(t *testing.T) {
 		_, err := a.sql(t.Context(), naming.ServiceRO(c.Name), "INSERT INTO t VALUES (99, 'no')")
 		if err == nil || !strings.Contains(err.Error(), "ERROR 1290") {
@@ -51,12 +50,12 @@ func TestCoreThreeInstances(t *testing.T) {
 		}
 	})
 	t.Run("a reconcile of a steady cluster writes nothing, and an operator restart restarts nothing", func(t *testing.T) {
-		operatorRestartIsHarmless(t, now)
+		operatorRestartChangesNothing(t, now)
 	})
-	t.Run("a killed mysqld of a replica is back by itself", func(t *testing.T) { replicaKilled(t, now, a) })
+	t.Run("a killed mysqld of a replica restarts automatically", func(t *testing.T) { replicaKilled(t, now, a) })
 	t.Run("a killed primary is replaced, and no acknowledged write is lost", func(t *testing.T) { primaryKilled(t, now, a) })
 	t.Run("a replica that lost pod and volume is cloned again", func(t *testing.T) { replicaWiped(t, now, a) })
-	t.Run("the same name over kept volumes has the data", func(t *testing.T) { recreatedOverKeptVolumes(t, now, a) })
+	t.Run("a cluster recreated over retained PVCs has the data", func(t *testing.T) { recreatedOverRetainedVolumes(t, now, a) })
 }
 
 func separateNodes(t *testing.T, c *mysqlv1.MySQLCluster) {
@@ -91,20 +90,21 @@ func acknowledgedByBoth(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	}
 }
 
-// whatItHolds prints the set of an instance, and a checksum of each table: equal sets do not prove equal rows.
-const whatItHolds = `SELECT @@global.gtid_executed; SET SESSION group_concat_max_len = 1000000;
+// contentQuery prints an instance's GTID set and a checksum of each table, because equal GTID sets do not prove equal
+// rows.
+const contentQuery = `SELECT @@global.gtid_executed; SET SESSION group_concat_max_len = 1000000;
 	SELECT COALESCE(CONCAT('CHECKSUM TABLE ', GROUP_CONCAT(CONCAT(CHAR(96), TABLE_SCHEMA, CHAR(96), '.', CHAR(96), TABLE_NAME, CHAR(96)) ORDER BY 1)), 'DO 0') INTO @checksums
 		FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema');
 	PREPARE checksums FROM @checksums; EXECUTE checksums`
 
-// equalSets waits until every instance has executed what the primary has, and holds nothing else, in sets and in rows.
+// equalSets waits until all instances have the same GTID set and the same table checksums.
 func equalSets(t *testing.T, c *mysqlv1.MySQLCluster) {
 	t.Helper()
 	eventually(t, 4*time.Minute, func() error {
 		var first gtid.Set
 		var firstSums string
 		for i := range int(*c.Spec.Replicas) {
-			text, err := env.SQL(t.Context(), c.Namespace, naming.Instance(c.Name, i), whatItHolds)
+			text, err := env.SQL(t.Context(), c.Namespace, naming.Instance(c.Name, i), contentQuery)
 			if err != nil {
 				return err
 			}
@@ -126,7 +126,8 @@ func equalSets(t *testing.T, c *mysqlv1.MySQLCluster) {
 
 func tlsIsRequired(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	_, err := a.mysql(t.Context(), naming.ServiceRW(c.Name), "--ssl-mode=DISABLED", "SELECT 1")
-	if err == nil || !strings.Contains(err.Error(), "ERROR 1045") && !strings.Contains(err.Error(), "ERROR 3159") { // by the account, or by the server
+	// Rejected by the account or by the server.
+	if err == nil || !strings.Contains(err.Error(), "ERROR 1045") && !strings.Contains(err.Error(), "ERROR 3159") {
 		t.Errorf("a connection without TLS = %v, want that the server refuses it", err)
 	}
 	if out := mustLocal(t, c.Namespace, c.Status.Primary, "SELECT @@require_secure_transport"); out != "1" {
@@ -138,8 +139,8 @@ func tlsIsRequired(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	}
 }
 
-// networkPolicyHolds tries the ports of the primary from a pod that is no part of the cluster, and from one that is.
-// The Kubernetes under test must enforce NetworkPolicies.
+// networkPolicyHolds connects to the primary's ports from a pod outside the cluster and from one inside it. The
+// Kubernetes cluster under test must enforce NetworkPolicies.
 func networkPolicyHolds(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	list, err := pods(t.Context(), c)
 	must(t, err)
@@ -160,7 +161,7 @@ func networkPolicyHolds(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	}
 }
 
-// restarts is what must not change when the operator restarts: pods, containers and mysqld processes.
+// restarts returns a string that changes when any pod, container or mysqld of the cluster restarts.
 func restarts(ctx context.Context, c *mysqlv1.MySQLCluster) (string, error) {
 	list, err := pods(ctx, c)
 	if err != nil {
@@ -168,7 +169,7 @@ func restarts(ctx context.Context, c *mysqlv1.MySQLCluster) (string, error) {
 	}
 	var out []string
 	for _, p := range list {
-		one, err := life(ctx, p)
+		one, err := processIdentity(ctx, p)
 		if err != nil {
 			return "", err
 		}
@@ -178,8 +179,8 @@ func restarts(ctx context.Context, c *mysqlv1.MySQLCluster) (string, error) {
 	return strings.Join(out, "\n"), nil
 }
 
-// life is another text after pod, container or mysqld of an instance was started anew.
-func life(ctx context.Context, p corev1.Pod) (string, error) {
+// processIdentity returns a string that changes when an instance's pod, container or mysqld restarts.
+func processIdentity(ctx context.Context, p corev1.Pod) (string, error) {
 	server, err := env.SQL(ctx, p.Namespace, p.Name, "SELECT @@server_uuid")
 	if err != nil {
 		return "", err
@@ -191,13 +192,13 @@ func life(ctx context.Context, p corev1.Pod) (string, error) {
 	return fmt.Sprintf("%s %s %v %s %s", p.Name, p.UID, p.Status.ContainerStatuses[0].RestartCount, pid, server), nil
 }
 
-// processOf returns the number of an instance's mysqld in its container; empty while there is none.
+// processOf returns the PID of an instance's mysqld in its container, or "" if it is not running.
 func processOf(ctx context.Context, ns, instance string) (string, error) {
 	return execute(ctx, ns, instance, naming.ContainerMySQL, "sh", "-c",
 		"for p in /proc/[0-9]*; do [ \"$(cat $p/comm 2>/dev/null)\" = mysqld ] && echo ${p#/proc/}; done; true")
 }
 
-func operatorRestartIsHarmless(t *testing.T, c *mysqlv1.MySQLCluster) {
+func operatorRestartChangesNothing(t *testing.T, c *mysqlv1.MySQLCluster) {
 	before, err := restarts(t.Context(), c)
 	must(t, err)
 	version := func() string {
@@ -214,8 +215,8 @@ func operatorRestartIsHarmless(t *testing.T, c *mysqlv1.MySQLCluster) {
 		}
 		return nil
 	})
-	// Once the new leader has made good a loss, its first look at the cluster is over or under way; once it has made
-	// good another one, it is over.
+	// After the new leader has recreated the object once, its first reconcile is at least under way. After the second
+	// time, it has finished.
 	for range 2 {
 		pdbComesBack(t, c)
 	}
@@ -229,7 +230,7 @@ func operatorRestartIsHarmless(t *testing.T, c *mysqlv1.MySQLCluster) {
 	}
 }
 
-// leader is who holds the operator's Lease; empty while nobody does.
+// leader returns the holder of the operator's Lease, or "" if there is none.
 func leader(t *testing.T) string {
 	t.Helper()
 	holder, err := env.Leader(t.Context())
@@ -237,7 +238,7 @@ func leader(t *testing.T) string {
 	return holder
 }
 
-// pdbComesBack deletes the PodDisruptionBudget of a cluster, of which nothing else depends, and waits for another.
+// pdbComesBack deletes a cluster's PodDisruptionBudget, which nothing else depends on, and waits until it is recreated.
 func pdbComesBack(t *testing.T, c *mysqlv1.MySQLCluster) {
 	t.Helper()
 	key := client.ObjectKey{Namespace: c.Namespace, Name: naming.PDB(c.Name)}
@@ -317,18 +318,18 @@ func replicas(c *mysqlv1.MySQLCluster) []string {
 func replicaKilled(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	longest := a.writesGoOn(t, 1_000_000, func() {
 		killMysqld(t, c.Namespace, aReplica(c))
-		notEverybody(t, c)
+		lossNoticed(t, c)
 		ready(t, c, 2*time.Minute)
 	})
 	t.Logf("the longest commit took %s", longest)
 	if longest > 8*time.Second {
-		t.Error("a lost replica kept a commit waiting for longer than a lost primary may")
+		t.Error("losing a replica delayed a commit for longer than a failover may take")
 	}
 	equalSets(t, c)
 }
 
-// notEverybody waits until the cluster has noticed a loss: the set has changed, or been changed back already.
-func notEverybody(t *testing.T, c *mysqlv1.MySQLCluster) {
+// lossNoticed waits until status.ha has a new revision. The in-sync set may already be complete again.
+func lossNoticed(t *testing.T, c *mysqlv1.MySQLCluster) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
 		now, err := env.Read(t.Context(), c)
@@ -356,16 +357,16 @@ func replicaWiped(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	a.seesHello(t, "SELECT v FROM t WHERE id = 1")
 }
 
-// recreatedOverKeptVolumes deletes the MySQLCluster (deletionPolicy Retain), loses the volume of instance 0 as
-// well, and creates the same name again.
-func recreatedOverKeptVolumes(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+// recreatedOverRetainedVolumes deletes the MySQLCluster (deletionPolicy Retain) and the PVC of instance 0, and creates
+// a cluster with the same name.
+func recreatedOverRetainedVolumes(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	rows := a.write(t, "SELECT COUNT(*) FROM t")
 	must(t, env.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: a.Namespace, Name: a.Pod}}))
 	deleteCluster(t, c)
 	kept := &corev1.PersistentVolumeClaimList{}
 	must(t, env.List(t.Context(), kept, client.InNamespace(c.Namespace)))
 	if len(kept.Items) != int(*c.Spec.Replicas) {
-		t.Fatalf("%d volume claims were kept, want %d", len(kept.Items), *c.Spec.Replicas)
+		t.Fatalf("%d PVCs were retained, want %d", len(kept.Items), *c.Spec.Replicas)
 	}
 	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.PVC(naming.Instance(c.Name, 0))}}
 	must(t, env.Delete(t.Context(), pvc))
@@ -373,14 +374,14 @@ func recreatedOverKeptVolumes(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 		if err := env.Get(t.Context(), client.ObjectKeyFromObject(pvc), pvc); apierrors.IsNotFound(err) {
 			return nil
 		}
-		return errors.New("the volume claim is still there")
+		return errors.New("the PVC is still there")
 	})
 	again := create(t, c.Namespace, "three_instances")
 	now := ready(t, again, 4*time.Minute)
 	if now.Status.HA.Epoch < 2 || now.Status.HA.ClusterUID != c.Status.HA.ClusterUID {
 		t.Errorf("ha = %+v; want the cluster %s at a higher epoch", now.Status.HA, c.Status.HA.ClusterUID)
 	}
-	// The new MySQLCluster has a new authority: an application must be started with the Secret as it is now.
+	// The new MySQLCluster has a new CA, so the application needs the current Secret.
 	a = application(t, again)
 	if got := a.write(t, "SELECT COUNT(*) FROM t"); got != rows {
 		t.Errorf("%s rows, want %s", got, rows)

@@ -15,18 +15,18 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// underLoad writes through -rw from several sessions while something happens, and then looks for every write that was
-// acknowledged. It fails the test when one is missing, or for anything else that Check finds, and returns what came out.
+// underLoad writes through -rw from several sessions while during runs, and then verifies every acknowledged write. It
+// fails the test if Report.Check fails, and returns the report.
 func (a app) underLoad(t *testing.T, during func()) ledger.Report {
 	t.Helper()
 	return a.report(t, func(*framework.Load) { during() })
 }
 
-// report does the same for what must know the load. The arguments say how it writes.
+// report is like underLoad, but passes the load to during and accepts arguments for test/load.
 func (a app) report(t *testing.T, during func(*framework.Load), how ...string) ledger.Report {
 	t.Helper()
-	got := judged(t, a.load(t, how...), during)
-	keeps(t, a.bar, t.Name(), got, 0)
+	got := verifyLoad(t, a.load(t, how...), during)
+	checkWriteGap(t, a.threshold, t.Name(), got, 0)
 	return got
 }
 
@@ -37,64 +37,64 @@ func (a app) load(t *testing.T, how ...string) *framework.Load {
 	return load
 }
 
-// unnoticed is the bar of what clients are to notice nothing of.
-const unnoticed = time.Millisecond
+// noGap is the threshold for faults that clients must not notice.
+const noGap = time.Millisecond
 
-// within returns the same application with a bar for how long its clients may be unable to write; 0 is none.
-func (a app) within(bar time.Duration) app {
-	a.bar = bar
+// within returns the application with a threshold for its write gap. 0 means no threshold.
+func (a app) within(threshold time.Duration) app {
+	a.threshold = threshold
 	return a
 }
 
-// took logs for how long something has lasted, and fails the test when that is longer than its bar.
-func took(t *testing.T, what string, since time.Time, bar time.Duration) {
+// took logs the time since a start time, and fails the test if it exceeds the threshold.
+func took(t *testing.T, what string, since time.Time, threshold time.Duration) {
 	t.Helper()
 	lasted := time.Since(since).Round(100 * time.Millisecond)
-	t.Logf("%s after %s (bar: %s)", what, lasted, bar)
-	if lasted > bar+tolerance {
-		t.Errorf("%s after %s, want %s at most, and %s more on this machine", what, lasted, bar, tolerance)
+	t.Logf("%s after %s (threshold: %s)", what, lasted, threshold)
+	if lasted > threshold+tolerance {
+		t.Errorf("%s after %s, want %s at most, and %s more on this machine", what, lasted, threshold, tolerance)
 	}
 }
 
-// tolerance is by how much a pause may miss its bar here: kube-proxy gathers changes for a second, and three nodes share the processors of one machine.
-// The benchmarks print what it takes without.
+// tolerance is how far a time may exceed its threshold in these tests: kube-proxy batches changes for a second, and
+// three nodes share the CPUs of one machine. The benchmarks report the exact times.
 const tolerance = 2 * time.Second
 
-// keeps fails the test when nobody could write for longer than the bar, and prints the numbers for a row in docs/benchmarks.md (`make evidence`). The
-// time excused does not count: nobody could have led.
-func keeps(t *testing.T, bar time.Duration, name string, got ledger.Report, excused time.Duration) {
+// checkWriteGap fails the test if the write gap exceeds the threshold, and logs a table row for `make evidence`. The
+// excused time, during which no primary was possible, is subtracted.
+func checkWriteGap(t *testing.T, threshold time.Duration, name string, got ledger.Report, excused time.Duration) {
 	t.Helper()
-	pause, promise := time.Duration(got.GapMilliseconds)*time.Millisecond-excused, ""
-	if bar > 0 {
-		promise = bar.Truncate(100 * time.Millisecond).String()
+	pause, limit := time.Duration(got.GapMilliseconds)*time.Millisecond-excused, ""
+	if threshold > 0 {
+		limit = threshold.Truncate(100 * time.Millisecond).String()
 	}
-	t.Logf("| %s | %d | %.1f s | %s |", strings.ReplaceAll(name, "_", " "), got.Acknowledged, pause.Seconds(), promise)
+	t.Logf("| %s | %d | %.1f s | %s |", strings.ReplaceAll(name, "_", " "), got.Acknowledged, pause.Seconds(), limit)
 	more := tolerance
-	if bar < time.Second { // the Service stays as it is
+	if threshold < time.Second { // the Service's endpoints do not change
 		more /= 2
 	}
-	if bar > 0 && pause > bar+more {
-		t.Errorf("nobody could write for %s, want %s at most, and %s more on this machine", pause, bar, more)
+	if threshold > 0 && pause > threshold+more {
+		t.Errorf("the write gap was %s, want %s at most, and %s more on this machine", pause, threshold, more)
 	}
 }
 
-// judged does the same as report with a load that has begun, and knows no bar.
-func judged(t *testing.T, load *framework.Load, during func(*framework.Load)) ledger.Report {
+// verifyLoad is like report for a load that is already running, without a threshold.
+func verifyLoad(t *testing.T, load *framework.Load, during func(*framework.Load)) ledger.Report {
 	t.Helper()
 	t.Cleanup(func() {
 		if !t.Failed() {
 			return
 		}
-		// It would go on, and spoil the table of the next one.
+		// Stop the load, which would otherwise write to the table of the next subtest.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), 10*time.Second)
 		defer cancel()
 		if got, err := load.Report(ctx); err == nil {
-			t.Logf("what was acknowledged until it failed: %+v: %v", got, got.Check())
+			t.Logf("ledger at the time of the failure: %+v: %v", got, got.Check())
 		}
 	})
 	must(t, load.Flows(t.Context()))
 	during(load)
-	must(t, load.Flows(t.Context())) // again: else a pause that has not ended would not count
+	must(t, load.Flows(t.Context())) // otherwise a gap that is still open would not be measured
 	got, err := load.Report(t.Context())
 	must(t, err)
 	t.Logf("%+v", got)

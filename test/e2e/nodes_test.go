@@ -24,22 +24,23 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// TestNodesAreDrained: `kubectl drain` empties one node after the other, as for an upgrade of them all. The primary hands over before
-// its pod goes, and the next instance goes only when the one before is in sync again. The operator is moved as well.
+// `kubectl drain` empties each node in turn, as in a node upgrade. The primary switches over before its pod is evicted,
+// and an instance is evicted only after the previous one is in sync again. The operator is evicted too.
 func TestNodesAreDrained(t *testing.T) {
 	c := create(t, namespace(t), "three_instances")
 	before := ready(t, c, 4*time.Minute)
 	a := application(t, c)
 	a.within(time.Second).underLoad(t, func() {
-		fewest, planned := fewestReady(t, before), nobodyElected(t, before)
+		fewest, planned := fewestReady(t, before), expectNoElection(t, before)
 		for _, i := range before.Status.Instances {
-			uncordon, err := framework.Drain(t.Context(), i.Node, naming.LabelAppName) // the application that watches stays
+			// The application pod is not evicted.
+			uncordon, err := framework.Drain(t.Context(), i.Node, naming.LabelAppName)
 			must(t, errors.Join(err, uncordon()))
 		}
 		ready(t, c, 4*time.Minute)
 		planned()
 		if n := fewest(); n != 2 {
-			t.Errorf("%d of 3 instances were Ready at a time, want 2: each had to go, and no two at once", n)
+			t.Errorf("%d of 3 instances were Ready at a time, want 2: each must be evicted, one at a time", n)
 		}
 	})
 	now, err := env.Read(t.Context(), c)
@@ -50,9 +51,9 @@ func TestNodesAreDrained(t *testing.T) {
 	equalSets(t, now)
 }
 
-// nobodyElected reads what is decided about a cluster from now on. The function returned ends that, and shows that no primary was replaced by
-// an election. The status tells the last ten decisions only: an election early in a long drain is out of it at the end.
-func nobodyElected(t *testing.T, c *mysqlv1.MySQLCluster) (judge func()) {
+// expectNoElection records a cluster's decisions from now on. The returned function stops recording and verifies that
+// there was no election. Polling is needed because the status holds only the last ten decisions.
+func expectNoElection(t *testing.T, c *mysqlv1.MySQLCluster) (verify func()) {
 	t.Helper()
 	seen := journal{revision: read(t, c).Status.HA.Revision}
 	ctx, stop := context.WithCancel(t.Context())
@@ -66,7 +67,7 @@ func nobodyElected(t *testing.T, c *mysqlv1.MySQLCluster) (judge func()) {
 			case <-ctx.Done():
 				return
 			case <-tick.C:
-				_ = seen.look(ctx, c) // again in a second
+				_ = seen.look(ctx, c) // retried in a second
 			}
 		}
 	}()
@@ -76,16 +77,16 @@ func nobodyElected(t *testing.T, c *mysqlv1.MySQLCluster) (judge func()) {
 		<-ended
 		must(t, seen.look(t.Context(), c))
 		if len(seen.elections) > 0 || seen.missed > 0 {
-			t.Errorf("the primary is to be replaced by switchovers only; there were the elections %+v, and %d decisions that nobody saw", seen.elections, seen.missed)
+			t.Errorf("want only switchovers, got the elections %+v and %d missed decisions", seen.elections, seen.missed)
 		}
 	}
 }
 
-// journal is what was seen of the decisions about a cluster up to a revision of status.ha. Each decision makes the next revision.
+// journal records a cluster's decisions up to a revision of status.ha. Each decision increments the revision.
 type journal struct {
 	revision  int64
 	elections []mysqlv1.DecisionStatus
-	missed    int64 // decisions that had left the status before it was read
+	missed    int64 // decisions that were dropped from the status before it was read
 }
 
 func (j *journal) look(ctx context.Context, c *mysqlv1.MySQLCluster) error {
@@ -93,10 +94,10 @@ func (j *journal) look(ctx context.Context, c *mysqlv1.MySQLCluster) error {
 	if err != nil {
 		return err
 	}
-	told := int64(len(now.Status.Decisions))
+	reported := int64(len(now.Status.Decisions))
 	news := now.Status.HA.Revision - j.revision
-	j.revision, j.missed = now.Status.HA.Revision, j.missed+max(0, news-told)
-	for _, d := range now.Status.Decisions[max(0, told-news):] {
+	j.revision, j.missed = now.Status.HA.Revision, j.missed+max(0, news-reported)
+	for _, d := range now.Status.Decisions[max(0, reported-news):] {
 		if d.Reason == string(planner.ReasonElecting) {
 			j.elections = append(j.elections, d)
 		}
@@ -104,7 +105,7 @@ func (j *journal) look(ctx context.Context, c *mysqlv1.MySQLCluster) error {
 	return nil
 }
 
-// fewestReady watches the pods of a cluster. The function returned tells how many were Ready when it was fewest.
+// fewestReady watches a cluster's pods. The returned function reports the lowest number that were Ready.
 func fewestReady(t *testing.T, c *mysqlv1.MySQLCluster) func() int {
 	t.Helper()
 	changes, err := env.Core.CoreV1().Pods(c.Namespace).Watch(t.Context(), metav1.ListOptions{LabelSelector: naming.LabelCluster + "=" + c.Name})
@@ -133,9 +134,10 @@ func fewestReady(t *testing.T, c *mysqlv1.MySQLCluster) func() int {
 	return func() int { changes.Stop(); return <-fewest }
 }
 
-// TestDeadNodeIsGivenUp: a node has lost its power for good, and a person says so. Its instance is started on another node, with the
-// volume that it had. Volumes must be usable on every node: E2E_MOVING_STORAGE_CLASS names such a StorageClass, without it the default is taken.
-func TestDeadNodeIsGivenUp(t *testing.T) {
+// A node loses power permanently, and an administrator taints it as out of service. Its instance starts on another node
+// with the same volume. The StorageClass (E2E_MOVING_STORAGE_CLASS, or the default one) must make volumes usable on
+// every node.
+func TestDeadNodeInstanceIsRescheduled(t *testing.T) {
 	c := manifest(t, namespace(t), "three_instances")
 	if class := os.Getenv("E2E_MOVING_STORAGE_CLASS"); class != "" {
 		c.Spec.Storage.StorageClassName = &class
@@ -143,7 +145,7 @@ func TestDeadNodeIsGivenUp(t *testing.T) {
 	must(t, env.Create(t.Context(), c))
 	now := ready(t, c, 4*time.Minute)
 	a := application(t, c)
-	now = leadAside(t, now)
+	now = promoteBystander(t, now)
 	dead := now.Status.HA.Primary
 	node, err := env.Node(t.Context(), c.Namespace, dead)
 	must(t, err)
@@ -165,7 +167,7 @@ func TestDeadNodeIsGivenUp(t *testing.T) {
 	equalSets(t, now)
 }
 
-// outOfService says that a node is off, and that its volumes may be used elsewhere.
+// outOfService taints a node as out of service, so that its volumes can be attached elsewhere.
 func outOfService(t *testing.T, name string) (back func()) {
 	t.Helper()
 	taint := corev1.Taint{Key: corev1.TaintNodeOutOfService, Value: "nodeshutdown", Effect: corev1.TaintEffectNoExecute}

@@ -29,8 +29,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// TestOLMBundles: a bundle is tried without a catalog, as docs/installation.md says. It leaves a cluster that never had the operator, which
-// TestOLM begins with.
+// TestOLMBundles installs and upgrades bundles without a catalog, using operator-sdk. It removes the operator
+// completely, which TestOLM depends on.
 func TestOLMBundles(t *testing.T) {
 	newest := version.Releases()[0]
 	before := newest.Replaces[0].From
@@ -40,7 +40,7 @@ func TestOLMBundles(t *testing.T) {
 	environment := registries(t)
 	begin := func(arguments ...string) (end func()) {
 		t.Helper()
-		command := exec.CommandContext(t.Context(), setting(t, "E2E_OPERATOR_SDK"), append(arguments, "--namespace", ns.Name, "--timeout", olmPatience.String())...)
+		command := exec.CommandContext(t.Context(), setting(t, "E2E_OPERATOR_SDK"), append(arguments, "--namespace", ns.Name, "--timeout", olmTimeout.String())...)
 		var out bytes.Buffer
 		command.Dir, command.Env, command.Stdout, command.Stderr = t.TempDir(), append(os.Environ(), environment...), &out, &out
 		must(t, command.Start())
@@ -58,23 +58,25 @@ func TestOLMBundles(t *testing.T) {
 	succeeds(t, csv(before))
 	sdk("run", "bundle-upgrade", bundle(newest.Version))
 	succeeds(t, csv(newest.Version))
-	t.Run("an upgrade waits while a cluster is made", func(t *testing.T) { // and its clusters are gone before their definition is
+	// A subtest, so that its clusters are deleted before the CRD.
+	t.Run("an upgrade waits while a cluster is bootstrapping", func(t *testing.T) {
 		upgradeWaits(t, setting(t, "E2E_NEXT"), func(next string) (end func()) { return begin("run", "bundle-upgrade", bundle(next)) })
 	})
 	sdk("cleanup", olmPackage)
-	if err := env.Get(t.Context(), client.ObjectKey{Name: naming.ClusterCRD}, definition()); !apierrors.IsNotFound(err) {
-		t.Errorf("docs/installation.md says that cleanup deletes the definitions; reading one gives %v", err)
+	if err := env.Get(t.Context(), client.ObjectKey{Name: naming.ClusterCRD}, clusterCRD()); !apierrors.IsNotFound(err) {
+		t.Errorf("cleanup should delete the CRDs, but reading one returns %v", err)
 	}
 }
 
-// upgradeWaits: from this release on, an operator is not replaced while a cluster is made. Its converter answers what OLM asks first.
+// upgradeWaits verifies that OLM does not replace the operator while a cluster is bootstrapping. The conversion webhook
+// must answer OLM's checks first.
 func upgradeWaits(t *testing.T, next string, upgrade func(next string) (end func())) {
 	t.Helper()
 	eventually(t, 2*time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionTrue, time.Minute) })
-	c := create(t, namespace(t), "five_instances") // which takes longer than OLM to unpack a bundle
+	c := create(t, namespace(t), "five_instances") // takes longer than OLM needs to unpack a bundle
 	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionFalse, 0) })
 	end := upgrade(next)
-	eventually(t, olmPatience, func() error {
+	eventually(t, olmTimeout, func() error {
 		list, err := installed(t.Context())
 		if err == nil && !slices.Contains(list, csv(next)+" Pending OperatorConditionNotUpgradeable") {
 			err = fmt.Errorf("installed is %q, want %s to wait for the operator", list, next)
@@ -93,23 +95,23 @@ func setting(t *testing.T, name string) string {
 	t.Helper()
 	value := os.Getenv(name)
 	if value == "" {
-		t.Fatalf("%s is not set; make test-olm does it", name)
+		t.Fatalf("%s is not set; make test-olm sets it", name)
 	}
 	return value
 }
 
-// registries returns the environment in which a program of this machine finds, under the names of all image registries, what the nodes
-// find there: the images of the development cluster. The program insists on TLS, so a proxy speaks it.
+// registries returns an environment in which a program on this machine resolves every image registry to the development
+// cluster's registry, as the nodes do. operator-sdk requires TLS, so a proxy terminates it.
 func registries(t *testing.T) []string {
 	t.Helper()
-	authority, err := pki.NewCA(time.Now())
+	ca, err := pki.NewCA(time.Now())
 	must(t, err)
 	roots := filepath.Join(t.TempDir(), "ca.crt")
-	must(t, os.WriteFile(roots, authority.CertPEM(), 0o600))
+	must(t, os.WriteFile(roots, ca.CertPEM(), 0o600))
 	certificate := func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 		request := pki.ClientRequest("e2e", "registry", naming.IdentityOperator)
 		request.DNSNames = []string{hello.ServerName}
-		pair, err := authority.Issue(request, time.Now())
+		pair, err := ca.Issue(request, time.Now())
 		if err != nil {
 			return nil, err
 		}
@@ -117,7 +119,7 @@ func registries(t *testing.T) []string {
 		return &out, err
 	}
 	registry := setting(t, "E2E_REGISTRY")
-	plane, _, err := net.SplitHostPort(registry) // the API server is there too
+	plane, _, err := net.SplitHostPort(registry) // also the API server's host
 	must(t, err)
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodConnect {
@@ -135,7 +137,7 @@ func registries(t *testing.T) []string {
 	return []string{"HTTPS_PROXY=" + proxy.URL, "NO_PROXY=" + plane, "SSL_CERT_FILE=" + roots}
 }
 
-// join carries bytes between a connection and an address until either side ends.
+// join copies data between a connection and an address until either side closes.
 func join(near net.Conn, address string) {
 	defer func() { _ = near.Close() }()
 	far, err := net.Dial("tcp", address)

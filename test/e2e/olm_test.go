@@ -33,16 +33,16 @@ import (
 const (
 	olmPackage = "keelson-mysql-operator"
 	olmGroup   = "operators.coreos.com/v1alpha1"
-	// olmNamespace is where OLM runs, and where the catalog is.
+	// olmNamespace contains OLM and the catalog.
 	olmNamespace = "olm"
-	// olmPatience is for one step of OLM: it pulls images, and looks at some things once a minute.
-	olmPatience = 5 * time.Minute
+	// olmTimeout is the deadline for one OLM step. OLM pulls images, and resyncs some objects only once a minute.
+	olmTimeout = 5 * time.Minute
 )
 
 // csv is the name of the ClusterServiceVersion of a release.
 func csv(release string) string { return olmPackage + ".v" + release }
 
-// TestOLM: the life of the operator on a real Operator Lifecycle Manager, while an application uses its database.
+// TestOLM installs, upgrades, uninstalls and reinstalls the operator with a real OLM, while an application writes.
 func TestOLM(t *testing.T) {
 	newest := version.Releases()[0]
 	before := newest.Replaces[0].From
@@ -51,7 +51,7 @@ func TestOLM(t *testing.T) {
 	subscribe(t, map[string]any{"installPlanApproval": "Manual", "startingCSV": csv(before)})
 	approve(t, csv(before))
 	succeeds(t, csv(before))
-	c := manifest(t, namespace(t), "../../../config/samples/mysql_v1_mysqlcluster") // the console offers it
+	c := manifest(t, namespace(t), "../../../config/samples/mysql_v1_mysqlcluster") // the example that consoles offer
 	must(t, env.Create(t.Context(), c))
 	now := ready(t, c, 4*time.Minute)
 	a := application(t, c)
@@ -67,17 +67,17 @@ func TestOLM(t *testing.T) {
 				operates(t, c)
 			})
 		}},
-		{"the new operator has what its bundle cannot hold, and may be replaced", guarded},
-		{"it may not while a cluster is made", heldBack},
-		{"the new operator replaces a primary whose manager is of the release before", primaryKilled},
-		{"an instance with the new manager follows one with the old", newManager},
-		{"what is uninstalled leaves its databases", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+		{"the new operator creates the objects that are not in its bundle, and is upgradeable", installsUnbundledObjects},
+		{"it is not upgradeable while a cluster is bootstrapping", blocksUpgradeDuringBootstrap},
+		{"the new operator replaces a primary whose manager is from the previous release", primaryKilled},
+		{"an instance with the new manager replicates from one with the old manager", newManager},
+		{"uninstalling keeps the databases running", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			restartsNothing(t, c, a, func() {
 				unsubscribe(t)
 				flatClientIsRefused(t, c)
 			})
 		}},
-		{"it is installed again over its databases", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+		{"reinstalling adopts the databases", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			restartsNothing(t, c, a, func() {
 				subscribe(t, map[string]any{})
 				succeeds(t, csv(newest.Version))
@@ -85,17 +85,17 @@ func TestOLM(t *testing.T) {
 				flatClientWrites(t, c)
 			})
 		}},
-		{"and replaces a primary that is lost then", primaryKilled},
-		{"a plain installation follows it, and is followed by it", plain},
+		{"the reinstalled operator replaces a lost primary", primaryKilled},
+		{"make deploy and OLM take over from each other", plain},
 	} {
 		if !t.Run(step.name, func(t *testing.T) { step.do(t, now, a) }) {
-			return // the next begins where this one ends
+			return // each step depends on the previous one
 		}
 		now = read(t, now)
 	}
 }
 
-// restartsNothing fails the test if pod, container or mysqld of an instance are others afterwards, or a write is lost.
+// restartsNothing fails the test if a pod, container or mysqld restarts while during runs, or if a write is lost.
 func restartsNothing(t *testing.T, c *mysqlv1.MySQLCluster, a app, during func()) {
 	t.Helper()
 	before, err := restarts(t.Context(), c)
@@ -108,31 +108,31 @@ func restartsNothing(t *testing.T, c *mysqlv1.MySQLCluster, a app, during func()
 	}
 }
 
-// upgradeable returns an error unless OLM has been told so for that long.
+// upgradeable returns an error unless the Upgradeable condition has had the wanted status for the given time.
 func upgradeable(ctx context.Context, want metav1.ConditionStatus, since time.Duration) error {
 	object := olmObject("OperatorCondition", csv(version.Releases()[0].Version))
 	object.SetAPIVersion("operators.coreos.com/v2")
 	if err := env.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
 		return err
 	}
-	var told struct {
+	var reported struct {
 		Spec struct {
 			Conditions []metav1.Condition `json:"conditions"`
 		} `json:"spec"`
 	}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &told); err != nil {
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &reported); err != nil {
 		return err
 	}
-	condition := meta.FindStatusCondition(told.Spec.Conditions, "Upgradeable")
+	condition := meta.FindStatusCondition(reported.Spec.Conditions, "Upgradeable")
 	if condition == nil || condition.Status != want || time.Since(condition.LastTransitionTime.Time) < since {
-		return fmt.Errorf("OLM was told %+v, want Upgradeable=%s for %v", told.Spec.Conditions, want, since)
+		return fmt.Errorf("the OperatorCondition has %+v, want Upgradeable=%s for %v", reported.Spec.Conditions, want, since)
 	}
 	return nil
 }
 
-// guarded: a bundle may not hold network policies, so the operator makes them, with the rights that OLM gave it. It tells OLM that nothing
-// holds an upgrade back.
-func guarded(t *testing.T, _ *mysqlv1.MySQLCluster, _ app) {
+// installsUnbundledObjects verifies that the operator creates the NetworkPolicies and the dashboard, which are not in
+// the bundle, with the RBAC permissions from OLM. It must also report that it is upgradeable.
+func installsUnbundledObjects(t *testing.T, _ *mysqlv1.MySQLCluster, _ app) {
 	eventually(t, time.Minute, func() error {
 		if err := upgradeable(t.Context(), metav1.ConditionTrue, 0); err != nil {
 			return err
@@ -148,8 +148,9 @@ func guarded(t *testing.T, _ *mysqlv1.MySQLCluster, _ app) {
 	})
 }
 
-// heldBack: while a cluster is made, OLM may not upgrade the operator. Before that it may for a minute at least, whatever happens.
-func heldBack(t *testing.T, _ *mysqlv1.MySQLCluster, _ app) {
+// blocksUpgradeDuringBootstrap verifies that Upgradeable is False while a cluster is bootstrapping. The condition stays
+// True for at least a minute before it can change.
+func blocksUpgradeDuringBootstrap(t *testing.T, _ *mysqlv1.MySQLCluster, _ app) {
 	eventually(t, 2*time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionTrue, time.Minute) })
 	other := create(t, namespace(t), "three_instances")
 	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionFalse, 0) })
@@ -157,14 +158,15 @@ func heldBack(t *testing.T, _ *mysqlv1.MySQLCluster, _ app) {
 	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionTrue, 0) })
 }
 
-// plain: `make deploy` takes over what OLM leaves, and OLM what `make undeploy` leaves, once nobody is said to convert.
+// plain verifies that `make deploy` takes over from OLM, and that OLM takes over after `make undeploy` once the CRD's
+// conversion webhook is removed.
 func plain(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	restartsNothing(t, c, a, func() {
 		unsubscribe(t)
-		makes(t, "deploy")
+		runMake(t, "deploy")
 		operates(t, c)
-		makes(t, "undeploy")
-		must(t, env.Patch(t.Context(), definition(), client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"conversion":{"strategy":"None","webhook":null}}}`))))
+		runMake(t, "undeploy")
+		must(t, env.Patch(t.Context(), clusterCRD(), client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"conversion":{"strategy":"None","webhook":null}}}`))))
 		offer(t)
 		subscribe(t, map[string]any{})
 		succeeds(t, csv(version.Releases()[0].Version))
@@ -173,15 +175,15 @@ func plain(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	})
 }
 
-// definition is that of a MySQLCluster, without what it says.
-func definition() *metav1.PartialObjectMetadata {
+// clusterCRD returns a reference to the MySQLCluster CRD.
+func clusterCRD() *metav1.PartialObjectMetadata {
 	return &metav1.PartialObjectMetadata{
 		TypeMeta: metav1.TypeMeta{APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition"}, ObjectMeta: metav1.ObjectMeta{Name: naming.ClusterCRD},
 	}
 }
 
-// makes runs make in the repository, for the cluster under test.
-func makes(t *testing.T, target string) {
+// runMake runs a make target against the cluster under test.
+func runMake(t *testing.T, target string) {
 	t.Helper()
 	command := exec.CommandContext(t.Context(), "make", target)
 	command.Dir = "../.."
@@ -190,7 +192,8 @@ func makes(t *testing.T, target string) {
 	}
 }
 
-// operates waits until whoever leads works on the cluster: it has made good two losses, so its first look is over.
+// operates waits until the leader reconciles the cluster. After it has recreated an object twice, its first reconcile
+// has finished.
 func operates(t *testing.T, c *mysqlv1.MySQLCluster) {
 	t.Helper()
 	for range 2 {
@@ -199,7 +202,7 @@ func operates(t *testing.T, c *mysqlv1.MySQLCluster) {
 	ready(t, c, time.Minute)
 }
 
-// newManager: instances take the manager of the operator's release when their pod is made, so for a while both are there.
+// newManager recreates one pod, which gets the new release's manager while the others keep the old one.
 func newManager(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	name := aReplica(c)
 	image := func() string {
@@ -210,7 +213,7 @@ func newManager(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	old := image()
 	a.underLoad(t, func() {
 		must(t, env.DeleteByForce(t.Context(), c.Namespace, name))
-		notEverybody(t, c)
+		lossNoticed(t, c)
 		ready(t, c, 3*time.Minute)
 	})
 	if now := image(); now == old {
@@ -219,7 +222,7 @@ func newManager(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	equalSets(t, read(t, c))
 }
 
-// flat returns the cluster as a client of v1alpha1 names it.
+// flat returns a v1alpha1 reference to the cluster.
 func flat(c *mysqlv1.MySQLCluster) *mysqlv1alpha1.MySQLCluster {
 	return &mysqlv1alpha1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}
 }
@@ -228,8 +231,8 @@ func flatLabel() client.Patch {
 	return client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"labels":{"written":"flat"}}}`))
 }
 
-// flatClientIsRefused: OLM takes the conversion away, once it hears that the operator is. What a client of v1alpha1 sees then has no
-// status.ha.
+// flatClientIsRefused verifies that v1alpha1 writes are rejected after an uninstall. OLM removes the conversion
+// webhook, so a v1alpha1 client would not see status.ha and could erase it.
 func flatClientIsRefused(t *testing.T, c *mysqlv1.MySQLCluster) {
 	t.Helper()
 	var refused error
@@ -257,7 +260,7 @@ func flatClientWrites(t *testing.T, c *mysqlv1.MySQLCluster) {
 	}
 }
 
-// olmObject is an object of OLM in the operator's namespace. Few of its fields are read, so its types are not worth a dependency.
+// olmObject returns an OLM object in the operator's namespace. It is unstructured to avoid a dependency on OLM's types.
 func olmObject(kind, name string) *unstructured.Unstructured {
 	object := &unstructured.Unstructured{}
 	object.SetAPIVersion(olmGroup)
@@ -267,12 +270,12 @@ func olmObject(kind, name string) *unstructured.Unstructured {
 	return object
 }
 
-// offer makes the catalog known, and the namespace that the operator is installed into.
+// offer creates the CatalogSource, and the namespace that the operator is installed into.
 func offer(t *testing.T) {
 	t.Helper()
 	image := os.Getenv("E2E_CATALOG_IMAGE")
 	if image == "" {
-		t.Fatal("set E2E_CATALOG_IMAGE to the image of the catalog, or run make test-olm, which does")
+		t.Fatal("set E2E_CATALOG_IMAGE to the image of the catalog, or run make test-olm, which sets it")
 	}
 	text, err := os.ReadFile("testdata/olm.yaml")
 	must(t, err)
@@ -291,15 +294,15 @@ func subscribe(t *testing.T, spec map[string]any) {
 	must(t, env.Create(t.Context(), s))
 }
 
-// unsubscribe uninstalls the operator as docs/installation.md says, and waits until its last pod is gone. That one cannot give its Lease back: OLM
-// takes its rights away before it ends.
+// unsubscribe uninstalls the operator and waits until its last pod is gone. That pod cannot release its Lease, because
+// OLM removes its RBAC permissions first.
 func unsubscribe(t *testing.T) {
 	t.Helper()
 	for _, kind := range []string{"Subscription", "ClusterServiceVersion"} {
 		must(t, env.DeleteAllOf(t.Context(), olmObject(kind, ""), client.InNamespace(naming.OperatorNamespace),
 			client.MatchingLabels{"operators.coreos.com/" + olmPackage + "." + naming.OperatorNamespace: ""}))
 	}
-	eventually(t, olmPatience, func() error {
+	eventually(t, olmTimeout, func() error {
 		left := &corev1.PodList{}
 		err := env.List(t.Context(), left, client.InNamespace(naming.OperatorNamespace))
 		if err == nil && len(left.Items) > 0 {
@@ -309,10 +312,10 @@ func unsubscribe(t *testing.T) {
 	})
 }
 
-// approve waits for the plan to install a release, and lets it happen.
+// approve waits for the InstallPlan of a release and approves it.
 func approve(t *testing.T, name string) {
 	t.Helper()
-	eventually(t, olmPatience, func() error {
+	eventually(t, olmTimeout, func() error {
 		plans := &unstructured.UnstructuredList{}
 		plans.SetAPIVersion(olmGroup)
 		plans.SetKind("InstallPlanList")
@@ -325,7 +328,7 @@ func approve(t *testing.T, name string) {
 				continue
 			}
 			if phase, _, _ := unstructured.NestedString(plan.Object, "status", "phase"); phase != "RequiresApproval" {
-				return fmt.Errorf("%s is %q before anybody approved it", plan.GetName(), phase)
+				return fmt.Errorf("%s is %q before it was approved", plan.GetName(), phase)
 			}
 			return env.Patch(t.Context(), &plan, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"approved":true}}`)))
 		}
@@ -333,10 +336,10 @@ func approve(t *testing.T, name string) {
 	})
 }
 
-// succeeds waits until a release is installed, and nothing else of the package.
+// succeeds waits until a release is the only installed one and has succeeded.
 func succeeds(t *testing.T, name string) {
 	t.Helper()
-	eventually(t, olmPatience, func() error {
+	eventually(t, olmTimeout, func() error {
 		list, err := installed(t.Context())
 		if err != nil {
 			return err
@@ -348,7 +351,7 @@ func succeeds(t *testing.T, name string) {
 	})
 }
 
-// installed lists what OLM installs into the operator's namespace, how far it is, and why it is not done.
+// installed lists the ClusterServiceVersions in the operator's namespace, with their phase and any failure reason.
 func installed(ctx context.Context) ([]string, error) {
 	list := &unstructured.UnstructuredList{}
 	list.SetAPIVersion(olmGroup)
@@ -368,7 +371,7 @@ func installed(ctx context.Context) ([]string, error) {
 	return out, err
 }
 
-// explain says in the log of a failed test what OLM did.
+// explain logs the state of OLM if the test fails.
 func explain(t *testing.T) {
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -377,7 +380,7 @@ func explain(t *testing.T) {
 	})
 }
 
-// dumpOLM prints what OLM says about catalog and operator, for the log of a failed test.
+// dumpOLM logs the status of the OLM objects and the pod logs.
 func dumpOLM(ctx context.Context, t *testing.T) {
 	for _, ns := range []string{olmNamespace, naming.OperatorNamespace} {
 		for _, kind := range []string{"CatalogSource", "Subscription", "InstallPlan", "ClusterServiceVersion"} {

@@ -28,51 +28,51 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// TestOutages: something around the cluster fails: a node, the network, the API server, the operator. Each time the cluster is whole
-// again by itself, and no acknowledged write is missing.
+// A node, the network, the API server or the operator fails. Each time the cluster recovers automatically, and no
+// acknowledged write is missing.
 func TestOutages(t *testing.T) {
 	c := create(t, namespace(t), "three_instances")
 	now := ready(t, c, 4*time.Minute)
 	must(t, env.LetCreateUsers(t.Context(), c))
 	a := application(t, c)
 	for _, outage := range []struct {
-		name   string
-		bar    time.Duration // for how long nobody may be able to write; 0: that depends on more than the operator
-		suffer func(*testing.T, *mysqlv1.MySQLCluster, app)
+		name      string
+		threshold time.Duration // maximum write gap; 0 if it does not depend on the operator alone
+		run       func(*testing.T, *mysqlv1.MySQLCluster, app)
 	}{
 		{"the primary's node loses its power", 15 * time.Second, nodeOff},
-		{"the node of the primary and of the leading operator is cut off", 15 * time.Second, leadersAreLost},
-		{"the operator does not hear the primary", unnoticed, operatorIsDeaf},
-		{"neither the operator nor one replica hears the primary", 15 * time.Second, brokenLink},
-		{"a replica that has more answers an election too late", 0, lateAnswer},
-		{"Kubernetes does not hear the primary's node", unnoticed, nodeNotHeard},
-		{"no replica hears the primary", 15 * time.Second, primaryAlone},
-		{"the primary's node loses a third of its packets", 0, badCable},
-		{"the primary's node has a slow network", 0, slowCable},
-		{"a DNS server is lost, and then the primary is killed", 0, halfOfDNS},
-		{"the API server stops for a minute", unnoticed, apiStops},
-		{"the primary dies twice while no operator runs", 0, nobodyOperates},
+		{"the node of the primary and of the operator's leader is partitioned", 15 * time.Second, leadersAreLost},
+		{"the operator cannot reach the primary", noGap, operatorCannotReachPrimary},
+		{"neither the operator nor one replica can reach the primary", 15 * time.Second, brokenLink},
+		{"the most advanced replica is unreachable during an election", 0, lateAnswer},
+		{"the control plane cannot reach the primary's node", noGap, nodeLosesControlPlane},
+		{"no replica can reach the primary", 15 * time.Second, primaryAlone},
+		{"the primary's node loses a third of its packets", 0, lossyNetwork},
+		{"the primary's node has a slow network", 0, slowNetwork},
+		{"a DNS server is lost, and then the primary is killed", 0, dnsServerLost},
+		{"the API server stops for a minute", noGap, apiStops},
+		{"the primary dies twice while no operator runs", 0, primaryRestartsWithoutOperator},
 		{"two operators lead at once", 0, twoLeaders},
-		{"the operator is away for long, and the primary is lost for good", 0, lostMeanwhile},
+		{"the primary is lost permanently while no operator runs", 0, primaryLostWithoutOperator},
 		{"every node loses its power at once", 0, everyNodeOff},
 	} {
 		if !t.Run(outage.name, func(t *testing.T) {
-			outage.suffer(t, now, a.within(outage.bar))
+			outage.run(t, now, a.within(outage.threshold))
 			now = ready(t, now, 4*time.Minute)
 			equalSets(t, now)
 		}) {
-			now = mended(t, now)
+			now = recoverAfterFailure(t, now)
 		}
 	}
 }
 
-// mended waits until a cluster is whole after a subtest that has failed: the next begins like that, or not at all.
-func mended(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
+// recoverAfterFailure waits until the cluster is healthy after a failed subtest, because the next one requires that.
+func recoverAfterFailure(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	t.Helper()
 	if end, limited := t.Deadline(); limited && time.Until(end) < time.Hour {
-		t.Fatal("the next ones are left out: what is left of the time is for other tests")
+		t.Fatal("not running the remaining subtests: the remaining time is needed for other tests")
 	}
-	eventually(t, 2*time.Minute, func() error { // the status is an old one while whoever holds the Lease is gone
+	eventually(t, 2*time.Minute, func() error { // the status is stale while the Lease holder is gone
 		_, err := env.Node(t.Context(), naming.OperatorNamespace, operatorPod(t))
 		return err
 	})
@@ -80,10 +80,10 @@ func mended(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	return ready(t, c, 4*time.Minute)
 }
 
-// nodeOff: nobody says goodbye, and Kubernetes notices after most of a minute. The others need neither. Nor do the clients: they have
-// sessions with the dead node, which nothing but their own timeout of two seconds ends.
+// nodeOff powers off the primary's node. No connection is closed, and Kubernetes needs almost a minute to notice; the
+// failover must not depend on either. Clients drop their sessions after their own two-second timeout.
 func nodeOff(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	c = leadAside(t, c)
+	c = promoteBystander(t, c)
 	a.underLoad(t, func() {
 		revive := powerOff(t, c, c.Status.HA.Primary)
 		replaced(t, c)
@@ -92,19 +92,19 @@ func nodeOff(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	})
 }
 
-// lostMeanwhile: a primary that dies while nobody operates is replaced by nobody, and writes wait. An operator that returns needs nothing of
-// the old one, which stays away.
-func lostMeanwhile(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	c = leadAside(t, c)
+// primaryLostWithoutOperator verifies that writes wait while no operator runs, and that a returning operator fails over
+// without the old primary.
+func primaryLostWithoutOperator(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	c = promoteBystander(t, c)
 	var waited time.Duration
-	got := judged(t, a.load(t), func(*framework.Load) {
+	got := verifyLoad(t, a.load(t), func(*framework.Load) {
 		operate := withoutOperator(t)
-		lasts(t, func() error { a.isServed(t); return nil }) // nobody needs an operator as long as all is well
+		lasts(t, func() error { a.isServed(t); return nil }) // a healthy cluster needs no operator
 		begin := time.Now()
 		revive := powerOff(t, c, c.Status.HA.Primary)
 		isOff(t, c, c.Status.HA.Primary)
-		if _, err := a.sql(t.Context(), naming.ServiceRW(c.Name), "CREATE TABLE nobody (id INT PRIMARY KEY)"); err == nil {
-			t.Error("a write was acknowledged while there was no primary, and nobody to make another one")
+		if _, err := a.sql(t.Context(), naming.ServiceRW(c.Name), "CREATE TABLE no_primary (id INT PRIMARY KEY)"); err == nil {
+			t.Error("a write was acknowledged while there was no primary and no operator")
 		}
 		operate()
 		d, err := operator(t.Context())
@@ -112,23 +112,23 @@ func lostMeanwhile(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 		leads(t, d.Name)
 		waited = time.Since(begin)
 		replaced(t, c)
-		a.isServed(t) // while the old one is still away
+		a.isServed(t) // while the old primary is still down
 		revive()
 		ready(t, c, 4*time.Minute)
 	})
-	keeps(t, 10*time.Second, t.Name()+", since there is an operator again", got, waited)
+	checkWriteGap(t, 10*time.Second, t.Name()+", since there is an operator again", got, waited)
 }
 
-// everyNodeOff: instances, operator and applications are gone in one moment, and nobody is left to say who was the primary. The clients that
-// remember what was acknowledged are outside.
+// everyNodeOff powers off the instances, the operator and the applications at the same time. The clients that keep the
+// ledger run outside the cluster.
 func everyNodeOff(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	load, err := env.LoadFromHere(t.Context(), c, t.TempDir())
 	must(t, err)
 	var off time.Duration
-	got := judged(t, load, func(*framework.Load) {
-		operator, lives := leader(t), map[string]string{}
+	got := verifyLoad(t, load, func(*framework.Load) {
+		operator, identities := leader(t), map[string]string{}
 		for _, i := range c.Status.Instances {
-			lives[i.Name], err = lifeOf(t.Context(), c, i.Name)
+			identities[i.Name], err = processIdentityOf(t.Context(), c, i.Name)
 			must(t, err)
 		}
 		begin := time.Now()
@@ -140,16 +140,17 @@ func everyNodeOff(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 			revive[node]()
 		}
 		off = time.Since(begin)
-		for name, before := range lives {
+		for name, before := range identities {
 			eventually(t, 4*time.Minute, func() error { return restarted(t.Context(), c, name, before) })
 		}
-		eventually(t, 2*time.Minute, func() error { return led(t, operator) }) // until then the status is an old one
+		eventually(t, 2*time.Minute, func() error { return led(t, operator) }) // the status is stale until then
 		ready(t, c, 4*time.Minute)
 	})
-	keeps(t, time.Minute, t.Name()+", since the last node is back", got, off)
+	checkWriteGap(t, time.Minute, t.Name()+", since the last node is back", got, off)
 }
 
-// allOff takes the power from the nodes of all instances at once, and waits until Kubernetes has noticed. The functions returned give it back, by node.
+// allOff powers off the nodes of all instances at once, and waits until Kubernetes has noticed. It returns a function
+// per node that powers it on.
 func allOff(t *testing.T, c *mysqlv1.MySQLCluster) (revive map[string]func()) {
 	t.Helper()
 	type outcome struct {
@@ -186,19 +187,20 @@ func powerOff(t *testing.T, c *mysqlv1.MySQLCluster, instance string) (revive fu
 	return once(t, undo)
 }
 
-// leadersAreLost: nobody decides anything until a standby has taken over the Lease, and that knows the instances already.
+// leadersAreLost partitions the primary together with the operator's leader. The failover waits until the standby has
+// acquired the Lease; the standby is already connected to the instances.
 func leadersAreLost(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	c = leadAside(t, c)
+	c = promoteBystander(t, c)
 	operate := withoutOperator(t)
 	var end []func()
 	for _, o := range []struct{ name, beside string }{{"leader", c.Status.HA.Primary}, {"standby", aReplica(c)}} {
 		node, err := env.Node(t.Context(), c.Namespace, o.beside)
 		must(t, err)
 		end = append(end, anOperator(t, o.name, func(s *corev1.PodSpec) { s.NodeName = node }))
-		leads(t, "leader_") // before there is a standby
+		leads(t, "leader_") // before the standby starts
 	}
 	a.underLoad(t, func() {
-		heal := cutOff(t, c, c.Status.HA.Primary)
+		heal := partition(t, c, c.Status.HA.Primary)
 		replaced(t, c)
 		heal()
 		ready(t, c, 4*time.Minute)
@@ -209,22 +211,22 @@ func leadersAreLost(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	operate()
 	d, err := operator(t.Context())
 	must(t, err)
-	leads(t, d.Name) // the next outage asks where it runs
+	leads(t, d.Name) // the next outage needs the leader's node
 }
 
-// leads waits until an operator leads whose pod has a name that begins like this.
+// leads waits until the name of the operator's leader has the given prefix.
 func leads(t *testing.T, name string) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
 		now, err := env.Leader(t.Context())
 		if err == nil && !strings.HasPrefix(now, name) {
-			err = fmt.Errorf("%q leads, not %s", now, name)
+			err = fmt.Errorf("the leader is %q, want %s", now, name)
 		}
 		return err
 	})
 }
 
-// anOperator runs one more pod of the operator, until that is ended or the test is over.
+// anOperator runs an additional operator pod until the returned function is called or the test ends.
 func anOperator(t *testing.T, name string, change func(*corev1.PodSpec)) (end func()) {
 	t.Helper()
 	d, err := operator(t.Context())
@@ -242,25 +244,25 @@ func anOperator(t *testing.T, name string, change func(*corev1.PodSpec)) (end fu
 	return end
 }
 
-// operatorIsDeaf: what the operator does not hear changes nothing, but it says so.
-func operatorIsDeaf(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	c = leadAside(t, c)
-	sameReign(t, c, a.underLoad(t, func() {
-		heal := cutOff(t, c, c.Status.HA.Primary, "--from", address(t, naming.OperatorNamespace, operatorPod(t)))
+// operatorCannotReachPrimary verifies that the operator reports an unreachable primary and does not replace it.
+func operatorCannotReachPrimary(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	c = promoteBystander(t, c)
+	expectSamePrimary(t, c, a.underLoad(t, func() {
+		heal := partition(t, c, c.Status.HA.Primary, "--from", address(t, naming.OperatorNamespace, operatorPod(t)))
 		becomes(t, c, time.Minute, state{mysqlv1.ConditionAvailable, metav1.ConditionUnknown, mysqlv1.ReasonPrimaryUnreachable})
-		a.write(t, "CREATE TABLE IF NOT EXISTS unheard (id INT PRIMARY KEY)")
+		a.write(t, "CREATE TABLE IF NOT EXISTS unreachable (id INT PRIMARY KEY)")
 		heal()
 		ready(t, c, time.Minute)
 	}))
 }
 
-// brokenLink: the link is broken between the primary's node and that of the operator, where a replica is too. The other replica hears everybody; but
-// each write waits for both, and nobody can tell the primary that it need not.
+// brokenLink partitions the primary from the operator and from one replica. The other replica reaches both sides. Each
+// write waits for both replicas, and the operator cannot tell the primary to stop waiting, so it must fail over.
 func brokenLink(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	c = leadAside(t, c)
+	c = promoteBystander(t, c)
 	there := []string{address(t, naming.OperatorNamespace, operatorPod(t)), address(t, c.Namespace, besideOperator(t, c))}
 	a.underLoad(t, func() {
-		heal := cutOff(t, c, c.Status.HA.Primary, "--from", strings.Join(there, ","))
+		heal := partition(t, c, c.Status.HA.Primary, "--from", strings.Join(there, ","))
 		replaced(t, c)
 		a.isServed(t)
 		heal()
@@ -268,7 +270,7 @@ func brokenLink(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	})
 }
 
-// besideOperator returns the instance on the node of the operator that leads.
+// besideOperator returns the instance on the node of the operator's leader.
 func besideOperator(t *testing.T, c *mysqlv1.MySQLCluster) string {
 	t.Helper()
 	node, err := env.Node(t.Context(), naming.OperatorNamespace, operatorPod(t))
@@ -280,33 +282,35 @@ func besideOperator(t *testing.T, c *mysqlv1.MySQLCluster) string {
 	return c.Status.Instances[i].Name
 }
 
-// lateAnswer: an election goes on without the replica that the operator does not hear. That one has received what the other one has not, which is the
-// primary when it is heard again, and cannot open without it: the primary before has lost its power.
+// lateAnswer runs an election without the replica that has the most transactions, because the operator cannot reach it.
+// The elected replica cannot open alone after the old primary has lost power, so the other replica must become the
+// primary when it is reachable again.
 func lateAnswer(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	c = leadAside(t, c)
+	c = promoteBystander(t, c)
 	old, early := c.Status.HA.Primary, besideOperator(t, c)
 	late := replicas(c)[0]
 	if late == early {
 		late = replicas(c)[1]
 	}
 	a.underLoad(t, func() {
-		connect := cutOff(t, c, old, "--from", address(t, c.Namespace, early))
-		a.waits(t, "CREATE TABLE IF NOT EXISTS late (id INT PRIMARY KEY)") // what waited before may be on both
-		hear := cutOff(t, c, late, "--from", address(t, naming.OperatorNamespace, operatorPod(t)))
+		connect := partition(t, c, old, "--from", address(t, c.Namespace, early))
+		// Earlier writes may have reached both replicas.
+		a.waits(t, "CREATE TABLE IF NOT EXISTS late (id INT PRIMARY KEY)")
+		hear := partition(t, c, late, "--from", address(t, naming.OperatorNamespace, operatorPod(t)))
 		signal(t, c, old, "KILL")
-		leadsBy(t, c, early, "")
+		becomesPrimary(t, c, early, "")
 		connect()
 		revive := powerOff(t, c, old)
 		hear()
-		leadsBy(t, c, late, early+" cannot open without "+late+", which has more")
-		a.isServed(t) // while the old one is still away
+		becomesPrimary(t, c, late, early+" cannot open without "+late+", which has more")
+		a.isServed(t) // while the old primary is still down
 		revive()
 		ready(t, c, 4*time.Minute)
 	})
 }
 
-// leadsBy waits until an instance is the primary of record, and something was decided for that reason.
-func leadsBy(t *testing.T, c *mysqlv1.MySQLCluster, instance, why string) {
+// becomesPrimary waits until the status names an instance as the primary, and a decision contains the given evidence.
+func becomesPrimary(t *testing.T, c *mysqlv1.MySQLCluster, instance, why string) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
 		now, err := env.Read(t.Context(), c)
@@ -321,11 +325,12 @@ func leadsBy(t *testing.T, c *mysqlv1.MySQLCluster, instance, why string) {
 	})
 }
 
-// nodeNotHeard: Kubernetes takes the node for lost after most of a minute. Its primary serves as before, and everybody else hears it.
-func nodeNotHeard(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	c = leadAside(t, c)
-	sameReign(t, c, a.underLoad(t, func() {
-		heal := cutOff(t, c, c.Status.HA.Primary, "--from", "plane")
+// nodeLosesControlPlane partitions the primary's node from the control plane only. Kubernetes marks the node as not
+// ready, but the primary stays reachable and must keep serving.
+func nodeLosesControlPlane(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	c = promoteBystander(t, c)
+	expectSamePrimary(t, c, a.underLoad(t, func() {
+		heal := partition(t, c, c.Status.HA.Primary, "--from", "plane")
 		isOff(t, c, c.Status.HA.Primary)
 		a.isServed(t)
 		heal()
@@ -333,7 +338,7 @@ func nodeNotHeard(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	}))
 }
 
-// isOff waits until Kubernetes takes the node of an instance for lost.
+// isOff waits until Kubernetes no longer reports an instance's node as Ready.
 func isOff(t *testing.T, c *mysqlv1.MySQLCluster, instance string) {
 	t.Helper()
 	name, err := env.Node(t.Context(), c.Namespace, instance)
@@ -352,8 +357,8 @@ func isOff(t *testing.T, c *mysqlv1.MySQLCluster, instance string) {
 	})
 }
 
-// sameReign: one server has acknowledged everything, and nobody was elected.
-func sameReign(t *testing.T, before *mysqlv1.MySQLCluster, got ledger.Report) {
+// expectSamePrimary verifies that one server acknowledged all writes and that the epoch has not changed.
+func expectSamePrimary(t *testing.T, before *mysqlv1.MySQLCluster, got ledger.Report) {
 	t.Helper()
 	now, err := env.Read(t.Context(), before)
 	must(t, err)
@@ -363,37 +368,37 @@ func sameReign(t *testing.T, before *mysqlv1.MySQLCluster, got ledger.Report) {
 	}
 }
 
-// primaryAlone: the primary lives, and nobody can acknowledge what it is told. The operator hears all of them.
+// primaryAlone partitions the primary from both replicas, so that it cannot commit. The operator reaches all instances.
 func primaryAlone(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	c = leadAside(t, c)
+	c = promoteBystander(t, c)
 	var others []string
 	for _, name := range replicas(c) {
 		others = append(others, address(t, c.Namespace, name))
 	}
 	a.underLoad(t, func() {
-		heal := cutOff(t, c, c.Status.HA.Primary, "--from", strings.Join(others, ","))
+		heal := partition(t, c, c.Status.HA.Primary, "--from", strings.Join(others, ","))
 		replaced(t, c)
 		heal()
 		ready(t, c, 4*time.Minute)
 	})
 }
 
-// badCable: a bad network may cost the primary its role, and that once.
-func badCable(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	c = leadAside(t, c)
+// lossyNetwork verifies that packet loss causes at most one failover.
+func lossyNetwork(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	c = promoteBystander(t, c)
 	a.underLoad(t, func() {
-		heal := cutOff(t, c, c.Status.HA.Primary, "--loss", "30", "--direction", "in")
+		heal := partition(t, c, c.Status.HA.Primary, "--loss", "30", "--direction", "in")
 		if all := primaries(t, c); len(all) > 2 {
-			t.Errorf("the role went from one to the next: %v", all)
+			t.Errorf("the primary changed too often: %v", all)
 		}
 		heal()
 		ready(t, c, 4*time.Minute)
 	})
 }
 
-// slowCable: a slow network makes writes slow, and is no reason for another primary. Who comes new is served too.
-func slowCable(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	c = leadAside(t, c)
+// slowNetwork verifies that latency slows writes but causes no failover, and that new clients can still connect.
+func slowNetwork(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	c = promoteBystander(t, c)
 	got := a.underLoad(t, func() {
 		node, err := env.Node(t.Context(), c.Namespace, c.Status.HA.Primary)
 		must(t, err)
@@ -408,15 +413,16 @@ func slowCable(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 		heal()
 		ready(t, c, 4*time.Minute)
 	})
-	sameReign(t, c, got)
+	expectSamePrimary(t, c, got)
 	if got.GapMilliseconds >= lasting.Milliseconds() {
-		t.Errorf("nobody could write for %d ms, as long as the network was slow", got.GapMilliseconds)
+		t.Errorf("the write gap was %d ms, as long as the network was slow", got.GapMilliseconds)
 	}
 }
 
-// halfOfDNS: Kubernetes leads every other lookup to a server that is not there, as it does for most of a minute when a node with one is lost. Instances
-// find each other all the same. Whoever writes would wait for DNS itself, so nobody does.
-func halfOfDNS(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+// dnsServerLost sends every second DNS query to an address that does not answer, as happens for almost a minute after
+// the node of a DNS server is lost. The instances must still find each other. There is no load, because clients would
+// wait for DNS themselves.
+func dnsServerLost(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	a.isServed(t)
 	port := func(name string, protocol corev1.Protocol) discoveryv1.EndpointPort {
 		return discoveryv1.EndpointPort{Name: &name, Port: new(int32(53)), Protocol: &protocol}
@@ -424,8 +430,9 @@ func halfOfDNS(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	lost := &discoveryv1.EndpointSlice{
 		ObjectMeta:  metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, GenerateName: "lost-", Labels: map[string]string{discoveryv1.LabelServiceName: "kube-dns"}},
 		AddressType: discoveryv1.AddressTypeIPv4,
-		Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{"192.0.2.1"}}}, // for documentation: nobody has it
-		Ports:       []discoveryv1.EndpointPort{port("dns", corev1.ProtocolUDP), port("dns-tcp", corev1.ProtocolTCP)},
+		// Reserved for documentation (RFC 5737).
+		Endpoints: []discoveryv1.Endpoint{{Addresses: []string{"192.0.2.1"}}},
+		Ports:     []discoveryv1.EndpointPort{port("dns", corev1.ProtocolUDP), port("dns-tcp", corev1.ProtocolTCP)},
 	}
 	must(t, env.Create(t.Context(), lost))
 	found := once(t, func() error { return client.IgnoreNotFound(env.Delete(context.WithoutCancel(t.Context()), lost)) })
@@ -437,7 +444,7 @@ func halfOfDNS(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	found()
 }
 
-// primaries watches a cluster for a minute, and returns who led it, one after the other.
+// primaries watches a cluster for a minute and returns its primaries in order.
 func primaries(t *testing.T, c *mysqlv1.MySQLCluster) []string {
 	t.Helper()
 	all := []string{c.Status.HA.Primary}
@@ -451,10 +458,10 @@ func primaries(t *testing.T, c *mysqlv1.MySQLCluster) []string {
 	return all
 }
 
-// lasting is for how long something is watched that must stay as it is.
+// lasting is how long a state is watched to verify that it does not change.
 const lasting = time.Minute
 
-// lasts asks again and again for that long. It fails the test as soon as there is an error.
+// lasts calls ask every second for that long, and fails the test on the first error.
 func lasts(t *testing.T, ask func() error) {
 	t.Helper()
 	over := time.After(lasting)
@@ -470,7 +477,7 @@ func lasts(t *testing.T, ask func() error) {
 	}
 }
 
-// apiStops: without an API server there is no operator either. Nothing is restarted for that, and everybody can write.
+// apiStops stops the API server, which also stops the operator. Nothing may restart, and writes must continue.
 func apiStops(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	before, err := restarts(t.Context(), c)
 	must(t, err)
@@ -487,7 +494,7 @@ func apiStops(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 		start()
 		ready(t, c, 4*time.Minute)
 	})
-	sameReign(t, c, got)
+	expectSamePrimary(t, c, got)
 	after, err := restarts(t.Context(), c)
 	must(t, err)
 	if before != after {
@@ -495,14 +502,15 @@ func apiStops(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	}
 }
 
-// nobodyOperates: a primary that is started again comes back by itself, when all others say that it still is the primary.
-func nobodyOperates(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+// primaryRestartsWithoutOperator verifies that a restarted primary reopens automatically if all peers confirm that it
+// is still the primary.
+func primaryRestartsWithoutOperator(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	a.underLoad(t, func() {
 		operate := withoutOperator(t)
 		killMysqld(t, c.Namespace, c.Status.HA.Primary)
 		a.isServed(t)
 		comesBack(t, c, func(primary string) { kill(t, c, primary) })
-		eventually(t, time.Minute, func() error { // the kubelet may have started the container once more in the old pod
+		eventually(t, time.Minute, func() error { // the kubelet may have restarted the container in the old pod
 			list, err := pods(t.Context(), c)
 			if p := list[c.Status.HA.Primary]; err == nil && !isReady(&p) {
 				err = errors.New(c.Status.HA.Primary + " has not opened again")
@@ -516,11 +524,11 @@ func nobodyOperates(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	now, err := env.Read(t.Context(), c)
 	must(t, err)
 	if now.Status.HA.Primary != c.Status.HA.Primary {
-		t.Errorf("%s is the primary, %s was and had come back", now.Status.HA.Primary, c.Status.HA.Primary)
+		t.Errorf("%s is the primary, want %s, which had restarted", now.Status.HA.Primary, c.Status.HA.Primary)
 	}
 }
 
-// withoutOperator scales the operator to nothing.
+// withoutOperator scales the operator to zero. The returned function scales it back.
 func withoutOperator(t *testing.T) (operate func()) {
 	t.Helper()
 	d, err := operator(t.Context())
@@ -531,7 +539,7 @@ func withoutOperator(t *testing.T) (operate func()) {
 	}
 	must(t, scale(0))
 	operate = once(t, func() error { return scale(*d.Spec.Replicas) })
-	// Kubernetes' own controllers may have just come back, after an absence of the API server.
+	// The Kubernetes controllers may still be recovering from an API server outage.
 	eventually(t, 4*time.Minute, func() error {
 		left := &corev1.PodList{}
 		err := env.List(t.Context(), left, client.InNamespace(d.Namespace), client.MatchingLabels(d.Spec.Selector.MatchLabels))
@@ -543,8 +551,8 @@ func withoutOperator(t *testing.T) (operate func()) {
 	return operate
 }
 
-// twoLeaders: an operator that takes itself for the leader, as one whose clock or network stood still may for a moment. Each decision
-// is stored only by whoever has read the newest state, and instances refuse orders that are older.
+// twoLeaders runs a second operator that acts as the leader, as one may briefly do after a pause or a partition. A
+// decision is stored only against the latest state, and instances reject older orders.
 func twoLeaders(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	anOperator(t, "second-leader", func(s *corev1.PodSpec) {
 		s.Containers[0].Args = slices.DeleteFunc(s.Containers[0].Args, func(arg string) bool { return arg == "--leader-elect" })
@@ -564,17 +572,17 @@ func twoLeaders(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	}
 }
 
-// TestOperatorRunsAsAnyUser: OpenShift gives the pods of each namespace a user of their own, in group 0.
+// OpenShift runs the pods of each namespace with a different user ID, in group 0.
 func TestOperatorRunsAsAnyUser(t *testing.T) {
 	withoutOperator(t)
-	anOperator(t, "anybody", func(s *corev1.PodSpec) {
+	anOperator(t, "any-user", func(s *corev1.PodSpec) {
 		s.SecurityContext.RunAsUser, s.SecurityContext.RunAsGroup = new(int64(1000680000)), new(int64(0))
 	})
-	leads(t, "anybody_")
+	leads(t, "any-user_")
 	ready(t, create(t, namespace(t), "one_instance"), 3*time.Minute)
 }
 
-// operatorPod is the pod of the operator that leads.
+// operatorPod returns the pod of the operator's leader.
 func operatorPod(t *testing.T) string {
 	t.Helper()
 	name, _, _ := strings.Cut(leader(t), "_")

@@ -19,7 +19,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// plugin is kubectl-mysql as a person has it, for one cluster.
+// plugin runs the kubectl-mysql binary against one cluster.
 type plugin struct {
 	path string
 	c    *mysqlv1.MySQLCluster
@@ -35,7 +35,7 @@ func install(t *testing.T, c *mysqlv1.MySQLCluster) plugin {
 	return plugin{path, c}
 }
 
-// run runs one of its commands on the cluster, and returns all that a person sees.
+// run runs a command and returns its combined output.
 func (p plugin) run(t *testing.T, command string, arguments ...string) (string, error) {
 	t.Helper()
 	all := append([]string{command, "--kubeconfig", os.Getenv("E2E_KUBECONFIG"), "-n", p.c.Namespace, p.c.Name}, arguments...)
@@ -44,42 +44,42 @@ func (p plugin) run(t *testing.T, command string, arguments ...string) (string, 
 	return string(out), err
 }
 
-// shows fails the test unless a command succeeds and says all of that.
+// shows fails the test unless a command succeeds and its output contains each of wants.
 func (p plugin) shows(t *testing.T, wants []string, command string, arguments ...string) {
 	t.Helper()
 	out, err := p.run(t, command, arguments...)
 	must(t, err)
 	for _, want := range wants {
 		if !strings.Contains(out, want) {
-			t.Errorf("%s does not say %q", command, want)
+			t.Errorf("the output of %s does not contain %q", command, want)
 		}
 	}
 }
 
-// TestPlugin: what `kubectl mysql` promises, on a cluster that somebody writes to.
+// TestPlugin runs the `kubectl mysql` commands on a cluster under load.
 func TestPlugin(t *testing.T) {
 	c := create(t, namespace(t), "three_instances")
 	now := ready(t, c, 4*time.Minute)
 	a, p := application(t, c), install(t, c)
 	for _, step := range []struct {
-		name string
-		bar  time.Duration
-		do   func(t *testing.T, primary, replica string)
+		name      string
+		threshold time.Duration
+		do        func(t *testing.T, primary, replica string)
 	}{
-		{"it shows a healthy cluster", unnoticed, func(t *testing.T, primary, replica string) {
+		{"it shows a healthy cluster", noGap, func(t *testing.T, primary, replica string) {
 			p.shows(t, []string{"Running", primary + ", accepts writes", replica}, "status")
 			p.shows(t, []string{"is Running", primary}, "why")
 		}},
 		{"it makes a replica the primary", time.Second, func(t *testing.T, _, replica string) {
 			p.shows(t, []string{replica + " is the primary and accepts writes"}, "promote", replica)
 		}},
-		{"it restarts a replica", unnoticed, func(t *testing.T, _, replica string) {
+		{"it restarts a replica", noGap, func(t *testing.T, _, replica string) {
 			p.shows(t, []string{replica + " is Ready again and in sync"}, "restart", replica)
 		}},
 		{"it restarts the primary", time.Second, func(t *testing.T, primary, _ string) {
 			p.shows(t, []string{primary + " is Ready again and in sync"}, "restart", primary)
 		}},
-		{"it stops a replica and lets it run again", unnoticed, func(t *testing.T, _, replica string) {
+		{"it stops a replica and lets it run again", noGap, func(t *testing.T, _, replica string) {
 			p.shows(t, []string{replica + " is stopped"}, "fence", replica)
 			p.shows(t, []string{"because a person wants it so"}, "status")
 			p.shows(t, []string{replica + " is in sync again"}, "unfence", replica)
@@ -90,19 +90,20 @@ func TestPlugin(t *testing.T) {
 		}},
 	} {
 		if !t.Run(step.name, func(t *testing.T) {
-			a.within(step.bar).underLoad(t, func() {
+			a.within(step.threshold).underLoad(t, func() {
 				step.do(t, now.Status.HA.Primary, aReplica(now))
 				now = ready(t, now, 2*time.Minute)
 			})
 			equalSets(t, now)
 		}) {
-			now = mended(t, now)
+			now = recoverAfterFailure(t, now)
 		}
 	}
 	t.Run("it accepts the loss of data, when nothing else is left", func(t *testing.T) { acceptLoss(t, now, a, p) })
 }
 
-// acceptLoss: whoever held the last acknowledged write is lost with its volume. Nothing is decided until a person says so.
+// acceptLoss deletes every instance that has the last acknowledged write, with its volume. There must be no failover
+// until the user accepts the data loss.
 func acceptLoss(t *testing.T, c *mysqlv1.MySQLCluster, a app, p plugin) {
 	a.write(t, "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(20)); INSERT INTO t VALUES (1, 'early')")
 	equalSets(t, c)
@@ -122,7 +123,7 @@ func acceptLoss(t *testing.T, c *mysqlv1.MySQLCluster, a app, p plugin) {
 	p.shows(t, []string{"PrimaryLost", left}, "status")
 	p.shows(t, []string{"PrimaryLost", "promote"}, "why")
 	if out, err := p.run(t, "promote", left); err == nil || !strings.Contains(out, "may lack acknowledged writes") {
-		t.Errorf("%s was promoted without a word about loss: %v", left, err)
+		t.Errorf("%s was promoted without a warning about data loss: %v", left, err)
 	}
 	p.shows(t, []string{left + " is the primary"}, "promote", left, "--accept-data-loss", "--yes")
 	p.shows(t, []string{left + " is in sync again"}, "unfence", left)
@@ -132,8 +133,8 @@ func acceptLoss(t *testing.T, c *mysqlv1.MySQLCluster, a app, p plugin) {
 	}
 }
 
-// reportEmpty waits until the instances have said that they have no data. The primary is lost while it has no volume claim, and then only unreachable
-// until its new pod speaks: nobody knows what the volume of a new claim holds.
+// reportEmpty waits until the instances report that they have no data. The primary counts as lost while it has no PVC,
+// and then only as unreachable until its new pod reports, because the content of the new volume is unknown.
 func reportEmpty(t *testing.T, c *mysqlv1.MySQLCluster, instances []string) {
 	t.Helper()
 	eventually(t, 2*time.Minute, func() error {

@@ -18,7 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// replicates changes fields of spec.replication, as a person does with `kubectl patch`, and waits until the operator has seen it.
+// replicates patches fields of spec.replication and waits until the operator has observed the change.
 func replicates(t *testing.T, c *mysqlv1.MySQLCluster, fields string) {
 	t.Helper()
 	patch := fmt.Sprintf(`{"spec":{"replication":%s}}`, fields)
@@ -26,19 +26,20 @@ func replicates(t *testing.T, c *mysqlv1.MySQLCluster, fields string) {
 	becomes(t, c, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionTrue, ""})
 }
 
-// withoutReplicas: what the primary alone has is acknowledged to nobody, and the status says why, until a person accepts it.
+// withoutReplicas verifies that a primary without replicas acknowledges nothing and reports why, until the user lowers
+// minInSync.
 func withoutReplicas(t *testing.T, c *mysqlv1.MySQLCluster, a app, back func()) {
 	t.Helper()
 	becomes(t, c, 10*time.Second, state{mysqlv1.ConditionAvailable, metav1.ConditionFalse, mysqlv1.ReasonTooFewInSync})
 	waiting := make(chan error, 1)
 	go func() {
-		_, err := a.sql(t.Context(), naming.ServiceRW(c.Name), "CREATE TABLE patience (id INT PRIMARY KEY); DROP TABLE patience")
+		_, err := a.sql(t.Context(), naming.ServiceRW(c.Name), "CREATE TABLE waiting (id INT PRIMARY KEY); DROP TABLE waiting")
 		waiting <- err
 	}()
 	eventually(t, time.Minute, func() error {
-		// Without anybody to wait for, it takes milliseconds.
+		// A statement that does not wait for a replica takes milliseconds.
 		got, err := env.SQL(t.Context(), c.Namespace, c.Status.HA.Primary,
-			"SELECT COUNT(*) FROM performance_schema.processlist WHERE info LIKE 'CREATE TABLE patience%' AND time > 1")
+			"SELECT COUNT(*) FROM performance_schema.processlist WHERE info LIKE 'CREATE TABLE waiting%' AND time > 1")
 		if err == nil && got != "1" {
 			err = errors.New("the write does not wait")
 		}
@@ -51,10 +52,10 @@ func withoutReplicas(t *testing.T, c *mysqlv1.MySQLCluster, a app, back func()) 
 	replicates(t, c, `{"minInSync":null}`)
 }
 
-// oneIsLeft: with dataDurability: Preferred the last one of three goes on at once. No other has a copy until that is ended.
+// oneIsLeft verifies that with dataDurability Preferred the last of three instances accepts writes alone.
 func oneIsLeft(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	replicates(t, c, `{"dataDurability":"Preferred"}`)
-	c = leadAside(t, c)
+	c = promoteBystander(t, c)
 	revive := powerOff(t, c, c.Status.HA.Primary)
 	back := absent(t, c, aReplica(c))
 	replaced(t, c)
@@ -68,7 +69,7 @@ func oneIsLeft(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	replicates(t, c, `{"dataDurability":"Required"}`)
 }
 
-// oneIsLeftAtOnce: both are heard to be down, so that nobody has to wait until silence counts.
+// oneIsLeftAtOnce is like oneIsLeft, but both managers report that mysqld is down, so no timeout has to elapse.
 func oneIsLeftAtOnce(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	replicates(t, c, `{"dataDurability":"Preferred"}`)
 	for _, name := range []string{c.Status.HA.Primary, aReplica(c)} {
@@ -80,10 +81,10 @@ func oneIsLeftAtOnce(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	replicates(t, c, `{"dataDurability":"Required"}`)
 }
 
-// slowDisk: nobody waits for a replica for much longer than maxAckDelay, and writes go on before its disk does.
+// slowDisk verifies that commits wait for a stalled replica for little more than maxAckDelay.
 func slowDisk(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	const patience = 5 * time.Second
-	replicates(t, c, fmt.Sprintf(`{"maxAckDelay":%q}`, patience))
+	const maxAckDelay = 5 * time.Second
+	replicates(t, c, fmt.Sprintf(`{"maxAckDelay":%q}`, maxAckDelay))
 	a.write(t, "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(20))")
 	longest := a.writesGoOn(t, 1, func() {
 		thaw := disk(t, c, aReplica(c), "freeze", "thaw")
@@ -97,8 +98,8 @@ func slowDisk(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 		a.isServed(t)
 		thaw()
 	})
-	if longest > 2*patience { // reports may be two seconds old, and then somebody has to decide
-		t.Errorf("a write took %s, with maxAckDelay %s", longest, patience)
+	if longest > 2*maxAckDelay { // reports may be two seconds old, and the decision takes time too
+		t.Errorf("a write took %s, with maxAckDelay %s", longest, maxAckDelay)
 	}
 	replicates(t, c, `{"maxAckDelay":null}`)
 }

@@ -25,20 +25,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// comesBack kills the primary in some way, and waits until its mysqld runs again. Another one may be the primary then, or not: as long as
-// nobody else could go on without it, it is waited for.
+// comesBack kills the primary and waits until its mysqld runs again. It may still be the primary afterwards, because
+// the operator waits for it if no other instance could take over.
 func comesBack(t *testing.T, c *mysqlv1.MySQLCluster, kill func(primary string)) {
 	t.Helper()
-	before, err := lifeOf(t.Context(), c, c.Status.HA.Primary)
+	before, err := processIdentityOf(t.Context(), c, c.Status.HA.Primary)
 	must(t, err)
 	kill(c.Status.HA.Primary)
 	eventually(t, 2*time.Minute, func() error { return restarted(t.Context(), c, c.Status.HA.Primary, before) })
 }
 
-// TestServersAreLost: more than one server fails, at once or one after the other.
+// More than one server fails, at the same time or in sequence.
 func TestServersAreLost(t *testing.T) {
 	survives(t, create(t, namespace(t), "three_instances"),
-		mishap{"the primary's mysqld is killed, and then that of whoever leads, five times", 8 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+		scenario{"the current primary's mysqld is killed five times", 8 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			led := map[string]bool{}
 			for range 5 {
 				c = read(t, c)
@@ -47,50 +47,50 @@ func TestServersAreLost(t *testing.T) {
 				a.isServed(t)
 			}
 			if len(led) == 1 {
-				t.Errorf("nobody else ever led: %v", led)
+				t.Errorf("the primary never changed: %v", led)
 			}
 		}},
-		mishap{"a statement uses up the memory of whoever leads, four times", 8 * time.Second, usesUpMemory},
-		mishap{"every pod is killed at once", time.Minute, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+		scenario{"a statement uses up the current primary's memory four times", 8 * time.Second, usesUpMemory},
+		scenario{"every pod is killed at once", time.Minute, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 			kill(t, c, naming.Instance(c.Name, 0), naming.Instance(c.Name, 1), naming.Instance(c.Name, 2))
 			becomes(t, c, time.Minute, state{mysqlv1.ConditionReady, metav1.ConditionFalse, ""})
 		}},
-		mishap{"a replica is lost, and a minute later the primary", 0, oneAfterTheOther},
-		mishap{"the primary and a replica are lost at once, and only the replica comes back", 0, twoAtOnce},
-		mishap{"the primary and a replica are lost at once, and the replica comes back right away", 30 * time.Second, replicaBackRightAway},
-		mishap{"a replica is far behind with applying, and then the primary is killed", 3 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+		scenario{"a replica is lost, and a minute later the primary", 0, oneAfterTheOther},
+		scenario{"the primary and a replica are lost at once, and only the replica comes back", 0, twoAtOnce},
+		scenario{"the primary and a replica are lost at once, and the replica comes back right away", 30 * time.Second, replicaBackRightAway},
+		scenario{"a replica is far behind with applying, and then the primary is killed", 3 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			farBehind(t, c, a, aReplica(c))
 		}},
-		mishap{"both replicas are far behind with applying, and then the primary is killed", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+		scenario{"both replicas are far behind with applying, and then the primary is killed", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			farBehind(t, c, a, replicas(c)...)
 		}},
-		mishap{"the primary and a replica are lost with their volumes", 30 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+		scenario{"the primary and a replica are lost with their volumes", 30 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 			last := replicas(c)[0]
 			must(t, env.Destroy(t.Context(), c.Namespace, c.Status.HA.Primary, aReplica(c)))
 			replaced(t, c)
 			if now := read(t, c); now.Status.HA.Primary != last {
-				t.Errorf("%s leads, and only %s has what was acknowledged", now.Status.HA.Primary, last)
+				t.Errorf("%s is the primary, but only %s has the acknowledged writes", now.Status.HA.Primary, last)
 			}
 		}},
-		mishap{"both replicas are lost at once", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+		scenario{"both replicas are lost at once", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			withoutReplicas(t, c, a, absent(t, c, replicas(c)...))
 		}},
-		mishap{"both replicas are lost, one after the other", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+		scenario{"both replicas are lost, one after the other", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			first := absent(t, c, replicas(c)[0])
 			decided(t, c, planner.ReasonReplicaLost)
 			a.isServed(t)
 			second := absent(t, c, replicas(c)[1])
 			withoutReplicas(t, c, a, func() { first(); second() })
 		}},
-		mishap{"the primary and a replica are lost, and one may go on alone", 8 * time.Second, oneIsLeft},
-		mishap{"the mysqld of the primary and of a replica are killed, and one may go on alone", 3 * time.Second, oneIsLeftAtOnce},
+		scenario{"the primary and a replica are lost, with dataDurability Preferred", 8 * time.Second, oneIsLeft},
+		scenario{"the mysqld of the primary and of a replica are killed, with dataDurability Preferred", 3 * time.Second, oneIsLeftAtOnce},
 	)
 }
 
-// usesUpMemory: the kernel kills mysqld, or all of its container, and does so again with whoever leads next. Each time somebody leads soon, and a condition
-// says what to do.
+// usesUpMemory makes the kernel kill the current primary's mysqld or container for lack of memory, several times.
+// Writes must resume each time, and a condition must name the remedy.
 func usesUpMemory(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	const times = 4 // there are three instances: one of them is hit twice at least
+	const times = 4 // with three instances, one is killed at least twice
 	led := map[string]bool{}
 	for range times {
 		c = read(t, c)
@@ -101,24 +101,24 @@ func usesUpMemory(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 				values = append(values, fmt.Sprintf("@v%d = REPEAT('x', 60000000)", i))
 			}
 			if _, err := env.SQL(t.Context(), c.Namespace, primary, "SET "+strings.Join(values, ", ")); err == nil {
-				t.Error("mysqld may use 4 GB: the cluster is to be made with a limit")
+				t.Error("mysqld could allocate 4 GB: the cluster needs a memory limit")
 			}
 		})
 		a.isServed(t)
-		says(t, c, c.Status.HA.Primary, "ran out of memory")
-		ready(t, c, 4*time.Minute) // the kubelet may wait before it starts the container again
+		reportsMessage(t, c, c.Status.HA.Primary, "ran out of memory")
+		ready(t, c, 4*time.Minute) // the container may be in restart backoff
 	}
 	if len(led) == 1 {
-		t.Errorf("nobody else ever led: %v", led)
+		t.Errorf("the primary never changed: %v", led)
 	}
 	now := becomes(t, c, time.Minute, state{mysqlv1.ConditionDegraded, metav1.ConditionTrue, mysqlv1.ReasonOutOfMemory})
-	if told := meta.FindStatusCondition(now.Status.Conditions, string(mysqlv1.ConditionDegraded)).Message; !strings.Contains(told, "raise spec.resources.limits.memory") {
-		t.Errorf("nobody is told what to do: %s", told)
+	if reported := meta.FindStatusCondition(now.Status.Conditions, string(mysqlv1.ConditionDegraded)).Message; !strings.Contains(reported, "raise spec.resources.limits.memory") {
+		t.Errorf("the message names no remedy: %s", reported)
 	}
 }
 
-// oneAfterTheOther: the last of three has all that was acknowledged, and waits for a second copy. The first to come back lacks the minute in
-// which it was away, and that is enough.
+// oneAfterTheOther loses a replica and, a minute later, the primary. The last instance has every acknowledged write and
+// waits for a second copy. The returning replica is enough, although it is a minute behind.
 func oneAfterTheOther(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	first, last := aReplica(c), replicas(c)[0]
 	replicaBack := absent(t, c, first)
@@ -132,7 +132,7 @@ func oneAfterTheOther(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	primaryBack()
 }
 
-// twoAtOnce: nobody was told of anything, and the primary had no time to leave the replica out.
+// twoAtOnce kills the primary and a replica together, so that the replica is still in the in-sync set.
 func twoAtOnce(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	replicaBack, primaryBack := keepAway(t, c, aReplica(c)), keepAway(t, c, c.Status.HA.Primary)
 	kill(t, c, c.Status.HA.Primary, aReplica(c))
@@ -145,7 +145,7 @@ func twoAtOnce(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	primaryBack()
 }
 
-// replicaBackRightAway: the old primary is waited for only as long as nobody could open without it.
+// replicaBackRightAway verifies that the operator waits for the old primary only while no other instance could open.
 func replicaBackRightAway(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	replicaBack, primaryBack := keepAway(t, c, aReplica(c)), keepAway(t, c, c.Status.HA.Primary)
 	kill(t, c, c.Status.HA.Primary, aReplica(c))
@@ -155,13 +155,13 @@ func replicaBackRightAway(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	primaryBack()
 }
 
-// lastOneLeads: the last of three is elected, and accepts writes as soon as a replica is back.
+// lastOneLeads verifies that the last of three instances is elected, and accepts writes as soon as a replica returns.
 func lastOneLeads(t *testing.T, c *mysqlv1.MySQLCluster, a app, last string, replicaBack func()) {
 	t.Helper()
 	lost := time.Now()
-	eventually(t, 2*time.Minute, func() error { // for one of them the old primary is waited for: nobody could do better at once
+	eventually(t, 2*time.Minute, func() error { // the operator first waits a minute for the old primary
 		if now := read(t, c).Status.HA; now.Primary != last || now.Opened {
-			return fmt.Errorf("%s is to lead, closed until somebody else has a copy: %+v", last, now)
+			return fmt.Errorf("want %s as the primary, closed until a replica has a copy: %+v", last, now)
 		}
 		return nil
 	})
@@ -169,79 +169,79 @@ func lastOneLeads(t *testing.T, c *mysqlv1.MySQLCluster, a app, last string, rep
 	begin := time.Now()
 	replicaBack()
 	replaced(t, c)
-	a.isServed(t)                                                      // while the old primary is still away
-	took(t, "the cluster accepts writes again", begin, 30*time.Second) // the pod is made and started first
+	a.isServed(t)                                                      // while the old primary is still down
+	took(t, "the cluster accepts writes again", begin, 30*time.Second) // includes creating and starting the pod
 	if now := read(t, c); now.Status.HA.Primary != last || framework.Incarnation(now, c.Status.HA.Primary) != "" {
-		t.Errorf("%s leads, and %+v are in sync; want %s, without the old primary", now.Status.HA.Primary, now.Status.HA.InSync, last)
+		t.Errorf("%s is the primary, and %+v are in sync; want %s, without the old primary", now.Status.HA.Primary, now.Status.HA.InSync, last)
 	}
 }
 
-// farBehind: who has received everything and applied little of it would keep clients waiting for as long as that takes. Another replica leads
-// instead, or the old primary again: it has applied all, and is back in a moment.
+// farBehind verifies that a replica with a large apply backlog is not promoted, because clients would wait for it.
+// Another replica is promoted instead, or the old primary resumes after its restart.
 func farBehind(t *testing.T, c *mysqlv1.MySQLCluster, a app, behind ...string) {
 	var ends []func()
 	for _, name := range behind {
 		ends = append(ends, stopApplying(t, c, a, name))
 	}
-	// Ten seconds behind is too far for readers, and for a new primary.
+	// A lag of ten seconds disqualifies a replica for reads and for promotion.
 	readsThrough(t, c, slices.DeleteFunc(replicas(c), func(name string) bool { return slices.Contains(behind, name) })...)
 	comesBack(t, c, func(primary string) { signal(t, c, primary, "KILL") })
 	a.isServed(t)
 	if now := read(t, c); slices.Contains(behind, now.Status.HA.Primary) {
-		t.Errorf("%s leads, and cannot have applied everything", now.Status.HA.Primary)
+		t.Errorf("%s is the primary, and cannot have applied everything", now.Status.HA.Primary)
 	}
 	for _, end := range ends {
 		end()
 	}
 }
 
-// TestServersAreDisturbed: people and applications do to the servers what they should not.
+// Administrators and applications misuse the servers.
 func TestServersAreDisturbed(t *testing.T) {
 	survives(t, create(t, namespace(t), "three_instances"),
-		mishap{"somebody writes to a replica, and then the primary is killed", 8 * time.Second, errantReplica},
-		mishap{"somebody writes to a replica, and a person is to look", unnoticed, errantIsKept},
-		mishap{"semi-synchronous replication is switched off by hand", 0, disarmed},
-		mishap{"a replica is held up by one transaction", unnoticed, heldUp},
-		mishap{"an application uses up all connections", 0, crowded},
-		mishap{"the primary's storage engine says that it stands still", 10 * time.Second, standingEngine},
-		mishap{"a table is locked when the primary is to change", 6 * time.Second, lockedTable},
-		mishap{"a backup locks all tables when the primary is to change", 6 * time.Second, lockedTables},
-		mishap{"a transaction is open when the primary is to change", 6 * time.Second, openTransaction},
+		scenario{"a replica has an errant transaction, and then the primary is killed", 8 * time.Second, errantReplica},
+		scenario{"a replica has an errant transaction, with errantPolicy Manual", noGap, errantIsPreserved},
+		scenario{"semi-synchronous replication is disabled manually", 0, semiSyncDisabled},
+		scenario{"a replica is blocked by one transaction", noGap, applierBlocked},
+		scenario{"an application uses up all connections", 0, connectionsExhausted},
+		scenario{"the primary's storage engine reports a stall", 10 * time.Second, stalledEngine},
+		scenario{"a table is locked during a switchover", 6 * time.Second, lockedTable},
+		scenario{"a backup locks all tables during a switchover", 6 * time.Second, lockedTables},
+		scenario{"a transaction is open during a switchover", 6 * time.Second, openTransaction},
 	)
 }
 
-// errantReplica: what was written to a replica only is never served as the cluster's data. The replica gets a clone.
+// errantReplica verifies that a replica with an errant transaction is not promoted, and is re-cloned.
 func errantReplica(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	name := aReplica(c)
-	scribble(t, c, name)
+	writeErrant(t, c, name)
 	comesBack(t, c, func(primary string) { signal(t, c, primary, "KILL") })
 	if now := read(t, c); now.Status.HA.Primary == name {
-		t.Errorf("%s became primary, and has what nobody else has", name)
+		t.Errorf("%s became primary, although it has an errant transaction", name)
 	}
 	cloned(t, c, name)
-	if got := mustLocal(t, c.Namespace, name, scribbled); got != "" {
+	if got := mustLocal(t, c.Namespace, name, errantQuery); got != "" {
 		t.Errorf("%s still has the database %s", name, got)
 	}
 }
 
-// errantIsKept: with errantPolicy: Manual nobody touches what was written to a replica only, until a person has looked.
-func errantIsKept(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+// errantIsPreserved verifies that with errantPolicy Manual an errant replica keeps its data until the policy changes.
+func errantIsPreserved(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	name := aReplica(c)
 	replicates(t, c, `{"errantPolicy":"Manual"}`)
-	scribble(t, c, name)
+	writeErrant(t, c, name)
 	becomes(t, c, time.Minute, state{mysqlv1.ConditionProgressing, metav1.ConditionFalse, mysqlv1.Reason(planner.ReasonReplicaRefused)})
-	if got := mustLocal(t, c.Namespace, name, scribbled); got != "by_mistake" {
+	if got := mustLocal(t, c.Namespace, name, errantQuery); got != "by_mistake" {
 		t.Errorf("%s has the databases %q, want by_mistake", name, got)
 	}
 	replicates(t, c, `{"errantPolicy":"Reclone"}`)
 	cloned(t, c, name)
 }
 
-// scribbled finds what scribble wrote.
-const scribbled = "SHOW DATABASES LIKE 'by\\_mistake'"
+// errantQuery finds the database that writeErrant creates.
+const errantQuery = "SHOW DATABASES LIKE 'by\\_mistake'"
 
-// scribble writes to a replica only, and waits until that is noticed.
-func scribble(t *testing.T, c *mysqlv1.MySQLCluster, replica string) {
+// writeErrant writes directly to a replica, and waits until the operator has detected it.
+func writeErrant(t *testing.T, c *mysqlv1.MySQLCluster, replica string) {
 	t.Helper()
 	mustLocal(t, c.Namespace, replica, "SET GLOBAL super_read_only = 0; CREATE DATABASE by_mistake; SET GLOBAL super_read_only = 1")
 	begin := time.Now()
@@ -249,7 +249,7 @@ func scribble(t *testing.T, c *mysqlv1.MySQLCluster, replica string) {
 	took(t, "it was noticed", begin, 10*time.Second)
 }
 
-// cloned waits until an instance is in sync with other data than before.
+// cloned waits until an instance is in sync with a new incarnation.
 func cloned(t *testing.T, before *mysqlv1.MySQLCluster, instance string) {
 	t.Helper()
 	eventually(t, 3*time.Minute, func() error {
@@ -264,13 +264,14 @@ func cloned(t *testing.T, before *mysqlv1.MySQLCluster, instance string) {
 	})
 }
 
-// disarmed: without semi-synchronous replication a write would be acknowledged that nobody else has.
-func disarmed(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+// semiSyncDisabled verifies that semi-synchronous replication is re-enabled. Without it, a write could be acknowledged
+// before any replica has it.
+func semiSyncDisabled(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	for instance, side := range map[string]string{c.Status.HA.Primary: "source", aReplica(c): "replica"} {
 		mustLocal(t, c.Namespace, instance, "SET GLOBAL rpl_semi_sync_"+side+"_enabled = 0")
 		begin := time.Now()
 		eventually(t, time.Minute, func() error {
-			// The status of a replica is that of its connection: it stays ON.
+			// Read the variable, because the status of a replica describes its connection and stays ON.
 			got, err := env.SQL(t.Context(), c.Namespace, instance, "SELECT @@GLOBAL.rpl_semi_sync_"+side+"_enabled")
 			if err == nil && got != "1" {
 				err = fmt.Errorf("%s: %s", instance, got)
@@ -289,12 +290,13 @@ func disarmed(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 				return nil
 			}
 		}
-		return fmt.Errorf("nobody is told that writes may be on fewer instances: %+v", now.Status.Instances)
+		return fmt.Errorf("the status does not warn that writes may be on fewer instances: %+v", now.Status.Instances)
 	})
 }
 
-// heldUp: while a replica applies one transaction for long it serves no reads. It goes on acknowledging, so no write waits.
-func heldUp(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+// applierBlocked verifies that a replica with a blocked applier serves no reads. It still acknowledges, so writes do
+// not wait.
+func applierBlocked(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	all := replicas(c)
 	other, name := all[0], all[1]
 	end := stopApplying(t, c, a, name)
@@ -306,7 +308,7 @@ func heldUp(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	readsThrough(t, c, name, other)
 }
 
-// stopApplying keeps a replica from applying what is written, until that is ended.
+// stopApplying blocks a replica's applier until the returned function is called.
 func stopApplying(t *testing.T, c *mysqlv1.MySQLCluster, a app, replica string) (end func()) {
 	t.Helper()
 	database := a.write(t, "SELECT DATABASE()")
@@ -341,8 +343,9 @@ func sameNames(a, b []string) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
 
-// crowded: the operator has connections of its own, so that a full server is no dead one.
-func crowded(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+// connectionsExhausted verifies that a server without free connections is not considered dead. The manager has reserved
+// connections.
+func connectionsExhausted(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	p := c.Status.HA.Primary
 	before := mustLocal(t, c.Namespace, p, "SELECT @@max_connections")
 	used, err := strconv.Atoi(mustLocal(t, c.Namespace, p, "SELECT variable_value FROM performance_schema.global_status WHERE variable_name = 'Threads_connected'"))
@@ -350,7 +353,7 @@ func crowded(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	mustLocal(t, c.Namespace, p, fmt.Sprint("SET GLOBAL max_connections = ", used+8))
 	crowd := make(chan error, 1)
 	go func() {
-		// Longer than any threshold after which a primary is taken for dead.
+		// The sessions last longer than any failure detection timeout.
 		_, err := a.execute(t.Context(), "sh", "-c", `for i in $(seq 12); do MYSQL_PWD=$(cat /app/password) mysql --no-defaults \
 			-h "$0" -P $(cat /app/port) -u $(cat /app/username) -e 'SELECT SLEEP(15)' & done; wait`, naming.ServiceHost(a.Namespace, naming.ServiceRW(a.cluster)))
 		crowd <- err
@@ -363,29 +366,30 @@ func crowded(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	})
 	must(t, <-crowd)
 	if now := read(t, c); now.Status.HA.Revision != c.Status.HA.Revision {
-		t.Errorf("something was decided: %+v, before %+v", now.Status.HA, c.Status.HA)
+		t.Errorf("the operator stored a decision: %+v, before %+v", now.Status.HA, c.Status.HA)
 	}
 	mustLocal(t, c.Namespace, p, "SET GLOBAL max_connections = "+before)
 }
 
-// standingEngine: mysqld answers, and ends itself only after ten minutes of this.
-func standingEngine(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
-	begin, said := time.Now(), make(chan error, 1)
-	go func() { // it says so again and again, for longer than anybody waits
-		said <- env.LogStall(t.Context(), framework.Container{Namespace: c.Namespace, Pod: c.Status.HA.Primary, Name: naming.ContainerMySQL})
+// stalledEngine simulates an InnoDB stall, during which mysqld answers queries and aborts only after ten minutes.
+func stalledEngine(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+	begin, logged := time.Now(), make(chan error, 1)
+	go func() { // the warning is repeated for longer than any timeout
+		logged <- env.LogStall(t.Context(), framework.Container{Namespace: c.Namespace, Pod: c.Status.HA.Primary, Name: naming.ContainerMySQL})
 	}()
 	now := becomes(t, c, time.Minute, state{mysqlv1.ConditionDegraded, metav1.ConditionTrue, mysqlv1.ReasonInstanceHangs})
 	replaced(t, c)
-	took(t, "another one leads", begin, 70*time.Second) // mysqld says so after four minutes, and ends itself after ten
-	for _, told := range []string{fmt.Sprint(now.Status.Conditions), fmt.Sprint(read(t, c).Status.Decisions)} {
-		if !strings.Contains(told, "the storage engine waits") {
-			t.Errorf("nobody is told why: %s", told)
+	took(t, "the primary was replaced", begin, 70*time.Second) // mysqld warns after four minutes and aborts after ten
+	for _, reported := range []string{fmt.Sprint(now.Status.Conditions), fmt.Sprint(read(t, c).Status.Decisions)} {
+		if !strings.Contains(reported, "the storage engine waits") {
+			t.Errorf("the status does not name the cause: %s", reported)
 		}
 	}
-	must(t, <-said)
+	must(t, <-logged)
 }
 
-// lockedTable: a primary that cannot close goes on, and the change can be had once the lock is gone.
+// lockedTable verifies that a switchover is aborted if the primary cannot close, and succeeds after the lock is
+// released.
 func lockedTable(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	a.write(t, "CREATE TABLE other (id INT PRIMARY KEY)")
 	end := hold(t, c, c.Status.HA.Primary, func(statement string) error {
@@ -400,7 +404,7 @@ func lockedTable(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	replaced(t, c)
 }
 
-// lockedTables: whoever reads everything for hours, as mysqldump --lock-all-tables does, holds up no change of the primary.
+// lockedTables verifies that a global read lock, as taken by mysqldump --lock-all-tables, does not block a switchover.
 func lockedTables(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	hold(t, c, c.Status.HA.Primary, func(statement string) error {
 		_, err := env.SQL(t.Context(), c.Namespace, c.Status.HA.Primary, "FLUSH TABLES WITH READ LOCK; "+statement)
@@ -410,7 +414,7 @@ func lockedTables(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	replaced(t, c)
 }
 
-// openTransaction: nobody was told that it is committed, so it ends with its session.
+// openTransaction verifies that a switchover rolls back an uncommitted transaction.
 func openTransaction(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	database := a.write(t, "CREATE TABLE unfinished (id INT PRIMARY KEY); SELECT DATABASE()")
 	hold(t, c, c.Status.HA.Primary, func(statement string) error {
@@ -424,7 +428,8 @@ func openTransaction(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	}
 }
 
-// hold keeps a session open on an instance: run gets the statement that does not end. The function returned ends it.
+// hold keeps a session open on an instance by passing a long-running statement to run. The returned function kills the
+// session.
 func hold(t *testing.T, c *mysqlv1.MySQLCluster, instance string, run func(statement string) error) (end func()) {
 	t.Helper()
 	const forever = "SELECT SLEEP(3600)"
@@ -445,13 +450,13 @@ func hold(t *testing.T, c *mysqlv1.MySQLCluster, instance string, run func(state
 		return err
 	})
 	t.Cleanup(func() {
-		if t.Failed() { // it would last, and hold up the next one
+		if t.Failed() { // the session would otherwise block the next subtest
 			_, _ = env.SQL(context.WithoutCancel(t.Context()), c.Namespace, instance, "KILL "+id)
 		}
 	})
 	return func() {
 		select {
-		case <-ended: // with its server
+		case <-ended: // its server has already closed it
 		default:
 			mustLocal(t, c.Namespace, instance, "KILL "+id)
 			<-ended
@@ -466,7 +471,7 @@ func read(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	return now
 }
 
-// cordon keeps new pods off a node, until that is ended or the test is over.
+// cordon cordons a node until the returned function is called or the test ends.
 func cordon(t *testing.T, name string) (end func()) {
 	t.Helper()
 	ctx := context.WithoutCancel(t.Context())
@@ -480,7 +485,7 @@ func cordon(t *testing.T, name string) (end func()) {
 	return end
 }
 
-// absent kills instances, and keeps them away until that is ended.
+// absent kills instances and keeps them down until the returned function is called.
 func absent(t *testing.T, c *mysqlv1.MySQLCluster, instances ...string) (back func()) {
 	t.Helper()
 	back = keepAway(t, c, instances...)
@@ -488,7 +493,7 @@ func absent(t *testing.T, c *mysqlv1.MySQLCluster, instances ...string) (back fu
 	return back
 }
 
-// keepAway lets instances get no other pod until that is ended: their nodes take nothing new, and no other has their volumes.
+// keepAway prevents the pods of instances from being rescheduled, by cordoning the nodes that hold their volumes.
 func keepAway(t *testing.T, c *mysqlv1.MySQLCluster, instances ...string) (back func()) {
 	t.Helper()
 	var uncordon []func()

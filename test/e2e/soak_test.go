@@ -30,17 +30,17 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// blow is one way to hit a random instance.
-type blow struct {
+// disruption is a fault that is applied to a random instance.
+type disruption struct {
 	name   string
 	weight int
-	// restarts tells that the instance is another one afterwards, and kill that it had no chance to say goodbye.
+	// restarts is true if the instance restarts, and kill is true if it has no chance to shut down cleanly.
 	restarts, kill bool
-	strike         func(context.Context, *mysqlv1.MySQLCluster, string) error
+	inject         func(context.Context, *mysqlv1.MySQLCluster, string) error
 }
 
-func blows() []blow {
-	return []blow{
+func disruptions() []disruption {
+	return []disruption{
 		{"mysqld killed", 6, true, true, killServer},
 		{"pod killed", 2, true, true, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
 			return env.KillPods(ctx, c.Namespace, instance)
@@ -62,7 +62,7 @@ func blows() []blow {
 			}
 			return killServer(ctx, c, instance)
 		}},
-		{"asked to be primary", 1, false, false, env.Promote},
+		{"promotion requested", 1, false, false, env.Promote},
 	}
 }
 
@@ -70,63 +70,65 @@ func killServer(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) e
 	return env.SignalMysqld(ctx, framework.Container{Namespace: c.Namespace, Pod: instance, Name: naming.ContainerMySQL}, "KILL")
 }
 
-// think is how long a client waits after each write. Without a pause four of them take every CPU of a small machine: replicas fall behind
-// with applying, and a primary is waited for instead of replaced.
-const think = "20ms"
+// thinkTime is the pause after each write. Without it, four clients use every CPU of a small machine, so that replicas
+// lag and the operator waits for the primary instead of replacing it.
+const thinkTime = "20ms"
 
-// TestSoak hits one instance after the other at random until KILLS were killed, each as soon as the cluster is whole again. What is done
-// between with grace does not count. Nothing that was acknowledged may be missing at the end. Ctrl-C ends it early, and leaves nothing behind.
+// TestSoak disrupts random instances, each time after the cluster has fully recovered, until KILLS instances were
+// killed. Graceful disruptions are not counted. No acknowledged write may be missing at the end. Ctrl-C stops the test
+// early and cleans up.
 func TestSoak(t *testing.T) {
 	kills, err := strconv.Atoi(cmp.Or(os.Getenv("KILLS"), "5"))
 	must(t, err)
 	interrupted := make(chan os.Signal, 1)
 	interrupts.Notify(interrupted, os.Interrupt, syscall.SIGTERM)
-	t.Cleanup(func() { interrupts.Stop(interrupted) }) // after the namespace is gone
+	t.Cleanup(func() { interrupts.Stop(interrupted) }) // runs after the namespace is deleted
 	c := create(t, namespace(t), "three_instances")
 	ready(t, c, 4*time.Minute)
 	must(t, env.LetCreateUsers(t.Context(), c))
-	calm := create(t, c.Namespace, "one_instance")
-	ready(t, calm, 3*time.Minute)
-	undisturbed, err := env.Control(t.Context(), calm, "")
+	baseline := create(t, c.Namespace, "one_instance")
+	ready(t, baseline, 3*time.Minute)
+	undisturbed, err := env.Control(t.Context(), baseline, "")
 	must(t, err)
 	s := soak{c: c, interrupted: interrupted, random: rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), 0))}
-	s.control, err = undisturbed.Load(t.Context(), think)
+	s.control, err = undisturbed.Load(t.Context(), thinkTime)
 	must(t, err)
 	var got ledger.Report
-	control := judged(t, s.control, func(*framework.Load) {
+	control := verifyLoad(t, s.control, func(*framework.Load) {
 		got = application(t, c).report(t, func(load *framework.Load) {
 			s.load = load
 			s.run(t, kills)
 			ready(t, c, 4*time.Minute)
-		}, "-pause", think)
+		}, "-pause", thinkTime)
 	})
 	equalSets(t, c)
 	killed, primaries := s.kills()
-	t.Logf("%d were killed, %d of them while they were the primary\n%s\nthe longest, and what was decided:\n%s", killed, primaries,
+	t.Logf("%d were killed, %d of them while they were the primary\n%s\nthe longest gaps and their decisions:\n%s", killed, primaries,
 		distribution(s.done, got.GapsAfterMarks, control.GapsAfterMarks), longest(s.done, got.GapsAfterMarks))
 }
 
-// soak is a cluster that is hit again and again.
+// soak holds the state of a soak test.
 type soak struct {
 	c           *mysqlv1.MySQLCluster
 	load        *framework.Load
-	control     *framework.Load // of a cluster that is left alone
+	control     *framework.Load // on a cluster that is not disrupted
 	random      *rand.Rand
 	interrupted <-chan os.Signal
-	done        []survived
+	done        []completedDisruption
 }
 
-// survived is a blow after which the cluster was whole again.
-type survived struct {
-	blow
-	role   string // of who was hit
+// completedDisruption is a disruption from which the cluster has recovered.
+type completedDisruption struct {
+	disruption
+	role   string // of the victim
 	victim string
 	at     time.Time
-	// story is what was decided until the cluster was whole again. A pause of eleven seconds could never be explained: the logs went with the pods.
-	story []mysqlv1.DecisionStatus
+	// decisions were made during the recovery. They are kept to explain long write gaps, because the logs are deleted
+	// with the pods.
+	decisions []mysqlv1.DecisionStatus
 }
 
-func (s survived) String() string { return s.role + " " + s.name }
+func (s completedDisruption) String() string { return s.role + " " + s.name }
 
 // kills returns how many were killed, and how many of them were the primary.
 func (s *soak) kills() (all, primaries int) {
@@ -141,7 +143,7 @@ func (s *soak) kills() (all, primaries int) {
 	return all, primaries
 }
 
-// run hits it until enough were killed, or somebody interrupts.
+// run disrupts the cluster until enough instances were killed or the test is interrupted.
 func (s *soak) run(t *testing.T, kills int) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
@@ -165,7 +167,7 @@ func (s *soak) run(t *testing.T, kills int) {
 	}
 }
 
-// hit hits a random instance in a random way, and waits until the cluster is whole again.
+// hit applies a random disruption to a random instance, and waits until the cluster has fully recovered.
 func (s *soak) hit(ctx context.Context) error {
 	b, victim := s.choose(), naming.Instance(s.c.Name, s.random.IntN(int(*s.c.Spec.Replicas)))
 	c, err := env.Read(ctx, s.c)
@@ -173,30 +175,31 @@ func (s *soak) hit(ctx context.Context) error {
 		return err
 	}
 	var before string
-	err = framework.Poll(ctx, time.Minute, func() (err error) { // the status may not tell yet that it is ending
-		before, err = lifeOf(ctx, c, victim)
+	// The instance may be restarting before the status shows it.
+	err = framework.Poll(ctx, time.Minute, func() (err error) {
+		before, err = processIdentityOf(ctx, c, victim)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	what := survived{blow: b, role: naming.RoleReplica, victim: victim, at: time.Now()}
+	what := completedDisruption{disruption: b, role: naming.RoleReplica, victim: victim, at: time.Now()}
 	if c.Status.HA.Primary == victim {
 		what.role = naming.RolePrimary
 	}
-	if err := errors.Join(s.load.Mark(ctx), s.control.Mark(ctx), b.strike(ctx, c, victim)); err != nil {
+	if err := errors.Join(s.load.Mark(ctx), s.control.Mark(ctx), b.inject(ctx, c, victim)); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
 	if b.restarts {
 		err = framework.Poll(ctx, 4*time.Minute, func() error {
-			if err := s.whole(ctx); err != nil {
-				return err // to ask an instance again and again takes the CPU that it needs to come back
+			if err := s.healthy(ctx); err != nil {
+				return err // polling the instance would take CPU from its recovery
 			}
 			return restarted(ctx, c, victim, before)
 		})
 	}
-	if err == nil { // it may have been whole only because nobody had noticed yet
-		err = framework.Poll(ctx, 4*time.Minute, func() error { return s.whole(ctx) })
+	if err == nil { // the earlier check may have passed before the disruption was detected
+		err = framework.Poll(ctx, 4*time.Minute, func() error { return s.healthy(ctx) })
 	}
 	if err == nil {
 		err = s.load.Flows(ctx)
@@ -207,48 +210,48 @@ func (s *soak) hit(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%s (%s): %w", what, victim, err)
 	}
-	what.story = slices.DeleteFunc(c.Status.Decisions, func(d mysqlv1.DecisionStatus) bool { return d.Time.Time.Before(what.at) })
+	what.decisions = slices.DeleteFunc(c.Status.Decisions, func(d mysqlv1.DecisionStatus) bool { return d.Time.Time.Before(what.at) })
 	s.done = append(s.done, what)
 	return nil
 }
 
-func (s *soak) whole(ctx context.Context) error {
+func (s *soak) healthy(ctx context.Context) error {
 	now, err := env.Read(ctx, s.c)
 	if err != nil {
 		return err
 	}
-	return framework.Whole(now)
+	return framework.Healthy(now)
 }
 
-// choose returns a random way; those of more weight come more often.
-func (s *soak) choose() blow {
-	var all []blow
-	for _, b := range blows() {
-		all = append(all, slices.Repeat([]blow{b}, b.weight)...)
+// choose returns a random disruption, in proportion to the weights.
+func (s *soak) choose() disruption {
+	var all []disruption
+	for _, b := range disruptions() {
+		all = append(all, slices.Repeat([]disruption{b}, b.weight)...)
 	}
 	return all[s.random.IntN(len(all))]
 }
 
-// distribution is a table of the gaps, in milliseconds, by what had happened. Beside them are those of the client that nobody disturbed in the
-// same time: so much of a gap is the machine's.
-func distribution(done []survived, gaps, calm []int64) string {
-	by, calmBy := map[string][]int64{}, map[string][]int64{}
+// distribution returns a table of the write gaps by disruption, next to those of the control client, which are caused
+// by the test machine.
+func distribution(done []completedDisruption, gaps, baseline []int64) string {
+	by, baselineBy := map[string][]int64{}, map[string][]int64{}
 	for n, what := range done {
 		name := what.String()
-		by[name], calmBy[name] = append(by[name], gaps[n]), append(calmBy[name], calm[n])
+		by[name], baselineBy[name] = append(by[name], gaps[n]), append(baselineBy[name], baseline[n])
 	}
 	at := func(gaps []int64, p int) float64 { return float64(ledger.Percentile(gaps, p)) / 1000 }
 	out := "\n| what | times | write gap p50 | p95 | max | undisturbed client p50 | max |\n|" + strings.Repeat("---|", 7) + "\n"
 	for _, what := range slices.Sorted(maps.Keys(by)) {
-		all, undisturbed := by[what], calmBy[what]
+		all, undisturbed := by[what], baselineBy[what]
 		out += fmt.Sprintf("| %s | %d | %.2f s | %.2f s | %.2f s | %.2f s | %.2f s |\n",
 			what, len(all), at(all, 50), at(all, 95), at(all, 100), at(undisturbed, 50), at(undisturbed, 100))
 	}
 	return out
 }
 
-// longest tells when the ten longest gaps began, who had been hit, and what was decided then.
-func longest(done []survived, gaps []int64) string {
+// longest describes the ten longest write gaps, with their start time, victim and decisions.
+func longest(done []completedDisruption, gaps []int64) string {
 	order := make([]int, len(done))
 	for n := range order {
 		order[n] = n
@@ -257,7 +260,7 @@ func longest(done []survived, gaps []int64) string {
 	var out strings.Builder
 	for _, n := range order[:min(len(order), 10)] {
 		fmt.Fprintf(&out, "%s %s (%s): %.2f s\n", done[n].at.UTC().Format(time.TimeOnly), done[n], done[n].victim, float64(gaps[n])/1000)
-		for _, d := range done[n].story {
+		for _, d := range done[n].decisions {
 			fmt.Fprintf(&out, "    %s %s: %s\n", d.Time.UTC().Format("15:04:05.000"), d.Reason, strings.Join(d.Because, "; "))
 		}
 	}

@@ -12,8 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Application returns the pod of an application. It knows a cluster by nothing but a Secret like <cluster>-app, mounted at
-// /app, and by its Services.
+// Application returns a client pod that has only a Secret such as <cluster>-app, mounted at /app.
 func (k *Kubernetes) Application(namespace, name, secret string) *corev1.Pod {
 	no, yes, uid := false, true, int64(1234)
 	return &corev1.Pod{

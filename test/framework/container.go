@@ -14,10 +14,10 @@ import (
 	"k8s.io/client-go/tools/remotecommand"
 )
 
-// Container is one of a pod.
+// Container identifies a container of a pod.
 type Container struct{ Namespace, Pod, Name string }
 
-// Execute runs a command in a container and returns its standard output. Without a standard input it gets none.
+// Execute runs a command in a container and returns its standard output. stdin may be nil.
 func (k *Kubernetes) Execute(ctx context.Context, c Container, stdin io.Reader, command ...string) (string, error) {
 	request := k.Core.CoreV1().RESTClient().Post().Resource("pods").Namespace(c.Namespace).Name(c.Pod).SubResource("exec").
 		VersionedParams(&corev1.PodExecOptions{Container: c.Name, Command: command, Stdin: stdin != nil, Stdout: true, Stderr: true}, clientgoscheme.ParameterCodec)

@@ -9,24 +9,25 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// Control is a client of a cluster that nothing happens to. For as long as it cannot write, the machine is what stalls: that much of another
-// client's pause is no cost of a fault.
+// Control is a client of a cluster in which no fault is injected. Its write gaps are caused by the test machine, so
+// they show how much of another client's gap is not caused by the fault.
 type Control struct {
-	k      *Kubernetes
-	client Container
-	calm   *mysqlv1.MySQLCluster
+	k       *Kubernetes
+	client  Container
+	cluster *mysqlv1.MySQLCluster
 }
 
-// Control starts the client, on a node when one is named. The cluster has one instance, so that a write waits for nobody else.
-func (k *Kubernetes) Control(ctx context.Context, calm *mysqlv1.MySQLCluster, node string) (Control, error) {
-	pod := k.Application(calm.Namespace, "control", naming.SecretApp(calm.Name))
+// Control starts the client, on the given node if it is not empty. The cluster must have one instance, so that commits
+// do not wait for replicas.
+func (k *Kubernetes) Control(ctx context.Context, cluster *mysqlv1.MySQLCluster, node string) (Control, error) {
+	pod := k.Application(cluster.Namespace, "control", naming.SecretApp(cluster.Name))
 	pod.Spec.NodeName = node
 	client, err := k.Run(ctx, pod)
-	return Control{k, client, calm}, err
+	return Control{k, client, cluster}, err
 }
 
-// Load lets it commit one row after the other, with a pause after each (like 20ms).
+// Load commits one row at a time, with a pause (such as 20ms) after each.
 func (c Control) Load(ctx context.Context, pause string) (*Load, error) {
-	host := naming.ServiceHost(c.calm.Namespace, naming.ServiceRW(c.calm.Name))
+	host := naming.ServiceHost(c.cluster.Namespace, naming.ServiceRW(c.cluster.Name))
 	return c.k.Load(ctx, c.client, "-host", host, "-writers", "1", "-rows-only", "-pause", pause)
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package framework is what end-to-end tests and benchmarks share: the way to a real Kubernetes with the operator on it, into
-// its pods, an application that writes, and the accidents that happen to a MySQLCluster.
+// Package framework is shared by the end-to-end tests and benchmarks. It connects to a Kubernetes cluster that runs the
+// operator, executes commands in pods, generates write load, starts an S3 server and injects faults.
 package framework

@@ -20,41 +20,42 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// SignalMysqld sends a signal (KILL, STOP, CONT) to the mysqld in a container, and to nothing else there.
+// SignalMysqld sends a signal (KILL, STOP, CONT) to the mysqld process in a container.
 func (k *Kubernetes) SignalMysqld(ctx context.Context, c Container, signal string) error {
 	return k.toMysqld(ctx, c, "kill -$0 ${p#/proc/}", signal)
 }
 
-// toMysqld runs a shell command for the mysqld in a container: $p is its folder in /proc, and $0 the argument.
+// toMysqld runs a shell command for the mysqld in a container: $p is its directory in /proc, and $0 is the argument.
 func (k *Kubernetes) toMysqld(ctx context.Context, c Container, command, argument string) error {
 	_, err := k.Execute(ctx, c, nil, "sh", "-c",
 		`for p in /proc/[0-9]*; do [ "$(cat $p/comm 2>/dev/null)" = mysqld ] && { `+command+`; }; done; true`, argument)
 	return err
 }
 
-// LogStall lets the mysqld in a container log for 40 s that a thread of its storage engine waits for a semaphore, as if it had done so itself:
-// the other end of the pipe is its manager's. Nothing at hand makes one wait for the four minutes after which mysqld says so, and answer meanwhile.
+// LogStall simulates an InnoDB stall: for 40 s it writes the long semaphore wait warning to the stderr of mysqld, which
+// the instance manager reads. A real warning needs a four-minute wait during which mysqld still answers, and the tests
+// cannot cause that.
 func (k *Kubernetes) LogStall(ctx context.Context, c Container) error {
 	const line = "2026-12-17T09:00:00.000000Z 0 [Warning] [MY-012985] [InnoDB] A long semaphore wait:"
 	return k.toMysqld(ctx, c, `for second in 0 10 20 30 40; do echo "$0" > $p/fd/2; sleep 10; done`, line)
 }
 
-// KillContainer ends the manager of an instance and its mysqld in one moment, as the kernel does with a container that has no memory
-// left. Nobody in a container can kill its first process. But that is written in Go, so that SIGQUIT ends it before it can do anything, and
-// the kernel kills all others with it.
+// KillContainer kills an instance's manager and mysqld at the same time, as an out-of-memory kill does. PID 1 cannot be
+// sent SIGKILL from inside its container, but SIGQUIT makes a Go program exit immediately, and the kernel then kills
+// the other processes.
 func (k *Kubernetes) KillContainer(ctx context.Context, c Container) error {
 	const dying = "dying"
 	out, err := k.Execute(ctx, c, nil, "sh", "-c", "echo "+dying+"; kill -QUIT 1; sleep 60")
 	switch {
 	case err == nil:
 		return fmt.Errorf("%s of %s outlives its first process", c.Name, c.Pod)
-	case strings.TrimSpace(out) == dying: // the command has died with the container
+	case strings.TrimSpace(out) == dying: // the command was killed with the container
 		return nil
 	}
 	return err
 }
 
-// KillInstances ends the containers of instances side by side, so that none of them can do anything for the others.
+// KillInstances kills the containers of instances concurrently, so that none can react to the loss of another.
 func (k *Kubernetes) KillInstances(ctx context.Context, namespace string, instances ...string) error {
 	var all errgroup.Group
 	for _, instance := range instances {
@@ -63,7 +64,8 @@ func (k *Kubernetes) KillInstances(ctx context.Context, namespace string, instan
 	return all.Wait()
 }
 
-// DeleteByForce deletes pods without grace. That kills nobody at once: the kubelet sends SIGTERM and waits for two seconds, in which a primary hands over.
+// DeleteByForce deletes pods with a grace period of zero. The kubelet still sends SIGTERM and waits two seconds, which
+// is enough for a switchover.
 func (k *Kubernetes) DeleteByForce(ctx context.Context, namespace string, pods ...string) error {
 	for _, name := range pods {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
@@ -74,7 +76,7 @@ func (k *Kubernetes) DeleteByForce(ctx context.Context, namespace string, pods .
 	return nil
 }
 
-// KillPods ends instances without a word to them, and takes their pods away.
+// KillPods kills instances without a clean shutdown and deletes their pods.
 func (k *Kubernetes) KillPods(ctx context.Context, namespace string, instances ...string) error {
 	if err := k.KillInstances(ctx, namespace, instances...); err != nil {
 		return err
@@ -82,9 +84,9 @@ func (k *Kubernetes) KillPods(ctx context.Context, namespace string, instances .
 	return k.DeleteByForce(ctx, namespace, instances...)
 }
 
-// machines does something to the machines of this Kubernetes: with the command that a variable names, for only its owner knows
-// how. does says what the command is expected to do.
-func machines(ctx context.Context, variable, does string, arguments ...string) error {
+// injectFault runs the command in an environment variable, because how to inject a fault depends on the cluster under
+// test. does describes the expected command for the error message.
+func injectFault(ctx context.Context, variable, does string, arguments ...string) error {
 	command := strings.Fields(os.Getenv(variable))
 	if len(command) == 0 {
 		return fmt.Errorf("set %s to a command that %s", variable, does)
@@ -96,26 +98,27 @@ func machines(ctx context.Context, variable, does string, arguments ...string) e
 	return nil
 }
 
-// Partition cuts a node off the network: off everybody, or as more arguments of the command say (--from ADDRESS,…,
-// --direction in, --loss PERCENT). The function returned heals it.
+// Partition isolates a node from the network: completely, or as further arguments specify (--from ADDRESS,…,
+// --direction in, --loss PERCENT). The returned function heals the partition.
 func Partition(ctx context.Context, node string, how ...string) (heal func() error, err error) {
 	run := func(more ...string) error {
-		return machines(ctx, "E2E_PARTITION", "cuts a node off the network with --node NAME, and heals it with --node NAME --heal",
+		return injectFault(ctx, "E2E_PARTITION", "partitions a node with --node NAME, and heals it with --node NAME --heal",
 			append([]string{"--node", node}, more...)...)
 	}
 	return func() error { return run("--heal") }, run(how...)
 }
 
-// Latency makes every packet from and to a node late by so much. The function returned heals it.
+// Latency delays every packet from and to a node. The returned function removes the delay.
 func Latency(ctx context.Context, node string, delay time.Duration) (heal func() error, err error) {
 	run := func(more ...string) error {
-		return machines(ctx, "E2E_LATENCY", "makes packets of a node late with --node NAME --delay TIME, and heals it with --node NAME --heal",
+		return injectFault(ctx, "E2E_LATENCY", "delays the packets of a node with --node NAME --delay TIME, and heals it with --node NAME --heal",
 			append([]string{"--node", node}, more...)...)
 	}
 	return func() error { return run("--heal") }, run("--delay", delay.String())
 }
 
-// Drain cordons a node and evicts its pods that a label selector selects, as a person does with kubectl. The function returned lets pods onto it again.
+// Drain cordons a node and evicts the pods that match a label selector, using kubectl. The returned function uncordons
+// the node.
 func Drain(ctx context.Context, node, selector string) (uncordon func() error, err error) {
 	kubectl := func(ctx context.Context, arguments ...string) error {
 		out, err := exec.CommandContext(ctx, "kubectl", append(arguments, "--kubeconfig", os.Getenv("E2E_KUBECONFIG"))...).CombinedOutput()
@@ -127,24 +130,24 @@ func Drain(ctx context.Context, node, selector string) (uncordon func() error, e
 	uncordon = func() error { return kubectl(context.WithoutCancel(ctx), "uncordon", node) }
 	err = kubectl(ctx, "drain", node, "--ignore-daemonsets", "--delete-emptydir-data", "--pod-selector", selector, "--timeout", "3m")
 	if err != nil {
-		err = errors.Join(err, uncordon()) // nobody does it after an error
+		err = errors.Join(err, uncordon()) // the caller does not uncordon after an error
 	}
 	return uncordon, err
 }
 
-// PowerOff takes the power from a node. The function returned gives it back.
+// PowerOff cuts the power of a node. The returned function restores it.
 func PowerOff(ctx context.Context, node string) (revive func() error, err error) {
 	run := func(more ...string) error {
-		return machines(ctx, "E2E_POWER_OFF", "takes the power from a node with --node NAME, and gives it back with --node NAME --revive",
+		return injectFault(ctx, "E2E_POWER_OFF", "powers a node off with --node NAME, and on with --node NAME --revive",
 			append([]string{"--node", node}, more...)...)
 	}
 	return func() error { return run("--revive") }, run()
 }
 
-// StopAPI stops the API server. The function returned starts it.
+// StopAPI stops the API server. The returned function starts it.
 func StopAPI(ctx context.Context) (start func() error, err error) {
 	run := func(more ...string) error {
-		return machines(ctx, "E2E_STOP_API", "stops the API server, and starts it again with --start", more...)
+		return injectFault(ctx, "E2E_STOP_API", "stops the API server, and starts it again with --start", more...)
 	}
 	return func() error { return run("--start") }, run()
 }
@@ -158,7 +161,7 @@ func (k *Kubernetes) Node(ctx context.Context, namespace, pod string) (string, e
 	return p.Spec.NodeName, nil
 }
 
-// Leader returns who holds the operator's Lease: the name of its pod, "_" and an id. It is empty while nobody does.
+// Leader returns the holder of the operator's Lease (pod name, "_" and an ID), or "" if there is none.
 func (k *Kubernetes) Leader(ctx context.Context) (string, error) {
 	lease := &coordinationv1.Lease{}
 	if err := k.Get(ctx, client.ObjectKey{Namespace: naming.OperatorNamespace, Name: "mysql-operator.keelson.dev"}, lease); err != nil {

@@ -26,32 +26,32 @@ import (
 // Kubernetes is the cluster under test, with the operator installed.
 type Kubernetes struct {
 	client.Client
-	// Core is for what Client cannot do: logs and commands in containers.
+	// Core is used for pod logs and exec, which Client does not support.
 	Core kubernetes.Interface
 	// Version is the MySQL version under test.
 	Version string
-	// StorageClass is one that enforces sizes and grows; empty is the default one.
+	// StorageClass enforces sizes and allows expansion. Empty means the default StorageClass.
 	StorageClass string
 
 	config *rest.Config
-	load   func() ([]byte, error) // the program test/load, built once
+	load   func() ([]byte, error) // returns the test/load binary, built once
 }
 
 // Connect reads E2E_KUBECONFIG, E2E_MYSQL_VERSION and E2E_STORAGE_CLASS.
 func Connect() (*Kubernetes, error) {
 	path, version := os.Getenv("E2E_KUBECONFIG"), os.Getenv("E2E_MYSQL_VERSION")
 	if path == "" || version == "" {
-		return nil, errors.New("set E2E_KUBECONFIG (a kubeconfig) and E2E_MYSQL_VERSION (for example 9.7.4), or run make e2e-core or make bench-bootstrap, which do")
+		return nil, errors.New("set E2E_KUBECONFIG (a kubeconfig) and E2E_MYSQL_VERSION (for example 9.7.4), or run make e2e-core or make bench-bootstrap, which set them")
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", path)
 	if err != nil {
 		return nil, fmt.Errorf("read kubeconfig: %w", err)
 	}
 	config.QPS, config.Burst = 50, 100
-	config.WarningHandler = rest.NoWarnings{} // those of admission are for people
+	config.WarningHandler = rest.NoWarnings{} // admission warnings would clutter the test output
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), mysqlv1.AddToScheme(scheme), mysqlv1alpha1.AddToScheme(scheme)); err != nil {
-		return nil, fmt.Errorf("make scheme: %w", err)
+		return nil, fmt.Errorf("build scheme: %w", err)
 	}
 	k := &Kubernetes{Version: version, StorageClass: os.Getenv("E2E_STORAGE_CLASS"), config: config, load: sync.OnceValues(buildLoad)}
 	if k.Client, err = client.New(config, client.Options{Scheme: scheme}); err != nil {
@@ -66,8 +66,8 @@ func Connect() (*Kubernetes, error) {
 // Image is the MySQL image under test.
 func (k *Kubernetes) Image() string { return "docker.io/library/mysql:" + k.Version }
 
-// DeleteNamespace deletes the clusters first, so that their finalizers are shown to work, then the rest. While pods
-// are left, Kubernetes looks at a namespace again only after half of their grace period.
+// DeleteNamespace deletes the MySQLClusters first, which exercises their finalizers, then the pods, then the namespace.
+// While pods remain, Kubernetes rechecks a terminating namespace only after half of their grace period.
 func (k *Kubernetes) DeleteNamespace(ctx context.Context, ns *corev1.Namespace) error {
 	err := k.DeleteAllOf(ctx, &mysqlv1.MySQLCluster{}, client.InNamespace(ns.Name))
 	if err == nil {
@@ -98,7 +98,7 @@ func (k *Kubernetes) DeleteNamespace(ctx context.Context, ns *corev1.Namespace) 
 	})
 }
 
-// Poll asks until there is no error, at most for the time given; it returns the last error.
+// Poll calls ask until it returns nil or atMost has elapsed, and returns the last error.
 func Poll(ctx context.Context, atMost time.Duration, ask func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, atMost)
 	defer cancel()

@@ -23,14 +23,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// buildLoad builds test/load for the pods' machine.
+// buildLoad builds a static test/load binary.
 func buildLoad() ([]byte, error) {
-	folder, err := os.MkdirTemp("", "load")
+	dir, err := os.MkdirTemp("", "load")
 	if err != nil {
 		return nil, fmt.Errorf("build test/load: %w", err)
 	}
-	defer func() { _ = os.RemoveAll(folder) }()
-	binary := filepath.Join(folder, "load")
+	defer func() { _ = os.RemoveAll(dir) }()
+	binary := filepath.Join(dir, "load")
 	build := exec.CommandContext(context.Background(), "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", binary, "github.com/keelson-dev/mysql-operator/test/load")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
@@ -39,63 +39,64 @@ func buildLoad() ([]byte, error) {
 	return os.ReadFile(binary)
 }
 
-// shell runs a command somewhere and returns its standard output.
+// shell runs a command in a container or on this machine and returns its standard output.
 type shell func(ctx context.Context, stdin io.Reader, command ...string) (string, error)
 
-// Load is test/load at work in the pod of an application, or here. It goes on when the way to it is lost, as while no API server runs.
+// Load is a running test/load process, in an application pod or on this machine. It keeps running if the connection to
+// it is lost, for example while the API server is down.
 type Load struct {
 	run   shell
-	until string // the file that ends it; what it says is in others beside it
+	until string // creating this file stops it; its output files have this prefix
 }
 
 const (
 	begin = `{ "$@" >"$0.out" 2>"$0.err"; echo $? >"$0.new"; mv "$0.new" "$0.ended"; } </dev/null >/dev/null 2>&1 &`
 	flows = `for n in $(seq 600); do
-		[ ! -e "$0.ended" ] || { echo "the load has ended: $(cat "$0.err")" >&2; exit 1; }
+		[ ! -e "$0.ended" ] || { echo "the load has exited: $(cat "$0.err")" >&2; exit 1; }
 		read -r now < "$0.acknowledged"
 		[ "${now:-0}" -lt $((${before:=${now:-0}} + 20)) ] || exit 0
 		sleep 0.1
-	done; echo "$now writes are acknowledged, $before were a minute before" >&2; exit 1`
+	done; echo "$now writes are acknowledged, compared with $before a minute ago" >&2; exit 1`
 	end = `until [ -e "$0.ended" ]; do sleep 0.2; done; cat "$0.out"; cat "$0.err" >&2; exit "$(cat "$0.ended")"`
 )
 
-// Load lets test/load write from a container until its report is asked for. The arguments say how; -host must be among them.
+// Load starts test/load in a container. It writes until Report is called. The arguments must include -host.
 func (k *Kubernetes) Load(ctx context.Context, c Container, arguments ...string) (*Load, error) {
 	return k.loadThrough(ctx, "/tmp", func(ctx context.Context, stdin io.Reader, command ...string) (string, error) {
 		return k.Execute(ctx, c, stdin, command...)
 	}, arguments...)
 }
 
-func (k *Kubernetes) loadThrough(ctx context.Context, folder string, run shell, arguments ...string) (*Load, error) {
+func (k *Kubernetes) loadThrough(ctx context.Context, dir string, run shell, arguments ...string) (*Load, error) {
 	binary, err := k.load()
 	if err != nil {
 		return nil, err
 	}
-	program := filepath.Join(folder, "load")
+	program := filepath.Join(dir, "load")
 	if _, err = run(ctx, bytes.NewReader(binary), "sh", "-c", `cat > "$0.new" && chmod +x "$0.new" && mv "$0.new" "$0"`, program); err != nil {
 		return nil, err
 	}
-	l := &Load{run, filepath.Join(folder, fmt.Sprintf("stop-%d", time.Now().UnixNano()))}
+	l := &Load{run, filepath.Join(dir, fmt.Sprintf("stop-%d", time.Now().UnixNano()))}
 	_, err = run(ctx, nil, append([]string{"sh", "-c", begin, l.until, program, "-until", l.until}, arguments...)...)
 	return l, err
 }
 
-// LoadFromHere lets test/load write to a cluster from this machine, for what takes every pod that could. The addresses of Services must
-// lead somewhere here, as they do beside the development cluster. Its files go to the folder. It ends by itself after a while, for a test that
-// is killed cannot end it.
-func (k *Kubernetes) LoadFromHere(ctx context.Context, c *mysqlv1.MySQLCluster, folder string) (*Load, error) {
+// LoadFromHere starts test/load on this machine, for faults that affect every pod. Service addresses must be routable
+// from this machine, as they are with the development cluster. The files are written to dir. The load stops after 20
+// minutes, because a test that is killed cannot stop it.
+func (k *Kubernetes) LoadFromHere(ctx context.Context, c *mysqlv1.MySQLCluster, dir string) (*Load, error) {
 	secret, service := &corev1.Secret{}, &corev1.Service{}
 	err := errors.Join(k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: naming.SecretApp(c.Name)}, secret),
 		k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: naming.ServiceRW(c.Name)}, service))
 	if err != nil {
-		return nil, fmt.Errorf("find the way to %s: %w", c.Name, err)
+		return nil, fmt.Errorf("read Secret and Service of %s: %w", c.Name, err)
 	}
 	for key, value := range secret.Data {
-		if err := os.WriteFile(filepath.Join(folder, key), value, 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, key), value, 0o600); err != nil {
 			return nil, fmt.Errorf("write Secret: %w", err)
 		}
 	}
-	return k.loadThrough(ctx, folder, here, "-at-most", "20m", "-app", folder, "-host", naming.ServiceHost(c.Namespace, service.Name), "-address", service.Spec.ClusterIP)
+	return k.loadThrough(ctx, dir, here, "-at-most", "20m", "-app", dir, "-host", naming.ServiceHost(c.Namespace, service.Name), "-address", service.Spec.ClusterIP)
 }
 
 // here runs a command on this machine.
@@ -110,8 +111,8 @@ func here(ctx context.Context, stdin io.Reader, command ...string) (string, erro
 	return strings.TrimSpace(string(out)), nil
 }
 
-// LetCreateUsers gives the application of a cluster the right to make and drop accounts, which the operator does not grant. test/load
-// does so now and then when it may. With ACCOUNTS=0 it may not.
+// LetCreateUsers grants CREATE USER to a cluster's application account, so that test/load also creates and drops
+// accounts. It does nothing if ACCOUNTS=0.
 func (k *Kubernetes) LetCreateUsers(ctx context.Context, c *mysqlv1.MySQLCluster) error {
 	if os.Getenv("ACCOUNTS") == "0" {
 		return nil
@@ -128,8 +129,8 @@ func (k *Kubernetes) LetCreateUsers(ctx context.Context, c *mysqlv1.MySQLCluster
 	return err
 }
 
-// Flows waits until more writes are acknowledged than there are now. It waits inside of the container: to ask again and again
-// from outside starts a process there each time, and took half a core from the servers that were to take over.
+// Flows waits until more writes have been acknowledged. It polls inside the container, because one exec per poll would
+// take half a core from the servers under test.
 func (l *Load) Flows(ctx context.Context) error {
 	return Poll(ctx, 2*time.Minute, func() error {
 		_, err := l.run(ctx, nil, "sh", "-c", flows, l.until)
@@ -137,13 +138,13 @@ func (l *Load) Flows(ctx context.Context) error {
 	})
 }
 
-// Mark notes this moment by the clock of the clients: the report tells the longest gap after each.
+// Mark records the current time on the clients' clock. The report contains the longest write gap after each mark.
 func (l *Load) Mark(ctx context.Context) error {
 	_, err := l.run(ctx, nil, "sh", "-c", `date +%s%N >> "$0"`, l.until+".marks")
 	return err
 }
 
-// Report ends the writing, and tells what became of every write that was acknowledged.
+// Report stops the load and returns the result of verifying every acknowledged write.
 func (l *Load) Report(ctx context.Context) (ledger.Report, error) {
 	var r ledger.Report
 	if _, err := l.run(ctx, nil, "touch", l.until); err != nil {
@@ -152,7 +153,7 @@ func (l *Load) Report(ctx context.Context) (ledger.Report, error) {
 	return l.Wait(ctx)
 }
 
-// Wait waits for a load that ends by itself (-at-most).
+// Wait waits for a load with a time limit (-at-most) and returns its report.
 func (l *Load) Wait(ctx context.Context) (ledger.Report, error) {
 	var r ledger.Report
 	out, err := l.run(ctx, nil, "sh", "-c", end, l.until)

@@ -21,7 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// Read returns the cluster as it is now.
+// Read returns the current state of the cluster.
 func (k *Kubernetes) Read(ctx context.Context, c *mysqlv1.MySQLCluster) (*mysqlv1.MySQLCluster, error) {
 	now := &mysqlv1.MySQLCluster{}
 	return now, k.Get(ctx, client.ObjectKeyFromObject(c), now)
@@ -39,8 +39,8 @@ func Is(c *mysqlv1.MySQLCluster, condition mysqlv1.ConditionType, status metav1.
 	return nil
 }
 
-// Whole returns an error unless the cluster is Ready with all of its instances in sync.
-func Whole(c *mysqlv1.MySQLCluster) error {
+// Healthy returns an error unless the cluster is Ready with all of its instances in sync.
+func Healthy(c *mysqlv1.MySQLCluster) error {
 	if err := Is(c, mysqlv1.ConditionReady, metav1.ConditionTrue, ""); err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func Whole(c *mysqlv1.MySQLCluster) error {
 	return nil
 }
 
-// Replaced returns an error unless another instance than before is the open primary.
+// Replaced returns an error unless a different instance is now the open primary.
 func Replaced(before, now *mysqlv1.MySQLCluster) error {
 	if now.Status.HA.Primary == before.Status.HA.Primary || !now.Status.HA.Opened {
 		return fmt.Errorf("%s is still the primary: %+v", before.Status.HA.Primary, now.Status.HA)
@@ -58,7 +58,8 @@ func Replaced(before, now *mysqlv1.MySQLCluster) error {
 	return nil
 }
 
-// Changed returns an error unless the operator has stored something new: who is lost leaves the in-sync set, or the primary changes.
+// Changed returns an error unless the operator has stored a new revision of status.ha, for example with a smaller
+// in-sync set or another primary.
 func Changed(before, now *mysqlv1.MySQLCluster) error {
 	if now.Status.HA.Revision == before.Status.HA.Revision {
 		return errors.New("nothing has changed in status.ha")
@@ -66,7 +67,8 @@ func Changed(before, now *mysqlv1.MySQLCluster) error {
 	return nil
 }
 
-// Promote asks for another primary, as `kubectl mysql promote` does, until that is not refused: one that has just come back may be behind.
+// Promote requests a switchover, as `kubectl mysql promote` does. It retries rejected requests, because an instance
+// that has just rejoined may still be lagging.
 func (k *Kubernetes) Promote(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
 	return Poll(ctx, time.Minute, func() error { return k.promoteOnce(ctx, c, instance) })
 }
@@ -79,7 +81,7 @@ func (k *Kubernetes) promoteOnce(ctx context.Context, c *mysqlv1.MySQLCluster, i
 	}
 	patch := fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, naming.AnnotationPromote, value)
 	if err := k.Patch(ctx, c.DeepCopy(), client.RawPatch("application/merge-patch+json", []byte(patch))); err != nil {
-		return fmt.Errorf("ask for %s: %w", instance, err)
+		return fmt.Errorf("request promotion of %s: %w", instance, err)
 	}
 	var now *mysqlv1.MySQLCluster
 	err = Poll(ctx, time.Minute, func() (err error) {
@@ -104,9 +106,9 @@ func (k *Kubernetes) SQL(ctx context.Context, namespace, instance, statements st
 	return k.Execute(ctx, Container{namespace, instance, naming.ContainerMySQL}, nil, "sh", "-c", script, statements)
 }
 
-// Fill writes so many megabytes to a cluster, in rows of one that cannot be compressed to nothing.
+// Fill writes the given number of megabytes to a cluster, in rows of one megabyte.
 func (k *Kubernetes) Fill(ctx context.Context, c *mysqlv1.MySQLCluster, megabytes int) error {
-	const rows = 16 // of one transaction
+	const rows = 16 // per transaction
 	now, err := k.Read(ctx, c)
 	if err != nil {
 		return err
@@ -117,7 +119,7 @@ func (k *Kubernetes) Fill(ctx context.Context, c *mysqlv1.MySQLCluster, megabyte
 	return err
 }
 
-// Incarnation returns the incarnation with which an instance is in the in-sync set; empty when it is not.
+// Incarnation returns an instance's incarnation in the in-sync set, or "" if it is not a member.
 func Incarnation(c *mysqlv1.MySQLCluster, instance string) string {
 	for _, m := range c.Status.HA.InSync {
 		if m.Name == instance {
@@ -127,12 +129,12 @@ func Incarnation(c *mysqlv1.MySQLCluster, instance string) string {
 	return ""
 }
 
-// Wipe deletes pods and volume claims of instances, and waits until the claims are gone.
+// Wipe deletes the pods and PVCs of instances, and waits until the PVCs are gone.
 func (k *Kubernetes) Wipe(ctx context.Context, namespace string, instances ...string) error {
 	return k.wipe(ctx, namespace, instances)
 }
 
-// Destroy does the same in one moment, and without a word to the servers.
+// Destroy is like Wipe, but first kills all of the instances at the same time.
 func (k *Kubernetes) Destroy(ctx context.Context, namespace string, instances ...string) error {
 	if err := k.KillInstances(ctx, namespace, instances...); err != nil {
 		return err
@@ -140,7 +142,7 @@ func (k *Kubernetes) Destroy(ctx context.Context, namespace string, instances ..
 	return k.wipe(ctx, namespace, instances, client.GracePeriodSeconds(0))
 }
 
-// wipe deletes the claims first: a pod that comes back then never finds what the one before it had.
+// wipe deletes the PVCs first, so that a recreated pod never gets the old volume.
 func (k *Kubernetes) wipe(ctx context.Context, namespace string, instances []string, how ...client.DeleteOption) error {
 	claims := make([]*corev1.PersistentVolumeClaim, 0, len(instances))
 	for _, instance := range instances {
@@ -164,7 +166,7 @@ func (k *Kubernetes) wipe(ctx context.Context, namespace string, instances []str
 			now := &corev1.PersistentVolumeClaim{}
 			err := k.Get(ctx, client.ObjectKeyFromObject(old), now)
 			if err == nil && now.UID == old.UID || client.IgnoreNotFound(err) != nil {
-				return errors.Join(fmt.Errorf("the old volume claim %s is still there", old.Name), err)
+				return errors.Join(fmt.Errorf("the old PVC %s is still there", old.Name), err)
 			}
 		}
 		return nil

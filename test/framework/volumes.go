@@ -8,8 +8,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// Disk does something to the volume of an instance while its pod uses it: fill, freeze or slow, and empty, thaw or fast to end that.
+// Disk injects a fault into an instance's mounted volume (fill, freeze, slow) or removes it (empty, thaw, fast).
 func Disk(ctx context.Context, namespace, instance, what string) error {
-	return machines(ctx, "E2E_VOLUME", "takes fill, empty, freeze, thaw, slow or fast and NAMESPACE/CLAIM, and does that to a volume in use",
+	return injectFault(ctx, "E2E_VOLUME", "takes fill, empty, freeze, thaw, slow or fast and NAMESPACE/CLAIM, and applies that to a mounted volume",
 		what, namespace+"/"+naming.PVC(instance))
 }

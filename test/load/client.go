@@ -14,39 +14,39 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// Now and then a client writes something else than one row: when the number of its write can be divided by this.
+// A client does more than insert one row when its write number is divisible by one of these intervals.
 const (
 	severalEvery = 10  // a transaction of several rows
-	changeEvery  = 100 // a table, and an account, is made or dropped
+	changeEvery  = 100 // a table and an account are created or dropped
 	several      = 3
 )
 
-// retryPause is how long a client waits before it looks for the primary again. Each attempt costs both sides a TLS handshake:
-// without a pause the clients of one test kept two cores from the servers that were to take over.
+// retryPause is the delay before a client reconnects. Each attempt costs a TLS handshake, so without the delay the
+// clients would take two cores from the servers during a failover.
 const retryPause = 20 * time.Millisecond
 
-// client is one that writes, through one session after the other.
+// client writes through one session at a time.
 type client struct {
 	options
 	next    int64 // the number of its last write
 	objects []*object
 }
 
-// clients returns as many as there are to be. Each has an object of each kind.
+// clients returns the configured number of clients. Each has one object of each kind.
 func clients(how options, kinds []object) []*client {
 	all := make([]*client, how.writers)
 	for n := range all {
 		all[n] = &client{options: how, next: int64(n) << 40}
 		for _, o := range kinds {
-			o.forget()
+			o.rename()
 			all[n].objects = append(all[n].objects, &o)
 		}
 	}
 	return all
 }
 
-// write commits one write after the other through a session, and makes a new one when it is lost. A write whose outcome is
-// unknown is not repeated: its number is used up.
+// write commits writes through a session, and reconnects when the session is lost. A write with an unknown outcome is
+// not retried, and its number is not reused.
 func (w *client) write(ctx context.Context, hosts []*sql.DB, l *ledger.Ledger, first int) {
 	for at := first; ctx.Err() == nil; at++ {
 		if err := w.session(ctx, hosts[at%len(hosts)], l); err != nil && ctx.Err() == nil {
@@ -60,9 +60,9 @@ func (w *client) session(ctx context.Context, db *sql.DB, l *ledger.Ledger) erro
 	if err != nil {
 		return err
 	}
-	// A session that failed must not be used again: it may still wait for an acknowledgement.
+	// A failed session must not be reused, because it may still be waiting for an acknowledgement.
 	defer func() { _ = conn.Raw(func(any) error { return driver.ErrBadConn }); _ = conn.Close() }()
-	by := ledger.Entry{Session: w.next + 1} // its first write names the session
+	by := ledger.Entry{Session: w.next + 1} // the first write number identifies the session
 	if err := conn.QueryRowContext(ctx, `SELECT @@server_uuid`).Scan(&by.Server); err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (w *client) session(ctx context.Context, db *sql.DB, l *ledger.Ledger) erro
 		begin := time.Now()
 		if err := w.insert(context.WithoutCancel(ctx), conn); err != nil {
 			if _, refused := errors.AsType[*mysql.MySQLError](err); !refused {
-				l.LoseSight()
+				l.RecordUnknown()
 			}
 			return err
 		}
@@ -85,7 +85,7 @@ func (w *client) session(ctx context.Context, db *sql.DB, l *ledger.Ledger) erro
 	return nil
 }
 
-// rows returns how many rows the write has whose turn it is.
+// rows returns the number of rows in the current write.
 func (w *client) rows() int {
 	if !w.rowsOnly && w.next%severalEvery == 0 {
 		return several
@@ -93,8 +93,8 @@ func (w *client) rows() int {
 	return 1
 }
 
-// change makes or drops what the client has beside its rows, when it is time to. After the first write of a session, which only a primary acknowledges, it looks
-// whether all is there that should be.
+// change creates or drops the client's objects when that is due. After the first write of a session, which only a
+// primary acknowledges, it verifies that the objects are in the expected state.
 func (w *client) change(ctx context.Context, conn *sql.Conn, l *ledger.Ledger, by ledger.Entry) error {
 	if w.rowsOnly {
 		return nil
@@ -114,7 +114,7 @@ func (w *client) change(ctx context.Context, conn *sql.Conn, l *ledger.Ledger, b
 	return nil
 }
 
-// insert commits the rows of one write, which are there together or not at all.
+// insert commits the rows of one write in one transaction.
 func (w *client) insert(ctx context.Context, conn *sql.Conn) error {
 	statement, rows := `INSERT INTO `+w.table+` (id, part, parts) VALUES (?, ?, ?)`, w.rows()
 	if rows == 1 {
@@ -125,7 +125,7 @@ func (w *client) insert(ctx context.Context, conn *sql.Conn) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = tx.Rollback() }() // after a commit it does nothing
+	defer func() { _ = tx.Rollback() }() // no-op after a commit
 	for part := range rows {
 		if _, err := tx.ExecContext(ctx, statement, w.next, part+1, rows); err != nil {
 			return err

@@ -18,16 +18,16 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// place says where to write.
-type place struct {
-	names   []string // of hosts, as their certificates say
-	address string   // of all of them; empty: their names lead there
-	app     string   // folder with the application's Secret
+// target specifies where to write.
+type target struct {
+	names   []string // host names, as in the server certificates
+	address string   // address of all hosts; if empty, the names are resolved
+	app     string   // directory with the application Secret
 }
 
-// open connects to each host as the application's user. Nothing waits for longer than a few seconds: a client that hangs on
-// a server that is gone would take its own patience for the cluster's.
-func open(where place) ([]*sql.DB, error) {
+// open connects to each host as the application user. Timeouts are short, because the time that a client waits for a
+// dead server is measured as part of the write gap.
+func open(where target) ([]*sql.DB, error) {
 	secret := map[string]string{}
 	for _, key := range []string{"username", "password", "database", "port"} {
 		text, err := os.ReadFile(filepath.Join(where.app, key))
@@ -36,7 +36,7 @@ func open(where place) ([]*sql.DB, error) {
 		}
 		secret[key] = strings.TrimSpace(string(text))
 	}
-	roots, err := authority(filepath.Join(where.app, "ca.crt"))
+	roots, err := readCA(filepath.Join(where.app, "ca.crt"))
 	if err != nil {
 		return nil, err
 	}
@@ -56,9 +56,9 @@ func open(where place) ([]*sql.DB, error) {
 	return all, nil
 }
 
-// authority reads who signed the servers' certificates. A server that made its own one, as a plain mysqld does, has none
-// that could be checked: without the file the connection is encrypted and trusts anybody.
-func authority(file string) (*x509.CertPool, error) {
+// readCA reads the CA of the server certificates. A plain mysqld uses a self-signed certificate, so if the file is
+// missing the connection is encrypted but not verified.
+func readCA(file string) (*x509.CertPool, error) {
 	text, err := os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
@@ -68,7 +68,7 @@ func authority(file string) (*x509.CertPool, error) {
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(text) {
-		return nil, errors.New("ca.crt holds no certificate")
+		return nil, errors.New("ca.crt contains no certificate")
 	}
 	return roots, nil
 }

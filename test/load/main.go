@@ -21,23 +21,23 @@ import (
 
 func main() {
 	var how options
-	hosts := flag.String("host", "", "where to write; several are separated by commas")
-	address := flag.String("address", "", "where the host is, when its name leads there only in a pod")
-	app := flag.String("app", "/app", "folder with the application's Secret")
-	flag.StringVar(&how.until, "until", "/tmp/stop", "file that ends the writing")
-	flag.IntVar(&how.writers, "writers", 4, "sessions that write at once")
+	hosts := flag.String("host", "", "hosts to write to, separated by commas")
+	address := flag.String("address", "", "address of the host, if its name resolves only in a pod")
+	app := flag.String("app", "/app", "directory with the application's Secret")
+	flag.StringVar(&how.until, "until", "/tmp/stop", "stop when this file exists")
+	flag.IntVar(&how.writers, "writers", 4, "number of concurrent sessions")
 	flag.DurationVar(&how.pause, "pause", 0, "how long a session waits after each write")
-	flag.DurationVar(&how.atMost, "at-most", time.Hour, "end the writing without the file")
-	flag.StringVar(&how.table, "table", "ledger", "table to write to: two loads at once need two")
-	flag.BoolVar(&how.rowsOnly, "rows-only", false, "commit single rows, and nothing else")
+	flag.DurationVar(&how.atMost, "at-most", time.Hour, "stop after this time")
+	flag.StringVar(&how.table, "table", "ledger", "table to write to; concurrent loads need different tables")
+	flag.BoolVar(&how.rowsOnly, "rows-only", false, "commit only single rows")
 	flag.Parse()
-	if err := run(place{names: strings.Split(*hosts, ","), address: *address, app: *app}, how); err != nil {
+	if err := run(target{names: strings.Split(*hosts, ","), address: *address, app: *app}, how); err != nil {
 		fmt.Fprintln(os.Stderr, "load:", err)
 		os.Exit(1)
 	}
 }
 
-// options say how much is written, and until when.
+// options control the amount and duration of the load.
 type options struct {
 	until, table  string
 	writers       int
@@ -45,7 +45,7 @@ type options struct {
 	rowsOnly      bool
 }
 
-func run(where place, how options) error {
+func run(where target, how options) error {
 	hosts, err := open(where)
 	if err != nil {
 		return err
@@ -59,7 +59,7 @@ func run(where place, how options) error {
 	var l ledger.Ledger
 	go func() {
 		defer stop()
-		tell(writing, how.until, &l)
+		publishProgress(writing, how.until, &l)
 	}()
 	var sessions sync.WaitGroup
 	all := clients(how, kinds)
@@ -68,21 +68,21 @@ func run(where place, how options) error {
 	}
 	sessions.Wait()
 	if err := retry(ctx, func() error { return finish(ctx, hosts, &l, all) }); err != nil {
-		return fmt.Errorf("look for tables and accounts: %w", err)
+		return fmt.Errorf("verify tables and accounts: %w", err)
 	}
 	var found ledger.Found
 	if err := retry(ctx, func() (err error) { found, err = rows(ctx, hosts, how.table); return err }); err != nil {
-		return fmt.Errorf("look for the rows: %w", err)
+		return fmt.Errorf("verify rows: %w", err)
 	}
-	marks, err := moments(how.until + ".marks")
+	marks, err := readMarks(how.until + ".marks")
 	if err != nil {
 		return err
 	}
 	return json.NewEncoder(os.Stdout).Encode(l.Report(found, marks...))
 }
 
-// moments reads the file in which somebody noted moments, a line of nanoseconds each. Without it there were none.
-func moments(file string) ([]time.Time, error) {
+// readMarks reads a file with one Unix time in nanoseconds per line. A missing file means that there are no marks.
+func readMarks(file string) ([]time.Time, error) {
 	text, err := os.ReadFile(file)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("read marks: %w", err)
@@ -98,22 +98,23 @@ func moments(file string) ([]time.Time, error) {
 	return marks, nil
 }
 
-// tell keeps the number of acknowledged writes in a file beside until, and returns when until is there.
-func tell(ctx context.Context, until string, l *ledger.Ledger) {
-	told := until + ".acknowledged"
+// publishProgress keeps the number of acknowledged writes in the file <until>.acknowledged, and returns when the file
+// until exists.
+func publishProgress(ctx context.Context, until string, l *ledger.Ledger) {
+	progress := until + ".acknowledged"
 	for ctx.Err() == nil {
 		if _, err := os.Stat(until); err == nil {
 			return
 		}
-		// A reader must not find half a number.
-		if err := os.WriteFile(told+".new", []byte(strconv.Itoa(l.Acknowledged())), 0o644); err == nil {
-			_ = os.Rename(told+".new", told) // told again in a moment
+		// Rename, so that a reader never sees a partial number.
+		if err := os.WriteFile(progress+".new", []byte(strconv.Itoa(l.Acknowledged())), 0o644); err == nil {
+			_ = os.Rename(progress+".new", progress) // retried in the next iteration
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
 }
 
-// primary returns the host that accepts writes: of several it alone is sure to have every row.
+// primary returns the writable host, which is the only one that is certain to have every row.
 func primary(ctx context.Context, hosts []*sql.DB) (*sql.DB, error) {
 	failed := errors.New("no host accepts writes")
 	for _, db := range hosts {
@@ -126,8 +127,8 @@ func primary(ctx context.Context, hosts []*sql.DB) (*sql.DB, error) {
 	return nil, failed
 }
 
-// writable returns an error unless the server at the other end accepts writes. A connection to one that does not is given up: a name leads
-// to another server after a while, and a connection that is kept never does.
+// writable returns an error unless the server accepts writes. A connection to a read-only server is discarded, because
+// only a new connection can reach the server that the name points to later.
 func writable(ctx context.Context, db *sql.DB) error {
 	conn, err := db.Conn(ctx)
 	if err != nil {
@@ -143,7 +144,8 @@ func writable(ctx context.Context, db *sql.DB) error {
 	return fmt.Errorf("%s is read-only", server)
 }
 
-// prepare makes an empty table: the numbers of an earlier run begin like ours. It returns what else clients may make.
+// prepare recreates the table, because an earlier run used the same write numbers. It returns the kinds of objects that
+// clients may create.
 func prepare(ctx context.Context, hosts []*sql.DB, table string) ([]object, error) {
 	db, err := primary(ctx, hosts)
 	if err != nil {
@@ -151,7 +153,7 @@ func prepare(ctx context.Context, hosts []*sql.DB, table string) ([]object, erro
 	}
 	for _, statement := range []string{
 		`DROP TABLE IF EXISTS ` + table,
-		// copy lets a row be there twice: a key without it would hide that a server executed an insert again.
+		// The copy column allows duplicates. Without it, the primary key would hide an insert that was applied twice.
 		`CREATE TABLE ` + table + ` (id BIGINT, part INT, parts INT NOT NULL, copy BIGINT UNSIGNED DEFAULT (UUID_SHORT()), PRIMARY KEY (id, part, copy))`,
 	} {
 		if _, err := db.ExecContext(ctx, statement); err != nil {
@@ -161,7 +163,7 @@ func prepare(ctx context.Context, hosts []*sql.DB, table string) ([]object, erro
 	return kinds(ctx, db)
 }
 
-// rows returns what is there.
+// rows reads the table.
 func rows(ctx context.Context, hosts []*sql.DB, table string) (found ledger.Found, err error) {
 	db, err := primary(ctx, hosts)
 	if err != nil {
@@ -171,7 +173,7 @@ func rows(ctx context.Context, hosts []*sql.DB, table string) (found ledger.Foun
 	if err != nil {
 		return found, err
 	}
-	defer func() { _ = rows.Close() }() // Err tells
+	defer func() { _ = rows.Close() }() // errors are returned by Err
 	for rows.Next() {
 		var r ledger.Row
 		if err := rows.Scan(&r.ID, &r.Part, &r.Parts); err != nil {
@@ -182,7 +184,7 @@ func rows(ctx context.Context, hosts []*sql.DB, table string) (found ledger.Foun
 	return found, rows.Err()
 }
 
-// retry tries for two minutes.
+// retry calls try until it succeeds, for at most two minutes.
 func retry(ctx context.Context, try func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()

@@ -15,16 +15,16 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// object is a table or an account that a client makes and drops in turn. So each statement shows whether the one before it, which was
-// acknowledged, has lasted, and nothing has to be remembered but the last.
+// object is a table or an account that a client alternately creates and drops. Each statement therefore verifies that
+// the previous acknowledged one was not lost, and only the last state has to be remembered.
 type object struct {
-	create, drop string // for a name
-	count        string // how many there are of a name
+	create, drop string // format strings that take the name
+	count        string // query that counts the objects with a name
 	name         string
-	there        bool
+	exists       bool
 }
 
-// kinds returns what the application may make: tables, and accounts when somebody gave it the right to.
+// kinds returns what the application may create: tables, and accounts if it has the CREATE USER privilege.
 func kinds(ctx context.Context, db *sql.DB) ([]object, error) {
 	all := []object{{
 		create: "CREATE TABLE %s (id INT PRIMARY KEY)", drop: "DROP TABLE %s",
@@ -41,40 +41,41 @@ func kinds(ctx context.Context, db *sql.DB) ([]object, error) {
 	return all, err
 }
 
-// forget begins with another name. Nobody knows what is under the old one when a statement was not answered: a server that stood still
-// may yet execute it, long after its client has gone.
-func (o *object) forget() { o.name, o.there = "load_"+rand.Text(), false }
+// rename continues with a new name. After a statement without a response, the state of the old name is unknown: a
+// stalled server may still execute the statement after its client has disconnected.
+func (o *object) rename() { o.name, o.exists = "load_"+rand.Text(), false }
 
-// What a server answers.
+// MySQL error numbers.
 const (
-	errReadOnly      = 1290 // ER_OPTION_PREVENTS_STATEMENT
-	errTableExists   = 1050
-	errTableUnknown  = 1051
-	errAccountIsOrNo = 1396 // ER_CANNOT_USER: an account to make is there, or one to drop is not
+	errReadOnly     = 1290 // ER_OPTION_PREVENTS_STATEMENT
+	errTableExists  = 1050
+	errTableUnknown = 1051
+	errCannotUser   = 1396 // ER_CANNOT_USER: the account to create exists, or the one to drop does not
 )
 
-// check sees whether the last statement has lasted. The next one may get no answer, and then nobody knows any more who made or dropped what is there.
+// check verifies that the last acknowledged statement was not lost. It must run before the next statement, whose
+// outcome may be unknown.
 func (o *object) check(ctx context.Context, conn *sql.Conn, l *ledger.Ledger) error {
-	var there bool
-	if err := conn.QueryRowContext(ctx, o.count, o.name).Scan(&there); err != nil {
+	var exists bool
+	if err := conn.QueryRowContext(ctx, o.count, o.name).Scan(&exists); err != nil {
 		return err
 	}
-	if there != o.there {
-		l.Undone()
-		o.forget()
+	if exists != o.exists {
+		l.RecordLostChange()
+		o.rename()
 	}
 	return nil
 }
 
-// change makes it, or drops it when it is there. by says which server answers, and in which session.
+// change creates the object, or drops it if it exists. by identifies the server and session.
 func (o *object) change(ctx context.Context, conn *sql.Conn, l *ledger.Ledger, by ledger.Entry) error {
 	statement := o.create
-	if o.there {
+	if o.exists {
 		statement = o.drop
 	}
 	_, err := conn.ExecContext(ctx, fmt.Sprintf(statement, o.name))
 	if err == nil {
-		o.there = !o.there
+		o.exists = !o.exists
 		by.At = time.Now()
 		l.AcknowledgeChange(by)
 		return nil
@@ -82,17 +83,17 @@ func (o *object) change(ctx context.Context, conn *sql.Conn, l *ledger.Ledger, b
 	refused, answered := errors.AsType[*mysql.MySQLError](err)
 	switch {
 	case !answered:
-		l.LoseSight()
+		l.RecordUnknown()
 	case refused.Number == errReadOnly:
-		return err // nothing was begun: the next server shows whether the last statement has lasted
-	case refused.Number == errTableExists || refused.Number == errTableUnknown || refused.Number == errAccountIsOrNo:
-		l.Undone()
+		return err // nothing was executed, so the state can still be verified on the next server
+	case refused.Number == errTableExists || refused.Number == errTableUnknown || refused.Number == errCannotUser:
+		l.RecordLostChange()
 	}
-	o.forget()
+	o.rename()
 	return err
 }
 
-// finish shows whether the last statements about the clients' objects have lasted, and leaves none of them there.
+// finish verifies the last statement on each of the clients' objects, and drops the objects.
 func finish(ctx context.Context, hosts []*sql.DB, l *ledger.Ledger, all []*client) error {
 	db, err := primary(ctx, hosts)
 	if err != nil {
@@ -102,7 +103,7 @@ func finish(ctx context.Context, hosts []*sql.DB, l *ledger.Ledger, all []*clien
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }() // nothing is written through it any more
+	defer func() { _ = conn.Close() }() // all writes are done
 	var by ledger.Entry
 	if err := conn.QueryRowContext(ctx, `SELECT @@server_uuid`).Scan(&by.Server); err != nil {
 		return err
@@ -120,7 +121,7 @@ func (w *client) finish(ctx context.Context, conn *sql.Conn, l *ledger.Ledger, b
 		return nil
 	}
 	for _, o := range w.objects {
-		for again := true; again; again = o.there {
+		for again := true; again; again = o.exists {
 			if err := o.change(ctx, conn, l, by); err != nil {
 				return err
 			}

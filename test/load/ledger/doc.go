@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package ledger holds what the clients of a test were told is committed, and sums it up.
+// Package ledger records the writes that were acknowledged to a test's clients, and summarizes them.
 package ledger

@@ -13,21 +13,21 @@ import (
 // Entry is one write that was acknowledged.
 type Entry struct {
 	ID      int64
-	Server  string // server_uuid of the one that acknowledged it
-	Session int64  // the session that it was written in
+	Server  string // server_uuid of the acknowledging server
+	Session int64  // identifies the session
 	At      time.Time
 	Took    time.Duration // from sending it to its acknowledgement
 }
 
-// Ledger is what the clients were told. It is safe for concurrent use.
+// Ledger records acknowledged writes. It is safe for concurrent use.
 type Ledger struct {
-	mu              sync.Mutex
-	entries         []Entry
-	changes         []Entry // of tables and accounts
-	unknown, undone int
+	mu                   sync.Mutex
+	entries              []Entry
+	changes              []Entry // of tables and accounts
+	unknown, lostChanges int
 }
 
-// Acknowledge notes a write that a client was told is committed.
+// Acknowledge records an acknowledged write.
 func (l *Ledger) Acknowledge(e Entry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -41,74 +41,76 @@ func (l *Ledger) Acknowledged() int {
 	return len(l.entries)
 }
 
-// LoseSight notes a write whose outcome nobody told: it may be there or not.
-func (l *Ledger) LoseSight() {
+// RecordUnknown records a write that got no response, so that it may or may not be committed.
+func (l *Ledger) RecordUnknown() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.unknown++
 }
 
-// AcknowledgeChange notes that a client was told of a table or an account that it is made, or dropped. It has no ID.
+// AcknowledgeChange records an acknowledged CREATE or DROP of a table or an account. The entry has no ID.
 func (l *Ledger) AcknowledgeChange(e Entry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.changes = append(l.changes, e)
 }
 
-// Undone notes that such a change, which was acknowledged, has not lasted.
-func (l *Ledger) Undone() {
+// RecordLostChange records that an acknowledged CREATE or DROP was lost.
+func (l *Ledger) RecordLostChange() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.undone++
+	l.lostChanges++
 }
 
-// Report is what came out.
+// Report is the result of a load.
 type Report struct {
-	// Acknowledged, Unknown and Missing are numbers of writes: of transactions of one row or several. A missing one was acknowledged
-	// and is not there with all its rows. Changes of tables and accounts that have not lasted are missing too.
+	// Acknowledged, Unknown and Missing count writes, which are transactions of one or more rows. A write is missing if
+	// it was acknowledged and any of its rows is absent. Lost changes of tables and accounts also count as missing.
 	Acknowledged int `json:"acknowledged"`
 	Unknown      int `json:"unknown"`
 	Missing      int `json:"missing"`
-	// Changes is how many tables and accounts were made or dropped, as far as that was acknowledged.
+	// Changes is the number of acknowledged CREATE and DROP statements.
 	Changes int `json:"changes"`
-	// Torn is how many transactions are there in part, acknowledged or not.
+	// Torn is the number of partially present transactions, whether or not they were acknowledged.
 	Torn int `json:"torn"`
-	// Duplicates is how many rows there are too many: a client sends each once, and never repeats what was not answered, so a second
-	// one was made by the servers.
+	// Duplicates is the number of extra rows. A client sends each row once and never retries, so the servers caused any
+	// duplicate.
 	Duplicates int `json:"duplicates"`
 	// GapMilliseconds is the longest time in which no write of any client was acknowledged.
 	GapMilliseconds int64 `json:"gapMilliseconds"`
-	// GapSince is when it began, to be compared with the logs.
+	// GapSince is the start of that gap, for comparison with logs.
 	GapSince time.Time `json:"gapSince"`
-	// GapsAfterMarks is, for each mark, the longest such time that ended before the next one.
+	// GapsAfterMarks holds, for each mark, the longest gap that ended between it and the next mark.
 	GapsAfterMarks []int64 `json:"gapsAfterMarks,omitempty"`
-	// Servers is how many server_uuids acknowledged writes or changes, and OverlapMilliseconds how long two of them did so at once.
+	// Servers is the number of servers that acknowledged writes or changes. OverlapMilliseconds is how long two of them
+	// did so at the same time (split brain).
 	Servers             int   `json:"servers"`
 	OverlapMilliseconds int64 `json:"overlapMilliseconds"`
-	// Reigns tells of each server from when to when it acknowledged writes, in the order in which they began.
-	Reigns []Reign `json:"reigns,omitempty"`
-	// PerSecond is the number of acknowledged writes by the time between the first and the last of them.
+	// Tenures holds the period in which each server acknowledged writes, ordered by start time.
+	Tenures []Tenure `json:"tenures,omitempty"`
+	// PerSecond is the rate of acknowledged writes between the first and the last one.
 	PerSecond float64 `json:"perSecond"`
-	// MedianMicroseconds and P99Microseconds are what an acknowledged write took.
+	// MedianMicroseconds and P99Microseconds are the latency of acknowledged writes.
 	MedianMicroseconds int64 `json:"medianMicroseconds"`
 	P99Microseconds    int64 `json:"p99Microseconds"`
 }
 
-// Check returns an error for what no fault may lead to, and when there is nothing to judge by.
+// Check returns an error for lost, torn or duplicated writes, for split brain, and if no write was acknowledged.
 func (r Report) Check() error {
 	if r.Acknowledged > 0 && r.Missing+r.Torn+r.Duplicates == 0 && r.OverlapMilliseconds == 0 {
 		return nil
 	}
-	return fmt.Errorf("of %d acknowledged writes and %d changes %d are missing, %d transactions are there in part, %d rows are there again, "+
+	return fmt.Errorf("of %d acknowledged writes and %d changes %d are missing, %d transactions are torn, %d rows are duplicated, "+
 		"and two servers acknowledged at once for %d ms", r.Acknowledged, r.Changes, r.Missing, r.Torn, r.Duplicates, r.OverlapMilliseconds)
 }
 
-// Report sums the ledger up. found is what is there afterwards; marks are moments, in order, from each of which on gaps are told apart.
+// Report summarizes the ledger against the rows that were found. marks must be sorted; they divide the time into
+// intervals for GapsAfterMarks.
 func (l *Ledger) Report(found Found, marks ...time.Time) Report {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	r := Report{
-		Acknowledged: len(l.entries), Unknown: l.unknown, Missing: l.undone, Changes: len(l.changes), Torn: found.torn, Duplicates: found.duplicates,
+		Acknowledged: len(l.entries), Unknown: l.unknown, Missing: l.lostChanges, Changes: len(l.changes), Torn: found.torn, Duplicates: found.duplicates,
 	}
 	if len(l.entries) == 0 {
 		return r
@@ -117,7 +119,7 @@ func (l *Ledger) Report(found Found, marks ...time.Time) Report {
 	slices.SortFunc(l.entries, inTime)
 	took := make([]time.Duration, 0, len(l.entries))
 	for n, e := range l.entries {
-		if !found.whole[e.ID] {
+		if !found.complete[e.ID] {
 			r.Missing++
 		}
 		if before := l.entries[max(n-1, 0)].At; e.At.Sub(before).Milliseconds() > r.GapMilliseconds {
@@ -130,34 +132,35 @@ func (l *Ledger) Report(found Found, marks ...time.Time) Report {
 		r.PerSecond = float64(len(l.entries)-1) / span.Seconds()
 	}
 	r.MedianMicroseconds, r.P99Microseconds = Percentile(took, 50).Microseconds(), Percentile(took, 99).Microseconds()
-	all := slices.SortedStableFunc(slices.Values(slices.Concat(l.entries, l.changes)), inTime) // who is told of a table is told by a primary too
-	sessions := reigns(all, func(e Entry) any { return e.Session })
+	// DDL is also acknowledged only by a primary.
+	all := slices.SortedStableFunc(slices.Values(slices.Concat(l.entries, l.changes)), inTime)
+	sessions := tenures(all, func(e Entry) any { return e.Session })
 	for n, a := range sessions {
 		for _, b := range sessions[:n] {
 			r.OverlapMilliseconds = max(r.OverlapMilliseconds, overlap(a, b).Milliseconds())
 		}
 	}
-	r.Reigns = reigns(all, func(e Entry) any { return e.Server })
-	r.Servers = len(r.Reigns)
+	r.Tenures = tenures(all, func(e Entry) any { return e.Server })
+	r.Servers = len(r.Tenures)
 	return r
 }
 
-// Overlap returns for how long two servers acknowledged at once, one to the clients of a and another to those of b. It is for a cluster that
-// changed its primary once while both wrote: a server that led twice would be taken for one that never ceased to.
+// Overlap returns how long one server acknowledged writes to the clients of a while another did so to those of b. It
+// assumes one change of primary: a server that was primary twice would appear to have been primary throughout.
 func Overlap(a, b Report) time.Duration {
 	var most time.Duration
-	for _, x := range a.Reigns {
-		for _, y := range b.Reigns {
+	for _, x := range a.Tenures {
+		for _, y := range b.Tenures {
 			most = max(most, overlap(x, y))
 		}
 	}
 	return most
 }
 
-// gapsAfter returns the longest gap that ended after each mark, and before the next. entries are in the order of time.
+// gapsAfter returns the longest gap that ended between each mark and the next. entries must be sorted by time.
 func gapsAfter(marks []time.Time, entries []Entry) []int64 {
 	gaps := make([]int64, len(marks))
-	at := -1 // the mark that was passed last
+	at := -1 // index of the last mark passed
 	for n, e := range entries[1:] {
 		for at+1 < len(marks) && e.At.After(marks[at+1]) {
 			at++
@@ -169,38 +172,39 @@ func gapsAfter(marks []time.Time, entries []Entry) []int64 {
 	return gaps
 }
 
-// Percentile returns the smallest of the values that at least p percent of them do not exceed: with few values a high
-// percentile is the largest one. There must be a value.
+// Percentile returns the nearest-rank percentile p of values, which must not be empty. With few values, a high
+// percentile is the maximum.
 func Percentile[T cmp.Ordered](values []T, p int) T {
 	sorted := slices.Sorted(slices.Values(values))
 	return sorted[max((len(sorted)*p+99)/100, 1)-1]
 }
 
-// Reign is the time from the first to the last write that a server acknowledged.
-type Reign struct {
+// Tenure is the time from the first to the last write that a server acknowledged.
+type Tenure struct {
 	Server string    `json:"server"` // server_uuid
 	First  time.Time `json:"first"`
 	Last   time.Time `json:"last"`
 }
 
-// reigns returns the reign of each session or server. A server may become primary again; its sessions end when it ceases to be. entries are in
-// the order of time.
-func reigns(entries []Entry, of func(Entry) any) []Reign {
+// tenures returns the tenure of each session or server. A server may become primary again, but its sessions are closed
+// when it is demoted. entries must be sorted by time.
+func tenures(entries []Entry, of func(Entry) any) []Tenure {
 	by := map[any]int{}
-	var out []Reign
+	var out []Tenure
 	for _, e := range entries {
 		n, known := by[of(e)]
 		if !known {
 			n = len(out)
-			by[of(e)], out = n, append(out, Reign{Server: e.Server, First: e.At})
+			by[of(e)], out = n, append(out, Tenure{Server: e.Server, First: e.At})
 		}
 		out[n].Last = e.At
 	}
 	return out
 }
 
-// overlap tells for how long two servers acknowledged at once. A single write between two of the other's counts as a moment.
-func overlap(a, b Reign) time.Duration {
+// overlap returns how long two servers acknowledged writes at the same time. A single write between two writes of the
+// other server counts as one millisecond.
+func overlap(a, b Tenure) time.Duration {
 	if a.Server == b.Server {
 		return 0
 	}
@@ -217,4 +221,4 @@ func overlap(a, b Reign) time.Duration {
 	return to.Sub(from)
 }
 
-func (r Reign) within(o Reign) bool { return r.First.After(o.First) && r.Last.Before(o.Last) }
+func (r Tenure) within(o Tenure) bool { return r.First.After(o.First) && r.Last.Before(o.Last) }

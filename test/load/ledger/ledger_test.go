@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestReportTellsGapsLossesAndTwoWriters(t *testing.T) {
+func TestReportShowsGapsLossesAndOverlap(t *testing.T) {
 	var l Ledger
 	for _, e := range []struct {
 		id       int64
@@ -18,10 +18,10 @@ func TestReportTellsGapsLossesAndTwoWriters(t *testing.T) {
 	}{{1, "a", 1, 0, 4}, {2, "a", 1, 10, 5}, {4, "a", 1, 320, 90}, {3, "b", 2, 300, 6}, {5, "b", 2, 400, 7}} {
 		l.Acknowledge(Entry{e.id, e.server, e.session, time.UnixMilli(int64(1000 + e.at)), time.Duration(e.took) * time.Millisecond})
 	}
-	l.LoseSight()
+	l.RecordUnknown()
 	l.AcknowledgeChange(Entry{Server: "a", Session: 1, At: time.UnixMilli(1015)})
 	l.AcknowledgeChange(Entry{Server: "b", Session: 2, At: time.UnixMilli(1350)})
-	l.Undone()
+	l.RecordLostChange()
 	var found Found
 	for _, r := range []Row{{1, 1, 1}, {2, 1, 3}, {2, 2, 3}, {2, 2, 3}, {2, 3, 3}, {3, 1, 1}, {4, 1, 3}, {4, 3, 3}, {5, 1, 1}, {6, 2, 3}} {
 		found.Add(r)
@@ -29,7 +29,7 @@ func TestReportTellsGapsLossesAndTwoWriters(t *testing.T) {
 	want := Report{
 		Acknowledged: 5, Unknown: 1, Missing: 2, Changes: 2, Torn: 2, Duplicates: 1, GapMilliseconds: 290, GapSince: time.UnixMilli(1010), GapsAfterMarks: []int64{10, 290, 0}, Servers: 2, OverlapMilliseconds: 20,
 		PerSecond: 10, MedianMicroseconds: 6000, P99Microseconds: 90000,
-		Reigns: []Reign{{"a", time.UnixMilli(1000), time.UnixMilli(1320)}, {"b", time.UnixMilli(1300), time.UnixMilli(1400)}},
+		Tenures: []Tenure{{"a", time.UnixMilli(1000), time.UnixMilli(1320)}, {"b", time.UnixMilli(1300), time.UnixMilli(1400)}},
 	}
 	marks := []time.Time{time.UnixMilli(1005), time.UnixMilli(1100), time.UnixMilli(1500)}
 	if got := l.Report(found, marks...); !reflect.DeepEqual(got, want) {
@@ -37,8 +37,8 @@ func TestReportTellsGapsLossesAndTwoWriters(t *testing.T) {
 	}
 }
 
-// A server that takes over does not overlap with the one before, also when that one is primary again later.
-func TestTwoWritersAtOnce(t *testing.T) {
+// A new primary does not overlap with the previous one, even if that one becomes primary again later.
+func TestReportDetectsConcurrentWriters(t *testing.T) {
 	type written struct {
 		server  string
 		session int64
@@ -49,7 +49,7 @@ func TestTwoWritersAtOnce(t *testing.T) {
 	}{
 		"one after the other":       {[]written{{"a", 1}, {"b", 2}}, 0},
 		"the first is back":         {[]written{{"a", 1}, {"b", 2}, {"a", 3}}, 0},
-		"it has never gone":         {[]written{{"a", 1}, {"b", 2}, {"a", 1}, {"b", 2}}, 5},
+		"the first never stopped":   {[]written{{"a", 1}, {"b", 2}, {"a", 1}, {"b", 2}}, 5},
 		"a single write went to it": {[]written{{"b", 2}, {"a", 3}, {"b", 2}}, 1},
 	} {
 		var l Ledger
@@ -62,28 +62,29 @@ func TestTwoWritersAtOnce(t *testing.T) {
 	}
 }
 
-// Clients beside an old primary that was cut off write to it for a moment longer than others do, but not once there is a new one.
-func TestTwoWritersToDifferentClients(t *testing.T) {
-	reign := func(server string, first, last int64) Reign {
-		return Reign{server, time.UnixMilli(first), time.UnixMilli(last)}
+// Clients next to a partitioned primary may write to it slightly longer than other clients, but not after a new primary
+// accepts writes.
+func TestOverlapDetectsWritersAcrossLedgers(t *testing.T) {
+	tenure := func(server string, first, last int64) Tenure {
+		return Tenure{server, time.UnixMilli(first), time.UnixMilli(last)}
 	}
-	others := Report{Reigns: []Reign{reign("a", 0, 100), reign("b", 200, 300)}}
+	others := Report{Tenures: []Tenure{tenure("a", 0, 100), tenure("b", 200, 300)}}
 	for name, tc := range map[string]struct {
-		beside []Reign
+		beside []Tenure
 		want   time.Duration
 	}{
-		"it ends in between":      {[]Reign{reign("a", 10, 150), reign("b", 210, 290)}, 0},
-		"it goes on for too long": {[]Reign{reign("a", 10, 230), reign("b", 250, 290)}, 30 * time.Millisecond},
+		"it ends in between":      {[]Tenure{tenure("a", 10, 150), tenure("b", 210, 290)}, 0},
+		"it goes on for too long": {[]Tenure{tenure("a", 10, 230), tenure("b", 250, 290)}, 30 * time.Millisecond},
 		"nothing was written":     {nil, 0},
 	} {
-		if got := Overlap(others, Report{Reigns: tc.beside}); got != tc.want {
+		if got := Overlap(others, Report{Tenures: tc.beside}); got != tc.want {
 			t.Errorf("%s: Overlap() = %s, want %s", name, got, tc.want)
 		}
 	}
 }
 
-// An old primary that made a table while the next one was already there passed for one that had ended.
-func TestAChangeOfATableIsAnAcknowledgementToo(t *testing.T) {
+// DDL that an old primary acknowledges after the new primary has opened is split brain too.
+func TestReportCountsDDLAsAcknowledgement(t *testing.T) {
 	var l Ledger
 	l.Acknowledge(Entry{Server: "a", Session: 1, At: time.UnixMilli(0)})
 	l.Acknowledge(Entry{Server: "b", Session: 2, At: time.UnixMilli(10)})
@@ -94,9 +95,9 @@ func TestAChangeOfATableIsAnAcknowledgementToo(t *testing.T) {
 	}
 }
 
-func TestNothingAcknowledged(t *testing.T) {
+func TestReportHandlesEmptyLedger(t *testing.T) {
 	var l Ledger
-	l.LoseSight()
+	l.RecordUnknown()
 	if got, want := l.Report(Found{}), (Report{Unknown: 1}); !reflect.DeepEqual(got, want) {
 		t.Errorf("Report() = %+v, want %+v", got, want)
 	}

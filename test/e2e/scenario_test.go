@@ -22,36 +22,37 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// mishap is something that goes wrong inside the servers of a cluster of three.
-type mishap struct {
+// scenario is a fault inside the servers of a cluster of three instances.
+type scenario struct {
 	name string
-	// bar is for how long nobody may be able to write; 0: that depends on more than the operator.
-	bar time.Duration
-	// happens does it while somebody writes. It returns when the cluster has noticed and the cause is gone.
+	// threshold is the maximum write gap. It is 0 if the gap does not depend on the operator alone.
+	threshold time.Duration
+	// happens injects the fault under load. It returns after the cluster has reacted and the fault is removed.
 	happens func(*testing.T, *mysqlv1.MySQLCluster, app)
 }
 
-// survives lets one after the other happen. After each the cluster is whole again by itself, and no acknowledged write is missing.
-func survives(t *testing.T, c *mysqlv1.MySQLCluster, mishaps ...mishap) {
+// survives runs scenarios in turn. After each, the cluster must recover automatically with no acknowledged write
+// missing.
+func survives(t *testing.T, c *mysqlv1.MySQLCluster, scenarios ...scenario) {
 	t.Helper()
 	now := ready(t, c, 4*time.Minute)
 	must(t, env.LetCreateUsers(t.Context(), c))
 	a := application(t, c)
-	for _, m := range mishaps {
+	for _, m := range scenarios {
 		if !t.Run(m.name, func(t *testing.T) {
-			a.within(m.bar).underLoad(t, func() {
+			a.within(m.threshold).underLoad(t, func() {
 				m.happens(t, now, a)
 				now = ready(t, now, 4*time.Minute)
 			})
 			equalSets(t, now)
 		}) {
-			replicates(t, now, "null") // it may have left what it had changed
-			now = mended(t, now)
+			replicates(t, now, "null") // the failed scenario may have left its settings behind
+			now = recoverAfterFailure(t, now)
 		}
 	}
 }
 
-// decided waits until the operator has decided something for that reason since.
+// decided waits for a decision with the given reason that is not yet in since.
 func decided(t *testing.T, since *mysqlv1.MySQLCluster, reason planner.Reason) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
@@ -62,14 +63,14 @@ func decided(t *testing.T, since *mysqlv1.MySQLCluster, reason planner.Reason) {
 		if !slices.ContainsFunc(now.Status.Decisions, func(d mysqlv1.DecisionStatus) bool {
 			return d.Reason == string(reason) && !slices.ContainsFunc(since.Status.Decisions, func(o mysqlv1.DecisionStatus) bool { return o.Time == d.Time })
 		}) {
-			return fmt.Errorf("nothing was decided for the reason %s: %+v", reason, now.Status.Decisions)
+			return fmt.Errorf("there is no decision with reason %s: %+v", reason, now.Status.Decisions)
 		}
 		return nil
 	})
 }
 
-// says waits until the status of an instance gives that reason for not being as it should be.
-func says(t *testing.T, c *mysqlv1.MySQLCluster, instance, why string) {
+// reportsMessage waits until an instance's status message contains the given text.
+func reportsMessage(t *testing.T, c *mysqlv1.MySQLCluster, instance, why string) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
 		now, err := env.Read(t.Context(), c)
@@ -77,44 +78,44 @@ func says(t *testing.T, c *mysqlv1.MySQLCluster, instance, why string) {
 			return err
 		}
 		if !slices.ContainsFunc(now.Status.Instances, func(i mysqlv1.InstanceStatus) bool { return i.Name == instance && strings.Contains(i.Why, why) }) {
-			return fmt.Errorf("%s does not say %q: %+v", instance, why, now.Status.Instances)
+			return fmt.Errorf("%s does not report %q: %+v", instance, why, now.Status.Instances)
 		}
 		return nil
 	})
 }
 
-// lifeOf is another text after an instance was started anew.
-func lifeOf(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) (string, error) {
+// processIdentityOf returns the processIdentity of an instance.
+func processIdentityOf(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) (string, error) {
 	list, err := pods(ctx, c)
 	if err != nil {
 		return "", err
 	}
 	p, found := list[instance]
 	if !found || len(p.Status.ContainerStatuses) == 0 {
-		return "", errors.New(instance + " has no pod that runs")
+		return "", errors.New(instance + " has no running pod")
 	}
-	return life(ctx, p)
+	return processIdentity(ctx, p)
 }
 
-// restarted returns an error unless the instance runs, and has been started anew since.
+// restarted returns an error unless the instance is running and has restarted since before was read.
 func restarted(ctx context.Context, c *mysqlv1.MySQLCluster, instance, before string) error {
-	now, err := lifeOf(ctx, c, instance)
+	now, err := processIdentityOf(ctx, c, instance)
 	if err == nil && now == before {
-		err = errors.New(instance + " has not ended yet")
+		err = errors.New(instance + " has not restarted yet")
 	}
 	return err
 }
 
-// disk does something to the volume of an instance, and returns how to end it.
+// disk injects a fault into an instance's volume, and returns a function that removes it.
 func disk(t *testing.T, c *mysqlv1.MySQLCluster, instance, what, undo string) (end func()) {
 	t.Helper()
-	ctx := context.WithoutCancel(t.Context()) // it is ended also when the test has
+	ctx := context.WithoutCancel(t.Context()) // the fault is also removed after the test has ended
 	must(t, framework.Disk(ctx, c.Namespace, instance, what))
 	return once(t, func() error { return framework.Disk(ctx, c.Namespace, instance, undo) })
 }
 
-// TestDisks: a disk that is full or stands still takes its instance out, and nobody else. One that is slow, so that an fsync takes half a
-// second, makes writes slow, is named in the status, and changes no role.
+// A full or stalled disk removes only its own instance from service. A slow disk (half a second per fsync) slows writes
+// and is reported in the status, but changes no role.
 func TestDisks(t *testing.T) {
 	c := manifest(t, namespace(t), "three_instances")
 	if env.StorageClass != "" {
@@ -122,49 +123,50 @@ func TestDisks(t *testing.T) {
 	}
 	must(t, env.Create(t.Context(), c))
 	survives(t, c,
-		mishap{"a replica's disk is full", 10 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+		scenario{"a replica's disk is full", 10 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 			begin := time.Now()
 			end := disk(t, c, aReplica(c), "fill", "empty")
 			decided(t, c, planner.ReasonReplicaLost)
-			says(t, c, aReplica(c), "no space left")
-			took(t, "it is left out, and says why", begin, 30*time.Second)
+			reportsMessage(t, c, aReplica(c), "no space left")
+			took(t, "it was removed from the in-sync set and reported the cause", begin, 30*time.Second)
 			readsThrough(t, c, slices.DeleteFunc(replicas(c), func(name string) bool { return name == aReplica(c) })...)
 			end()
 		}},
-		mishap{"the primary's disk is full", 10 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+		scenario{"the primary's disk is full", 10 * time.Second, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 			disk(t, c, c.Status.HA.Primary, "fill", "empty")
 			replaced(t, c)
-			says(t, c, c.Status.HA.Primary, "no space left")
+			reportsMessage(t, c, c.Status.HA.Primary, "no space left")
 			now := read(t, c)
 			grown := now.DeepCopy()
-			grown.Spec.Storage.Size = *resourceQuantity(t, "2Gi") // all that a person has to do
+			grown.Spec.Storage.Size = *resourceQuantity(t, "2Gi") // the only manual step
 			must(t, env.Patch(t.Context(), grown, client.MergeFrom(now)))
 			becomes(t, c, 3*time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionTrue, ""})
 		}},
-		mishap{"the primary's disk is full, and then the pod of the next is deleted", 0, deletedAfterAHang},
-		mishap{"the primary's disk stands still", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+		scenario{"the primary's disk is full, and then the pod of the next is deleted", 0, deletedAfterAHang},
+		scenario{"the primary's disk stalls", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 			end := disk(t, c, c.Status.HA.Primary, "freeze", "thaw")
 			replaced(t, c)
 			end()
 		}},
-		mishap{"a replica's disk stands still", 0, slowDisk},
-		mishap{"a replica's disk is slow", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) { slows(t, c, a, aReplica(c)) }},
-		mishap{"the primary's disk is slow", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) { slows(t, c, a, c.Status.HA.Primary) }},
-		// The last: what filled the disks is still being written to them for a while.
-		mishap{"every disk is full, and volumes may grow by themselves", 0, growsByItself},
+		scenario{"a replica's disk stalls", 0, slowDisk},
+		scenario{"a replica's disk is slow", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) { slows(t, c, a, aReplica(c)) }},
+		scenario{"the primary's disk is slow", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) { slows(t, c, a, c.Status.HA.Primary) }},
+		// This scenario is last, because the filler data is still being flushed for a while afterwards.
+		scenario{"every disk is full, and volumes expand automatically", 0, volumesExpandAutomatically},
 	)
 }
 
-// deletedAfterAHang: changes of the primary rest after a hang. Nobody relieved the next one when its pod was deleted, and writes waited until it had ended.
+// deletedAfterAHang verifies that the cooldown after a hang does not block the switchover from a terminating primary.
+// Without the switchover, writes would wait until the pod had exited.
 func deletedAfterAHang(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	end := disk(t, c, c.Status.HA.Primary, "fill", "empty")
 	replaced(t, c)
 	end()
 	next := ready(t, c, 4*time.Minute)
 	if ha := next.Status.HA; ha.RestCause != "Hang" || ha.RestUntil.Time.Before(time.Now()) {
-		t.Fatalf("nothing rests after a hang, so that this shows nothing: %+v", ha)
+		t.Fatalf("the scenario needs a cooldown after the hang, and there is none: %+v", ha)
 	}
-	planned := nobodyElected(t, next)
+	planned := expectNoElection(t, next)
 	deletePrimary(t, next)
 	replaced(t, next)
 	planned()
@@ -174,19 +176,20 @@ func slows(t *testing.T, c *mysqlv1.MySQLCluster, a app, instance string) {
 	t.Helper()
 	fast := disk(t, c, instance, "slow", "fast")
 	if all := primaries(t, c); len(all) > 1 {
-		t.Errorf("the role went from one to the next: %v, for %+v", all, read(t, c).Status.Decisions)
+		t.Errorf("the primary changed: %v, for %+v", all, read(t, c).Status.Decisions)
 	}
 	now := becomes(t, c, time.Minute, state{mysqlv1.ConditionDegraded, metav1.ConditionTrue, mysqlv1.ReasonDiskSlow})
-	if told := meta.FindStatusCondition(now.Status.Conditions, string(mysqlv1.ConditionDegraded)).Message; !strings.Contains(told, instance) {
-		t.Errorf("the disk of %s is slow, and the status says %q", instance, told)
+	if reported := meta.FindStatusCondition(now.Status.Conditions, string(mysqlv1.ConditionDegraded)).Message; !strings.Contains(reported, instance) {
+		t.Errorf("the disk of %s is slow, and the status says %q", instance, reported)
 	}
 	a.isServed(t)
 	fast()
 	becomes(t, c, 2*time.Minute, state{mysqlv1.ConditionDegraded, metav1.ConditionFalse, ""})
 }
 
-// growsByItself: all instances have the same data, so that their disks are full at the same time. With storage.maxSize nobody has to do anything.
-func growsByItself(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+// volumesExpandAutomatically fills all disks at once, as happens when every instance has the same data. With
+// storage.maxSize, no manual step is needed.
+func volumesExpandAutomatically(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	may := c.DeepCopy()
 	may.Spec.Storage.MaxSize = resourceQuantity(t, "4Gi")
 	must(t, env.Patch(t.Context(), may, client.MergeFrom(c)))
