@@ -51,7 +51,7 @@ simulate: ## Play SEEDS=100000 scenarios of faults against the planner.
 
 # Where the planner decides who may lead and who counts, a test must notice every wrong condition. A mistake that makes no
 # difference is no exception: its condition says too much.
-MUTATED := election failover switchover members list primary verdict adopt repair rest
+MUTATED := election failover switchover members acklist primary detection adopt repair cooldown
 MUTATE := $(ROOT)/_output/mutate
 
 .PHONY: mutate

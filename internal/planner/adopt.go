@@ -10,9 +10,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// adopt takes over data that the status does not know: the MySQLCluster was deleted with Retain and made again, the
-// namespace or etcd was restored, or an adoption under way lost its chosen primary. Status written later than any
-// stored marker is the truth, and this row does not apply (ha-rules B7, F3).
+// adopt takes over data that the status does not describe: the MySQLCluster was deleted with Retain and recreated, the
+// namespace or etcd was restored, or a running adoption lost its chosen primary. It does not apply when the status is
+// newer than every stored marker (HA rules B7, F3).
 func adopt(v View) (Decision, bool) {
 	if !mustAdopt(v) {
 		return Decision{}, false
@@ -22,43 +22,44 @@ func adopt(v View) (Decision, bool) {
 	}
 	newest, from := newestMarker(v)
 	if better, found := betterSeed(v); found {
-		ha := adopted(v, newest, better)
+		ha := adoptedState(v, newest, better)
 		return Decision{
-			Reason: ReasonAdopting, Because: []string{better + " has more than the instance that was chosen"}, Persist: &ha,
+			Reason: ReasonAdopting, Because: []string{better + " has more transactions than the instance that was chosen"}, Persist: &ha,
 			Available: Of(false), Progressing: true,
 		}, true
 	}
-	d := adoptWhole(v, newest, from)
-	if req, open := v.pending(); open && req.AcceptDataLoss && d.Persist == nil {
-		return adoptAsked(v, newest, req), true
+	d := adoptWithoutLoss(v, newest, from)
+	if req, open := v.pendingRequest(); open && req.AcceptDataLoss && d.Persist == nil {
+		return adoptOnRequest(v, newest, req), true
 	}
 	return d, true
 }
 
-// adoptWhole takes over data of which nothing that was acknowledged is missing, or says what may be.
-func adoptWhole(v View, newest Marker, from string) Decision {
-	if waiting := notReported(v); len(waiting) > 0 {
+// adoptWithoutLoss adopts the data if no acknowledged write is missing. Otherwise it reports what may be missing.
+func adoptWithoutLoss(v View, newest Marker, from string) Decision {
+	if waiting := unknownVolumes(v); len(waiting) > 0 {
 		return waitFor(ReasonWaitingToAdopt, waiting)
 	}
 	list, minimum := newest.InSync, newest.MinInSync
 	if len(list) == 0 {
-		// Between Initialize and the first order nothing but the marker exists: whoever was initialised is alone.
+		// Between Initialize and the first role, only the marker exists. The initialized instance is the only member.
 		list, minimum = []Member{{Name: from, Incarnation: newest.Incarnation}}, 1
 	}
-	// The bound may have been lowered while the instances that are left were away: the spec tells, where no volume does.
-	winner, facts, ok := seed(v, newest, list, min(minimum, v.Spec.bound()))
+	// minInSync may have been lowered while the remaining instances were down. Only the spec records that.
+	winner, facts, ok := chooseSeed(v, newest, list, min(minimum, v.Spec.requiredCopies()))
 	if !ok {
 		return refuse(ReasonAdoptRefused, facts)
 	}
-	ha := adopted(v, newest, winner)
+	ha := adoptedState(v, newest, winner)
 	first, _ := v.instance(winner)
 	if r, _ := first.live(); !r.Intact {
-		list = []Member{first.member()} // alone it knows that nothing is missing: it need not hear a source out
+		list = []Member{first.member()} // as the only member, it becomes intact without catching up from a source
 	}
-	ha.InSync, ha.MinInSync = list, max(minimum, v.Spec.bound())
-	ha.Kept = append(ha.Kept, strangers(v, list, winner)...)
+	ha.InSync, ha.MinInSync = list, max(minimum, v.Spec.requiredCopies())
+	ha.Kept = append(ha.Kept, unlistedWithExtraData(v, list, winner)...)
 	if newest.Epoch > v.HA.Epoch {
-		// A status from before a loss that a person has accepted: what was lost then would make the winner seem to be restored from an older copy.
+		// The status may predate an accepted data loss. Its watermark would then make the winner look as if it had been
+		// restored from an older copy.
 		ha.Watermark = ha.Watermark.Intersect(first.held())
 	}
 	return Decision{
@@ -66,87 +67,90 @@ func adoptWhole(v View, newest Marker, from string) Decision {
 	}
 }
 
-// strangers are instances that were in no last list and have more than the winner. With the status it was lost whether a loss had been accepted while they were
-// away: what was acknowledged then was cut off them, and only a person may do that.
-func strangers(v View, list []Member, winner string) []Member {
+// unlistedWithExtraData returns the instances that are not in the last in-sync set and have more than the winner. The
+// lost status may have recorded a data loss that was accepted while they were down. They may then hold acknowledged
+// writes, which only the user may discard.
+func unlistedWithExtraData(v View, list []Member, winner string) []Member {
 	var out []Member
 	first, _ := v.instance(winner)
 	for _, i := range v.Instances {
 		m := i.member()
 		known := m.Incarnation == "" || slices.Contains(list, m) || v.HA.Keeps(m) || first.held().Contains(i.held())
-		if !known && !i.heldBy(first) {
+		if !known && !i.ackedWritesHeldBy(first) {
 			out = append(out, m)
 		}
 	}
 	return out
 }
 
-// heldBy tells that all which was acknowledged with an instance is on another one too, though it seems to have more: it follows that one, and has said later what it has; or
-// that one was in sync when it led. One that it had only begun to wait for may lack thousands of writes.
-func (i Instance) heldBy(other Instance) bool {
+// ackedWritesHeldBy reports whether other holds every acknowledged write of i, although i appears to have more. Either
+// i replicates from other and its report is newer, or other was in sync while i was the primary. A replica that was
+// only joining does not qualify: it may lack thousands of writes.
+func (i Instance) ackedWritesHeldBy(other Instance) bool {
 	r, _ := i.live()
 	m, _ := i.marker()
 	s, _ := r.Server.Get()
-	return s.ReceiverConnected && follows(r, other.Name) || m.Role == RolePrimary && slices.Contains(m.InSync, other.member())
+	return s.ReceiverConnected && replicatesFrom(r, other.Name) || m.Role == RolePrimary && slices.Contains(m.InSync, other.member())
 }
 
-// adoptAsked answers a person who does not want to wait for what is missing. Nobody knows who was the last primary: each that
-// is not heard may be one that goes on.
-func adoptAsked(v View, newest Marker, req Request) Decision {
-	if why := cmp.Or(unpromotable(v, req.Promote, newest.ClusterUID), loseLess(v, req.Promote)); why != "" {
+// adoptOnRequest handles a request to adopt without the missing volumes. The last primary is unknown, so any
+// unreachable instance may be a primary that is still running.
+func adoptOnRequest(v View, newest Marker, req Request) Decision {
+	if why := cmp.Or(unpromotable(v, req.Promote, newest.ClusterUID), whyBetterCandidate(v, req.Promote)); why != "" {
 		return refuseRequest(v, req, why)
 	}
 	may := slices.Clone(newest.InSync)
 	for _, i := range v.Instances {
 		may = append(may, i.member())
 	}
-	if n := slices.IndexFunc(may, v.mayGoOn); n >= 0 && !req.Force {
-		return refuseRequest(v, req, v.makeSure(may[n].Name))
+	if n := slices.IndexFunc(may, v.mayStillRun); n >= 0 && !req.Force {
+		return refuseRequest(v, req, v.whyForceRequired(may[n].Name))
 	}
 	return adoptWithLoss(v, newest, req)
 }
 
-// adopted is the state of a cluster whose data were found, closed until others hold what the winner has.
-func adopted(v View, newest Marker, winner string) HA {
+// adoptedState returns the state of an adopted cluster. The primary is closed until enough replicas hold its data.
+func adoptedState(v View, newest Marker, winner string) HA {
 	ha := v.HA.Clone()
 	ha.ClusterUID = newest.ClusterUID
 	ha.Bootstrapped, ha.Bootstrapping = true, ""
-	ha.Epoch = max(highestEpoch(v), v.HA.Epoch) + adoptionGap
+	ha.Epoch = max(highestEpoch(v), v.HA.Epoch) + adoptionEpochGap
 	ha.Revision = max(newest.Revision, v.HA.Revision)
-	appoint(&ha, winner)
+	setPrimary(&ha, winner)
 	ha.Reprovision = Member{}
 	ha.Step, ha.StepDeadline = stepAdopt, v.Now.Add(adoptDeadline)
 	return ha
 }
 
-// adoptWithLoss does not wait for volumes that a person gave up. What is on them is kept should they come back.
+// adoptWithLoss adopts without the volumes whose loss the user has accepted. Their data is kept if they return.
 func adoptWithLoss(v View, newest Marker, req Request) Decision {
 	i, _ := v.instance(req.Promote)
-	ha := adopted(v, newest, i.Name)
+	ha := adoptedState(v, newest, i.Name)
 	ha.Kept = keepOthers(v, newest.InSync, i)
-	ha.InSync, ha.MinInSync, ha.Answered = []Member{i.member()}, v.Spec.bound(), req.ID
+	ha.InSync, ha.MinInSync, ha.Answered = []Member{i.member()}, v.Spec.requiredCopies(), req.ID
 	ha.Watermark = ha.Watermark.Intersect(i.held())
 	return Decision{
 		Reason: ReasonPromotedWithLoss, Because: []string{withLoss(i.Name)}, Persist: &ha, Available: Of(false), Progressing: true,
 	}
 }
 
-// adoptionGap is by how much an adoption raises the epoch. The status that was lost may have begun epochs that no volume has
-// heard of, and an order of one may still be on its way: were its epoch used again, the instance that gets it would refuse
-// the new primary. Each takes a write and the end of the operator right after it, so that a hundred are beyond all.
-const adoptionGap = 100
+// adoptionEpochGap is how much an adoption raises the epoch. The lost status may have started epochs that no volume
+// has stored, and an order from one of them may still be in flight. If that epoch were reused, the receiver of the
+// order would refuse the new primary. Each such epoch needs a status write followed by an operator crash, so 100 is a
+// safe margin.
+const adoptionEpochGap = 100
 
-// betterSeed names a member that has all that the chosen one has, and more: its report was old when the choice was made.
-// Nothing was acknowledged since, so the choice is made again.
+// betterSeed returns a member that has a strict superset of the chosen primary's transactions, which happens when its
+// report was stale at the time of the choice. Nothing has been acknowledged since, so the choice can be repeated.
 func betterSeed(v View) (name string, found bool) {
 	if v.HA.Step != stepAdopt {
 		return "", false
 	}
 	p, r, _ := v.primary()
-	if !applied(r) || !knowsItsSets(r) {
+	if !applied(r) || !hasGTIDSets(r) {
 		return "", false
 	}
-	members, _ := present(v, v.HA.InSync)
+	members, _ := intactMembers(v, v.HA.InSync)
 	for _, i := range members {
 		if holdsAll(i, members) && !p.held().Contains(i.held()) {
 			return i.Name, true
@@ -157,8 +161,8 @@ func betterSeed(v View) (name string, found bool) {
 
 func mustAdopt(v View) bool {
 	if !v.HA.Bootstrapped && v.HA.Bootstrapping != "" {
-		// A bootstrap under way: its instance gets a marker of this UID before the status says so. Anything else
-		// with data is a volume that came back, and bootstrapStep or the UID check speaks of it.
+		// During a bootstrap, the first instance stores a marker with this UID before the status records it. Data with any
+		// other UID is on a volume that has returned.
 		return slices.ContainsFunc(v.Instances, func(i Instance) bool {
 			m, _ := i.marker()
 			return m.Initialized && m.ClusterUID != v.HA.ClusterUID
@@ -171,22 +175,22 @@ func mustAdopt(v View) bool {
 	return better || statusBehind(v) || adoptionLostItsPrimary(v)
 }
 
-// statusBehind tells that an instance has stored a later decision than the status holds: the status was restored
-// from an older copy and is not the truth. The write of an adoption is a compare-and-swap, so a status that is only
-// read from a stale cache makes a conflict, not an adoption.
+// statusBehind reports whether an instance has stored a later decision than the status, which means that the status
+// was restored from an older copy. Adoption writes by compare-and-swap, so a status read from a stale cache causes a
+// conflict, not an adoption.
 func statusBehind(v View) bool {
 	return slices.ContainsFunc(v.Instances, func(i Instance) bool {
 		m, ok := i.marker()
-		return ok && m.ClusterUID == v.HA.ClusterUID && later(m, v.HA)
+		return ok && m.ClusterUID == v.HA.ClusterUID && markerAheadOfStatus(m, v.HA)
 	})
 }
 
-func later(m Marker, ha HA) bool {
+func markerAheadOfStatus(m Marker, ha HA) bool {
 	return m.Epoch > ha.Epoch || m.Epoch == ha.Epoch && m.Revision > ha.Revision
 }
 
-// adoptionLostItsPrimary: nothing was acknowledged since the adoption began, so another of the same set may be
-// chosen when the chosen one's data is gone.
+// adoptionLostItsPrimary reports whether the data of the chosen primary is gone. Nothing has been acknowledged since
+// the adoption began, so another member of the same set may be chosen.
 func adoptionLostItsPrimary(v View) bool {
 	if v.HA.Step != stepAdopt {
 		return false
@@ -217,11 +221,11 @@ func mixedClusters(v View) []string {
 	if len(uids) < 2 {
 		return nil
 	}
-	return append(facts, "remove the volume claims that do not belong to this cluster")
+	return append(facts, "delete the PVCs that do not belong to this cluster")
 }
 
-// notReported returns, for each volume whose content is not known, why: an unread volume may hold the newest data.
-func notReported(v View) []string {
+// unknownVolumes returns one message for each volume whose content is unknown. Such a volume may hold the newest data.
+func unknownVolumes(v View) []string {
 	var waiting []string
 	for _, i := range v.Instances {
 		r, live := i.live()
@@ -232,7 +236,7 @@ func notReported(v View) []string {
 			}
 		case i.Unbound:
 		case i.PVC && i.Ordinal >= v.Spec.Replicas:
-			waiting = append(waiting, i.claimWithoutPod())
+			waiting = append(waiting, i.whyPVCWithoutPod())
 		default:
 			waiting = append(waiting, i.whyNoReport())
 		}
@@ -241,51 +245,51 @@ func notReported(v View) []string {
 	return waiting
 }
 
-// contentUnknown says why an instance that answers cannot tell what it holds; empty when it can.
+// contentUnknown returns why a reachable instance cannot report what it holds, or "" if it can.
 func contentUnknown(i Instance, r Report) string {
 	switch {
 	case r.State == StateQuarantined:
-		return fmt.Sprintf("%s cannot be used%s", i.Name, because(r.Why))
-	case r.State == StateEmpty || knowsItsSets(r):
+		return fmt.Sprintf("%s cannot be used%s", i.Name, detail(r.Why))
+	case r.State == StateEmpty || hasGTIDSets(r):
 		return ""
 	}
-	return fmt.Sprintf("%s does not know its GTID sets yet (%s)%s", i.Name, r.State, because(r.Why))
+	return fmt.Sprintf("%s has not determined its GTID sets yet (%s)%s", i.Name, r.State, detail(r.Why))
 }
 
-// claimWithoutPod is what a person is told about a volume claim that no pod of this cluster mounts. That it can be deleted is not said: somebody did so, and was asked
-// to bring the volume back then.
-func (i Instance) claimWithoutPod() string {
-	return fmt.Sprintf("the volume claim of %s exists, and may hold acknowledged writes, which only a pod can tell: raise replicas to %d", i.Name, i.Ordinal+1)
+// whyPVCWithoutPod returns the message for a PVC that no pod of this cluster mounts. It does not suggest deleting the
+// PVC, because the adoption may need that volume.
+func (i Instance) whyPVCWithoutPod() string {
+	return fmt.Sprintf("the PVC of %s may hold acknowledged writes and has no pod to read it: increase spec.replicas to %d", i.Name, i.Ordinal+1)
 }
 
-func knowsItsSets(r Report) bool {
+func hasGTIDSets(r Report) bool {
 	_, known := r.GTID.Get()
 	return known
 }
 
-// newestMarker returns the stored marker with the highest (epoch, revision), and whose it is. A marker without a role
-// is that of data just made or cloned, which was not told of any set yet: it counts only when there is no other.
+// newestMarker returns the marker with the highest (epoch, revision) and the instance that stores it. A marker without
+// a role belongs to newly initialized or cloned data and has no in-sync set, so it counts only if there is no other.
 func newestMarker(v View) (newest Marker, from string) {
 	for _, i := range v.Instances {
 		m, ok := i.marker()
 		if !ok || !m.Initialized {
 			continue
 		}
-		if from == "" || newer(m, newest) {
+		if from == "" || newerMarker(m, newest) {
 			newest, from = m, i.Name
 		}
 	}
 	return newest, from
 }
 
-func newer(m, than Marker) bool {
-	if told, before := m.Role != RoleNone, than.Role != RoleNone; told != before {
-		return told
+func newerMarker(m, than Marker) bool {
+	if ordered, before := m.Role != RoleNone, than.Role != RoleNone; ordered != before {
+		return ordered
 	}
 	return m.Epoch > than.Epoch || m.Epoch == than.Epoch && m.Revision > than.Revision
 }
 
-// highestEpoch is the highest that anybody has stored: the new one must be accepted by all.
+// highestEpoch returns the highest epoch that any instance has stored. Every instance must accept the new one.
 func highestEpoch(v View) int64 {
 	var highest int64
 	for _, i := range v.Instances {
@@ -296,41 +300,41 @@ func highestEpoch(v View) int64 {
 	return highest
 }
 
-// seed chooses the primary after a full outage: among the members of the newest stored list that report and are
-// intact, the last primary if it has everything the others have, else the one that has.
+// chooseSeed chooses the primary after a full outage, among the intact members of the newest stored in-sync set. It
+// prefers the last primary if that has everything the others have, and otherwise takes the member that does.
 //
-// The newest stored list may be older than the last one that was in force, which may have left members out. At
-// least minimum members were always in it; so while fewer than minimum of the list are missing, one of those that
-// report was in it, and the superset has everything that was acknowledged.
+// The newest stored set may be older than the last effective one, which may have been smaller. That set always had at
+// least minimum members. So while fewer than minimum are missing, one of the remaining members was in it, and the
+// superset holds every acknowledged write.
 //
-// A member that still names another primary was deposed, or followed one: what only it has was told to nobody, and
-// must not make the choice impossible.
-func seed(v View, newest Marker, list []Member, minimum int) (winner string, facts []string, ok bool) {
+// A member that still names another primary was deposed or replicated from a deposed primary. Its extra transactions
+// are unacknowledged and must not block the choice.
+func chooseSeed(v View, newest Marker, list []Member, minimum int) (winner string, facts []string, ok bool) {
 	last := newest.Primary
-	present, missing := present(v, list)
+	present, missing := intactMembers(v, list)
 	if len(missing) >= max(1, minimum) {
 		return "", append(missing, fmt.Sprintf(
-			"an acknowledged write was held by at least %d instances, and %d of the last list are missing: "+
-				"bring a missing volume back", minimum, len(missing))), false
+			"each acknowledged write was held by at least %d instances, and %d members of the last in-sync set are missing: "+
+				"restore a missing volume", minimum, len(missing))), false
 	}
 	if len(present) == 0 {
 		return "", append(missing, "no member of the last in-sync set has reported with its data"), false
 	}
-	present = undeposed(present, newest)
-	for _, i := range preferring(present, last) {
+	present = withoutDeposed(present, newest)
+	for _, i := range sortPreferring(present, last) {
 		if holdsAll(i, present) {
-			return i.Name, append(missing, fmt.Sprintf("%s has everything that any member of the last in-sync set has", i.Name)), true
+			return i.Name, append(missing, fmt.Sprintf("%s has every transaction of the last in-sync set", i.Name)), true
 		}
 	}
 	for _, i := range present {
-		missing = append(missing, fmt.Sprintf("%s has transactions that another lacks", i.Name))
+		missing = append(missing, fmt.Sprintf("%s has transactions that another member lacks", i.Name))
 	}
-	return "", append(missing, "no member has all of them; a person must choose"), false
+	return "", append(missing, "no member has all transactions; choose the instance to promote manually"), false
 }
 
-// undeposed leaves out those that name another primary than the newest order does. When all do, the newest epoch was
-// never opened, and any of them will do.
-func undeposed(present []Instance, newest Marker) []Instance {
+// withoutDeposed removes the instances that name a different primary than the newest marker. If all of them do, the
+// newest epoch was never opened and any of them is eligible.
+func withoutDeposed(present []Instance, newest Marker) []Instance {
 	rest := slices.DeleteFunc(slices.Clone(present), func(i Instance) bool {
 		m, _ := i.marker()
 		return m.Epoch < newest.Epoch && m.Primary != newest.Primary
@@ -341,19 +345,20 @@ func undeposed(present []Instance, newest Marker) []Instance {
 	return rest
 }
 
-// present splits the list into instances that report as that incarnation and are intact, and the reasons of the rest.
-func present(v View, list []Member) (present []Instance, missing []string) {
+// intactMembers returns the members that report with the listed incarnation and are intact, and why each other member
+// is missing.
+func intactMembers(v View, list []Member) (present []Instance, missing []string) {
 	for _, m := range list {
 		i, found := v.instance(m.Name)
 		r, _ := i.live()
 		switch {
 		case !found || i.incarnation() == "":
-			missing = append(missing, m.Name+" has no data any more")
+			missing = append(missing, m.Name+" no longer has data")
 		case i.incarnation() != m.Incarnation:
-			missing = append(missing, m.Name+" holds other data than the member of the last list did")
+			missing = append(missing, m.Name+" holds different data than it did in the last in-sync set")
 		case !r.Intact && !hasAllOfPrimary(v, i):
-			// Its node was reset, so the end of its relay log may be gone (ha-rules A5b). A primary stays intact: its binlog
-			// was synced before anybody could acknowledge.
+			// After a node reset, the end of the relay log may be lost (HA rule A5b). A primary stays intact, because its
+			// binlog is synced before any replica can acknowledge.
 			missing = append(missing, whyNotIntact(i, "may lack the last transactions it acknowledged"))
 		default:
 			present = append(present, i)
@@ -363,24 +368,25 @@ func present(v View, list []Member) (present []Instance, missing []string) {
 	return present, missing
 }
 
-// hasAllOfPrimary tells that an instance has all that the last primary has, so that nothing which was acknowledged is missing. Where all volumes had been restored from copies,
-// the replicas had more than the primary, could not follow it, and were taken for missing. Of one that has skipped changes the GTIDs prove nothing: it counts only where the
-// primary has all of them too, and then the primary is chosen.
+// hasAllOfPrimary reports whether an instance has everything the last primary has, and therefore every acknowledged
+// write. Without this, replicas restored from later snapshots than the primary would count as missing, although they
+// cannot replicate from it. The GTIDs of an instance that skipped transactions prove nothing: it counts only if the
+// primary has all of them too, in which case the primary is chosen.
 func hasAllOfPrimary(v View, i Instance) bool {
 	newest, _ := newestMarker(v)
 	p, _ := v.instance(newest.Primary)
 	r, live := p.live()
 	m, _ := p.marker()
-	if mine, _ := i.marker(); mine.Hollow && !p.held().Contains(i.held()) {
+	if mine, _ := i.marker(); mine.SkippedTransactions && !p.held().Contains(i.held()) {
 		return false
 	}
-	return live && r.Intact && knowsItsSets(r) && m.Role == RolePrimary && m.Epoch == newest.Epoch && m.Revision == newest.Revision && i.held().Contains(p.held())
+	return live && r.Intact && hasGTIDSets(r) && m.Role == RolePrimary && m.Epoch == newest.Epoch && m.Revision == newest.Revision && i.held().Contains(p.held())
 }
 
-func preferring(list []Instance, name string) []Instance {
+func sortPreferring(list []Instance, name string) []Instance {
 	out := slices.Clone(list)
 	slices.SortStableFunc(out, func(a, b Instance) int {
-		return cmp.Or(rank(b.Name == name, a.Name == name), cmp.Compare(a.Ordinal, b.Ordinal))
+		return cmp.Or(compareBool(b.Name == name, a.Name == name), cmp.Compare(a.Ordinal, b.Ordinal))
 	})
 	return out
 }
@@ -390,8 +396,9 @@ func holdsAll(i Instance, all []Instance) bool {
 	return !slices.ContainsFunc(all, func(o Instance) bool { return !mine.Contains(o.held()) })
 }
 
-// held returns what the instance has, applied or not; empty when unknown, so ask knowsItsSets first where that
-// matters. What a running primary owns is in its binlog: a replica that has received it does not have more.
+// held returns the transactions that the instance has, applied or not. It is empty when unknown; check hasGTIDSets
+// first where that matters. It includes the GTIDs that a running primary owns, because they are in its binlog and a
+// replica that has received them is not ahead.
 func (i Instance) held() gtid.Set {
 	r, _ := i.Report.Get()
 	sets, _ := r.GTID.Get()

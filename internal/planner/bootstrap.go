@@ -7,8 +7,9 @@ import (
 	"slices"
 )
 
-// bootstrap makes the first datadir. Nothing is initialised while any volume of the name might hold data: a
-// restored namespace or a re-created MySQLCluster over kept volumes must come up with its data (ha-rules B7).
+// bootstrap creates the initial data directory. Nothing is initialized while any volume of the cluster might hold
+// data: a restored namespace, or a MySQLCluster recreated over retained volumes, must start with its data (HA rule
+// B7).
 func bootstrap(v View) (Decision, bool) {
 	if v.HA.Bootstrapped {
 		return Decision{}, false
@@ -34,7 +35,7 @@ func bootstrap(v View) (Decision, bool) {
 	}, true
 }
 
-// bootstrapStep carries on with a bootstrap whose intent is stored.
+// bootstrapStep continues a bootstrap that is recorded in the status.
 func bootstrapStep(v View) Decision {
 	first, found := v.instance(v.HA.Bootstrapping)
 	r, live := first.live()
@@ -48,18 +49,18 @@ func bootstrapStep(v View) Decision {
 		ha.InSync = []Member{{Name: first.Name, Incarnation: m.Incarnation}}
 		ha.MinInSync = v.Spec.MinInSync
 		return Decision{
-			Reason: ReasonBootstrapping, Because: []string{first.Name + " holds the first data"},
+			Reason: ReasonBootstrapping, Because: []string{first.Name + " holds the initial data directory"},
 			Persist: &ha, Available: Of(false), Progressing: true,
 		}
 	}
 	if r.State != StateEmpty {
 		return waitFor(ReasonBootstrapping, []string{fmt.Sprintf("%s is %s", first.Name, r.State)})
 	}
-	// Looked at once more, because a volume may have come back between the stored intent and now.
+	// Check again, because a volume may have returned since the bootstrap was recorded.
 	if waiting := notKnownEmpty(v); len(waiting) > 0 {
 		return waitFor(ReasonBootstrapWaiting, waiting)
 	}
-	d := waitFor(ReasonBootstrapping, []string{"the first data is made on " + first.Name})
+	d := waitFor(ReasonBootstrapping, []string{"initializing the data directory on " + first.Name})
 	if r.Why != "" {
 		d.Because = append(d.Because, first.Name+": "+r.Why)
 	}
@@ -67,22 +68,22 @@ func bootstrapStep(v View) Decision {
 	return d
 }
 
-// notKnownEmpty returns, for each volume of which nobody said that it is empty, why.
+// notKnownEmpty returns one message for each volume that has not been reported empty.
 func notKnownEmpty(v View) []string {
 	var waiting []string
 	if len(v.Instances) == 0 {
-		return []string{"no pod has been created yet; if that lasts, `kubectl describe statefulset` says why"}
+		return []string{"no pod has been created yet; if this persists, see `kubectl describe statefulset`"}
 	}
 	for n, i := range v.Instances {
 		r, live := i.live()
 		switch {
 		case live && r.State == StateEmpty:
 		case live:
-			waiting = append(waiting, fmt.Sprintf("%s is %s, not Empty%s", i.Name, r.State, because(r.Why)))
+			waiting = append(waiting, fmt.Sprintf("%s is %s, not Empty%s", i.Name, r.State, detail(r.Why)))
 		case i.Unbound && n > 0:
-			// A claim that was never bound has no volume, and so no data; the first instance is needed itself.
+			// An unbound PVC has no volume and therefore no data. The first instance is still needed for the bootstrap.
 		case i.Ordinal >= v.Spec.Replicas:
-			waiting = append(waiting, i.claimWithoutPod())
+			waiting = append(waiting, i.whyPVCWithoutPod())
 		default:
 			waiting = append(waiting, i.whyNoReport())
 		}
@@ -91,17 +92,17 @@ func notKnownEmpty(v View) []string {
 	return waiting
 }
 
-// waitFor is the decision to do nothing yet.
+// waitFor returns a decision to do nothing yet.
 func waitFor(reason Reason, facts []string) Decision {
-	return Decision{Reason: reason, Because: facts, Wait: lookAgain, Available: Of(false), Progressing: true}
+	return Decision{Reason: reason, Because: facts, Wait: requeueInterval, Available: Of(false), Progressing: true}
 }
 
-// refuse is the decision to do nothing until a person has changed what the facts name.
+// refuse returns a decision to do nothing until the user has fixed what the facts describe.
 func refuse(reason Reason, facts []string) Decision {
-	return Decision{Reason: reason, Because: facts, Wait: lookAgain, Available: Of(false)}
+	return Decision{Reason: reason, Because: facts, Wait: requeueInterval, Available: Of(false)}
 }
 
-func because(why string) string {
+func detail(why string) string {
 	if why == "" {
 		return ""
 	}

@@ -14,10 +14,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// The tests in this file ask single questions at their edges: what the stories do not come across. Each is one that
-// `make mutate` found nobody asked.
+// The tests in this file cover boundary conditions that the scenarios do not reach. `make mutate` depends on them.
 
-// sample is a healthy cluster of three of which c-0 is the primary, in epoch 2. edits change one instance each.
+// sample returns a healthy cluster of three in epoch 2, with c-0 as the primary, after applying edits.
 func sample(edits ...func(v *View)) View {
 	v := View{Now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), Spec: Spec{Replicas: 3, MinInSync: 2}}
 	v.HA = HA{ClusterUID: "u", Bootstrapped: true, Epoch: 2, Revision: 5, Primary: "c-0", MinInSync: 2, Opened: true}
@@ -28,7 +27,7 @@ func sample(edits ...func(v *View)) View {
 		s := Server{ReceiverConnected: true, ReplicaStatus: true, ApplierRunning: true, Lag: Of(time.Duration(0))}
 		if n == 0 {
 			m.Role, m.Source, m.Acking, m.WaitFor, m.Open = RolePrimary, "", false, 2, true
-			s = Server{Open: true, WaitFor: 2, SourceEnabled: true, Followers: []string{"c-1", "c-2"}}
+			s = Server{Open: true, WaitFor: 2, SourceEnabled: true, ConnectedReplicas: []string{"c-1", "c-2"}}
 		}
 		v.Instances = append(v.Instances, Instance{Name: name, Ordinal: n, PVC: true, Pod: true, Report: Of(Report{
 			State: StateRunning, Marker: Of(m), GTID: Of(GTIDs{Executed: numbers(1, 9)}), Server: Of(s), Intact: true,
@@ -46,7 +45,7 @@ func sample(edits ...func(v *View)) View {
 
 func (v View) marker(n int) Marker { return v.Instances[n].Report.value.Marker.value }
 
-// numbers are transactions of one server.
+// numbers returns a range of GTIDs of one server.
 func numbers(first, last int) gtid.Set {
 	return gtid.MustParse(fmt.Sprintf("00000000-0000-0000-0000-000000000001:%d-%d", first, last))
 }
@@ -65,11 +64,13 @@ func serving(n int, edit func(s *Server)) func(*View) {
 
 func state(n int, s State) func(*View) { return report(n, func(r *Report) { r.State = s }) }
 
-func silentFor(n int, d time.Duration) func(*View) {
+func unreachableFor(n int, d time.Duration) func(*View) {
 	return func(v *View) { v.Instances[n].Silence = d }
 }
 
-func unheard(n int) func(*View) { return func(v *View) { v.Instances[n].Report = Known[Report]{} } }
+func neverReported(n int) func(*View) {
+	return func(v *View) { v.Instances[n].Report = Known[Report]{} }
+}
 
 func errantOn(n int) func(*View) {
 	return report(n, func(r *Report) { r.Errant = Of(numbers(20, 20)) })
@@ -79,10 +80,10 @@ func ha(edit func(h *HA)) func(*View) { return func(v *View) { edit(&v.HA) } }
 
 func promoting(h *HA) { h.Opened, h.Step = false, stepPromote }
 
-// answers compares what was answered with what is right; a name says what was asked.
-type asked map[string]struct{ got, want any }
+// cases maps the name of each case to its actual and expected value.
+type cases map[string]struct{ got, want any }
 
-func (a asked) check(t *testing.T) {
+func (a cases) check(t *testing.T) {
 	t.Helper()
 	for name, c := range a {
 		if diff := cmp.Diff(c.want, c.got); diff != "" {
@@ -91,39 +92,39 @@ func (a asked) check(t *testing.T) {
 	}
 }
 
-func TestWhoCanWinAnElection(t *testing.T) {
+func TestElectionAcceptsOnlyEligibleMembers(t *testing.T) {
 	can := func(edits ...func(*View)) bool { v := sample(edits...); return unelectable(v, v.HA.InSync[1]) == "" }
-	has := func(edits ...func(*View)) bool { v := sample(edits...); return answered(v, v.Instances[1]) }
+	has := func(edits ...func(*View)) bool { v := sample(edits...); return answeredElection(v, v.Instances[1]) }
 	fenced := func(m *Marker) { m.Role, m.Source = RoleFenced, "" }
-	asked{
+	cases{
 		"a replica":                         {can(), true},
 		"fenced by an election":             {can(state(1, StateFenced), stored(1, fenced)), true},
 		"fenced for a reason of its own":    {can(state(1, StateFenced)), false},
 		"told to be fenced, still stopping": {can(state(1, StateStopping), stored(1, fenced)), false},
 		"a replica goes on receiving":       {has(), false},
-		"it follows nobody":                 {has(stored(1, func(m *Marker) { m.Source = "" })), true},
+		"it has no source":                  {has(stored(1, func(m *Marker) { m.Source = "" })), true},
 		"it is fenced":                      {has(stored(1, fenced)), true},
 		"it leads":                          {has(stored(1, func(m *Marker) { m.Role, m.Source = RolePrimary, "" })), false},
 	}.check(t)
 }
 
-// A primary died some seconds after a switchover had been given up, and was replaced only when a minute was over.
-func TestAGivenUpSwitchoverHoldsUpNoElection(t *testing.T) {
+// The cooldown after an aborted switchover must not delay the failover of a primary that then fails.
+func TestElectionIgnoresSwitchoverCooldown(t *testing.T) {
 	worth := func(rest time.Duration) bool {
-		return worthElecting(sample(func(v *View) { v.HA.RestUntil = v.Now.Add(rest) }), verdict{dead: true})
+		return worthElecting(sample(func(v *View) { v.HA.RestUntil = v.Now.Add(rest) }), assessment{dead: true})
 	}
-	asked{
-		"nothing rests":                          {worth(0), true},
-		"an election came to nothing":            {worth(restAfterElection), false},
-		"a switchover was given up a moment ago": {worth(restAfterElection + 1), true},
+	cases{
+		"no cooldown":                   {worth(0), true},
+		"an election failed":            {worth(electionCooldown), false},
+		"a switchover was just aborted": {worth(electionCooldown + 1), true},
 	}.check(t)
 }
 
-func TestWhetherAnElectionIsWorthIt(t *testing.T) {
-	// All three must hold each write, so that nobody could open without the old primary.
+func TestElectionStartsOnlyWhenUseful(t *testing.T) {
+	// Every instance must hold each write, so no replica could open without the old primary.
 	worth := func(down time.Duration, edits ...func(*View)) bool {
 		v := sample(append(edits, func(v *View) { v.Spec.MinInSync = 4 })...)
-		return worthElecting(v, verdict{dead: true, downFor: down})
+		return worthElecting(v, assessment{dead: true, downFor: down})
 	}
 	request := func(name string) func(*View) { return func(v *View) { v.Request = Request{ID: "r", Promote: name} } }
 	alone := ha(func(h *HA) { h.InSync = h.InSync[:1] })
@@ -133,63 +134,63 @@ func TestWhetherAnElectionIsWorthIt(t *testing.T) {
 	}
 	others := func(edits ...func(*View)) int {
 		v := sample(edits...)
-		return len(followersOnly(v, v.Instances[1], v.Instances[1:2]))
+		return len(replicaOnlyInstances(v, v.Instances[1], v.Instances[1:2]))
 	}
 	follows := func(edits ...func(*View)) bool {
 		v := sample(edits...)
-		return couldFollow(v, v.Instances[1], v.Instances[2])
+		return couldReplicate(v, v.Instances[1], v.Instances[2])
 	}
-	asked{
-		"for a new one that stays closed":        {worth(time.Second), false},
-		"for the one that is asked for":          {worth(time.Second, request("c-1")), true},
-		"for another than is asked for":          {worth(time.Second, request("c-0")), false},
-		"when the old one is down for a minute":  {worth(waitForPrimary), false},
-		"when it is down for longer":             {worth(waitForPrimary + 1), true},
-		"when nobody is left":                    {worth(waitForPrimary+1, alone), false},
-		"when one is left":                       {worth(waitForPrimary+1, silentFor(0, time.Hour), silentFor(1, time.Hour)), true},
-		"for one that has a little to apply":     {soon(growSlack), true},
-		"for one that has much to apply":         {soon(growSlack + 1), false},
-		"with another that may follow":           {others() == 1, true},
-		"with another that hangs":                {others(report(2, func(r *Report) { r.Hang.Kind = HangDisk })) == 1, false},
-		"whom another could follow":              {follows(), true},
-		"whom none follows that is to go":        {follows(func(v *View) { v.Instances[2].Deleting = true }), false},
-		"whom none follows that is to be fenced": {follows(func(v *View) { v.Instances[2].FenceWanted = true }), false},
+	cases{
+		"for a new one that stays closed":       {worth(time.Second), false},
+		"for the one that is asked for":         {worth(time.Second, request("c-1")), true},
+		"for another than is asked for":         {worth(time.Second, request("c-0")), false},
+		"when the old one is down for a minute": {worth(waitForPrimary), false},
+		"when it is down for longer":            {worth(waitForPrimary + 1), true},
+		"when nobody is left":                   {worth(waitForPrimary+1, alone), false},
+		"when one is left":                      {worth(waitForPrimary+1, unreachableFor(0, time.Hour), unreachableFor(1, time.Hour)), true},
+		"for one that has a little to apply":    {soon(growSlack), true},
+		"for one that has much to apply":        {soon(growSlack + 1), false},
+		"with another that can replicate":       {others() == 1, true},
+		"with another that hangs":               {others(report(2, func(r *Report) { r.Hang.Kind = HangDisk })) == 1, false},
+		"another can replicate from it":         {follows(), true},
+		"a terminating instance cannot":         {follows(func(v *View) { v.Instances[2].Deleting = true }), false},
+		"an instance marked for fencing cannot": {follows(func(v *View) { v.Instances[2].FenceWanted = true }), false},
 	}.check(t)
 }
 
-func TestANewPrimaryThatCannotOpenIsRelievedByAMemberThatHasMore(t *testing.T) {
+func TestStuckPromotionIsReplaced(t *testing.T) {
 	overdue := ha(func(h *HA) { promoting(h); h.StepDeadline = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC) })
 	stuck := func(edits ...func(*View)) bool {
 		v := sample(append([]func(*View){overdue}, edits...)...)
-		return judgePassedOver(v).dead || judgeStuck(v).dead
+		return assessPassedOver(v).dead || assessStuck(v).dead
 	}
-	asked{
+	cases{
 		"nobody has more":               {stuck(), false},
 		"a member has more":             {stuck(errantOn(1)), true},
 		"the primary says it of itself": {stuck(errantOn(0)), false},
 		"the member hangs":              {stuck(errantOn(1), report(1, func(r *Report) { r.Hang.Kind = HangProbe })), false},
 		"the primary cannot apply":      {stuck(serving(0, func(s *Server) { s.ApplierError, s.ApplierRunning = "1062", false })), true},
-		"the primary is not heard":      {stuck(errantOn(1), silentFor(0, FailureThreshold+1)), false},
+		"the primary is unreachable":    {stuck(errantOn(1), unreachableFor(0, FailureThreshold+1)), false},
 		"there is time left":            {stuck(errantOn(1), ha(func(h *HA) { h.StepDeadline = h.StepDeadline.AddDate(9, 0, 0) })), false},
 		"it is another step":            {stuck(errantOn(1), ha(func(h *HA) { h.Step = stepAdopt })), false},
 	}.check(t)
 }
 
-func TestAnElectionIsGivenUpOnlyWhileThePrimaryMayComeBack(t *testing.T) {
+func TestElectionAbortsOnlyIfPrimaryMayReturn(t *testing.T) {
 	late := ha(func(h *HA) { h.Step, h.StepDeadline = stepElect, time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC) })
 	stores := func(edits ...func(*View)) bool {
 		d, _ := elect(sample(append(edits, late)...))
 		return d.Persist != nil
 	}
-	asked{
+	cases{
 		"it may":               {stores(), true},
 		"it has lost its data": {stores(state(0, StateEmpty)), false},
 	}.check(t)
 }
 
-// An operator began an election and died. The next one led after its deadline, and gave it up without having asked anybody: clients
-// waited for five seconds more, and for another epoch.
-func TestAnElectionThatNobodyWatchedBeginsAnew(t *testing.T) {
+// If the operator stops during an election and the next leader starts after the deadline, the members were never
+// asked. Aborting would cost clients five more seconds and another epoch.
+func TestElectionResetsUnobservedDeadline(t *testing.T) {
 	left := func(late time.Duration, edits ...func(*View)) time.Duration {
 		v := sample(append(edits, func(v *View) { v.HA.Step, v.HA.StepDeadline = stepElect, v.Now.Add(-late) })...)
 		if d, _ := elect(v); d.Persist != nil && d.Persist.Step == stepElect {
@@ -197,16 +198,16 @@ func TestAnElectionThatNobodyWatchedBeginsAnew(t *testing.T) {
 		}
 		return 0
 	}
-	asked{
-		"somebody watched":         {left(FailureThreshold), time.Duration(0)},
-		"nobody did":               {left(FailureThreshold + 1), electDeadline},
-		"nobody is left to answer": {left(time.Hour, silentFor(1, time.Minute), silentFor(2, time.Minute)), time.Duration(0)},
+	cases{
+		"an operator was watching":    {left(FailureThreshold), time.Duration(0)},
+		"no operator was watching":    {left(FailureThreshold + 1), electDeadline},
+		"no member is left to answer": {left(time.Hour, unreachableFor(1, time.Minute), unreachableFor(2, time.Minute)), time.Duration(0)},
 	}.check(t)
 }
 
-// Of two the volume of the primary was lost, and found again when the other one had been chosen and could not apply. mysqld does not run on
-// a former primary, so that it was never asked, and nobody led for good. It gets its turn when people could have helped.
-func TestAFormerPrimaryReplacesOneThatCannotApply(t *testing.T) {
+// The new primary cannot apply, and the former primary's volume returns. mysqld does not run on a former primary, so
+// without a timeout it would never be elected and the cluster would have no primary.
+func TestFormerPrimaryReplacesBrokenPrimary(t *testing.T) {
 	v := sample(state(1, StateOffline), state(2, StateOffline), ha(promoting),
 		serving(0, func(s *Server) { s.ApplierError, s.ApplierRunning = "1062", false }))
 	begins := func(late time.Duration) bool {
@@ -214,12 +215,12 @@ func TestAFormerPrimaryReplacesOneThatCannotApply(t *testing.T) {
 		_, yes := beginElection(v)
 		return yes
 	}
-	asked{"there is time left": {begins(waitForPrimary), false}, "there is none": {begins(waitForPrimary + 1), true}}.check(t)
+	cases{"there is time left": {begins(waitForPrimary), false}, "there is none": {begins(waitForPrimary + 1), true}}.check(t)
 }
 
-// The breaker's accident: the set was made of two nodes that had just died, and the old primary, which had everything, could
-// not be primary again.
-func TestASwitchoverLeavesTheSetAsItWas(t *testing.T) {
+// A set built at the switchover could consist of two nodes that have just failed, and the old primary, which has
+// everything, could not be re-elected.
+func TestSwitchoverKeepsInSyncSet(t *testing.T) {
 	change := func(edits ...func(*View)) []Member {
 		v := sample(append([]func(*View){ha(func(h *HA) { h.Step, h.Target = stepSwitchover, "c-1" })}, edits...)...)
 		p, r, _ := v.primary()
@@ -236,15 +237,15 @@ func TestASwitchoverLeavesTheSetAsItWas(t *testing.T) {
 		return report(n, func(r *Report) { r.GTID = Of(GTIDs{Executed: numbers(1, 8)}) })
 	}
 	all := sample().HA.InSync
-	asked{
-		"all have all":                     {change(), all},
-		"the old one makes up for another": {change(behind(2)), all},
-		"not one that goes":                {change(behind(2), report(0, func(r *Report) { r.StopRequested = true })), []Member(nil)},
-		"nobody before the target has all": {change(behind(1)), []Member(nil)},
+	cases{
+		"all have all":                         {change(), all},
+		"the old one makes up for another":     {change(behind(2)), all},
+		"not one that goes":                    {change(behind(2), report(0, func(r *Report) { r.StopRequested = true })), []Member(nil)},
+		"not before the target has everything": {change(behind(1)), []Member(nil)},
 	}.check(t)
 }
 
-func TestWhoKeepsCommitsWaiting(t *testing.T) {
+func TestSlowMemberIsDetected(t *testing.T) {
 	slow := func(wait time.Duration, owned int) string {
 		v := sample(
 			func(v *View) { v.Spec.MaxAckDelay = reportAge },
@@ -259,19 +260,20 @@ func TestWhoKeepsCommitsWaiting(t *testing.T) {
 	var h HA
 	now := sample().Now
 	h.Resting = []Rest{{"c-1", now.Add(time.Second)}, {"c-2", now.Add(time.Second)}, {"c-3", now}}
-	putToRest(&h, "c-1", now)
-	asked{
+	startRejoinCooldown(&h, "c-1", now)
+	cases{
 		"not for long":         {slow(reportAge, 12), ""},
 		"who lacks it":         {slow(reportAge+1, 12), "c-1"},
-		"nobody who has it":    {slow(reportAge+1, 9), ""},
-		"a commit waits a bit": {stalls(stalled), false},
-		"a commit waits":       {stalls(stalled + 1), true},
-		"who rests after that": {h.Resting, []Rest{{"c-2", now.Add(time.Second)}, {"c-1", now.Add(restWhenSlow)}}},
+		"not one that has it":  {slow(reportAge+1, 9), ""},
+		"a commit waits a bit": {stalls(stalledCommitAge), false},
+		"a commit waits":       {stalls(stalledCommitAge + 1), true},
+		"cooldowns afterwards": {h.Resting, []Rest{{"c-2", now.Add(time.Second)}, {"c-1", now.Add(slowReplicaCooldown)}}},
 	}.check(t)
 }
 
-// Every commit waited for a replica that was let in and could not ask the primary whether it may come, until somebody mended the network.
-func TestAReplicaThatJoinsInVainIsLeftOut(t *testing.T) {
+// A joining replica that cannot reach the primary's manager never acknowledges, and would block every commit until the
+// network is repaired.
+func TestStalledJoinIsRemoved(t *testing.T) {
 	idle := serving(2, func(s *Server) { s.ReplicaStatus = false })
 	joining := ha(func(h *HA) { h.InSync, h.Joining = h.InSync[:2], h.InSync[2:] })
 	after := func(wait time.Duration, edits ...func(*View)) string {
@@ -283,22 +285,22 @@ func TestAReplicaThatJoinsInVainIsLeftOut(t *testing.T) {
 		return fmt.Sprintf("%s: %d joining, %d rest", d.Reason, len(d.Persist.Joining), len(d.Persist.Resting))
 	}
 	lost := serving(1, func(s *Server) { s.ReplicaStatus = false })
-	asked{
-		"a moment may pass":          {after(joinPatience, joining, idle), ""},
-		"then it is left out":        {after(joinPatience+1, joining, idle), "ReplicaSlow: 0 joining, 1 rest"},
-		"not if it acknowledges":     {after(joinPatience+1, joining), ""},
-		"a member has its own rules": {after(joinPatience+1, idle), ""},
-		"another may be the reason":  {after(joinPatience+1, joining, idle, lost), ""},
-		"it was not told to yet":     {after(joinPatience+1, joining, idle, stored(2, func(m *Marker) { m.Revision = 4 })), ""},
-		"writes cannot do without":   {after(joinPatience+1, joining, idle, ha(func(h *HA) { h.MinInSync = 3 })), ""},
+	cases{
+		"a moment may pass":          {after(joinTimeout, joining, idle), ""},
+		"then it is removed":         {after(joinTimeout+1, joining, idle), "ReplicaSlow: 0 joining, 1 rest"},
+		"not if it acknowledges":     {after(joinTimeout+1, joining), ""},
+		"a member has its own rules": {after(joinTimeout+1, idle), ""},
+		"another may be the reason":  {after(joinTimeout+1, joining, idle, lost), ""},
+		"it has no order yet":        {after(joinTimeout+1, joining, idle, stored(2, func(m *Marker) { m.Revision = 4 })), ""},
+		"writes cannot do without":   {after(joinTimeout+1, joining, idle, ha(func(h *HA) { h.MinInSync = 3 })), ""},
 	}.check(t)
 }
 
-// The status refuses a longer text, and with it every decision.
-func TestAWatermarkThatDoesNotFitIsLeftAsItWas(t *testing.T) {
+// The API server rejects a longer value, which would block every decision.
+func TestOversizedWatermarkIsNotStored(t *testing.T) {
 	var gaps strings.Builder
 	gaps.WriteString("00000000-0000-0000-0000-000000000001")
-	for n := 1; gaps.Len() <= maxSet; n += 2 {
+	for n := 1; gaps.Len() <= maxGTIDSetLength; n += 2 {
 		fmt.Fprintf(&gaps, ":%d", n)
 	}
 	for _, test := range []struct{ executed, want gtid.Set }{
@@ -313,16 +315,16 @@ func TestAWatermarkThatDoesNotFitIsLeftAsItWas(t *testing.T) {
 	}
 }
 
-func TestWhoIsLost(t *testing.T) {
+func TestLostMemberIsDetected(t *testing.T) {
 	stays := func(edits ...func(*View)) bool {
 		v := sample(edits...)
 		_, will := staysLost(v, v.HA.InSync[1])
 		return will
 	}
 	gone := func(edits ...func(*View)) bool {
-		v := sample(append(edits, serving(0, func(s *Server) { s.Followers = nil }))...)
+		v := sample(append(edits, serving(0, func(s *Server) { s.ConnectedReplicas = nil }))...)
 		_, r, _ := v.primary()
-		_, sure := lost(v, r, v.HA.InSync[1])
+		_, sure := memberLost(v, r, v.HA.InSync[1])
 		return sure
 	}
 	cut := func(d time.Duration) func(*View) { return serving(1, func(s *Server) { s.ReceiverDown = d }) }
@@ -331,62 +333,62 @@ func TestWhoIsLost(t *testing.T) {
 		return report(1, func(r *Report) { r.Hang = Hang{Kind: HangProbe, For: d} })
 	}
 	unmarked := func(r *Report) { r.Marker = Known[Marker]{} }
-	asked{
-		"for good: a member":                   {stays(), false},
-		"for good: silent for a minute":        {stays(silentFor(1, reseedAfter)), false},
-		"for good: silent for longer":          {stays(silentFor(1, reseedAfter+1)), true},
-		"for good: it is cloned":               {stays(state(1, StateCloning)), true},
-		"for good: other data":                 {stays(stored(1, func(m *Marker) { m.Incarnation = "x" })), true},
-		"for good: it has not read its marker": {stays(report(1, unmarked)), false},
-		"now: a member":                        {gone(), false},
-		"now: silent for three seconds":        {gone(silentFor(1, FailureThreshold)), false},
-		"now: silent for longer":               {gone(silentFor(1, FailureThreshold+1)), true},
-		"now: it never said anything":          {gone(silentFor(1, FailureThreshold), unheard(1)), false},
-		"now: cut off for three seconds":       {gone(cut(FailureThreshold)), false},
-		"now: cut off for longer":              {gone(cut(FailureThreshold + 1)), true},
-		"now: the primary is new":              {gone(cut(FailureThreshold+1), up(FailureThreshold)), false},
-		"now: the primary is not that new":     {gone(cut(FailureThreshold+1), up(FailureThreshold+1)), true},
-		"now: it hangs a little":               {gone(hung(FailureThreshold - 1)), false},
-		"now: it hangs":                        {gone(hung(FailureThreshold)), true},
+	cases{
+		"permanent: a member":                   {stays(), false},
+		"permanent: unreachable for a minute":   {stays(unreachableFor(1, reseedAfter)), false},
+		"permanent: unreachable for longer":     {stays(unreachableFor(1, reseedAfter+1)), true},
+		"permanent: being cloned":               {stays(state(1, StateCloning)), true},
+		"permanent: other data":                 {stays(stored(1, func(m *Marker) { m.Incarnation = "x" })), true},
+		"permanent: it has not read its marker": {stays(report(1, unmarked)), false},
+		"now: a member":                         {gone(), false},
+		"now: unreachable for three seconds":    {gone(unreachableFor(1, FailureThreshold)), false},
+		"now: unreachable for longer":           {gone(unreachableFor(1, FailureThreshold+1)), true},
+		"now: it never reported":                {gone(unreachableFor(1, FailureThreshold), neverReported(1)), false},
+		"now: disconnected for three seconds":   {gone(cut(FailureThreshold)), false},
+		"now: disconnected for longer":          {gone(cut(FailureThreshold + 1)), true},
+		"now: the primary is new":               {gone(cut(FailureThreshold+1), up(FailureThreshold)), false},
+		"now: the primary is not that new":      {gone(cut(FailureThreshold+1), up(FailureThreshold+1)), true},
+		"now: it hangs a little":                {gone(hung(FailureThreshold - 1)), false},
+		"now: it hangs":                         {gone(hung(FailureThreshold)), true},
 	}.check(t)
 }
 
-func TestWhoGivesAndWhoNeedsAClone(t *testing.T) {
-	follows := func(n int, edits ...func(*View)) bool { v := sample(edits...); return v.follows(v.Instances[n]) }
+func TestCloneRecipientsAreIdentified(t *testing.T) {
+	follows := func(n int, edits ...func(*View)) bool { v := sample(edits...); return v.isReplicating(v.Instances[n]) }
 	wants := func(edits ...func(*View)) bool { v := sample(edits...); return v.wantsClone(v.Instances[1]) }
-	given := ha(func(h *HA) { h.Reprovision = h.InSync[1] })
+	recorded := ha(func(h *HA) { h.Reprovision = h.InSync[1] })
 	other := ha(func(h *HA) { h.Reprovision = h.InSync[2] })
-	waits := func(edits ...func(*View)) bool { return reprovisioning(sample(append(edits, given)...)) }
+	waits := func(edits ...func(*View)) bool { return reprovisioning(sample(append(edits, recorded)...)) }
 	fenced := func(v *View) { v.Instances[1].FenceWanted = true }
 	out := ha(func(h *HA) { h.InSync = []Member{h.InSync[0], h.InSync[2]} })
 	clones := func(edits ...func(*View)) bool {
 		_, decides := reprovision(sample(append(edits, out, serving(1, func(s *Server) { s.NeedsClone = true }))...))
 		return decides
 	}
-	asked{
+	cases{
 		"a replica follows":            {follows(1), true},
 		"a primary does not":           {follows(0, serving(0, func(s *Server) { s.ReceiverConnected = true })), false},
 		"not connected":                {follows(1, serving(1, func(s *Server) { s.ReceiverConnected = false })), false},
-		"silent":                       {follows(1, silentFor(1, time.Minute)), false},
+		"silent":                       {follows(1, unreachableFor(1, time.Minute)), false},
 		"mysqld does not run":          {follows(1, report(1, func(r *Report) { r.Server.ok = false })), false},
 		"it cannot apply":              {follows(1, serving(1, func(s *Server) { s.NeedsClone = true })), false},
 		"a replica needs none":         {wants(), false},
-		"one whose data is given up":   {wants(given), true},
+		"one recorded for re-cloning":  {wants(recorded), true},
 		"one beside it":                {wants(other), false},
 		"an empty one":                 {wants(state(1, StateEmpty)), true},
-		"the given up data are there":  {waits(), true},
+		"the old data still exists":    {waits(), true},
 		"they are being replaced":      {waits(stored(1, func(m *Marker) { m.Initialized = false })), true},
 		"they were replaced":           {waits(stored(1, func(m *Marker) { m.Incarnation = "x" })), false},
 		"they are to be fenced":        {waits(fenced), false},
 		"an empty one, to be fenced":   {wants(state(1, StateEmpty), fenced), false},
-		"a broken one is given up":     {clones(), true},
+		"a broken one is re-cloned":    {clones(), true},
 		"not while it is to be fenced": {clones(fenced), false},
 		"even in a switchover":         {clones(ha(func(h *HA) { h.Step = stepSwitchover })), true},
 	}.check(t)
 }
 
-// A person wants an instance stopped. Whoever counts on it comes first.
-func TestWhoIsFenced(t *testing.T) {
+// A fence request waits until the cluster no longer depends on the instance.
+func TestFenceWaitsUntilInstanceIsUnneeded(t *testing.T) {
 	wanted := func(n int) func(*View) { return func(v *View) { v.Instances[n].FenceWanted = true } }
 	out := ha(func(h *HA) { h.InSync = h.InSync[:2] })
 	unlisted := stored(0, func(m *Marker) { m.Members, m.WaitFor = m.Members[:2], 1 })
@@ -398,29 +400,29 @@ func TestWhoIsFenced(t *testing.T) {
 	says := func(edits ...func(*View)) Reason { return Plan(sample(edits...)).Reason }
 	bound := func(v *View) { v.Spec.MinInSync, v.HA.MinInSync = 3, 3 }
 	other := stored(2, func(m *Marker) { m.ClusterUID = "x" })
-	asked{
-		"nobody counts on it":                  {fenced(), true},
-		"the primary still waits for it":       {fenced(stored(0, func(m *Marker) { m.Members, m.WaitFor = sample().HA.InSync, 2 })), false},
-		"it is joining":                        {fenced(ha(func(h *HA) { h.Joining = sample().HA.InSync[2:] })), false},
-		"it cannot be used anyway":             {fenced(state(2, StateQuarantined)), false},
-		"it holds data of another cluster":     {fenced(other), false},
-		"nothing of it is there":               {fenced(state(2, StateEmpty)), false},
-		"a member leaves the set first":        {says(wanted(2)), ReasonInstanceFenced},
-		"a member that is needed goes on":      {says(wanted(2), bound), ReasonFenceRefused},
-		"a primary is relieved first":          {says(wanted(0)), ReasonSwitchingOver},
-		"a primary that is needed goes on":     {says(wanted(0), bound), ReasonFenceRefused},
-		"it rests after a change that failed":  {says(wanted(0), func(v *View) { v.HA.RestUntil = v.Now.Add(1) }), ReasonFenceRefused},
-		"a primary whose node goes is no case": {says(bound, func(v *View) { v.Instances[0].Leaving = true }), ReasonSwitchoverGivenUp},
+	cases{
+		"nothing depends on it":                 {fenced(), true},
+		"the primary still waits for it":        {fenced(stored(0, func(m *Marker) { m.Members, m.WaitFor = sample().HA.InSync, 2 })), false},
+		"it is joining":                         {fenced(ha(func(h *HA) { h.Joining = sample().HA.InSync[2:] })), false},
+		"it cannot be used anyway":              {fenced(state(2, StateQuarantined)), false},
+		"it holds data of another cluster":      {fenced(other), false},
+		"nothing of it is there":                {fenced(state(2, StateEmpty)), false},
+		"a member leaves the set first":         {says(wanted(2)), ReasonInstanceFenced},
+		"a member that is needed goes on":       {says(wanted(2), bound), ReasonFenceRefused},
+		"a primary is switched over first":      {says(wanted(0)), ReasonSwitchingOver},
+		"a primary that is needed goes on":      {says(wanted(0), bound), ReasonFenceRefused},
+		"cooldown after a failed change":        {says(wanted(0), func(v *View) { v.HA.RestUntil = v.Now.Add(1) }), ReasonFenceRefused},
+		"a cordoned primary has another reason": {says(bound, func(v *View) { v.Instances[0].Leaving = true }), ReasonSwitchoverGivenUp},
 	}.check(t)
 }
 
-// The status refuses a longer list, and with it every decision.
-func TestWhoseDataAreKept(t *testing.T) {
+// The API server rejects a longer list, which would block every decision.
+func TestKeptListIsPruned(t *testing.T) {
 	member := func(n int) Member { return Member{fmt.Sprintf("c-%d", n), "old"} }
 	kept := func(open bool, kept ...Member) []Member {
 		h := sample().HA
 		h.Opened, h.Kept = open, kept
-		forgetKept(&h)
+		pruneKept(&h)
 		return h.Kept
 	}
 	var many []Member
@@ -428,7 +430,7 @@ func TestWhoseDataAreKept(t *testing.T) {
 		many = append(many, member(n))
 	}
 	joined := sample().HA.InSync[1]
-	asked{
+	cases{
 		"whose data were replaced":  {kept(true, member(1)), []Member{member(1)}},
 		"not who has joined":        {kept(true, joined, member(1)), []Member{member(1)}},
 		"who may be next to lead":   {kept(false, joined), []Member{joined}},
@@ -437,61 +439,61 @@ func TestWhoseDataAreKept(t *testing.T) {
 	}.check(t)
 }
 
-// Who accepts loss may find that the old primary goes on where nobody hears it.
-func TestWhoMayGoOnUnheard(t *testing.T) {
-	alone, gone := ha(func(h *HA) { h.InSync = h.InSync[:1] }), silentFor(0, time.Minute)
+// When the user accepts data loss, the old primary may still be running where the operator cannot reach it.
+func TestDataLossRequiresForceIfPrimaryMayRun(t *testing.T) {
+	alone, gone := ha(func(h *HA) { h.InSync = h.InSync[:1] }), unreachableFor(0, time.Minute)
 	refused := func(force bool, edits ...func(*View)) bool {
 		v := sample(edits...)
-		return unseenWriter(v, Request{Promote: "c-1", Force: force}) != ""
+		return whyMayStillWrite(v, Request{Promote: "c-1", Force: force}) != ""
 	}
 	is := func(edit func(i *Instance)) func(*View) { return func(v *View) { edit(&v.Instances[0]) } }
-	cut := func(v *View) { v.CutOff = "n" }
+	cut := func(v *View) { v.UnreachableNode = "n" }
 	replaced := report(0, func(r *Report) { r.State, r.Marker = StateEmpty, Known[Marker]{} })
 	adopt := func(edits ...func(*View)) bool {
 		v := sample(edits...)
-		return adoptAsked(v, Marker{ClusterUID: v.HA.ClusterUID, InSync: v.HA.InSync}, Request{Promote: "c-1"}).Reason == ReasonRequestRefused
+		return adoptOnRequest(v, Marker{ClusterUID: v.HA.ClusterUID, InSync: v.HA.InSync}, Request{Promote: "c-1"}).Reason == ReasonRequestRefused
 	}
 	answer := func(edits ...func(*View)) Known[bool] {
 		return refuseRequest(sample(edits...), Request{ID: "r"}, "").Available
 	}
-	asked{
-		"a primary alone in sync":             {refused(false, alone, gone), true},
-		"a person made sure that it does not": {refused(true, alone, gone), false},
-		"it answers":                          {refused(false, alone), false},
-		"its pod does not exist, as yet":      {refused(false, alone, gone, is(func(i *Instance) { i.Pod = false })), true},
-		"it has no volume any more":           {refused(false, alone, gone, is(func(i *Instance) { i.PVC = false })), false},
-		"its node is out of service":          {refused(false, alone, silentFor(0, waitForPrimary+1), is(func(i *Instance) { i.Gone = true })), false},
-		"its pod may come elsewhere":          {refused(false, alone, silentFor(0, waitForPrimary), is(func(i *Instance) { i.Gone = true })), true},
-		"its pod finds no node":               {refused(false, alone, gone, is(func(i *Instance) { i.Obstacle = "no node" })), false},
-		"nobody hears the node of the pod":    {refused(false, alone, gone, is(func(i *Instance) { i.Obstacle = "no node" }), cut), true},
-		"a new pod answers in its place":      {refused(false, alone, replaced), false},
-		"it may go on where it was before":    {refused(false, alone, replaced, cut), true},
-		"it answers, whoever does not":        {refused(false, alone, cut), false},
-		"a new pod answers, a person is sure": {refused(true, alone, replaced, cut), false},
-		"the same without a status":           {adopt(replaced, cut), true},
-		"without a status, all is heard":      {adopt(replaced), false},
-		"it never had a volume":               {refused(false, alone, gone, is(func(i *Instance) { i.Unbound = true })), false},
-		"one that it waits for is here":       {refused(false, gone, silentFor(1, time.Minute)), false},
-		"all that it waits for may be there":  {refused(false, gone, silentFor(1, time.Minute), silentFor(2, time.Minute)), true},
+	cases{
+		"a primary alone in sync":               {refused(false, alone, gone), true},
+		"the user confirms that it is stopped":  {refused(true, alone, gone), false},
+		"it answers":                            {refused(false, alone), false},
+		"its pod does not exist, as yet":        {refused(false, alone, gone, is(func(i *Instance) { i.Pod = false })), true},
+		"it has no volume any more":             {refused(false, alone, gone, is(func(i *Instance) { i.PVC = false })), false},
+		"its node is out of service":            {refused(false, alone, unreachableFor(0, waitForPrimary+1), is(func(i *Instance) { i.Gone = true })), false},
+		"its pod may come elsewhere":            {refused(false, alone, unreachableFor(0, waitForPrimary), is(func(i *Instance) { i.Gone = true })), true},
+		"its pod finds no node":                 {refused(false, alone, gone, is(func(i *Instance) { i.StartupFailure = "no node" })), false},
+		"the pod's node is unreachable":         {refused(false, alone, gone, is(func(i *Instance) { i.StartupFailure = "no node" }), cut), true},
+		"a new pod answers in its place":        {refused(false, alone, replaced), false},
+		"it may go on where it was before":      {refused(false, alone, replaced, cut), true},
+		"it answers, whoever does not":          {refused(false, alone, cut), false},
+		"a new pod answers, with force":         {refused(true, alone, replaced, cut), false},
+		"the same without a status":             {adopt(replaced, cut), true},
+		"without a status, all nodes reachable": {adopt(replaced), false},
+		"it never had a volume":                 {refused(false, alone, gone, is(func(i *Instance) { i.Unbound = true })), false},
+		"one that it waits for is here":         {refused(false, gone, unreachableFor(1, time.Minute)), false},
+		"all that it waits for may be there":    {refused(false, gone, unreachableFor(1, time.Minute), unreachableFor(2, time.Minute)), true},
 
 		"a refusal leaves an open primary available":  {answer().value, true},
-		"nobody knows it of one that is silent":       {answer(gone).ok, false},
+		"unknown for an unreachable primary":          {answer(gone).ok, false},
 		"a cluster without a status is not available": {answer(gone, ha(func(h *HA) { *h = HA{} })) == Of(false), true},
 	}.check(t)
 }
 
-// Whoever accepts the loss of what is missing does not mean what another one that could serve still has.
-func TestWhoWouldLoseLess(t *testing.T) {
+// Accepting the loss of missing data does not cover data that another eligible instance still has.
+func TestDataLossRefusesWorseCandidate(t *testing.T) {
 	refused := func(edits ...func(*View)) string {
 		less := report(1, func(r *Report) { r.GTID = Of(GTIDs{Executed: numbers(1, 8)}) })
 		away := func(v *View) { v.Instances = v.Instances[1:] }
-		return loseLess(sample(append(edits, less, away)...), "c-1")
+		return whyBetterCandidate(sample(append(edits, less, away)...), "c-1")
 	}
 	own := report(2, func(r *Report) { r.GTID = Of(GTIDs{Executed: numbers(2, 9)}) })
-	asked{
-		"one that has more":            {refused(), "c-2 has all that c-1 has, and more: ask for that one"},
+	cases{
+		"one that has more":            {refused(), "c-2 has every transaction of c-1 and more: promote that instance instead"},
 		"not one that lacks some":      {refused(own), ""},
-		"not one that is silent":       {refused(silentFor(2, time.Minute)), ""},
+		"not one that is silent":       {refused(unreachableFor(2, time.Minute)), ""},
 		"not one that hangs":           {refused(report(2, func(r *Report) { r.Hang.Kind = HangProbe })), ""},
 		"not one that cannot apply":    {refused(serving(2, func(s *Server) { s.NeedsClone = true })), ""},
 		"not one of another cluster":   {refused(stored(2, func(m *Marker) { m.ClusterUID = "v" })), ""},
@@ -499,46 +501,46 @@ func TestWhoWouldLoseLess(t *testing.T) {
 	}.check(t)
 }
 
-func TestWhyNobodyTakesOverFromASilentPrimary(t *testing.T) {
-	silent, cut := silentFor(0, time.Minute), func(n int) func(*View) {
+func TestUnreachablePrimaryReportsWhyNoFailover(t *testing.T) {
+	silent, cut := unreachableFor(0, time.Minute), func(n int) func(*View) {
 		return serving(n, func(s *Server) { s.ReceiverConnected = false })
 	}
 	says := func(edits ...func(*View)) string {
 		v := sample(append([]func(*View){silent}, edits...)...)
-		return strings.Join(whyWaited(v, v.Instances[0]), "; ")
+		return strings.Join(whyNoFailover(v, v.Instances[0]), "; ")
 	}
 	alone, two := ha(func(h *HA) { h.InSync = h.InSync[:1] }), ha(func(h *HA) { h.InSync = h.InSync[:2] })
-	nobody := []func(*View){cut(1), cut(2), alone, silentFor(1, time.Minute), silentFor(2, time.Minute)}
+	nobody := []func(*View){cut(1), cut(2), alone, unreachableFor(1, time.Minute), unreachableFor(2, time.Minute)}
 	known := func(decided bool, edits ...func(*View)) bool {
 		d, _ := primaryUnreachable(sample(append([]func(*View){silent}, edits...)...))
 		return d.Available.ok == decided
 	}
-	asked{
-		"one receives from it":   {says(), "c-0 is silent, but c-1 still receives from it"},
-		"it is given time":       {says(cut(1), cut(2), func(v *View) { v.Spec.FailoverDelay = time.Hour }), "c-0 is silent"},
-		"too few could go on":    {says(cut(1), cut(2), two), "c-0 is silent, and no replica receives from it; it is waited for, because fewer than 2 instances could go on without it"},
-		"not soon":               {says(cut(1), cut(2)), "c-0 is silent, and no replica receives from it; it is waited for, because the others have much to apply first"},
-		"nobody else may":        {says(cut(1), cut(2), alone), "c-0 is silent; c-1 is not in sync and may lack acknowledged writes; c-2 is not in sync and may lack acknowledged writes; bring back one that holds every acknowledged write (c-0), or promote another and accept the loss of data"},
-		"nobody else is heard":   {says(nobody...), "c-0 is silent; c-1 is not in sync and may lack acknowledged writes; c-2 is not in sync and may lack acknowledged writes"},
+	cases{
+		"one receives from it":   {says(), "c-0 is unreachable, but c-1 still replicates from it"},
+		"it is given time":       {says(cut(1), cut(2), func(v *View) { v.Spec.FailoverDelay = time.Hour }), "c-0 is unreachable"},
+		"too few could go on":    {says(cut(1), cut(2), two), "c-0 is unreachable, and no replica is connected to it; failover is postponed because fewer than 2 instances could continue without it"},
+		"not soon":               {says(cut(1), cut(2)), "c-0 is unreachable, and no replica is connected to it; failover is postponed because the replicas have a large apply backlog"},
+		"no other is eligible":   {says(cut(1), cut(2), alone), "c-0 is unreachable; c-1 is not in sync and may lack acknowledged writes; c-2 is not in sync and may lack acknowledged writes; restore an instance that holds every acknowledged write (c-0), or promote another one and accept data loss"},
+		"no other is reachable":  {says(nobody...), "c-0 is unreachable; c-1 is not in sync and may lack acknowledged writes; c-2 is not in sync and may lack acknowledged writes"},
 		"clients may reach it":   {known(false), true},
 		"they do not":            {known(true, cut(1), cut(2)), true},
 		"its pod does not exist": {known(true, func(v *View) { v.Instances[0].Pod = false }), true},
-		"its pod cannot start":   {known(true, func(v *View) { v.Instances[0].Obstacle = "no image" }), true},
+		"its pod cannot start":   {known(true, func(v *View) { v.Instances[0].StartupFailure = "no image" }), true},
 	}.check(t)
 }
 
-// A person accepts the loss of what is missing, and of nothing else, once.
-func TestWhatAnAdoptionAskedForGivesUp(t *testing.T) {
+// A request accepts only the loss of what is missing, and applies only once.
+func TestAdoptionAcceptsLossOnlyWhenNeeded(t *testing.T) {
 	decides := func(r Request, edits ...func(*View)) Reason {
 		v := sample(append(edits, ha(func(h *HA) { *h = HA{Answered: "before"} }))...)
 		v.Request = r
 		return Plan(v).Reason
 	}
-	missing := []func(*View){unheard(2), func(v *View) { v.Instances[2].Obstacle = "its volume is lost" }}
+	missing := []func(*View){neverReported(2), func(v *View) { v.Instances[2].StartupFailure = "its volume is lost" }}
 	loss := Request{ID: "now", Promote: "c-1", AcceptDataLoss: true}
 	old, plain, nobody := loss, loss, loss
 	old.ID, plain.AcceptDataLoss, nobody.Promote = "before", false, "c-9"
-	asked{
+	cases{
 		"nothing is missing":        {decides(loss), ReasonAdopting},
 		"a volume is missing":       {decides(loss, missing...), ReasonPromotedWithLoss},
 		"it was answered before":    {decides(old, missing...), ReasonWaitingToAdopt},
@@ -547,8 +549,8 @@ func TestWhatAnAdoptionAskedForGivesUp(t *testing.T) {
 	}.check(t)
 }
 
-// A replica that would let clients wait for longer than the old primary is no help.
-func TestWhoIsTooFarBehindToLead(t *testing.T) {
+// A failover does not help if the replica would block clients for longer than the old primary does.
+func TestLaggingReplicaIsNotPromoted(t *testing.T) {
 	lags := func(n int, lag time.Duration) func(*View) { return serving(n, func(s *Server) { s.Lag = Of(lag) }) }
 	soon := func(edits ...func(*View)) bool {
 		v := sample(edits...)
@@ -563,44 +565,44 @@ func TestWhoIsTooFarBehindToLead(t *testing.T) {
 	}
 	leads := func(behind int, edits ...func(*View)) string {
 		promoting := ha(func(h *HA) { h.Step, h.StepDeadline, h.Opened = stepPromote, sample().Now.Add(-1), false })
-		return judgeStuck(sample(append(edits, lags(behind, applyPatience+1), promoting)...)).why
+		return assessStuck(sample(append(edits, lags(behind, maxFailoverLag+1), promoting)...)).why
 	}
-	asked{
-		"a failover takes a moment":     {soon(lags(1, applyPatience), lags(2, applyPatience)), true},
-		"one of them is enough":         {soon(lags(1, applyPatience+1), lags(2, applyPatience)), true},
-		"all are behind":                {soon(lags(1, applyPatience+1), lags(2, applyPatience+1)), false},
+	cases{
+		"a failover takes a moment":     {soon(lags(1, maxFailoverLag), lags(2, maxFailoverLag)), true},
+		"one of them is enough":         {soon(lags(1, maxFailoverLag+1), lags(2, maxFailoverLag)), true},
+		"all are behind":                {soon(lags(1, maxFailoverLag+1), lags(2, maxFailoverLag+1)), false},
 		"a switchover takes less":       {targets(lags(1, switchoverTimeout), lags(2, switchoverTimeout+1)), 1},
 		"unless it may take longer":     {targets(lags(1, time.Minute), func(v *View) { v.Spec.SwitchoverTimeout = time.Minute }), 2},
-		"the new primary has much left": {leads(0), "c-0 has much to apply before it can open, and c-1 has not"},
-		"so has the other":              {leads(0, lags(1, applyPatience+1)), "c-0 has much to apply before it can open, and c-2 has not"},
+		"the new primary has much left": {leads(0), "c-0 has a large apply backlog and cannot open, while c-1 has no such backlog"},
+		"so has the other":              {leads(0, lags(1, maxFailoverLag+1)), "c-0 has a large apply backlog and cannot open, while c-2 has no such backlog"},
 		"the new primary has not":       {leads(1), ""},
 	}.check(t)
 }
 
-// An operator whose clock was an hour ahead gave a switchover up and died: for an hour no drained node was relieved of its primary.
-func TestNothingRestsForLongerThanItMay(t *testing.T) {
-	rests := func(left time.Duration) bool { v := sample(); return v.rests(v.Now.Add(left), time.Minute) }
-	relieved := func(rest time.Duration) Reason {
+// A cooldown stored by a clock that is an hour ahead must not keep the primary on a drained node for an hour.
+func TestCooldownIgnoresClockSkew(t *testing.T) {
+	rests := func(left time.Duration) bool { v := sample(); return v.inCooldown(v.Now.Add(left), time.Minute) }
+	switchover := func(rest time.Duration) Reason {
 		return Plan(sample(func(v *View) { v.Instances[0].FenceWanted, v.HA.RestUntil = true, v.Now.Add(rest) })).Reason
 	}
 	joins := func(rest time.Duration) bool {
 		v := sample(func(v *View) { v.HA.Resting = []Rest{{"c-2", v.Now.Add(rest)}} })
-		return !v.staysOut(v.Instances[2])
+		return !v.joinBlocked(v.Instances[2])
 	}
-	asked{
+	cases{
 		"it is over":                     {rests(0), false},
 		"it is not":                      {rests(1), true},
 		"it has begun":                   {rests(time.Minute), true},
 		"that clock is ahead":            {rests(time.Minute + 1), false},
-		"a primary stays for a while":    {relieved(restAfterWish), ReasonFenceRefused},
-		"and for no longer":              {relieved(restAfterWish + 1), ReasonSwitchingOver},
-		"a slow replica is out for that": {joins(restWhenSlow), false},
-		"and for no longer either":       {joins(restWhenSlow + 1), true},
+		"a primary stays for a while":    {switchover(longSwitchoverCooldown), ReasonFenceRefused},
+		"and for no longer":              {switchover(longSwitchoverCooldown + 1), ReasonSwitchingOver},
+		"a slow replica is out for that": {joins(slowReplicaCooldown), false},
+		"and for no longer either":       {joins(slowReplicaCooldown + 1), true},
 	}.check(t)
 }
 
-// An operator whose clock was minutes ahead died in a switchover, and the next one kept clients out for so long.
-func TestNoStepHasMoreTimeThanItsOwn(t *testing.T) {
+// A deadline stored by a clock that is minutes ahead must not block clients for that long.
+func TestStepDeadlineIsCorrectedForClockSkew(t *testing.T) {
 	corrected := func(step string, left time.Duration) time.Duration {
 		v := sample(func(v *View) { v.HA.Step, v.HA.Target, v.HA.StepDeadline = step, "c-1", v.Now.Add(left) })
 		if d := Plan(v); d.Persist != nil && d.Persist.Step == step {
@@ -608,7 +610,7 @@ func TestNoStepHasMoreTimeThanItsOwn(t *testing.T) {
 		}
 		return 0
 	}
-	asked{
+	cases{
 		"an election":           {corrected(stepElect, electDeadline+1), electDeadline},
 		"an election in time":   {corrected(stepElect, electDeadline), time.Duration(0)},
 		"a new primary":         {corrected(stepPromote, promoteDeadline+1), promoteDeadline},
@@ -619,21 +621,21 @@ func TestNoStepHasMoreTimeThanItsOwn(t *testing.T) {
 	}.check(t)
 }
 
-// A replica in a long ALTER was asked for a clone again and again: it must stop to apply for that, and could not.
-func TestWhoGivesAClone(t *testing.T) {
-	gives := func(edits ...func(*View)) bool { v := sample(edits...); return mayGive(v, v.Instances[1]) }
+// A donor must stop its applier, which a replica in a long ALTER cannot do.
+func TestDonorMustNotLag(t *testing.T) {
+	gives := func(edits ...func(*View)) bool { v := sample(edits...); return mayDonate(v, v.Instances[1]) }
 	semisync := serving(1, func(s *Server) { s.ReplicaStatus = true })
 	behind := func(lag time.Duration) func(*View) { return serving(1, func(s *Server) { s.Lag = Of(lag) }) }
-	asked{
+	cases{
 		"a member":                      {gives(semisync), true},
-		"it is a little behind":         {gives(semisync, behind(idleLag)), true},
-		"it is far behind":              {gives(semisync, behind(idleLag+1)), false},
-		"it gives, and is behind by it": {gives(semisync, behind(time.Hour), report(1, func(r *Report) { r.Lending = true })), true},
+		"it is a little behind":         {gives(semisync, behind(maxDonorLag)), true},
+		"it is far behind":              {gives(semisync, behind(maxDonorLag+1)), false},
+		"it lags because it is a donor": {gives(semisync, behind(time.Hour), report(1, func(r *Report) { r.Donating = true })), true},
 	}.check(t)
 }
 
-// A cordoned primary had a statement that took hours. Each minute a change began, and kept everybody from writing until it was given up.
-func TestHowLongAChangeRestsThatWasGivenUp(t *testing.T) {
+// If a cordoned primary runs a statement for hours, a switchover attempt every minute would block writes each time.
+func TestSwitchoverCooldownDependsOnCause(t *testing.T) {
 	rests := func(edits ...func(*View)) time.Duration {
 		late := func(v *View) {
 			v.HA.Step, v.HA.Target, v.HA.StepDeadline = stepSwitchover, "c-1", v.Now.Add(-1)
@@ -649,11 +651,11 @@ func TestHowLongAChangeRestsThatWasGivenUp(t *testing.T) {
 		stored(0, func(m *Marker) { m.Drain, m.Open = true, false }), serving(0, func(s *Server) { s.Closed, s.Open = true, false }),
 		report(1, func(r *Report) { r.GTID = Of(GTIDs{Executed: numbers(1, 8)}) }), report(2, func(r *Report) { r.GTID = Of(GTIDs{Executed: numbers(1, 8)}) }),
 	}
-	asked{
-		"a statement did not end":        {rests(), restAfterWish},
-		"nobody wants the primary to go": {rests(func(v *View) { v.Instances[0].Leaving = false }), restAfterSwitchover},
-		"it had closed":                  {rests(closed...), restAfterSwitchover},
-		"a commit waited for a replica":  {rests(serving(0, func(s *Server) { s.OldestWait = 2 * stalled })), restAfterSwitchover},
-		"the next primary was lost":      {rests(func(v *View) { v.HA.Target = "c-9" }), restAfterSwitchover},
+	cases{
+		"a statement did not end":       {rests(), longSwitchoverCooldown},
+		"the node is not cordoned":      {rests(func(v *View) { v.Instances[0].Leaving = false }), switchoverCooldown},
+		"it had closed":                 {rests(closed...), switchoverCooldown},
+		"a commit waited for a replica": {rests(serving(0, func(s *Server) { s.OldestWait = 2 * stalledCommitAge })), switchoverCooldown},
+		"the next primary was lost":     {rests(func(v *View) { v.HA.Target = "c-9" }), switchoverCooldown},
 	}.check(t)
 }

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// converge sends each instance the order that makes it what it should be, and says what is still missing. Nothing
-// is persisted here, so it always applies and comes last.
+// converge sends each instance the order that moves it to its desired state, and reports what is still missing. It
+// persists nothing, always applies, and is the last row of the table.
 func converge(v View) (Decision, bool) {
 	p, r, _ := v.primary()
 	c := convergence{v: v, primary: p, report: r, refused: map[string]string{}}
@@ -22,7 +22,7 @@ func converge(v View) (Decision, bool) {
 		switch {
 		case i.Name == p.Name:
 		case !live:
-			c.noteSilent(i)
+			c.noteUnreachable(i)
 		case !i.FenceWanted || !c.fence(i, r):
 			c.orderOther(i, r)
 		}
@@ -30,26 +30,26 @@ func converge(v View) (Decision, bool) {
 	return c.decision(), true
 }
 
-// convergence collects one pass of converge.
+// convergence holds the state of one call of converge.
 type convergence struct {
 	v       View
 	primary Instance
 	report  Report
-	members []Member // who should be on the primary's list
-	others  int      // how many others a commit should wait for once it has shrunk
+	members []Member // the desired acknowledgement list of the primary
+	others  int      // how many replicas a commit waits for once a shrink is complete
 
 	orders  []Order
 	refused map[string]string
 	notes   []note
 }
 
-// note is something that is not as it should be yet.
+// note is a deviation from the desired state.
 type note struct {
 	reason Reason
 	fact   string
 }
 
-// noteOrder is the order in which notes become the decision's reason: what stops writes first.
+// noteOrder is the precedence of notes for the decision's reason. Those that block writes come first.
 func noteOrder() []Reason {
 	return []Reason{
 		ReasonPrimaryDown, ReasonPrimaryClosed, ReasonTooFewInSync, ReasonReplicaRefused, ReasonReplicaLost,
@@ -62,8 +62,8 @@ func (c *convergence) notef(reason Reason, format string, args ...any) {
 	c.notes = append(c.notes, note{reason, fmt.Sprintf(format, args...)})
 }
 
-// orderPrimary sends the primary its role, when what it has stored is not that, or when it waits to be told that it
-// still is the primary.
+// orderPrimary sends the primary its role if the stored order differs, or if the instance is waiting for confirmation
+// that it is still the primary.
 func (c *convergence) orderPrimary() {
 	m, ok := c.report.Marker.Get()
 	of, _ := c.v.HA.primaryMember()
@@ -84,7 +84,7 @@ func (c *convergence) orderPrimary() {
 	c.notePrimary()
 }
 
-// differs tells that the stored marker is not what the order says, or was stored before the last decision.
+// differs reports whether the stored marker differs from the order or predates the last decision.
 func (c *convergence) differs(m Marker, o Order) bool {
 	if m.Epoch != c.v.HA.Epoch || m.Revision != c.v.HA.Revision || m.Primary != c.v.HA.Primary || m.Role != o.Role {
 		return true
@@ -99,73 +99,74 @@ func (c *convergence) notePrimary() {
 	s, running := c.report.Server.Get()
 	switch {
 	case c.report.State != StateRunning || !running:
-		c.notef(ReasonPrimaryDown, "%s is %s%s", c.primary.Name, c.report.State, because(c.report.Why))
-		if all, _, _ := electable(c.v); c.v.HA.Opened && judge(c.v).dead {
-			c.notef(ReasonPrimaryDown, "it is waited for, because %s", whyNotSoon(c.v, all))
+		c.notef(ReasonPrimaryDown, "%s is %s%s", c.primary.Name, c.report.State, detail(c.report.Why))
+		if all, _, _ := electable(c.v); c.v.HA.Opened && assessPrimary(c.v).dead {
+			c.notef(ReasonPrimaryDown, "failover is postponed because %s", whyNoQuickFailover(c.v, all))
 		}
 	case !c.v.HA.Opened:
-		c.notef(ReasonPrimaryClosed, "%d of at least %d instances hold what %s has", 1+len(holders(c.v, c.report)), c.v.Spec.bound(), c.primary.Name)
+		c.notef(ReasonPrimaryClosed, "%d of the required %d instances hold the transactions of %s", 1+len(holders(c.v, c.report)), c.v.Spec.requiredCopies(), c.primary.Name)
 	case !s.Open:
-		c.notef(ReasonPrimaryClosed, "%s opens when every member of its list holds what it has%s", c.primary.Name, because(c.report.Why))
+		c.notef(ReasonPrimaryClosed, "%s accepts clients once all of its semi-sync replicas hold its transactions%s", c.primary.Name, detail(c.report.Why))
 	}
-	c.noteStays()
+	c.noteBlockedSwitchover()
 	if c.v.HA.Opened {
-		c.noteAwaited()
+		c.noteBlockingMembers()
 	}
 }
 
-// noteStays says why a primary that is to go does not.
-func (c *convergence) noteStays() {
+// noteBlockedSwitchover reports why a primary that should be replaced by a switchover is still the primary.
+func (c *convergence) noteBlockedSwitchover() {
 	reason := ReasonSwitchoverGivenUp
 	if c.primary.FenceWanted {
 		reason = ReasonFenceRefused
 	}
-	targets, enough := relief(c.v, c.report)
+	targets, enough := autoSwitchoverTargets(c.v, c.report)
 	switch {
 	case !leaving(c.primary, c.report):
 	case enough && len(targets) == 0:
-		c.notef(reason, "%s and stays primary for now: the others have much to apply first", whyRelieved(c.primary))
+		c.notef(reason, "%s but remains the primary for now: the replicas have a large apply backlog", whyAutoSwitchover(c.primary))
 	case !enough:
-		c.notef(reason, "%s and stays primary: fewer than %d others could go on without it", whyRelieved(c.primary), max(1, c.v.Spec.bound()))
-	case c.v.reliefRests(c.primary, c.report):
-		c.notef(reason, "%s and stays primary for now: another change ended a moment ago", whyRelieved(c.primary))
+		c.notef(reason, "%s but remains the primary: fewer than %d other instances could continue without it", whyAutoSwitchover(c.primary), max(1, c.v.Spec.requiredCopies()))
+	case c.v.inSwitchoverCooldown(c.primary, c.report):
+		c.notef(reason, "%s but remains the primary for now: the cooldown after a previous primary change has not ended", whyAutoSwitchover(c.primary))
 	}
 }
 
-// noteAwaited names the members for which writes wait.
-func (c *convergence) noteAwaited() {
+// noteBlockingMembers reports the members that block writes.
+func (c *convergence) noteBlockingMembers() {
 	for _, m := range without(c.v.HA.InSync, c.primary.member()) {
 		i, _ := c.v.instance(m.Name)
-		if why, sure := lost(c.v, c.report, m); sure && !mayLose(c.v, m) && !acknowledges(i, m) {
-			c.notef(ReasonTooFewInSync, "%s; writes wait for it, because at least %d instances must hold each", why, c.v.HA.MinInSync)
+		if why, sure := memberLost(c.v, c.report, m); sure && !mayRemove(c.v, m) && !acknowledges(i, m) {
+			c.notef(ReasonTooFewInSync, "%s; writes are blocked because at least %d instances must hold each write", why, c.v.HA.MinInSync)
 		}
 	}
 }
 
-// acknowledges tells that a member does so all the same, as one does that cannot apply: no write waits for it.
+// acknowledges reports whether a member still acknowledges commits, as one with a failed applier does. Such a member
+// blocks no writes.
 func acknowledges(i Instance, m Member) bool {
 	r, live := i.live()
 	s, running := r.Server.Get()
 	return live && running && i.member() == m && r.Hang.Kind == HangNone && s.ReplicaStatus && s.ReceiverConnected
 }
 
-func (c *convergence) noteSilent(i Instance) {
+func (c *convergence) noteUnreachable(i Instance) {
 	if i.Ordinal < c.v.Spec.Replicas {
-		c.notef(ReasonInstanceMissing, "%s", i.silentBecause())
+		c.notef(ReasonInstanceMissing, "%s", i.whyUnreachable())
 	}
 }
 
-// fence stops an instance that a person wants stopped. It returns false while that cannot be: others count on it.
+// fence stops an instance at the user's request. It returns false while the cluster still depends on the instance.
 func (c *convergence) fence(i Instance, r Report) (done bool) {
 	m, _ := r.Marker.Get()
 	switch {
 	case r.State == StateEmpty:
-		c.notef(ReasonInstanceFenced, "%s is empty, and is not filled because it is to be fenced", i.Name)
+		c.notef(ReasonInstanceFenced, "%s is empty and is not provisioned because fencing is requested", i.Name)
 		return true
-	case r.State == StateQuarantined || !c.v.ours(m):
+	case r.State == StateQuarantined || !c.v.ownsData(m):
 		return false
-	case c.v.HA.lists(i.member()) && !mayLose(c.v, i.member()):
-		c.notef(ReasonFenceRefused, "%s is to be fenced and is needed: fewer than %d instances would be in sync", i.Name, max(1, c.v.HA.MinInSync))
+	case c.v.HA.lists(i.member()) && !mayRemove(c.v, i.member()):
+		c.notef(ReasonFenceRefused, "%s cannot be fenced yet: fewer than %d instances would be in sync", i.Name, max(1, c.v.HA.MinInSync))
 		return false
 	case c.v.HA.lists(i.member()) || listed(c.report, i.member()) || c.acking(i, m):
 		return false
@@ -174,11 +175,11 @@ func (c *convergence) fence(i Instance, r Report) (done bool) {
 	if c.differs(m, want) {
 		c.orders = append(c.orders, want)
 	}
-	c.notef(ReasonInstanceFenced, "%s is fenced, because a person wants it so", i.Name)
+	c.notef(ReasonInstanceFenced, "%s is fenced as requested", i.Name)
 	return true
 }
 
-// orderOther sends an instance that is not the primary on its way: a clone, its role, or a reason why not.
+// orderOther handles an instance that is not the primary: it orders a clone or a role, or records why it does neither.
 func (c *convergence) orderOther(i Instance, r Report) {
 	m, marked := r.Marker.Get()
 	switch {
@@ -187,13 +188,13 @@ func (c *convergence) orderOther(i Instance, r Report) {
 	case r.State == StateCloning:
 		c.notef(ReasonProvisioning, "%s is being cloned", i.Name)
 	case r.State == StateQuarantined || r.State == StateInitializing || !marked || !m.Initialized:
-		c.refuse(i, fmt.Sprintf("%s is %s%s", i.Name, r.State, because(r.Why)))
+		c.refuse(i, fmt.Sprintf("%s is %s%s", i.Name, r.State, detail(r.Why)))
 	case m.ClusterUID != c.v.HA.ClusterUID:
 		c.refuse(i, fmt.Sprintf("%s holds data of another cluster (%s)", i.Name, m.ClusterUID))
 	case c.v.HA.Reprovision == i.member():
 		c.reclone(i)
 	default:
-		c.follow(i, r, m)
+		c.orderReplica(i, r, m)
 	}
 }
 
@@ -202,48 +203,49 @@ func (c *convergence) refuse(i Instance, why string) {
 	c.notef(ReasonReplicaRefused, "%s", why)
 }
 
-// provision fills an empty instance from an idle donor. One clone at a time: a donor serves one, and the disks of
-// the others are left alone.
+// provision clones an empty instance from an idle donor. Only one clone runs at a time: a donor serves one recipient,
+// and the disks of the other instances stay unloaded.
 func (c *convergence) provision(i Instance, r Report) {
 	donor, ok := c.donor(i)
 	if !ok || c.cloneOrdered() {
-		c.notef(ReasonProvisioning, "%s waits for a donor%s", i.Name, because(r.Why))
+		c.notef(ReasonProvisioning, "%s is waiting for a clone donor%s", i.Name, detail(r.Why))
 		return
 	}
 	c.orders = append(c.orders, Order{Kind: OrderClone, Instance: i.Name, Donor: donor})
-	c.notef(ReasonProvisioning, "%s is cloned from %s%s", i.Name, donor, because(r.Why))
+	c.notef(ReasonProvisioning, "cloning %s from %s%s", i.Name, donor, detail(r.Why))
 }
 
-// reclone carries out the stored intent to replace the data of one incarnation.
+// reclone carries out the recorded decision to replace the data of one incarnation.
 func (c *convergence) reclone(i Instance) {
 	donor, ok := c.donor(i)
 	if !ok || c.cloneOrdered() {
-		c.notef(ReasonRepairingReplica, "%s waits for a donor", i.Name)
+		c.notef(ReasonRepairingReplica, "%s is waiting for a clone donor", i.Name)
 		return
 	}
 	c.orders = append(c.orders, Order{
 		Kind: OrderClone, Instance: i.Name, Donor: donor, Reprovision: c.v.HA.Reprovision.Incarnation,
 	})
-	c.notef(ReasonRepairingReplica, "%s is cloned again from %s", i.Name, donor)
+	c.notef(ReasonRepairingReplica, "re-cloning %s from %s", i.Name, donor)
 }
 
-// cloneOrdered tells that a clone is under way or about to be.
+// cloneOrdered reports whether a clone is running or is ordered by this decision.
 func (c *convergence) cloneOrdered() bool {
 	under := slices.ContainsFunc(c.v.Instances, func(i Instance) bool {
 		r, live := i.live()
-		return live && (r.State == StateCloning || r.Lending)
+		return live && (r.State == StateCloning || r.Donating)
 	})
 	return under || slices.ContainsFunc(c.orders, func(o Order) bool { return o.Kind == OrderClone })
 }
 
-// donor prefers an in-sync replica, to spare the primary; while the primary is closed it has nothing else to do,
-// and a replica would have to stop applying. A donor has complete data of this cluster (I3).
+// donor prefers an in-sync replica, to keep load off the primary. A closed primary is idle, so it is used instead of a
+// replica, which would have to stop its applier. A donor always has complete data of this cluster (I3).
 func (c *convergence) donor(recipient Instance) (string, bool) {
 	if c.v.HA.Opened {
 		sets, _ := c.report.GTID.Get()
 		for _, i := range c.v.Instances {
-			// What the primary has purged a clone must bring: a dump had made it known there only, and replicas were cloned from each other for ever.
-			if i.Name != recipient.Name && mayGive(c.v, i) && i.held().Contains(sets.Purged) {
+			// The clone must include everything the primary has purged. After a dump is imported with GTID_PURGED, only the
+			// primary has those GTIDs, and replicas would otherwise be cloned from each other forever.
+			if i.Name != recipient.Name && mayDonate(c.v, i) && i.held().Contains(sets.Purged) {
 				return i.Name, true
 			}
 		}
@@ -252,31 +254,31 @@ func (c *convergence) donor(recipient Instance) (string, bool) {
 	return c.primary.Name, running && c.report.State == StateRunning && applied(c.report)
 }
 
-// idleLag is how old the transaction may be that a donor applies.
-const idleLag = 5 * time.Second
+// maxDonorLag is the highest replication lag that a clone donor may have.
+const maxDonorLag = 5 * time.Second
 
-// mayGive tells that a replica is fit to be a donor. It must stop to apply, and one in a long ALTER does not: it was asked again and again, and
-// killed when it was to follow somebody else.
-func mayGive(v View, i Instance) bool {
+// mayDonate reports whether a replica can be a clone donor. A donor must stop its applier, which a replica in a long
+// ALTER cannot do. Without the lag limit, it would be asked repeatedly and killed at its next change of source.
+func mayDonate(v View, i Instance) bool {
 	r, live := i.live()
 	s, running := r.Server.Get()
-	if lag, _ := s.Lag.Get(); lag > idleLag && !r.Lending {
+	if lag, _ := s.Lag.Get(); lag > maxDonorLag && !r.Donating {
 		return false
 	}
-	return live && running && i.Name != v.HA.Primary && r.stays() && !s.NeedsClone &&
-		slices.Contains(v.HA.InSync, i.member()) && s.ReplicaStatus && (s.ApplierRunning || r.Lending)
+	return live && running && i.Name != v.HA.Primary && r.keepsRunning() && !s.NeedsClone &&
+		slices.Contains(v.HA.InSync, i.member()) && s.ReplicaStatus && (s.ApplierRunning || r.Donating)
 }
 
-// follow sends a replica its role. What it has and the primary lacks it finds out itself before it attaches: the server's
-// own check knows its own UUID only (ha-rules A1).
-func (c *convergence) follow(i Instance, r Report, m Marker) {
+// orderReplica sends a replica its role. The instance checks for errant transactions itself before it attaches,
+// because the server's check covers only the source's own UUID (HA rule A1).
+func (c *convergence) orderReplica(i Instance, r Report, m Marker) {
 	if i.errant() && c.v.keeps(i) {
 		c.refuse(i, i.whyErrant())
 		return
 	}
-	if c.v.givenUp(i) && rewindable(i) {
+	if c.v.isDiscarded(i) && rewindable(i) {
 		c.orders = append(c.orders, Order{Kind: OrderRewind, Instance: i.Name, Discard: i.errantSet()})
-		c.notef(ReasonRepairingReplica, "%s, and nobody was told that they are committed: they are cut", i.whyErrant())
+		c.notef(ReasonRepairingReplica, "%s; they are unacknowledged and are being removed by a rewind", i.whyErrant())
 		return
 	}
 	want := Order{
@@ -284,67 +286,68 @@ func (c *convergence) follow(i Instance, r Report, m Marker) {
 		InSync: c.v.HA.InSync, MinInSync: c.v.HA.MinInSync,
 		Source: c.source(r, m), Acking: c.acking(i, m),
 	}
-	if c.differs(m, want) && !c.holdsBack(r, m) {
+	if c.differs(m, want) && !c.defersOrder(r, m) {
 		c.orders = append(c.orders, want)
 	}
 	c.noteReplica(i, r)
 }
 
-// noteReplica says why a replica is not in sync.
+// noteReplica reports why a replica is not in sync.
 func (c *convergence) noteReplica(i Instance, r Report) {
 	switch {
 	case r.Hang.Kind != HangNone && !c.v.HA.lists(i.member()):
-		c.notef(ReasonReplicaLost, "%s hangs%s", i.Name, because(r.Hang.Why))
+		c.notef(ReasonReplicaLost, "%s is hung%s", i.Name, detail(r.Hang.Why))
 	case broken(i):
 		c.notef(ReasonRepairingReplica, "%s", whyBroken(i))
-		c.noteNeeded(i, r)
+		c.noteRequiredCopy(i, r)
 	case i.errant():
 		c.notef(ReasonJoiningReplica, "%s", i.whyErrant())
 	case !slices.Contains(c.v.HA.InSync, i.member()):
-		c.notef(ReasonJoiningReplica, "%s is %s and not in sync yet%s", i.Name, r.State, because(r.Why))
+		c.notef(ReasonJoiningReplica, "%s is %s and not in sync yet%s", i.Name, r.State, detail(r.Why))
 	}
 }
 
-// noteNeeded says what a person can do where a broken replica is still needed: it is one of the few copies of what was
-// acknowledged, and a clone would begin by removing it.
-func (c *convergence) noteNeeded(i Instance, r Report) {
-	if m := i.member(); c.v.HA.lists(m) && !mayLose(c.v, m) && r.stays() {
-		c.notef(ReasonRepairingReplica, "minInSync needs the copy on %s, so it is not cloned: raise replicas by one, "+
-			"or lower minInSync until it is", i.Name)
+// noteRequiredCopy tells the user what to do about a broken replica that is still required. It holds one of the few
+// copies of the acknowledged writes, and a clone would start by deleting that copy.
+func (c *convergence) noteRequiredCopy(i Instance, r Report) {
+	if m := i.member(); c.v.HA.lists(m) && !mayRemove(c.v, m) && r.keepsRunning() {
+		c.notef(ReasonRepairingReplica, "minInSync requires the copy on %s, so it is not re-cloned: increase spec.replicas by one, "+
+			"or lower minInSync until the clone is complete", i.Name)
 	}
 }
 
-// source is whom a replica follows. A primary that was just replaced is told to stop serving at once, whether or not the next
-// one takes followers yet.
+// source returns the instance that a replica replicates from. A replaced primary is demoted at once, even if the new
+// primary does not accept replicas yet.
 func (c *convergence) source(r Report, m Marker) string {
-	if c.takes(r) || c.v.following(m) {
+	if c.primaryAccepts(r) || c.v.orderedToReplicate(m) {
 		return c.primary.Name
 	}
 	return ""
 }
 
-// holdsBack tells that a replica is harmless where it is until the primary takes followers.
-func (c *convergence) holdsBack(r Report, m Marker) bool {
-	return m.Role == RoleReplica && m.Epoch < c.v.HA.Epoch && !c.takes(r)
+// defersOrder reports whether a replica can safely keep its old order until the primary accepts replicas.
+func (c *convergence) defersOrder(r Report, m Marker) bool {
+	return m.Role == RoleReplica && m.Epoch < c.v.HA.Epoch && !c.primaryAccepts(r)
 }
 
-// takes tells that the primary lets an instance follow. One that was a replica until now will in a moment, and clients wait for the
-// others to come: they get ready meanwhile, and log in when they may.
-func (c *convergence) takes(r Report) bool {
+// primaryAccepts reports whether the primary accepts an instance as a replica. A newly elected primary is about to,
+// and clients are waiting for its replicas, so they prepare in advance and log in as soon as they can.
+func (c *convergence) primaryAccepts(r Report) bool {
 	return applied(c.report) || c.wasReplica() && r.State == StateRunning
 }
 
-// wasReplica tells that the primary has just been elected. Nothing waits for an acknowledgement there.
+// wasReplica reports whether the primary has just been elected. No commit is waiting on it.
 func (c *convergence) wasReplica() bool {
 	m, ok := c.report.Marker.Get()
 	return ok && !c.v.HA.Opened && m.Role == RoleReplica
 }
 
-// acking tells whether the replica is to acknowledge. An ACK that counts before the primary waits for it would release a commit that no
-// member holds (ha-rules A4); so the primary lets it in for that only then. The replica is told in advance all the same: from the moment
-// when the primary waits until the replica has come, nobody can write. It ends when the primary no longer waits for it.
+// acking reports whether the replica should acknowledge commits. An ACK that arrived before the primary waits for the
+// replica would release a commit that a member lacks (HA rule A4), so the primary admits it only after that. The
+// replica gets its order in advance, because writes block from the moment the primary waits until the replica
+// connects. It stops acknowledging when the primary no longer waits for it.
 func (c *convergence) acking(i Instance, m Marker) bool {
-	already := c.v.following(m) && m.Acking
+	already := c.v.orderedToReplicate(m) && m.Acking
 	member := slices.Contains(c.members, i.member())
 	if !applied(c.report) {
 		return already || c.wasReplica() && member
@@ -352,8 +355,8 @@ func (c *convergence) acking(i Instance, m Marker) bool {
 	if member {
 		return true
 	}
-	// Left out of the list: it goes on until nothing waits for it any more, so that a planned stop stalls nothing. Once it has
-	// lost its connection it is let in only to catch up.
+	// A replica that was removed from the list keeps acknowledging until no commit waits for it, so that a planned stop
+	// stalls nothing. After it loses its connection, it is admitted only to catch up.
 	r, _ := i.live()
 	s, _ := r.Server.Get()
 	return already && s.ReceiverConnected && !waitsForListOnly(c.report)
@@ -367,33 +370,33 @@ func (c *convergence) decision() Decision {
 	for _, n := range c.notes {
 		d.Because = append(d.Because, n.fact)
 	}
-	d.Because = longest(d.Because)
+	d.Because = dedupeFacts(d.Because)
 	for _, reason := range noteOrder() {
 		if slices.ContainsFunc(c.notes, func(n note) bool { return n.reason == reason }) {
 			d.Reason = reason
 			break
 		}
 	}
-	d.Progressing = len(c.orders) > 0 || !slices.Contains(waitsForOthers(), d.Reason)
+	d.Progressing = len(c.orders) > 0 || !slices.Contains(passiveReasons(), d.Reason)
 	if d.Reason == ReasonTooFewInSync {
 		d.Available = Of(false)
 	}
 	if d.Reason != ReasonHealthy || len(c.orders) > 0 {
-		d.Wait = lookAgain
+		d.Wait = requeueInterval
 	}
 	return d
 }
 
-// longest sorts facts, and leaves out those that another begins with.
-func longest(facts []string) []string {
+// dedupeFacts sorts facts and removes each one that is a prefix of another.
+func dedupeFacts(facts []string) []string {
 	slices.SortFunc(facts, func(a, b string) int { return strings.Compare(b, a) })
 	facts = slices.CompactFunc(facts, func(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) })
 	slices.Reverse(facts)
 	return facts
 }
 
-// waitsForOthers are the reasons about which the operator itself does nothing.
-func waitsForOthers() []Reason {
+// passiveReasons returns the reasons for which the operator takes no action.
+func passiveReasons() []Reason {
 	return []Reason{
 		ReasonHealthy, ReasonReplicaRefused, ReasonReplicaLost, ReasonTooFewInSync, ReasonSwitchoverGivenUp, ReasonFenceRefused, ReasonInstanceFenced,
 	}

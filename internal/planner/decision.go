@@ -8,23 +8,23 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// Reason names a problem of the table; the API's conditions, events and metrics use the same text.
+// Reason identifies the outcome of a decision. Conditions, events and metrics use the same strings.
 type Reason string
 
 // OrderKind is the kind of an order.
 type OrderKind string
 
-// Kinds of orders, as internal/wire explains them.
+// The kinds of orders; see internal/wire.
 const (
 	OrderInitialize OrderKind = "Initialize"
 	OrderClone      OrderKind = "Clone"
 	OrderSetRole    OrderKind = "SetRole"
-	// OrderRewind cuts transactions that nobody was told are committed off the end of the binlog.
+	// OrderRewind truncates unacknowledged transactions from the end of the binlog.
 	OrderRewind OrderKind = "Rewind"
 )
 
-// Order is one order to one instance. It is sent with the (cluster UID, epoch, revision, primary) of the persisted
-// HA. Which fields count depends on Kind.
+// Order is a command to one instance. It is sent with the (cluster UID, epoch, revision, primary) of the persisted HA.
+// Kind determines which fields are used.
 type Order struct {
 	Kind     OrderKind
 	Instance string
@@ -43,32 +43,33 @@ type Order struct {
 	Members   []Member // primary only
 	WaitFor   int      // primary only
 	Open      bool     // primary only
-	// Drain closes gently: commits that wait are not ended, and the primary says Closed when none is left; primary only.
+	// Drain closes the primary gracefully: waiting commits may finish, and it reports Closed when none is left. Primary
+	// only.
 	Drain bool
-	// Replaces and ReplacesWaitFor are the list and count that the order was decided from; primary only.
+	// Replaces and ReplacesWaitFor are the list and count on which the order is based. Primary only.
 	Replaces        []Member
 	ReplacesWaitFor int
-	Source          string // replica only; empty: it follows nobody
+	Source          string // replica only; empty stops replication
 	Acking          bool   // replica only
 
-	// Discard is what is cut; Rewind only.
+	// Discard is the set to truncate. Rewind only.
 	Discard gtid.Set
 }
 
 // Decision is what to persist, which orders to send, and why.
 type Decision struct {
 	Reason Reason
-	// Because are the facts that convinced the planner, sorted; the same View gives the same text.
+	// Because is the sorted evidence for the decision. The same View gives the same text.
 	Because []string
-	// Persist is the HA to write by compare-and-swap (the writer raises Revision). When it is set there are no
-	// orders: the next pass sends them, from the state that was stored.
+	// Persist is the HA to write by compare-and-swap; the writer increments Revision. If it is set, there are no orders:
+	// the next pass sends them, based on the stored state.
 	Persist *HA
 	Orders  []Order
-	// Refused tells for each instance why it was not used.
+	// Refused maps each rejected instance to the reason.
 	Refused map[string]string
-	// Wait is when to look again although nothing changed; 0: when something changes.
+	// Wait is when to plan again even if nothing changes. Zero means only on a change.
 	Wait time.Duration
-	// Available and Progressing are the planner's word for the conditions.
+	// Available and Progressing are the planner's input to the conditions of the same names.
 	Available   Known[bool]
 	Progressing bool
 }

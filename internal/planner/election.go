@@ -9,52 +9,52 @@ import (
 	"time"
 )
 
-// An election needs no quorum: every member of the in-sync set holds every acknowledged write, and the primary can
-// acknowledge nothing more once one of them has stopped receiving for good. More answers only make the winner one that
-// all the others can follow without being cut or cloned.
+// An election needs no quorum: every member of the in-sync set holds every acknowledged write, and the primary cannot
+// acknowledge anything once one member has durably stopped its receiver. Additional answers only help to choose a
+// winner that the others can replicate from without a rewind or a clone.
 
-// unelectable says why a member of the in-sync set may not become primary; empty when it may.
+// unelectable returns why a member of the in-sync set may not become the primary, or "" if it may.
 func unelectable(v View, m Member) string {
 	i, found := v.instance(m.Name)
 	if !found || !i.PVC {
-		return m.Name + " has no volume any more"
+		return m.Name + " no longer has a volume"
 	}
 	r, live := i.live()
 	switch {
 	case !live:
-		return i.silentBecause()
+		return i.whyUnreachable()
 	case i.incarnation() != m.Incarnation:
-		return m.Name + " holds other data than the member did"
+		return m.Name + " holds different data than when it joined the in-sync set"
 	case r.StopRequested || i.Deleting:
-		return m.Name + " is being stopped"
+		return m.Name + " is shutting down"
 	}
-	return cannotLead(v, i, r)
+	return whyCannotBePrimary(v, i, r)
 }
 
-// cannotLead says why the data of a member that answers do not do for a primary; empty when they do.
-func cannotLead(v View, i Instance, r Report) string {
+// whyCannotBePrimary returns why the state of a reachable member rules it out as the primary, or "" if it does not.
+func whyCannotBePrimary(v View, i Instance, r Report) string {
 	switch {
 	case r.State != StateRunning && r.State != StateOffline && !fencedByOrder(r):
-		return fmt.Sprintf("%s is %s%s", i.Name, r.State, because(r.Why))
+		return fmt.Sprintf("%s is %s%s", i.Name, r.State, detail(r.Why))
 	case !r.Intact:
 		return whyNotIntact(i, "may lack the last transactions it acknowledged")
 	case r.Hang.Kind != HangNone:
-		return fmt.Sprintf("%s hangs%s", i.Name, because(r.Hang.Why))
+		return fmt.Sprintf("%s is hung%s", i.Name, detail(r.Hang.Why))
 	case broken(i):
 		return whyBroken(i)
 	}
-	return restored(v, i)
+	return whyRestored(v, i)
 }
 
-// fencedByOrder tells that an instance stands still only because an election stopped it: what it has is whole, and it may
-// be the one that is needed after all.
+// fencedByOrder reports whether an instance is stopped only because an election fenced it. Its data is complete, and
+// it may still be needed.
 func fencedByOrder(r Report) bool {
 	m, _ := r.Marker.Get()
 	return r.State == StateFenced && m.Role == RoleFenced
 }
 
-// electable returns the members that may take over from the primary, and for each other instance why it may not.
-// running are those whose mysqld runs.
+// electable returns the members that may replace the primary, those among them whose mysqld is running, and why each
+// other instance is not eligible.
 func electable(v View) (all, running []Instance, refused map[string]string) {
 	refused = map[string]string{}
 	for _, i := range v.Instances {
@@ -78,12 +78,12 @@ func electable(v View) (all, running []Instance, refused map[string]string) {
 	return all, running, refused
 }
 
-// answered tells that the instance has the order of the present epoch in effect, to follow nobody or to be fenced. The
-// sets in its report were read after that, and do not change until the next order (ha-rules A8).
-func answered(v View, i Instance) bool {
+// answeredElection reports whether the instance has applied this epoch's order to stop replicating or to be fenced.
+// The GTID sets in its report were read afterwards and do not change until the next order (HA rule A8).
+func answeredElection(v View, i Instance) bool {
 	r, live := i.live()
 	m, ok := r.Marker.Get()
-	if !live || !ok || m.Epoch != v.HA.Epoch || !knowsItsSets(r) || !inEffect(r, m) {
+	if !live || !ok || m.Epoch != v.HA.Epoch || !hasGTIDSets(r) || !inEffect(r, m) {
 		return false
 	}
 	return m.Role == RoleFenced || m.Role == RoleReplica && m.Source == ""
@@ -93,10 +93,10 @@ func inEffect(r Report, m Marker) bool {
 	return r.AppliedEpoch == m.Epoch && r.AppliedRevision == m.Revision
 }
 
-// choose returns whom most of the others can follow, and why each other one is not chosen. Every one of them would lose
-// nothing, so there is always a winner.
-func choose(v View, answers []Instance) (winner Instance, refused map[string]string) {
-	ranked := best(v, answers)
+// chooseWinner returns the candidate that most others can replicate from, and why each other one was not chosen. No
+// candidate would lose data, so there is always a winner.
+func chooseWinner(v View, answers []Instance) (winner Instance, refused map[string]string) {
+	ranked := rankCandidates(v, answers)
 	winner = ranked[0]
 	refused = map[string]string{}
 	for _, i := range ranked[1:] {
@@ -105,15 +105,15 @@ func choose(v View, answers []Instance) (winner Instance, refused map[string]str
 	return winner, refused
 }
 
-// best sorts those who have answered, the winner first.
-func best(v View, answers []Instance) []Instance {
+// rankCandidates sorts the members that have answered, best first.
+func rankCandidates(v View, answers []Instance) []Instance {
 	return slices.SortedFunc(slices.Values(answers), func(a, b Instance) int {
 		return cmp.Or(
-			-cmp.Compare(followers(a, answers), followers(b, answers)),
+			-cmp.Compare(countCompatible(a, answers), countCompatible(b, answers)),
 			-cmp.Compare(a.held().Count(), b.held().Count()),
-			rank(a.farBehind(applyPatience), b.farBehind(applyPatience)),
-			-rank(a.Name == v.HA.Target, b.Name == v.HA.Target),
-			rank(a.unwanted(), b.unwanted()),
+			compareBool(a.farBehind(maxFailoverLag), b.farBehind(maxFailoverLag)),
+			-compareBool(a.Name == v.HA.Target, b.Name == v.HA.Target),
+			compareBool(a.evacuationWanted(), b.evacuationWanted()),
 			cmp.Compare(a.backlog(), b.backlog()),
 			cmp.Compare(a.Ordinal, b.Ordinal),
 		)
@@ -124,11 +124,11 @@ func whyNotChosen(winner, i Instance) string {
 	if lacks := winner.held().Subtract(i.held()); !lacks.IsEmpty() {
 		return fmt.Sprintf("%s lacks %s, which %s has", i.Name, lacks, winner.Name)
 	}
-	return fmt.Sprintf("%s is as good as %s", i.Name, winner.Name)
+	return fmt.Sprintf("%s is an equally good candidate as %s", i.Name, winner.Name)
 }
 
-// followers counts those that could follow i as they are.
-func followers(i Instance, all []Instance) int {
+// countCompatible counts the instances that could replicate from i without a rewind or a clone.
+func countCompatible(i Instance, all []Instance) int {
 	n := 0
 	for _, o := range all {
 		if i.held().Contains(o.held()) {
@@ -138,24 +138,24 @@ func followers(i Instance, all []Instance) int {
 	return n
 }
 
-// backlog is how many received transactions must be applied before it can take the role.
+// backlog returns how many received transactions the instance must apply before it can become the primary.
 func (i Instance) backlog() int64 {
 	r, _ := i.Report.Get()
 	sets, _ := r.GTID.Get()
 	return sets.Received.Subtract(sets.Executed).Count()
 }
 
-// farBehind tells that an instance could not open within a time, because it has too much to apply first. A single transaction
-// may take hours, and many may take a moment.
-func (i Instance) farBehind(patience time.Duration) bool {
+// farBehind reports whether an instance has too much to apply to open within timeout. It checks both lag and backlog,
+// because one transaction can take hours and many can take a moment.
+func (i Instance) farBehind(timeout time.Duration) bool {
 	r, _ := i.Report.Get()
 	s, _ := r.Server.Get()
-	lag, _ := s.Lag.Get() // not known while a clone is taken from it, which ends when it is chosen
-	return lag > patience || i.backlog() > growSlack
+	lag, _ := s.Lag.Get() // unknown on a clone donor; the clone is aborted if the donor is elected
+	return lag > timeout || i.backlog() > growSlack
 }
 
-// rank orders false before true.
-func rank(a, b bool) int {
+// compareBool orders false before true.
+func compareBool(a, b bool) int {
 	switch {
 	case a == b:
 		return 0

@@ -13,50 +13,52 @@ const (
 	stepElect   = "Elect"
 	stepPromote = "Promote"
 
-	// electDeadline bounds an election; then the old primary is asked to go on, if it can.
+	// electDeadline bounds an election. After it, the old primary resumes if it can.
 	electDeadline = 10 * time.Second
-	// electPatience is how long answers of reachable members are waited for when there is one already.
-	electPatience = time.Second
-	// promoteDeadline is by when a new primary should have opened.
+	// electAnswerTimeout is how long an election that has one answer waits for the other reachable members.
+	electAnswerTimeout = time.Second
+	// promoteDeadline is the time within which a new primary should open.
 	promoteDeadline = 10 * time.Second
-	// openPatience is how long a new primary stays closed for members that are about to follow it, when enough do.
-	openPatience = time.Second
-	// applyPatience is how far behind with applying a replica may be to take over from a primary that may come back: that takes
-	// as long.
-	applyPatience = startPatience
+	// openGracePeriod is how long a new primary that has enough replicas stays closed for members that are about to
+	// attach.
+	openGracePeriod = time.Second
+	// maxFailoverLag is the highest lag at which a replica replaces a primary that may return. It equals the time that
+	// the primary is given to start.
+	maxFailoverLag = startTimeout
 )
 
-// correctDeadline keeps a new leader from waiting for as long as the clock of the one before is ahead of its own. The deadline is
-// stored: one that is worked out at each look would move on with the time. Other steps are not ended by time.
+// correctDeadline shortens a deadline that was stored by an operator whose clock is ahead. Without it, the new leader
+// would wait for the whole clock difference. The corrected deadline is stored, because one computed on each pass would
+// keep moving. The other steps do not end at their deadline.
 func correctDeadline(v View) (Decision, bool) {
 	var reason Reason
-	var most time.Duration
+	var limit time.Duration
 	switch v.HA.Step {
 	case stepElect:
-		reason, most = ReasonElecting, electDeadline
+		reason, limit = ReasonElecting, electDeadline
 	case stepPromote:
-		reason, most = ReasonPromoting, promoteDeadline
+		reason, limit = ReasonPromoting, promoteDeadline
 	case stepSwitchover:
-		reason, most = ReasonSwitchingOver, v.closedFor()
+		reason, limit = ReasonSwitchingOver, v.switchoverLimit()
 	}
-	return beginAnew(v, reason, most, "the deadline was stored by a clock that is ahead"), most > 0 && v.HA.StepDeadline.Sub(v.Now) > most
+	return resetDeadline(v, reason, limit, "the deadline was stored by an operator whose clock is ahead"), limit > 0 && v.HA.StepDeadline.Sub(v.Now) > limit
 }
 
-// beginAnew gives a step all of its time once more.
-func beginAnew(v View, reason Reason, most time.Duration, why string) Decision {
+// resetDeadline gives the current step its full time again.
+func resetDeadline(v View, reason Reason, limit time.Duration, why string) Decision {
 	ha := v.HA.Clone()
-	ha.StepDeadline = v.Now.Add(most)
+	ha.StepDeadline = v.Now.Add(limit)
 	return Decision{Reason: reason, Because: []string{why}, Persist: &ha, Available: Of(false), Progressing: true}
 }
 
-// beginElection is the first write of a failover (CAS 0): it changes the epoch and nothing else, so that only this
-// election or the primary of record can go on. It is not made when nobody could win: a healthy primary that is back in
-// three seconds must not find itself fenced (ha-rules B2).
+// beginElection makes the first write of a failover (CAS 0). It changes only the epoch, so that only this election or
+// the primary of record can continue. It does not apply if no member could win: a healthy primary that is back in
+// three seconds must not find itself fenced (HA rule B2).
 func beginElection(v View) (Decision, bool) {
 	if v.HA.Step == stepElect {
 		return Decision{}, false
 	}
-	for _, judge := range []func(View) verdict{judge, judgePassedOver, judgeStuck, judgeAlone} {
+	for _, judge := range []func(View) assessment{assessPrimary, assessPassedOver, assessStuck, assessIsolated} {
 		if now := judge(v); now.dead && worthElecting(v, now) {
 			return startElection(v, now.why), true
 		}
@@ -67,234 +69,243 @@ func beginElection(v View) (Decision, bool) {
 func startElection(v View, why string) Decision {
 	ha := v.HA.Clone()
 	ha.Epoch++
-	ha.Joining, ha.Target = nil, "" // whom a switchover could not make the primary in time is no better than others
+	ha.Joining, ha.Target = nil, "" // the target of a timed-out switchover gets no preference
 	ha.Step, ha.StepDeadline = stepElect, v.Now.Add(electDeadline)
-	if req, asked := v.wanted(); asked {
+	if req, asked := v.promotionRequest(); asked {
 		ha.Target = req.Promote
 	}
 	if _, r, _ := v.primary(); r.Hang.Kind.mayRecur() {
-		ha.RestUntil, ha.RestCause = v.Now.Add(restAfterHang), causeHang
+		ha.RestUntil, ha.RestCause = v.Now.Add(hangCooldown), causeHang
 	}
 	return Decision{
 		Reason: ReasonElecting, Because: []string{why}, Persist: &ha, Available: Of(false), Progressing: true,
 	}
 }
 
-// worthElecting tells that somebody can win, and that clients gain by it.
-func worthElecting(v View, dead verdict) bool {
+// worthElecting reports whether a member can win and clients would benefit.
+func worthElecting(v View, dead assessment) bool {
 	all, running, _ := electable(v)
-	if dead.hopeless {
+	if dead.permanent {
 		return len(all) > 0
 	}
-	if v.electionRests() {
+	if v.inElectionCooldown() {
 		return false
 	}
-	req, asked := v.wanted()
+	req, asked := v.promotionRequest()
 	wanted := asked && slices.ContainsFunc(all, func(i Instance) bool { return i.Name == req.Promote })
-	return wanted || opensSoon(v, all, running) || dead.downFor > waitForPrimary && len(all) > 0 && (!recovers(v) || len(all) >= v.Spec.bound())
+	return wanted || opensSoon(v, all, running) || dead.downFor > waitForPrimary && len(all) > 0 && (!primaryRecovering(v) || len(all) >= v.Spec.requiredCopies())
 }
 
-// recovers tells that the primary's mysqld starts, which takes minutes after a crash with much to write. Replaced by one that cannot open without
-// it, it became the primary again, and began its recovery anew each time. Where a third one could be cloned meanwhile nobody knows which takes
-// longer: a person may ask for another primary.
-func recovers(v View) bool {
+// primaryRecovering reports whether the primary's mysqld is starting, which can take minutes after a crash. If it were
+// replaced by a member that cannot open without it, it would be elected again and restart its recovery each time.
+// Where a third instance could be cloned meanwhile, the planner cannot tell which is faster; the user can request
+// another primary.
+func primaryRecovering(v View) bool {
 	_, r, live := v.primary()
 	return live && r.State == StateStarting
 }
 
-// opensSoon tells that one of the members that run would open within moments: it has little left to apply, and enough others
-// can follow it. Else it would only be closed instead of the old one being down; and it goes on applying meanwhile.
+// opensSoon reports whether a running member could open within moments: it has little left to apply, and enough
+// instances can replicate from it. Otherwise a failover would only exchange a down primary for a closed one. The
+// replicas keep applying in the meantime.
 func opensSoon(v View, all, running []Instance) bool {
 	return slices.ContainsFunc(running, func(m Instance) bool {
-		return !m.farBehind(applyPatience) && len(all)+len(followersOnly(v, m, all)) >= v.Spec.bound()
+		return !m.farBehind(maxFailoverLag) && len(all)+len(replicaOnlyInstances(v, m, all)) >= v.Spec.requiredCopies()
 	})
 }
 
-// followersOnly are the instances that could follow a new primary at once, although they may not lead: a replica that has just come back, or the
-// primary before the last. A member whose node was reset is one as well: a cluster of which two nodes had lost their power waited for a minute when
-// the replica's was back.
-func followersOnly(v View, primary Instance, electable []Instance) []Instance {
+// replicaOnlyInstances returns the instances that cannot be elected but could replicate from a new primary at once: a
+// replica that has just returned, an earlier primary, or a member whose node was reset. Without the last, a cluster
+// that lost power on two nodes would wait a minute although the replica's node is back.
+func replicaOnlyInstances(v View, primary Instance, electable []Instance) []Instance {
 	return slices.DeleteFunc(slices.Clone(v.Instances), func(i Instance) bool {
 		may := slices.ContainsFunc(electable, func(e Instance) bool { return e.Name == i.Name })
 		r, _ := i.Report.Get()
-		return may || i.Name == v.HA.Primary || r.Hang.Kind != HangNone || !couldFollow(v, primary, i)
+		return may || i.Name == v.HA.Primary || r.Hang.Kind != HangNone || !couldReplicate(v, primary, i)
 	})
 }
 
-func couldFollow(v View, primary, i Instance) bool {
+func couldReplicate(v View, primary, i Instance) bool {
 	r, live := i.live()
 	m, _ := r.Marker.Get()
-	if !live || !v.ours(m) || !knowsItsSets(r) || goes(i, r) || i.FenceWanted || !near(primary, i) {
+	if !live || !v.ownsData(m) || !hasGTIDSets(r) || terminating(i, r) || i.FenceWanted || !canCatchUp(primary, i) {
 		return false
 	}
 	if r.State == StateOffline {
-		// What a former primary has more can be cut, as mysqld does not run.
+		// The extra transactions of a former primary can be rewound while mysqld is not running.
 		return !v.keeps(i) && r.CannotRewind == ""
 	}
 	return r.State == StateRunning && !broken(i) && primary.held().Contains(i.held())
 }
 
-// near tells that an instance lacks little of what a new primary has, and nothing that it has purged.
-func near(primary, i Instance) bool {
+// canCatchUp reports whether an instance is close to a new primary and lacks nothing that the primary has purged.
+func canCatchUp(primary, i Instance) bool {
 	theirs, _ := primary.Report.Get()
 	r, _ := i.Report.Get()
 	sets, _ := theirs.GTID.Get()
 	return i.held().Contains(sets.Purged) && isClose(theirs, r)
 }
 
-// judgePassedOver: a member answered too late, and has more than the new primary: transactions that nobody was told are committed. mysqld runs there, so
-// that they cannot be cut, and it cannot follow. It takes over, as it would have with an answer in time: soon where the new primary needs it to open, which
-// waited for ten seconds before, else when that is overdue. So does one whose end is cut, but only then: the primary before was elected again
-// while that was done, and began its recovery with a healthy one closed for it.
-func judgePassedOver(v View) verdict {
+// assessPassedOver detects a member that answered the election too late and has unacknowledged transactions that the
+// new primary lacks. Its mysqld is running, so it can neither be rewound nor replicate. It takes over, as it would
+// have with a timely answer: early if the new primary cannot open without it, otherwise when the promotion is overdue.
+//
+// A member that is being rewound takes over only when the promotion is overdue. Otherwise the previous primary would
+// be re-elected during its rewind, and a healthy primary would be closed while it recovers.
+func assessPassedOver(v View) assessment {
 	p, _, live := v.primary()
 	overdue := v.Now.After(v.HA.StepDeadline)
 	if v.HA.Step != stepPromote || !live || !overdue && !v.staysClosed(p) {
-		return verdict{}
+		return assessment{}
 	}
 	for _, m := range v.HA.InSync {
 		i, _ := v.instance(m.Name)
-		if m.Name != p.Name && i.errant() && (overdue || !v.mayGiveUp(i)) && unelectable(v, m) == "" {
-			return verdict{dead: true, hopeless: true, why: p.Name + " cannot open without " + m.Name + ", which has more"}
+		if m.Name != p.Name && i.errant() && (overdue || !v.mayDiscard(i)) && unelectable(v, m) == "" {
+			return assessment{dead: true, permanent: true, why: p.Name + " cannot open without " + m.Name + ", which has more transactions"}
 		}
 	}
-	return verdict{}
+	return assessment{}
 }
 
-// promotedAt is when the step Promote began.
+// promotedAt returns when the Promote step began.
 func (h HA) promotedAt() time.Time { return h.StepDeadline.Add(-promoteDeadline) }
 
-// staysClosed tells that a new primary has waited for whoever was about to follow, and too few can.
+// staysClosed reports whether a new primary has waited for its replicas and too few can attach.
 func (v View) staysClosed(p Instance) bool {
-	return v.Now.After(v.HA.promotedAt().Add(openPatience)) && !opensWith(v, p) && !v.isNew()
+	return v.Now.After(v.HA.promotedAt().Add(openGracePeriod)) && !opensWith(v, p) && !v.awaitsFirstReport()
 }
 
-// isNew tells that somebody has only begun to listen, and an instance may be there that was not heard yet.
-func (v View) isNew() bool {
+// awaitsFirstReport reports whether the operator has only just started to watch an instance that has not reported yet.
+func (v View) awaitsFirstReport() bool {
 	return slices.ContainsFunc(v.Instances, func(i Instance) bool {
-		_, heard := i.Report.Get()
-		return i.Pod && !heard && i.Silence <= FailureThreshold
+		_, reachable := i.Report.Get()
+		return i.Pod && !reachable && i.Silence <= FailureThreshold
 	})
 }
 
-// opensWith tells that enough others run that can follow a new primary as they are.
+// opensWith reports whether enough running instances can replicate from a new primary without a rewind or a clone.
 func opensWith(v View, primary Instance) bool {
 	n := 1
 	for _, i := range v.Instances {
-		if r, _ := i.live(); i.Name != primary.Name && r.State == StateRunning && !i.errant() && couldFollow(v, primary, i) {
+		if r, _ := i.live(); i.Name != primary.Name && r.State == StateRunning && !i.errant() && couldReplicate(v, primary, i) {
 			n++
 		}
 	}
-	return n >= v.Spec.bound()
+	return n >= v.Spec.requiredCopies()
 }
 
-// judgeStuck: a new primary cannot open, and a member that came back could. It has applied all, as the old primary has, while the new one cannot, or
-// has hours of that before it. It must be heard: an
-// operator that had just begun to lead, by a clock that was ahead, took a primary for stuck before that one had said a word.
-func judgeStuck(v View) verdict {
+// assessStuck detects a new primary that cannot open while another member could. The new primary has a failed applier
+// or a long backlog, and the member, such as the old primary, has applied everything. The new primary must be
+// reachable: otherwise a new leader whose clock is ahead would declare it stuck before its first report.
+func assessStuck(v View) assessment {
 	p, _, live := v.primary()
 	if v.HA.Step != stepPromote || !v.Now.After(v.HA.StepDeadline) || !live {
-		return verdict{}
+		return assessment{}
 	}
 	for _, m := range v.HA.InSync {
 		i, _ := v.instance(m.Name)
 		switch {
 		case m.Name == p.Name || unelectable(v, m) != "":
 		case broken(p):
-			// The member may be the primary before, whose mysqld does not run: nobody else would ever let it begin. It gets its turn after a while,
-			// and not at once: where neither can apply a transaction they would relieve each other every few seconds.
-			return verdict{dead: true, downFor: v.Now.Sub(v.HA.StepDeadline), why: whyBroken(p)}
-		case p.farBehind(applyPatience) && !i.farBehind(applyPatience):
-			return verdict{dead: true, hopeless: true, why: p.Name + " has much to apply before it can open, and " + m.Name + " has not"}
+			// The member may be the previous primary, whose mysqld is stopped and would never be started otherwise. It takes
+			// over after a delay: if neither can apply a transaction, they would otherwise replace each other every few
+			// seconds.
+			return assessment{dead: true, downFor: v.Now.Sub(v.HA.StepDeadline), why: whyBroken(p)}
+		case p.farBehind(maxFailoverLag) && !i.farBehind(maxFailoverLag):
+			return assessment{dead: true, permanent: true, why: p.Name + " has a large apply backlog and cannot open, while " + m.Name + " has no such backlog"}
 		}
 	}
-	return verdict{}
+	return assessment{}
 }
 
-// judgeAlone: the primary serves, and so few members hear it that what it is told stays unacknowledged. They cannot be left out, and
-// waiting may not help: a network can be broken between two nodes for hours. The others go on without it if they are enough.
-func judgeAlone(v View) verdict {
+// assessIsolated detects a running primary to which so few members are connected that it cannot acknowledge commits.
+// They cannot be removed from the set, and a partition between two nodes can last for hours. The other members
+// continue without the primary if there are enough of them.
+func assessIsolated(v View) assessment {
 	p, r, live := v.primary()
 	all, running, _ := electable(v)
 	if !live || !r.reachable() || !v.HA.Opened || !opensSoon(v, all, running) {
-		return verdict{}
+		return assessment{}
 	}
-	left, deaf := len(v.HA.InSync), []Member(nil)
+	left, disconnected := len(v.HA.InSync), []Member(nil)
 	for _, m := range v.HA.InSync {
-		if _, sure := lost(v, r, m); m.Name == p.Name || !sure {
+		if _, sure := memberLost(v, r, m); m.Name == p.Name || !sure {
 			continue
 		}
 		left--
-		if hearsNothing(v, r, m) {
-			deaf = append(deaf, m)
+		if disconnectedTooLong(v, r, m) {
+			disconnected = append(disconnected, m)
 		}
 	}
-	return verdict{
-		dead: left < min(v.HA.MinInSync, v.Spec.bound()) && len(deaf) > 0, // the bound may have been lowered, and is in force next
-		why:  fmt.Sprintf("%s serves, and can acknowledge nothing: it is not heard by %s", p.Name, memberNames(deaf)),
+	return assessment{
+		// A lowered minInSync takes effect next.
+		dead: left < min(v.HA.MinInSync, v.Spec.requiredCopies()) && len(disconnected) > 0,
+		why:  fmt.Sprintf("%s is running but cannot acknowledge writes: it has no replication connection from %s", p.Name, memberNames(disconnected)),
 	}
 }
 
-// hearsNothing tells that a member runs, and has not heard a primary for long that it could hear.
-func hearsNothing(v View, primary Report, m Member) bool {
+// disconnectedTooLong reports whether a running member has been disconnected from a running primary for too long.
+func disconnectedTooLong(v View, primary Report, m Member) bool {
 	i, _ := v.instance(m.Name)
 	r, _ := i.live()
 	s, running := r.Server.Get()
 	return running && couldConnect(primary, s) && s.ReceiverDown >= v.Spec.FailoverDelay
 }
 
-// elect collects the answers and makes the winner the primary of record (CAS 1). The in-sync set stays as it is: all of
-// it holds what was acknowledged, and the winner may die before it opens.
+// elect collects the answers and makes the winner the primary of record (CAS 1). The in-sync set does not change: all
+// its members hold the acknowledged writes, and the winner may fail before it opens.
 func elect(v View) (Decision, bool) {
 	if v.HA.Step != stepElect {
 		return Decision{}, false
 	}
-	answers, waiting, refused := answers(v)
-	if len(answers) > 0 && (len(waiting) == 0 || v.patienceEnds(answers, waiting)) {
+	answers, waiting, refused := collectAnswers(v)
+	if len(answers) > 0 && (len(waiting) == 0 || v.answerWaitOver(answers, waiting)) {
 		return promote(v, answers, refused), true
 	}
-	if now := judge(v); len(waiting) == 0 && now.hopeless {
-		return nobodyLeft(now, refused), true
-	} else if len(waiting) == 0 || v.Now.After(v.HA.StepDeadline) && !now.hopeless {
+	if now := assessPrimary(v); len(waiting) == 0 && now.permanent {
+		return refuseNoCandidate(now, refused), true
+	} else if len(waiting) == 0 || v.Now.After(v.HA.StepDeadline) && !now.permanent {
 		return endElection(v, waiting, refused), true
 	}
 	return Decision{
-		Reason: ReasonElecting, Because: []string{"waiting for an answer of a member of the in-sync set"},
-		Refused: refused, Orders: electionOrders(v), Wait: electPatience / 4, Available: Of(false), Progressing: true,
+		Reason: ReasonElecting, Because: []string{"waiting for a member of the in-sync set to respond"},
+		Refused: refused, Orders: electionOrders(v), Wait: electAnswerTimeout / 4, Available: Of(false), Progressing: true,
 	}, true
 }
 
-// patienceEnds tells that an election goes on without those that have not answered. It waits longer for an instance that has more than the winner, if the
-// winner could not open without it: that one took over a second later, and one healthy server after the other was closed. Where the former primary is
-// heard, that may follow the winner soon instead.
-func (v View) patienceEnds(answers, waiting []Instance) bool {
-	begun, winner := v.HA.StepDeadline.Add(-electDeadline), best(v, answers)[0]
-	_, _, heard := v.primary()
-	needed := !heard && !opensWith(v, winner) && slices.ContainsFunc(waiting, func(i Instance) bool { return !winner.held().Contains(i.held()) })
-	return v.Now.After(begun.Add(electPatience)) && !needed || v.Now.After(v.HA.StepDeadline)
+// answerWaitOver reports whether an election proceeds without the members that have not answered. It waits longer for
+// a member that has more than the winner if the winner cannot open without it. Otherwise that member would take over a
+// second later, and healthy servers would be closed one after another. If the former primary is reachable, it can
+// become the winner's replica instead.
+func (v View) answerWaitOver(answers, waiting []Instance) bool {
+	begun, winner := v.HA.StepDeadline.Add(-electDeadline), rankCandidates(v, answers)[0]
+	_, _, reachable := v.primary()
+	needed := !reachable && !opensWith(v, winner) && slices.ContainsFunc(waiting, func(i Instance) bool { return !winner.held().Contains(i.held()) })
+	return v.Now.After(begun.Add(electAnswerTimeout)) && !needed || v.Now.After(v.HA.StepDeadline)
 }
 
-// answers sorts the members into those that have answered, those that will, and the reasons of the others.
-func answers(v View) (got, waiting []Instance, refused map[string]string) {
+// collectAnswers returns the members that have answered, those that are expected to, and why each other instance is
+// not eligible.
+func collectAnswers(v View) (got, waiting []Instance, refused map[string]string) {
 	all, _, refused := electable(v)
 	for _, i := range all {
-		if answered(v, i) {
+		if answeredElection(v, i) {
 			got = append(got, i)
 			continue
 		}
-		refused[i.Name] = i.Name + " has not stopped receiving yet"
+		refused[i.Name] = i.Name + " has not stopped its receiver yet"
 		waiting = append(waiting, i)
 	}
 	return got, waiting, refused
 }
 
 func promote(v View, answers []Instance, refused map[string]string) Decision {
-	winner, others := choose(v, answers)
+	winner, others := chooseWinner(v, answers)
 	maps.Copy(refused, others)
 	ha := v.HA.Clone()
 	ha.Epoch++
-	appoint(&ha, winner.Name)
-	answer(&ha, v.Request, winner.Name)
+	setPrimary(&ha, winner.Name)
+	markAnswered(&ha, v.Request, winner.Name)
 	ha.Step, ha.StepDeadline = stepPromote, v.Now.Add(promoteDeadline)
 	return Decision{
 		Reason: ReasonPromoting, Because: []string{winner.Name + " holds every acknowledged write"},
@@ -302,42 +313,43 @@ func promote(v View, answers []Instance, refused map[string]string) Decision {
 	}
 }
 
-// appoint names another primary of record, which is closed. That the one before could not be relieved says nothing of it, and its node may be drained next:
-// of the rests it inherits only that after a hang.
-func appoint(ha *HA, primary string) {
+// setPrimary records a new primary, which starts closed. It inherits only the cooldown after a hang: a failed
+// switchover says nothing about the new primary, whose node may be drained next.
+func setPrimary(ha *HA, primary string) {
 	ha.Primary, ha.Opened, ha.Joining, ha.Target = primary, false, nil, ""
 	if !ha.RestCause.mayBe(causeHang) {
 		ha.RestUntil, ha.RestCause = time.Time{}, ""
 	}
 }
 
-// endElection gives an election up, unless nobody was there to end it in time: an operator that runs looks four times a second. This one was
-// away, or its clock is ahead of that which stored the deadline, and the members may never have been asked. Clients waited for a second
-// election then, which begins only after a rest.
+// endElection aborts an election, unless its deadline passed unobserved. A running operator plans four times a second,
+// so in that case it was down or its clock is ahead, and the members may never have been asked. Aborting would make
+// clients wait for the cooldown and a second election.
 func endElection(v View, waiting []Instance, refused map[string]string) Decision {
 	if len(waiting) > 0 && v.Now.After(v.HA.StepDeadline.Add(FailureThreshold)) {
-		return beginAnew(v, ReasonElecting, electDeadline, "the time was over when nobody looked")
+		return resetDeadline(v, ReasonElecting, electDeadline, "the election deadline passed while no operator was watching")
 	}
-	return giveUpElection(v, refused)
+	return abortElection(v, refused)
 }
 
-// giveUpElection lets the primary of record go on, which is a legal winner without any answer: nobody else was made
-// primary since.
-func giveUpElection(v View, refused map[string]string) Decision {
+// abortElection lets the primary of record resume. It is a valid winner without any answer, because no other instance
+// has been made the primary since.
+func abortElection(v View, refused map[string]string) Decision {
 	ha := v.HA.Clone()
 	ha.Step, ha.StepDeadline, ha.Target = "", time.Time{}, ""
 	if !ha.Opened {
 		ha.Step, ha.StepDeadline = stepPromote, v.Now.Add(promoteDeadline)
 	}
-	ha.RestUntil, ha.RestCause = v.Now.Add(restAfterElection), causeElection
+	ha.RestUntil, ha.RestCause = v.Now.Add(electionCooldown), causeElection
 	return Decision{
-		Reason: ReasonElecting, Because: []string{"nobody else can take over: " + v.HA.Primary + " goes on when it can"},
+		Reason: ReasonElecting, Because: []string{"no other instance can take over: " + v.HA.Primary + " resumes as the primary when it can"},
 		Persist: &ha, Refused: refused, Available: Of(false), Progressing: true,
 	}
 }
 
-// electionOrders stop the receivers of the members and fence the old primary. Each is sent until it is stored. A primary that never opened is fenced too: clients are
-// led to it, and as a replica without a source it would let them read what it has not applied yet.
+// electionOrders stops the receivers of the members and fences the old primary. Each order is repeated until it is
+// stored. A primary that never opened is fenced too: clients are routed to it, and as a replica without a source it
+// would serve reads that miss its unapplied transactions.
 func electionOrders(v View) []Order {
 	var orders []Order
 	for _, m := range v.HA.InSync {

@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// Check tells whether a decision keeps the invariants that can be seen in it. It is asserted in every test, and
-// again by the executor, which refuses to carry out a decision that breaks one.
+// Check returns an error if a decision violates an invariant that is visible in it. Every test asserts it, and the
+// controller refuses to carry out a decision that fails it.
 func Check(v View, d Decision) error {
 	checks := []func(View, Decision) error{
 		checkPersistAlone, checkStep, checkEpoch, checkIdentity, checkMembers, checkNewPrimary, checkNewMembers, checkElection,
@@ -22,41 +22,41 @@ func Check(v View, d Decision) error {
 	return errors.Join(errs...)
 }
 
-// checkPersistAlone: the intent is stored before anything is told to anybody.
+// checkPersistAlone checks that a state change is stored before any order based on it is sent.
 func checkPersistAlone(_ View, d Decision) error {
 	if d.Persist != nil && len(d.Orders) > 0 {
-		return errors.New("a decision that persists may not send orders")
+		return errors.New("a decision that writes the status must not send commands")
 	}
 	return nil
 }
 
-// checkEpoch is I4 as seen from the writer: the epoch never falls, and another primary needs a new one.
+// checkEpoch checks I4 for the writer: the epoch never decreases, and a new primary needs a new epoch.
 func checkEpoch(v View, d Decision) error {
 	if d.Persist == nil {
 		return nil
 	}
 	if d.Persist.Epoch < v.HA.Epoch || d.Persist.Revision < v.HA.Revision {
-		return errors.New("I4: epoch and revision never fall")
+		return errors.New("I4: the epoch or revision would decrease")
 	}
 	if v.HA.Primary != "" && d.Persist.Primary != v.HA.Primary && d.Persist.Epoch == v.HA.Epoch {
-		return fmt.Errorf("I4: the primary changes from %s to %s within epoch %d", v.HA.Primary, d.Persist.Primary, v.HA.Epoch)
+		return fmt.Errorf("I4: the primary would change from %s to %s within epoch %d", v.HA.Primary, d.Persist.Primary, v.HA.Epoch)
 	}
 	return nil
 }
 
-// checkIdentity: the cluster UID of a bootstrapped cluster stays, and nothing is un-bootstrapped (I3).
+// checkIdentity checks I3: a bootstrapped cluster stays bootstrapped and keeps its UID.
 func checkIdentity(v View, d Decision) error {
 	if d.Persist == nil || !v.HA.Bootstrapped {
 		return nil
 	}
 	if !d.Persist.Bootstrapped || d.Persist.ClusterUID != v.HA.ClusterUID {
-		return errors.New("I3: a bootstrapped cluster keeps its identity")
+		return errors.New("I3: a bootstrapped cluster would lose its identity")
 	}
 	return nil
 }
 
-// checkMembers is I1 as seen from the writer: the set holds the primary, changes by one member at a time while the
-// primary is open, and is not shrunk below the bound.
+// checkMembers checks I1 for the writer: the set contains the primary, changes by one member at a time while the
+// primary is open, and does not shrink below minInSync.
 func checkMembers(v View, d Decision) error {
 	if d.Persist == nil || !d.Persist.Bootstrapped {
 		return nil
@@ -69,34 +69,34 @@ func checkMembers(v View, d Decision) error {
 	}
 	before, after := len(v.HA.InSync), len(d.Persist.InSync)
 	if after < before && after < v.HA.MinInSync {
-		return fmt.Errorf("I1: %d instances in sync are fewer than minInSync %d", after, v.HA.MinInSync)
+		return fmt.Errorf("I1: %d instances would be in sync, fewer than minInSync %d", after, v.HA.MinInSync)
 	}
 	if after < before-1 || after > before+1 {
-		return fmt.Errorf("I1: the in-sync set changes from %d to %d members at once", before, after)
+		return fmt.Errorf("I1: the in-sync set would change from %d to %d members at once", before, after)
 	}
 	return nil
 }
 
-// checkInitialize is I3: nothing is initialised where data may exist.
+// checkInitialize checks I3: nothing is initialized while data may exist.
 func checkInitialize(v View, d Decision) error {
 	for _, o := range d.Orders {
 		if o.Kind != OrderInitialize {
 			continue
 		}
 		if v.HA.Bootstrapped || v.HA.Bootstrapping != o.Instance {
-			return fmt.Errorf("I3: %s is initialised without a stored intent", o.Instance)
+			return fmt.Errorf("I3: %s would be initialized without a recorded bootstrap", o.Instance)
 		}
 		for _, i := range v.Instances {
 			if r, live := i.live(); !i.Unbound && (!live || r.State != StateEmpty) {
-				return fmt.Errorf("I3: %s is initialised while %s may hold data", o.Instance, i.Name)
+				return fmt.Errorf("I3: %s would be initialized while %s may hold data", o.Instance, i.Name)
 			}
 		}
 	}
 	return nil
 }
 
-// checkClone is I3 and I6: only an empty instance is filled, or the one incarnation that was given up in writing;
-// and one at a time.
+// checkClone checks I3 and I6: a clone overwrites only an empty instance or the incarnation recorded in Reprovision,
+// and only one runs at a time.
 func checkClone(v View, d Decision) error {
 	clones := 0
 	for _, o := range d.Orders {
@@ -117,56 +117,56 @@ func checkOneClone(v View, o Order) error {
 	i, _ := v.instance(o.Instance)
 	r, _ := i.live()
 	donor, _ := v.instance(o.Donor)
-	given := Member{Name: o.Instance, Incarnation: o.Reprovision}
+	recorded := Member{Name: o.Instance, Incarnation: o.Reprovision}
 	switch {
 	case o.Instance == v.HA.Primary || o.Instance == o.Donor:
-		return fmt.Errorf("I6: %s may not be cloned over", o.Instance)
+		return fmt.Errorf("I6: %s must not be overwritten by a clone", o.Instance)
 	case donor.incarnation() == "":
-		return fmt.Errorf("I3: %s has no complete data to give", o.Donor)
+		return fmt.Errorf("I3: the clone donor %s has no complete data", o.Donor)
 	case r.State == StateEmpty && o.Reprovision == "":
 		return nil
-	case o.Reprovision == "" || v.HA.Reprovision != given:
-		return fmt.Errorf("I6: the data of %s was not given up in writing", o.Instance)
-	case slices.Contains(v.HA.InSync, given):
-		return fmt.Errorf("I6: %s is in sync and may not be cloned over", o.Instance)
+	case o.Reprovision == "" || v.HA.Reprovision != recorded:
+		return fmt.Errorf("I6: the data of %s is not recorded for re-cloning", o.Instance)
+	case slices.Contains(v.HA.InSync, recorded):
+		return fmt.Errorf("I6: %s is in sync and must not be overwritten by a clone", o.Instance)
 	}
 	return nil
 }
 
-// checkWaitFor is I1: an open primary waits for all on its list, or for more while it shrinks; the list holds the
-// whole in-sync set.
+// checkWaitFor checks I1: an open primary waits for every replica on its list, or for more during a shrink, and the
+// list contains the whole in-sync set.
 func checkWaitFor(v View, d Decision) error {
 	for _, o := range d.Orders {
 		if o.Kind != OrderSetRole || o.Role != RolePrimary {
 			continue
 		}
 		if o.WaitFor < len(o.Members)-1 {
-			return fmt.Errorf("I1: %s would wait for %d of %d others", o.Instance, o.WaitFor, len(o.Members)-1)
+			return fmt.Errorf("I1: %s would wait for %d of %d replicas", o.Instance, o.WaitFor, len(o.Members)-1)
 		}
 		if o.Open && !v.HA.Opened {
-			return fmt.Errorf("I5: %s is told to open, and that is not stored", o.Instance)
+			return fmt.Errorf("I5: %s would open before that is recorded in the status", o.Instance)
 		}
 		for _, m := range v.HA.InSync {
 			if o.Open && !slices.Contains(o.Members, m) && !replaced(v, o.Members, m) {
-				return fmt.Errorf("I1: %s is in sync and not on the list", m.Name)
+				return fmt.Errorf("I1: %s is in sync but not on the primary's acknowledgement list", m.Name)
 			}
 		}
 	}
 	return nil
 }
 
-// replaced tells that another incarnation of the member is on the list, and that the member's own data is gone.
+// replaced reports whether the member's data is gone and another incarnation of the instance is on the list.
 func replaced(v View, list []Member, m Member) bool {
 	i, _ := v.instance(m.Name)
 	return i.member() != m && slices.Contains(list, i.member())
 }
 
-// checkFence is I5: only an election stops somebody for whom commits wait, or who may be needed.
+// checkFence checks I5: only an election fences an instance that commits wait for or that may be needed.
 func checkFence(v View, d Decision) error {
 	for _, o := range d.Orders {
 		i, _ := v.instance(o.Instance)
 		if o.Role == RoleFenced && v.HA.Step != stepElect && v.HA.lists(i.member()) {
-			return fmt.Errorf("I5: %s is stopped, and others count on it", o.Instance)
+			return fmt.Errorf("I5: %s would be fenced while commits depend on it", o.Instance)
 		}
 	}
 	return nil

@@ -9,10 +9,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner/plannertest"
 )
 
-// A network can be broken between two nodes for hours. Whichever two links are, somebody takes the writes: with the operator and one
-// replica deaf to the primary, and the other replica not, none was acknowledged until one of the links was mended. The second may break while
-// what follows from the first is under way.
-func TestWithTwoBrokenLinksWritesGoOn(t *testing.T) {
+// A link between two nodes can be down for hours. Writes must continue whichever two links fail, for example when the
+// operator and one replica cannot reach the primary and the other replica can. The second link may fail during the
+// reaction to the first.
+func TestWritesSurviveTwoBrokenLinks(t *testing.T) {
 	ends := func(w *plannertest.World) []plannertest.Node {
 		return []plannertest.Node{w.Operators[0], w.Get("c-0"), w.Get("c-1"), w.Get("c-2")}
 	}
@@ -37,7 +37,7 @@ func TestWithTwoBrokenLinksWritesGoOn(t *testing.T) {
 				before := w.Acked().Count()
 				w.Run(20 * time.Second)
 				if w.Err() != nil || w.Acked().Count() == before {
-					t.Errorf("%s-%s broke, and %s after it %s-%s: nobody can write: %v; stored is %+v",
+					t.Errorf("%s-%s failed and, %s later, %s-%s: writes are blocked: %v; status: %+v",
 						names[first.a], names[first.b], after, names[second.a], names[second.b], w.Err(), w.HA)
 				}
 			}

@@ -10,27 +10,27 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// dropMember leaves a lost member out of the in-sync set, as long as minInSync members remain. The write comes
-// first; the primary then gets the shorter list, and stops waiting only when every remaining member has received
-// what may be waiting on an ACK that the lost one had already given (ha-rules A3).
+// dropMember removes a lost member from the in-sync set, provided that minInSync members remain. The status is written
+// first. The primary then gets the shorter list, and lowers its count only when every remaining member has received
+// the commits that the lost member may have acknowledged (HA rule A3).
 func dropMember(v View) (Decision, bool) {
 	p, r, _ := v.primary()
 	if !r.reachable() {
-		// It acknowledges nothing, so nothing waits for the lost member.
+		// The primary acknowledges nothing, so no commit is waiting for the lost member.
 		return Decision{}, false
 	}
 	for _, m := range slices.Concat(v.HA.InSync, v.HA.Joining) {
-		if m.Name == p.Name || !mayLose(v, m) {
+		if m.Name == p.Name || !mayRemove(v, m) {
 			continue
 		}
-		reason, why := leavesOut(v, r, m)
+		reason, why := whyRemove(v, r, m)
 		if reason == "" {
 			continue
 		}
 		ha := v.HA.Clone()
 		ha.InSync, ha.Joining = without(ha.InSync, m), without(ha.Joining, m)
 		if reason == ReasonReplicaSlow {
-			putToRest(&ha, m.Name, v.Now)
+			startRejoinCooldown(&ha, m.Name, v.Now)
 		}
 		return Decision{
 			Reason: reason, Because: []string{why}, Persist: &ha, Available: availability(r), Progressing: true,
@@ -39,15 +39,16 @@ func dropMember(v View) (Decision, bool) {
 	return Decision{}, false
 }
 
-// reachable tells that mysqld of a primary runs and answers. Whoever cannot reach one that does not is not lost for that.
+// reachable reports whether the primary's mysqld is running and responding. If it is not, a disconnected replica does
+// not count as lost.
 func (r Report) reachable() bool {
 	_, answers := r.Server.Get()
 	return r.State == StateRunning && answers && (r.Hang.Kind == HangNone || r.Hang.Kind == HangCommit)
 }
 
-// leavesOut says why commits should not wait for a member any more; the reason is empty when they should.
-func leavesOut(v View, primary Report, m Member) (reason Reason, why string) {
-	if why, sure := lost(v, primary, m); sure {
+// whyRemove returns why commits should no longer wait for a member. The reason is empty if they should.
+func whyRemove(v View, primary Report, m Member) (reason Reason, why string) {
+	if why, sure := memberLost(v, primary, m); sure {
 		return ReasonReplicaLost, why
 	}
 	i, _ := v.instance(m.Name)
@@ -55,31 +56,31 @@ func leavesOut(v View, primary Report, m Member) (reason Reason, why string) {
 		return ReasonReplicaErrant, i.whyErrant()
 	}
 	if i.FenceWanted {
-		return ReasonInstanceFenced, m.Name + " is to be fenced"
+		return ReasonInstanceFenced, m.Name + " is marked for fencing"
 	}
 	if slowest(v, primary) == m.Name {
-		return ReasonReplicaSlow, m.Name + " keeps commits waiting for longer than maxAckDelay"
+		return ReasonReplicaSlow, m.Name + " delays commits for longer than maxAckDelay"
 	}
-	if joinsInVain(v, primary, m) {
-		return ReasonReplicaSlow, m.Name + " keeps commits waiting: it receives, and does not acknowledge yet"
+	if joinStalled(v, primary, m) {
+		return ReasonReplicaSlow, m.Name + " delays commits: it receives transactions but does not acknowledge them yet"
 	}
 	return "", ""
 }
 
-// joinPatience is for how long a commit may wait for a replica that joins. It is twice the threshold, since the commit may have waited for a
-// lost member first.
-const joinPatience = 2 * FailureThreshold
+// joinTimeout is how long a commit may wait for a joining replica. It is twice the failure threshold, because the
+// commit may have waited for a lost member first.
+const joinTimeout = 2 * FailureThreshold
 
-// joinsInVain tells that commits wait only for a joining replica that does not come, although it was told to. One whose manager cannot ask
-// the primary's goes on receiving as before, without acknowledging: it lacks nothing and its connection is up, so that no other sign tells
-// of it.
-func joinsInVain(v View, primary Report, m Member) bool {
+// joinStalled reports whether commits wait only for a joining replica that was ordered to acknowledge and does not. If
+// its manager cannot reach the primary's manager, it keeps receiving without acknowledging. It is connected and up to
+// date, so nothing else reveals the problem.
+func joinStalled(v View, primary Report, m Member) bool {
 	s, _ := primary.Server.Get()
 	i, _ := v.instance(m.Name)
 	r, _ := i.live()
 	order, _ := r.Marker.Get()
-	told := order.Acking && order.Epoch == v.HA.Epoch && order.Revision == v.HA.Revision
-	if !slices.Contains(v.HA.Joining, m) || s.OldestWait <= joinPatience || !told || acknowledges(i, m) || len(v.HA.InSync) < v.HA.MinInSync {
+	ordered := order.Acking && order.Epoch == v.HA.Epoch && order.Revision == v.HA.Revision
+	if !slices.Contains(v.HA.Joining, m) || s.OldestWait <= joinTimeout || !ordered || acknowledges(i, m) || len(v.HA.InSync) < v.HA.MinInSync {
 		return false
 	}
 	return !slices.ContainsFunc(v.HA.InSync, func(o Member) bool {
@@ -88,15 +89,15 @@ func joinsInVain(v View, primary Report, m Member) bool {
 	})
 }
 
-// reportAge is the age that the report of a member may have when all is well: two heartbeats.
+// reportAge is the highest age of a healthy member's report: two heartbeats.
 const reportAge = 2 * time.Second
 
-// restWhenSlow is how long a slow member stays out. It would be waited for again as soon as it has caught up, which a
-// member with a slow disk does each time the load goes down.
-const restWhenSlow = time.Minute
+// slowReplicaCooldown is how long a slow member stays out of the set. Without it, a member with a slow disk would
+// rejoin whenever the load drops.
+const slowReplicaCooldown = time.Minute
 
-// slowest names the member that keeps commits waiting for too long; empty when there is none. One is left out at a time:
-// while the primary has not stopped waiting for it, the others look slow too.
+// slowest returns the member that delays commits for too long, or "". Only one is removed at a time: until the primary
+// has stopped waiting for it, the others look slow too.
 func slowest(v View, primary Report) string {
 	s, _ := primary.Server.Get()
 	sets, known := primary.GTID.Get()
@@ -113,202 +114,205 @@ func slowest(v View, primary Report) string {
 	return worst
 }
 
-// putToRest keeps an instance out for a while, and forgets those whose time is over.
-func putToRest(ha *HA, instance string, now time.Time) {
+// startRejoinCooldown starts an instance's cooldown and drops the entries that have expired.
+func startRejoinCooldown(ha *HA, instance string, now time.Time) {
 	ha.Resting = slices.DeleteFunc(ha.Resting, func(r Rest) bool { return r.Instance == instance || !now.Before(r.Until) })
-	ha.Resting = append(ha.Resting, Rest{Instance: instance, Until: now.Add(restWhenSlow)})
+	ha.Resting = append(ha.Resting, Rest{Instance: instance, Until: now.Add(slowReplicaCooldown)})
 }
 
-// staysOut tells that an instance may not join: somebody wants it stopped, or it rests while others suffice. Writes waited for a minute for the last replica that
-// was there.
-func (v View) staysOut(i Instance) bool {
-	return i.Deleting || i.FenceWanted || v.suffices() &&
-		slices.ContainsFunc(v.HA.Resting, func(r Rest) bool { return r.Instance == i.Name && v.rests(r.Until, restWhenSlow) })
+// joinBlocked reports whether an instance may not join: it is about to stop, or it is in a cooldown and is not needed.
+// Without the second condition, writes would wait a minute for the only remaining replica.
+func (v View) joinBlocked(i Instance) bool {
+	return i.Deleting || i.FenceWanted || v.enoughInSync() &&
+		slices.ContainsFunc(v.HA.Resting, func(r Rest) bool { return r.Instance == i.Name && v.inCooldown(r.Until, slowReplicaCooldown) })
 }
 
-// suffices tells that writes need nobody who is not in sync: as many of the set as count, or all of them, are there. A set that is still small has lost nobody, and a slow
-// newcomer would be let in and left out in turn.
-func (v View) suffices() bool {
+// enoughInSync reports whether writes can proceed with the current set: the required number of members, or all of
+// them, are available. A set that is still small has lost no member, and a slow newcomer would be added and removed in
+// a loop.
+func (v View) enoughInSync() bool {
 	_, r, _ := v.primary()
-	there := 0
+	available := 0
 	for _, m := range v.HA.InSync {
 		i, _ := v.instance(m.Name)
 		its, _ := i.live()
-		if _, gone := lost(v, r, m); m.Name == v.HA.Primary || !gone || acknowledges(i, m) && !goes(i, its) {
-			there++
+		if _, gone := memberLost(v, r, m); m.Name == v.HA.Primary || !gone || acknowledges(i, m) && !terminating(i, its) {
+			available++
 		}
 	}
-	return v.HA.Opened && there >= min(len(v.HA.InSync), max(v.HA.MinInSync, v.Spec.bound()))
+	return v.HA.Opened && available >= min(len(v.HA.InSync), max(v.HA.MinInSync, v.Spec.requiredCopies()))
 }
 
-// reseedAfter is how long a member must have been silent before the primary is closed to make another copy instead:
-// long enough for a pod to be started again elsewhere.
+// reseedAfter is how long a member must be unreachable before the primary is closed to make another copy. It is long
+// enough for a pod to restart on another node.
 const reseedAfter = time.Minute
 
-// reseed closes the primary, so that a clone can be taken from it. With fewer than minInSync left every commit waits
-// for the lost member, and a clone waits for the commit: seen on MySQL 9.7.4, a CLONE from a server on which one
-// INSERT waits for its ACK does not end (ha-rules F11 asks for a way out). Closing ends the waiting sessions, whose
-// outcome the clients must ask for; it costs no write, since none could be acknowledged, and the primary opens again
-// by the barrier as soon as the clone holds what it has.
+// reseed closes the primary so that it can be cloned (HA rule F11). With fewer than minInSync members left, every
+// commit waits for the lost member, and on MySQL 9.7.4 a CLONE does not finish while a commit on the donor waits for
+// its ACK. Closing kills the waiting sessions, whose clients must check the outcome. No write is lost, because none
+// could be acknowledged. The primary reopens as soon as the clone holds its barrier.
 func reseed(v View) (Decision, bool) {
 	p, r, _ := v.primary()
-	if !v.HA.Opened || r.State != StateRunning || slices.ContainsFunc(v.Instances, v.follows) ||
+	if !v.HA.Opened || r.State != StateRunning || slices.ContainsFunc(v.Instances, v.isReplicating) ||
 		!slices.ContainsFunc(v.Instances, v.wantsClone) {
 		return Decision{}, false
 	}
 	for _, m := range v.HA.InSync {
 		why, will := staysLost(v, m)
-		if m.Name == p.Name || !will || mayLose(v, m) {
+		if m.Name == p.Name || !will || mayRemove(v, m) {
 			continue
 		}
 		ha := v.HA.Clone()
 		ha.Opened = false
 		ha.Step, ha.StepDeadline = stepReseed, v.Now.Add(reprovisionDeadline)
 		return Decision{
-			Reason: ReasonReseeding, Because: []string{why + ", and only " + p.Name + " can give another copy"},
+			Reason: ReasonReseeding, Because: []string{why + ", and only " + p.Name + " can be the clone donor"},
 			Persist: &ha, Available: Of(false), Progressing: true,
 		}, true
 	}
 	return Decision{}, false
 }
 
-// staysLost tells that a member is not about to come back by itself.
+// staysLost reports whether a member is not expected to return on its own.
 func staysLost(v View, m Member) (why string, will bool) {
 	i, found := v.instance(m.Name)
 	r, live := i.live()
 	switch {
 	case !found:
-		return m.Name + " does not exist any more", true
+		return m.Name + " no longer exists", true
 	case !live:
-		return m.Name + " is silent for long", i.Silence > reseedAfter
+		return m.Name + " has been unreachable for too long", i.Silence > reseedAfter
 	case r.State == StateEmpty || r.State == StateCloning || i.incarnation() != "" && i.incarnation() != m.Incarnation:
 		return m.Name + " has lost its data", true
 	}
-	// One that acknowledges all the same keeps no commit waiting, so that a clone can be taken while the primary is open.
+	// A broken member that still acknowledges blocks no commit, so the primary can be cloned while it is open.
 	return whyBroken(i), broken(i) && !acknowledges(i, m)
 }
 
-// follows tells that a replica receives from the primary and can apply: it is in sync, or will be, and can give a
-// clone then.
-func (v View) follows(i Instance) bool {
+// isReplicating reports whether a replica receives from the primary and can apply. It is or will be in sync, and can
+// then be a clone donor.
+func (v View) isReplicating(i Instance) bool {
 	r, live := i.live()
 	s, running := r.Server.Get()
 	return live && running && i.Name != v.HA.Primary && s.ReceiverConnected && !broken(i)
 }
 
-// wantsClone tells that an instance becomes a new copy as soon as it gets a clone.
+// wantsClone reports whether an instance needs only a clone to become a new copy.
 func (v View) wantsClone(i Instance) bool {
 	r, live := i.live()
-	given := v.HA.Reprovision != (Member{}) && i.member() == v.HA.Reprovision
-	return live && i.Name != v.HA.Primary && !i.FenceWanted && (r.State == StateEmpty || r.State == StateCloning || given)
+	recorded := v.HA.Reprovision != (Member{}) && i.member() == v.HA.Reprovision
+	return live && i.Name != v.HA.Primary && !i.FenceWanted && (r.State == StateEmpty || r.State == StateCloning || recorded)
 }
 
-// mayLose tells that enough members remain without m. While the primary has not opened, nothing is acknowledged,
-// and the set must stay as it was for the case that another must be chosen from it.
-func mayLose(v View, m Member) bool {
+// mayRemove reports whether enough members remain without m. Until the primary opens, the set must not change, in case
+// another member has to be elected from it.
+func mayRemove(v View, m Member) bool {
 	return v.HA.Opened && (!slices.Contains(v.HA.InSync, m) || len(without(v.HA.InSync, m)) >= max(1, v.HA.MinInSync))
 }
 
-// stalled is how long a commit must have waited to bear witness against a member that is silent. It takes milliseconds
-// otherwise.
-const stalled = time.Second
+// stalledCommitAge is how long a commit must have waited to be evidence against an unreachable member. A commit
+// normally takes milliseconds.
+const stalledCommitAge = time.Second
 
-// lost tells whether a member certainly does not acknowledge any more, and why. Silence alone counts only when there is a
-// second witness: the primary has no connection from it, or commits wait. When a node vanishes nothing closes its
-// connections, and the primary takes them for alive for minutes.
-func lost(v View, primary Report, m Member) (why string, sure bool) {
+// memberLost reports whether a member has certainly stopped acknowledging, and why. Missed heartbeats count only with
+// a second witness: the primary has no connection from the member, or commits are waiting. When a node disappears,
+// nothing closes its connections, and the primary considers them alive for minutes.
+func memberLost(v View, primary Report, m Member) (why string, sure bool) {
 	i, found := v.instance(m.Name)
 	if !found || !i.PVC {
-		return m.Name + " has no volume any more", true
+		return m.Name + " no longer has a volume", true
 	}
 	r, live := i.live()
 	if !live {
-		return silent(i, primary)
+		return unreachableMemberLost(i, primary)
 	}
-	if why := unfit(i, r, m); why != "" {
+	if why := whyNotAcking(i, r, m); why != "" {
 		return why, true
 	}
 	if r.Hang.Kind != HangNone && r.Hang.For > FailureThreshold && commitsWait(primary) {
-		return fmt.Sprintf("%s hangs and keeps commits waiting%s", m.Name, because(r.Hang.Why)), true
+		return fmt.Sprintf("%s is hung and blocks commits%s", m.Name, detail(r.Hang.Why)), true
 	}
 	s, running := r.Server.Get()
-	return m.Name + " is not connected to the primary" + because(s.ReceiverError), running && couldConnect(primary, s)
+	return m.Name + " is not connected to the primary" + detail(s.ReceiverError), running && couldConnect(primary, s)
 }
 
-func silent(i Instance, primary Report) (why string, sure bool) {
+func unreachableMemberLost(i Instance, primary Report) (why string, sure bool) {
 	gone := !i.Pod || i.Deleting
-	sure = gone || !i.maySpeak(FailureThreshold)
+	sure = gone || !i.withinSilenceTimeout(FailureThreshold)
 	if commitsWait(primary) {
-		return i.Name + " is silent and keeps commits waiting", sure && (gone || !connected(primary, i) || keepsWaiting(primary, i.Name))
+		return i.Name + " is unreachable and blocks commits", sure && (gone || !connected(primary, i) || keepsWaiting(primary, i.Name))
 	}
-	return i.Name + " is silent, and the primary has no connection from it", sure && !connected(primary, i)
+	return i.Name + " is unreachable and is not connected to the primary", sure && !connected(primary, i)
 }
 
-// keepsWaiting tells that commits wait for a member that the operator does not hear, and not for another one: the healthy one was left out, and the other
-// could not be any more. The primary asks them itself. One of a former release does not; then the time speaks, as it does for one that has not heard the
-// answers yet.
+// keepsWaiting reports whether commits wait for this unreachable member rather than for another one. Without it, a
+// healthy member could be removed, after which minInSync would keep the faulty one in the set. The primary polls its
+// members itself. If it has no answers yet, or runs a release that does not poll, the wait time decides.
 func keepsWaiting(primary Report, member string) bool {
-	if h, asked := hearsay(primary); asked {
+	if h, asked := peerStatus(primary); asked {
 		return slices.Contains(h.Lacking, member)
 	}
 	s, _ := primary.Server.Get()
 	return s.OldestWait > FailureThreshold
 }
 
-func hearsay(primary Report) (h Hearsay, asked bool) {
+func peerStatus(primary Report) (h PeerStatus, asked bool) {
 	s, _ := primary.Server.Get()
-	return s.Hearsay.Get()
+	return s.PeerStatus.Get()
 }
 
-// couldConnect tells that a receiver has been without a connection for long, while the primary has been up for as long.
+// couldConnect reports whether a receiver has been disconnected for longer than the failure threshold while the
+// primary was up.
 func couldConnect(primary Report, replica Server) bool {
 	s, _ := primary.Server.Get()
 	return replica.ReceiverDown > FailureThreshold && (s.UpFor == 0 || s.UpFor > FailureThreshold)
 }
 
-// unfit says why a member that answers does not acknowledge, in its own words; empty when it does.
-func unfit(i Instance, r Report, m Member) string {
+// whyNotAcking returns why a reachable member does not acknowledge, according to its own report, or "" if it does.
+func whyNotAcking(i Instance, r Report, m Member) string {
 	stored, ok := r.Marker.Get()
 	switch {
 	case !ok || stored.Incarnation != m.Incarnation:
-		return m.Name + " holds other data than the member did"
+		return m.Name + " holds different data than when it joined the in-sync set"
 	case r.StopRequested:
-		return m.Name + " is being stopped"
+		return m.Name + " is shutting down"
 	case r.State != StateRunning:
-		return fmt.Sprintf("%s is %s%s", m.Name, r.State, because(r.Why))
+		return fmt.Sprintf("%s is %s%s", m.Name, r.State, detail(r.Why))
 	case broken(i):
 		return whyBroken(i)
 	case !r.Intact:
 		return whyNotIntact(i, "has not caught up since")
 	case r.Hang.Kind != HangNone && r.Hang.For >= hangLimit(r.Hang.Kind):
-		return fmt.Sprintf("%s hangs%s", m.Name, because(r.Hang.Why))
+		return fmt.Sprintf("%s is hung%s", m.Name, detail(r.Hang.Why))
 	}
 	return ""
 }
 
-// connected tells that the primary has a dump thread of that instance's own account.
+// connected reports whether the primary has a binlog dump thread for the instance's own account.
 func connected(primary Report, i Instance) bool {
 	s, running := primary.Server.Get()
-	return running && slices.Contains(s.Followers, i.Name)
+	return running && slices.Contains(s.ConnectedReplicas, i.Name)
 }
 
-// told tells that the primary has the orders of the stored state in effect. Until it has stored these numbers, an older
-// order that is still on its way can take members off its list.
-func (v View) told(primary Report) bool { return applied(primary) && v.heardOf(primary) }
+// primaryUpToDate reports whether the primary has applied the order of the stored state. Until it has stored that
+// epoch and revision, an older order in flight can still remove members from its list.
+func (v View) primaryUpToDate(primary Report) bool {
+	return applied(primary) && v.reportIsCurrent(primary)
+}
 
-// heardOf tells that a report was made after the instance had its order of the stored state in effect.
-func (v View) heardOf(r Report) bool {
+// reportIsCurrent reports whether a report was made after the instance applied the order of the stored state.
+func (v View) reportIsCurrent(r Report) bool {
 	return r.AppliedEpoch == v.HA.Epoch && r.AppliedRevision == v.HA.Revision
 }
 
-// addMember makes a joining replica a member, once it has received the barrier that the primary read after it began
-// to wait for it: whatever was acknowledged without it is in there (ha.md, Grow).
+// addMember adds a joining replica to the in-sync set once it has received the barrier that the primary read after it
+// started to wait for the replica. The barrier contains every write that was acknowledged without it.
 func addMember(v View) (Decision, bool) {
 	if !v.HA.Opened {
 		return Decision{}, false
 	}
 	_, r, _ := v.primary()
-	if !v.told(r) || !countsAll(r) {
+	if !v.primaryUpToDate(r) || !waitsForAll(r) {
 		return Decision{}, false
 	}
 	for _, m := range v.HA.Joining {
@@ -317,24 +321,24 @@ func addMember(v View) (Decision, bool) {
 			continue
 		}
 		ha := v.HA.Clone()
-		// Another incarnation of the same name leaves by the same write: its data is gone, or will be refused.
+		// The same write removes any other incarnation of the instance: its data is gone, or will be refused.
 		ha.InSync = append(slices.DeleteFunc(ha.InSync, func(o Member) bool { return o.Name == m.Name }), m)
 		ha.Joining = without(ha.Joining, m)
 		if len(ha.InSync) == v.Spec.Replicas {
-			ha.Discarded = gtid.Set{} // every instance has been seen without them
+			ha.Discarded = gtid.Set{} // no instance has these transactions any more
 		}
 		if ha.Reprovision.Name == m.Name {
 			endReprovision(&ha)
 		}
 		return Decision{
-			Reason: ReasonReplicaJoined, Because: []string{i.Name + " has received everything and acknowledges"},
+			Reason: ReasonReplicaJoined, Because: []string{i.Name + " has caught up and acknowledges commits"},
 			Persist: &ha, Available: availability(r), Progressing: true,
 		}, true
 	}
 	return Decision{}, false
 }
 
-// endReprovision notes that data which was given up is replaced. Another step may have begun meanwhile.
+// endReprovision records that a re-clone is complete. Another step may have begun in the meantime.
 func endReprovision(ha *HA) {
 	ha.Reprovision = Member{}
 	if ha.Step == stepReprovision {
@@ -342,11 +346,12 @@ func endReprovision(ha *HA) {
 	}
 }
 
-// growSlack bounds what a replica may lack when the primary begins to wait for it: about what a busy primary
-// commits between two heartbeats. Commits wait while it is transmitted.
+// growSlack is the most transactions a replica may lack when the primary starts to wait for it: about what a busy
+// primary commits between two heartbeats. Commits wait while they are transferred.
 const growSlack = 10_000
 
-// joinMember lets the primary wait for replicas that follow closely. They count as in sync only after that (addMember).
+// joinMember makes the primary wait for replicas that have nearly caught up. They count as in sync only after
+// addMember.
 func joinMember(v View) (Decision, bool) {
 	p, r, _ := v.primary()
 	if !v.HA.Opened || v.HA.Step == stepSwitchover || !applied(r) {
@@ -360,7 +365,7 @@ func joinMember(v View) (Decision, bool) {
 			continue
 		}
 		ha.Joining = append(slices.DeleteFunc(ha.Joining, func(o Member) bool { return o.Name == i.Name }), i.member())
-		facts = append(facts, i.Name+" follows closely, and commits begin to wait for it")
+		facts = append(facts, i.Name+" has nearly caught up, and commits now wait for it")
 	}
 	if len(facts) == 0 {
 		return Decision{}, false
@@ -370,66 +375,68 @@ func joinMember(v View) (Decision, bool) {
 	}, true
 }
 
-// mayJoin tells that a replica follows the primary closely enough to be waited for. One whose disk is full does, for as long as
-// it has room in its files: it would be left out again at once.
+// mayJoin reports whether a replica is close enough to the primary for commits to wait for it. A replica with a full
+// disk is excluded: it keeps up while its files have space, but would be removed again at once.
 func mayJoin(v View, primary Report, i Instance) bool {
 	r, live := i.live()
 	s, running := r.Server.Get()
 	m, _ := r.Marker.Get()
-	if !live || !running || !v.ours(m) || !v.following(m) || broken(i) || i.errant() || v.staysOut(i) {
+	if !live || !running || !v.ownsData(m) || !v.orderedToReplicate(m) || broken(i) || i.errant() || v.joinBlocked(i) {
 		return false
 	}
-	return r.fit() && r.Hang.Kind == HangNone && s.ReceiverConnected && keepsUp(primary, r)
+	return r.runningIntact() && r.Hang.Kind == HangNone && s.ReceiverConnected && keepsUp(primary, r)
 }
 
-// keepsUp tells that a replica is close, and applies what it receives or will when it has lent its data. Nobody knows how far one is behind whose
-// applier has just failed: until that was sure, clients waited for it again and again.
+// keepsUp reports whether a replica is close and is applying, or will be once it is no longer a clone donor. The lag
+// is unknown just after an applier fails. Without this check, such a replica would join and block commits repeatedly
+// until the error is reported.
 func keepsUp(primary, r Report) bool {
 	s, _ := r.Server.Get()
 	_, applies := s.Lag.Get()
-	return (applies || r.Lending) && isClose(primary, r)
+	return (applies || r.Donating) && isClose(primary, r)
 }
 
-// isClose tells that the replica lacks no more than growSlack of what the primary has executed.
+// isClose reports whether the replica lacks at most growSlack of the primary's executed transactions.
 func isClose(primary, r Report) bool {
 	theirs, known := primary.GTID.Get()
 	mine, ok := r.GTID.Get()
 	return known && ok && theirs.Executed.Subtract(mine.Held()).Count() <= growSlack
 }
 
-// ours tells that the data belong to this cluster and are complete.
-func (v View) ours(m Marker) bool { return m.Initialized && m.ClusterUID == v.HA.ClusterUID }
+// ownsData reports whether the marker describes complete data of this cluster.
+func (v View) ownsData(m Marker) bool { return m.Initialized && m.ClusterUID == v.HA.ClusterUID }
 
-// following tells that a replica was ordered to follow the primary of record, in this epoch.
-func (v View) following(m Marker) bool {
+// orderedToReplicate reports whether a replica was ordered, in this epoch, to replicate from the primary of record.
+func (v View) orderedToReplicate(m Marker) bool {
 	return m.Role == RoleReplica && m.Source == v.HA.Primary && m.Epoch == v.HA.Epoch
 }
 
-// countsAll tells that the primary waits for everybody on its list, and for more while a shrink is unfinished.
-func countsAll(primary Report) bool {
+// waitsForAll reports whether the primary waits for every replica on its list, or for more during a shrink.
+func waitsForAll(primary Report) bool {
 	m, ok := primary.Marker.Get()
 	s, running := primary.Server.Get()
 	return ok && running && m.WaitFor >= len(m.Members)-1 && s.WaitFor >= m.WaitFor
 }
 
-// waitsForListOnly tells that no shrink is unfinished: the primary waits for exactly those on its list.
+// waitsForListOnly reports whether the primary waits for exactly the replicas on its list, so no shrink is in
+// progress.
 func waitsForListOnly(primary Report) bool {
 	m, _ := primary.Marker.Get()
 	s, _ := primary.Server.Get()
-	return countsAll(primary) && m.WaitFor == len(m.Members)-1 && s.WaitFor == m.WaitFor
+	return waitsForAll(primary) && m.WaitFor == len(m.Members)-1 && s.WaitFor == m.WaitFor
 }
 
-// recordSettings stores the bound, so that an adoption knows which one was in force.
+// recordSettings stores minInSync, so that an adoption knows which value was in effect.
 func recordSettings(v View) (Decision, bool) {
-	if v.HA.MinInSync == v.Spec.bound() || !v.HA.Opened {
+	if v.HA.MinInSync == v.Spec.requiredCopies() || !v.HA.Opened {
 		return Decision{}, false
 	}
 	_, r, _ := v.primary()
 	ha := v.HA.Clone()
-	ha.MinInSync = v.Spec.bound()
+	ha.MinInSync = v.Spec.requiredCopies()
 	return Decision{
 		Reason:  ReasonSettingsChanged,
-		Because: []string{fmt.Sprintf("minInSync is %d now", ha.MinInSync)},
+		Because: []string{fmt.Sprintf("minInSync is now %d", ha.MinInSync)},
 		Persist: &ha, Available: availability(r), Progressing: true,
 	}, true
 }
@@ -438,7 +445,7 @@ func without(list []Member, m Member) []Member {
 	return slices.DeleteFunc(slices.Clone(list), func(o Member) bool { return o == m })
 }
 
-// availability is what the primary says of itself.
+// availability returns whether the primary reports itself open.
 func availability(r Report) Known[bool] {
 	s, _ := r.Server.Get()
 	return Of(s.Open)

@@ -8,32 +8,32 @@ import (
 	"slices"
 )
 
-// override promotes an instance although acknowledged writes may be lost by it: because a person asked for it by name,
-// never by itself (ha-rules B4). It is refused while anybody is left that lacks nothing.
+// override promotes an instance although acknowledged writes may be lost. It does so only on a request that names the
+// instance, never automatically (HA rule B4), and refuses while an instance with every acknowledged write is left.
 func override(v View) (Decision, bool) {
 	if !v.HA.Bootstrapped {
 		return Decision{}, false
 	}
-	if req, open := v.pending(); open && req.AcceptDataLoss {
+	if req, open := v.pendingRequest(); open && req.AcceptDataLoss {
 		return overrideAsked(v, req), true
 	}
-	if name := regained(v); name != "" {
+	if name := returnedCandidate(v); name != "" {
 		d := promoteWithLoss(v, name)
-		d.Because = []string{fmt.Sprintf("%s is back before %s has opened, and has all of it", name, v.HA.Primary)}
+		d.Because = []string{fmt.Sprintf("%s returned before %s opened and has all of its transactions", name, v.HA.Primary)}
 		return d, true
 	}
 	return Decision{}, false
 }
 
 func overrideAsked(v View, req Request) Decision {
-	why := cmp.Or(needless(v), unpromotable(v, req.Promote, v.HA.ClusterUID), loseLess(v, req.Promote), unseenWriter(v, req))
+	why := cmp.Or(whyLossUnneeded(v), unpromotable(v, req.Promote, v.HA.ClusterUID), whyBetterCandidate(v, req.Promote), whyMayStillWrite(v, req))
 	if why != "" {
 		return refuseRequest(v, req, why)
 	}
 	return promoteWithLoss(v, req.Promote)
 }
 
-// refuseRequest answers a request, and changes nothing else.
+// refuseRequest marks a request as answered and changes nothing else.
 func refuseRequest(v View, req Request, why string) Decision {
 	ha := v.HA.Clone()
 	ha.Answered = req.ID
@@ -44,48 +44,50 @@ func refuseRequest(v View, req Request, why string) Decision {
 	return d
 }
 
-// unseenWriter says that the old primary may go on where nobody hears it: it waits for the in-sync set only, and all of that may
-// be with it. Clients would write to two, and lose what one of them acknowledged. One member that is known not to be there is
-// enough: the old primary can acknowledge nothing without it. Only a person can rule the rest out.
-func unseenWriter(v View, req Request) string {
-	ended := func(m Member) bool { return !v.mayGoOn(m) }
+// whyMayStillWrite returns a refusal if the old primary may still accept writes where the operator cannot reach it. It
+// waits only for the in-sync set, and all members may be on its side of a partition. Promoting another instance would
+// then cause a split brain. One member that is known not to be with it rules this out, because the old primary cannot
+// acknowledge without that member. Otherwise only the user can rule it out.
+func whyMayStillWrite(v View, req Request) string {
+	ended := func(m Member) bool { return !v.mayStillRun(m) }
 	if req.Force || slices.ContainsFunc(v.HA.InSync, ended) {
 		return ""
 	}
-	return v.makeSure(v.HA.Primary)
+	return v.whyForceRequired(v.HA.Primary)
 }
 
-func (v View) makeSure(name string) string {
-	why := name + " does not answer and may go on accepting writes"
-	if v.CutOff != "" {
-		why = fmt.Sprintf("%s may go on accepting writes on the node %s, which Kubernetes does not hear", name, v.CutOff)
+func (v View) whyForceRequired(name string) string {
+	why := name + " is unreachable and may still accept writes"
+	if v.UnreachableNode != "" {
+		why = fmt.Sprintf("%s may still accept writes on node %s, which Kubernetes cannot reach", name, v.UnreachableNode)
 	}
-	return why + ": make sure that it does not run, and ask again with force"
+	return why + ": make sure that it is not running, then repeat the request with --force"
 }
 
-// mayGoOn tells that nobody hears the server that has a member's data, and nobody can say that it does not run, or that it will not in a moment:
-// the pod that takes the place of a deleted one may come up where only the old primary hears it. What Kubernetes says of pods and volumes is no
-// proof while it does not hear a node: a pod that is deleted by force there goes on, also when another one has taken its place elsewhere and answers.
-func (v View) mayGoOn(m Member) bool {
+// mayStillRun reports whether the server with a member's data is unreachable and may be running, now or shortly: the
+// replacement of a deleted pod may start where only the old primary can reach it. While a node is unreachable, the
+// state of pods and volumes in Kubernetes proves nothing: a force-deleted pod keeps running there, even if its
+// replacement responds elsewhere.
+func (v View) mayStillRun(m Member) bool {
 	i, _ := v.instance(m.Name)
 	_, live := i.live()
 	switch {
-	case live && i.member() == m, !live && i.staysAway():
+	case live && i.member() == m, !live && i.provenStopped():
 		return false
-	case v.CutOff != "":
+	case v.UnreachableNode != "":
 		return true
 	}
-	return !live && i.PVC && !i.Unbound && i.Obstacle == ""
+	return !live && i.PVC && !i.Unbound && i.StartupFailure == ""
 }
 
-// staysAway tells that it is proven that an instance does not run, and that no pod is on its way to another node.
-func (i Instance) staysAway() bool { return i.Gone && i.Silence > waitForPrimary }
+// provenStopped reports whether an instance is certainly not running and no pod is about to start on another node.
+func (i Instance) provenStopped() bool { return i.Gone && i.Silence > waitForPrimary }
 
-// needless says who would lose nothing; empty when nobody is left.
-func needless(v View) string {
+// whyLossUnneeded returns a refusal that names an instance with every acknowledged write, or "" if there is none.
+func whyLossUnneeded(v View) string {
 	_, _, live := v.primary()
-	if receiver, _ := witnesses(v); live && !judge(v).dead || !live && receiver != "" {
-		return v.HA.Primary + " is not lost"
+	if receiver, _ := witnesses(v); live && !assessPrimary(v).dead || !live && receiver != "" {
+		return v.HA.Primary + " has not failed"
 	}
 	all, _, _ := electable(v)
 	if len(all) == 0 {
@@ -95,33 +97,34 @@ func needless(v View) string {
 	if asked, _ := v.instance(v.Request.Promote); slices.ContainsFunc(all, func(i Instance) bool { return i.Name == asked.Name }) {
 		who = asked
 	}
-	return who.Name + " holds every acknowledged write: ask for it without accepting loss"
+	return who.Name + " holds every acknowledged write: promote it without --accept-data-loss"
 }
 
-// unpromotable says why an instance cannot even be promoted with loss.
+// unpromotable returns why an instance cannot be promoted even with data loss, or "" if it can.
 func unpromotable(v View, name, clusterUID string) string {
 	i, _ := v.instance(name)
 	r, live := i.live()
 	m, _ := r.Marker.Get()
 	switch {
 	case !live:
-		return name + " does not answer"
-	case goes(i, r):
-		return name + " is being stopped"
-	case i.incarnation() == "" || m.ClusterUID != clusterUID || !knowsItsSets(r):
+		return name + " is unreachable"
+	case terminating(i, r):
+		return name + " is shutting down"
+	case i.incarnation() == "" || m.ClusterUID != clusterUID || !hasGTIDSets(r):
 		return name + " has no data of this cluster"
 	}
 	return ""
 }
 
-// regained names an instance that came back after its data were given up, with all that the promoted one has, and more. While that
-// has not opened nothing is lost yet; and it may never open, since whoever has more cannot follow it, or it is gone itself. Then whoever has as much will do.
-func regained(v View) string {
+// returnedCandidate returns an instance that came back after its loss was accepted and has a strict superset of the
+// promoted instance's transactions. Nothing is lost until the promoted instance opens, and it may never open, because
+// an instance that has more cannot replicate from it. If the promoted instance is gone, an equal set is enough.
+func returnedCandidate(v View) string {
 	p, ok := v.promotedAlone()
 	if !ok {
 		return ""
 	}
-	gone, best := p.Silence > v.Spec.silence(), ""
+	gone, best := p.Silence > v.Spec.silenceTimeout(), ""
 	for _, i := range v.Instances {
 		if v.HA.Keeps(i.member()) && (v.hasMore(i, p) || gone && best == "" && v.hasAll(i, p)) {
 			best, p = i.Name, i
@@ -130,28 +133,30 @@ func regained(v View) string {
 	return best
 }
 
-// promotedAlone returns the primary while it has nobody else and has not opened. What is known of it must be what it was promoted with, or newer: an operator that
-// had not heard it for long took it for one that had little, and gave up writes that only it had. One that was adopted may be the old primary, and serve still.
+// promotedAlone returns the primary if it is the only member and has not opened. Its report must date from the
+// promotion or later: a stale report would understate what it holds, and writes that only it has would be discarded.
+// An unreachable primary chosen by an adoption is excluded, because it may be the old primary and still be serving.
 func (v View) promotedAlone() (p Instance, ok bool) {
 	p, r, live := v.primary()
 	m, _ := r.Marker.Get()
 	promoted := v.HA.Step == stepPromote && !v.Now.Add(FailureThreshold-p.Silence).Before(v.HA.promotedAt())
-	if v.HA.Opened || !knowsItsSets(r) || !live && m.Epoch != v.HA.Epoch && !promoted {
+	if v.HA.Opened || !hasGTIDSets(r) || !live && m.Epoch != v.HA.Epoch && !promoted {
 		return p, false
 	}
 	return p, slices.Equal(v.HA.InSync, []Member{p.member()})
 }
 
-// hasMore tells that an instance that could serve as primary has all that another has, and more.
+// hasMore reports whether i could be the primary and has a strict superset of the transactions of than.
 func (v View) hasMore(i, than Instance) bool {
 	return v.hasAll(i, than) && !than.held().Contains(i.held())
 }
 
-// hasAll tells that an instance that could serve as primary has all that another has. One that hangs, cannot apply or is to be fenced would only be in the way.
-// And of one that was made to skip changes the GTIDs prove nothing: while its mysqld started, it was promoted again without rows that another had.
+// hasAll reports whether i could be the primary and has every transaction of than. An instance that is hung, cannot
+// apply or is marked for fencing does not qualify. Nor does one that skipped transactions: its GTIDs prove nothing,
+// and it could be promoted without rows that the other has.
 func (v View) hasAll(i, than Instance) bool {
 	r, _ := i.live()
-	if m, _ := i.marker(); m.Hollow || r.Hang.Kind != HangNone || broken(i) || i.FenceWanted {
+	if m, _ := i.marker(); m.SkippedTransactions || r.Hang.Kind != HangNone || broken(i) || i.FenceWanted {
 		return false
 	}
 	return unpromotable(v, i.Name, than.clusterUID()) == "" && i.held().Contains(than.held())
@@ -162,49 +167,50 @@ func (i Instance) clusterUID() string {
 	return m.ClusterUID
 }
 
-// loseLess names another instance that has all that the promoted one would have, and more. Nobody could follow but by losing that.
-func loseLess(v View, name string) string {
+// whyBetterCandidate returns a refusal if another instance has a strict superset of the requested one's transactions.
+// That instance could become a replica only by losing them.
+func whyBetterCandidate(v View, name string) string {
 	i, _ := v.instance(name)
 	for _, o := range v.Instances {
 		if v.hasMore(o, i) {
-			return fmt.Sprintf("%s has all that %s has, and more: ask for that one", o.Name, name)
+			return fmt.Sprintf("%s has every transaction of %s and more: promote that instance instead", o.Name, name)
 		}
 	}
 	return ""
 }
 
-func withLoss(name string) string { return name + " is promoted, and may lack acknowledged writes" }
+func withLoss(name string) string { return name + " is promoted and may lack acknowledged writes" }
 
-// somebodyIsLeft tells that a person could promote an instance and accept the loss.
-func somebodyIsLeft(v View) bool {
+// anyPromotable reports whether the user could promote any instance by accepting data loss.
+func anyPromotable(v View) bool {
 	return slices.ContainsFunc(v.Instances, func(i Instance) bool { return unpromotable(v, i.Name, v.HA.ClusterUID) == "" })
 }
 
-// promoteWithLoss makes a new set of one. Everybody else, in the old set or not, may hold acknowledged writes that this one
-// lacks: they are not touched until a person says so.
+// promoteWithLoss makes the instance the only member of a new in-sync set. Every other instance may hold acknowledged
+// writes that it lacks, so their data is kept until the user decides.
 func promoteWithLoss(v View, name string) Decision {
 	i, _ := v.instance(name)
 	ha := v.HA.Clone()
 	ha.Epoch++
 	ha.Kept = keepOthers(v, ha.InSync, i)
-	appoint(&ha, name)
+	setPrimary(&ha, name)
 	ha.InSync, ha.Reprovision = []Member{i.member()}, Member{}
 	ha.Step, ha.StepDeadline = stepPromote, v.Now.Add(promoteDeadline)
 	ha.Watermark = ha.Watermark.Intersect(i.held())
-	answer(&ha, v.Request, name)
+	markAnswered(&ha, v.Request, name)
 	return Decision{
 		Reason: ReasonPromotedWithLoss, Because: []string{withLoss(name)},
 		Persist: &ha, Available: Of(false), Progressing: true,
 	}
 }
 
-// keepOthers returns whose data only a person may give up, when one instance is promoted with loss.
+// keepOthers returns the instances whose data only the user may discard after a promotion with data loss.
 func keepOthers(v View, set []Member, promoted Instance) []Member {
 	kept := append(slices.Clone(v.HA.Kept), set...)
 	for _, i := range v.Instances {
 		m := i.member()
 		if _, live := i.live(); m.Incarnation == "" && i.PVC && !live {
-			m.Incarnation = anyIncarnation // it has no pod now, or was not heard by this operator
+			m.Incarnation = anyIncarnation // it has no pod, or has not reported to this operator
 		}
 		if m.Incarnation != "" && !slices.Contains(kept, m) {
 			kept = append(kept, m)
@@ -213,20 +219,22 @@ func keepOthers(v View, set []Member, promoted Instance) []Member {
 	return without(kept, promoted.member())
 }
 
-// anyIncarnation stands for the incarnation of data that nobody has told of.
+// anyIncarnation stands for an incarnation that has not been reported.
 const anyIncarnation = "*"
 
-// Keeps tells that only a person may give up what a member has and the primary lacks, since a loss was accepted while it was away.
+// Keeps reports whether only the user may discard a member's errant transactions, because a data loss was accepted
+// while the member was absent.
 func (h HA) Keeps(m Member) bool {
 	return slices.Contains(h.Kept, m) || slices.Contains(h.Kept, Member{m.Name, anyIncarnation})
 }
 
-// maxKept is how many the status takes: one more, and nothing could be stored any more.
+// maxKept is the CRD's limit for ha.kept. With more entries, every status write would be rejected.
 const maxKept = 64
 
-// forgetKept leaves out whom an open primary counts as in sync: it has nothing more than others. What was replaced under the
-// same name stays, if its incarnation is known, as its volume may be found and mounted again by a person who wants what is on it. Of too many the oldest go.
-func forgetKept(ha *HA) {
+// pruneKept removes the instances that are in sync with an open primary, because they hold nothing extra. A replaced
+// incarnation stays listed, because the user may find its volume and mount it again. Beyond maxKept, the oldest
+// entries are dropped.
+func pruneKept(ha *HA) {
 	if ha == nil {
 		return
 	}

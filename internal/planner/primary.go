@@ -11,72 +11,73 @@ import (
 	"time"
 )
 
-// primaryLost: the data of the primary of record is gone, and nobody can take over, or may not yet.
+// primaryLost applies when the data of the primary of record is gone and no instance can take over yet.
 func primaryLost(v View) (Decision, bool) {
 	if _, ok := v.HA.primaryMember(); !ok {
-		return refuse(ReasonPrimaryLost, []string{"the in-sync set does not hold the primary " + v.HA.Primary}), true
+		return refuse(ReasonPrimaryLost, []string{"the in-sync set does not contain the primary " + v.HA.Primary}), true
 	}
-	now := judge(v)
-	if !now.hopeless {
+	now := assessPrimary(v)
+	if !now.permanent {
 		return Decision{}, false
 	}
 	_, _, refused := electable(v)
-	if req, asked := v.wanted(); asked {
-		return refuseRequest(v, req, cmp.Or(refused[req.Promote], now.why)), true // nobody else would answer
+	if req, asked := v.promotionRequest(); asked {
+		return refuseRequest(v, req, cmp.Or(refused[req.Promote], now.why)), true // no later row would answer the request
 	}
-	return nobodyLeft(now, refused), true
+	return refuseNoCandidate(now, refused), true
 }
 
-// nobodyLeft says what is missing when no instance can be primary.
-func nobodyLeft(lost verdict, refused map[string]string) Decision {
+// refuseNoCandidate reports what is missing when no instance can be the primary.
+func refuseNoCandidate(lost assessment, refused map[string]string) Decision {
 	d := refuse(ReasonPrimaryLost, append([]string{lost.why}, slices.Sorted(maps.Values(refused))...))
 	d.Refused = refused
 	return d
 }
 
-// primaryUnreachable: the operator's own link is one witness, and one witness is not enough for anything. The
-// cluster goes on without us meanwhile; what cannot be done now is to change the in-sync set.
+// primaryUnreachable applies when the operator cannot reach the primary. That is one witness, which justifies no
+// action. The cluster keeps running, but the in-sync set cannot be changed.
 func primaryUnreachable(v View) (Decision, bool) {
 	i, r, live := v.primary()
 	if live && r.State != "" {
 		return Decision{}, false
 	}
-	d := Decision{Reason: ReasonPrimaryUnreachable, Because: whyWaited(v, i), Wait: lookAgain}
-	if !i.Pod || i.Obstacle != "" {
+	d := Decision{Reason: ReasonPrimaryUnreachable, Because: whyNoFailover(v, i), Wait: requeueInterval}
+	if !i.Pod || i.StartupFailure != "" {
 		d.Reason, d.Available = ReasonPrimaryDown, Of(false)
-	} else if judge(v).dead {
+	} else if assessPrimary(v).dead {
 		d.Available = Of(false)
 	}
 	return d, true
 }
 
-// whyWaited says why nobody takes over from a primary that is not heard, and what a person can do where nobody may.
-func whyWaited(v View, i Instance) []string {
-	now, facts := judge(v), []string{i.silentBecause()}
+// whyNoFailover returns why an unreachable primary is not replaced, and what the user can do if no instance is
+// eligible.
+func whyNoFailover(v View, i Instance) []string {
+	now, facts := assessPrimary(v), []string{i.whyUnreachable()}
 	receiver, _ := witnesses(v)
 	all, _, refused := electable(v)
 	switch {
 	case now.dead:
-		return []string{now.why, "it is waited for, because " + whyNotSoon(v, all)}
+		return []string{now.why, "failover is postponed because " + whyNoQuickFailover(v, all)}
 	case receiver != "":
-		return []string{fmt.Sprintf("%s, but %s still receives from it", facts[0], receiver)}
+		return []string{fmt.Sprintf("%s, but %s still replicates from it", facts[0], receiver)}
 	case len(all) > 0:
 		return facts
 	}
 	facts = append(facts, slices.Sorted(maps.Values(refused))...)
-	if !somebodyIsLeft(v) {
+	if !anyPromotable(v) {
 		return facts
 	}
-	return append(facts, fmt.Sprintf("bring back one that holds every acknowledged write (%s), or promote another and accept the loss of data",
+	return append(facts, fmt.Sprintf("restore an instance that holds every acknowledged write (%s), or promote another one and accept data loss",
 		memberNames(v.HA.InSync)))
 }
 
-// whyNotSoon says why those who hold everything would not serve sooner than the old primary.
-func whyNotSoon(v View, members []Instance) string {
-	if len(members) >= v.Spec.bound() {
-		return "the others have much to apply first"
+// whyNoQuickFailover returns why the eligible members would not serve sooner than the old primary.
+func whyNoQuickFailover(v View, members []Instance) string {
+	if len(members) >= v.Spec.requiredCopies() {
+		return "the replicas have a large apply backlog"
 	}
-	return fmt.Sprintf("fewer than %d instances could go on without it", v.Spec.bound())
+	return fmt.Sprintf("fewer than %d instances could continue without it", v.Spec.requiredCopies())
 }
 
 func memberNames(list []Member) string {
@@ -87,22 +88,22 @@ func memberNames(list []Member) string {
 	return strings.Join(names, ", ")
 }
 
-// openPrimary lets a closed primary open. Holders are those that follow it, acknowledge to it, and have received
-// its barrier; the write makes them the in-sync set of this epoch (ha.md, CAS 2).
+// openPrimary lets a closed primary open (CAS 2). The write makes the primary and the replicas that acknowledge to it
+// and hold its barrier the in-sync set of this epoch.
 func openPrimary(v View) (Decision, bool) {
 	if v.HA.Opened {
 		return Decision{}, false
 	}
 	p, r, _ := v.primary()
-	if !v.told(r) {
+	if !v.primaryUpToDate(r) {
 		return Decision{}, false
 	}
 	held := append([]Member{p.member()}, holders(v, r)...)
-	if len(held) < v.Spec.bound() || othersCome(v, held) {
+	if len(held) < v.Spec.requiredCopies() || awaitsMoreMembers(v, held) {
 		return Decision{}, false
 	}
 	ha := v.HA.Clone()
-	ha.InSync, ha.Joining, ha.MinInSync, ha.Opened = held, nil, v.Spec.bound(), true
+	ha.InSync, ha.Joining, ha.MinInSync, ha.Opened = held, nil, v.Spec.requiredCopies(), true
 	ha.Step, ha.StepDeadline = "", time.Time{}
 	return Decision{
 		Reason:      ReasonOpening,
@@ -115,9 +116,9 @@ func openPrimary(v View) (Decision, bool) {
 
 func whoHolds(primary string, members []Member) string {
 	if len(members) == 1 {
-		return primary + " may be the only one"
+		return primary + " is allowed to be the only in-sync instance"
 	}
-	return fmt.Sprintf("all that %s has is on %s", primary, memberNames(members))
+	return fmt.Sprintf("all transactions of %s are on %s", primary, memberNames(members))
 }
 
 // holders returns the replicas on the primary's list that hold its barrier.
@@ -131,10 +132,10 @@ func holders(v View, primary Report) []Member {
 	return held
 }
 
-// othersCome tells that a new primary should wait a moment longer for members that are about to follow it: whoever is
-// left out now must join again.
-func othersCome(v View, held []Member) bool {
-	if v.HA.Step != stepPromote || v.Now.After(v.HA.StepDeadline.Add(openPatience-promoteDeadline)) {
+// awaitsMoreMembers reports whether a new primary should wait briefly for members that are about to attach. A member
+// that is not included now has to join again.
+func awaitsMoreMembers(v View, held []Member) bool {
+	if v.HA.Step != stepPromote || v.Now.After(v.HA.StepDeadline.Add(openGracePeriod-promoteDeadline)) {
 		return false
 	}
 	return slices.ContainsFunc(v.HA.InSync, func(m Member) bool {
@@ -144,45 +145,45 @@ func othersCome(v View, held []Member) bool {
 	})
 }
 
-// applied tells that the running mysqld of a primary is what the stored order says.
+// applied reports whether the primary's running mysqld has applied its stored order.
 func applied(r Report) bool {
 	m, ok := r.Marker.Get()
 	_, running := r.Server.Get()
 	return ok && running && m.Role == RolePrimary && r.AppliedEpoch == m.Epoch && r.AppliedRevision == m.Revision
 }
 
-// listed tells that the primary's stored list has the member.
+// listed reports whether the member is on the primary's stored list.
 func listed(primary Report, m Member) bool {
 	stored, ok := primary.Marker.Get()
 	return ok && slices.Contains(stored.Members, m)
 }
 
-// holdsBarrier tells that the replica acknowledges to this primary now, and has received everything that could have
-// been acknowledged before the primary's list took effect. Nothing that lost counts against a member may be so: a
-// replica that is being stopped would leave the set and join it again, for ever. It must do so by an order of this epoch:
-// whoever was told nothing of it may belong to the history before.
+// holdsBarrier reports whether the replica acknowledges to this primary and has received everything that could have
+// been acknowledged before the primary's list took effect. It must meet none of the conditions of memberLost, or a
+// replica that is shutting down would leave and rejoin the set forever. Its order must be from this epoch, or it may
+// belong to the previous history.
 func holdsBarrier(v View, primary Report, i Instance) bool {
 	r, live := i.live()
 	s, running := r.Server.Get()
 	m, ok := r.Marker.Get()
-	if !live || !running || !ok || !m.Acking || !v.following(m) || !s.ReplicaStatus || !s.ReceiverConnected {
+	if !live || !running || !ok || !m.Acking || !v.orderedToReplicate(m) || !s.ReplicaStatus || !s.ReceiverConnected {
 		return false
 	}
-	if !r.fit() || broken(i) || i.errant() {
+	if !r.runningIntact() || broken(i) || i.errant() {
 		return false
 	}
-	return received(primary, i)
+	return receivedBarrier(primary, i)
 }
 
-// fit tells that an instance runs, is not about to stop, and lacks nothing it may have acknowledged.
-func (r Report) fit() bool { return r.stays() && r.Intact }
+// runningIntact reports whether an instance is running, is not about to stop, and holds every write it acknowledged.
+func (r Report) runningIntact() bool { return r.keepsRunning() && r.Intact }
 
-// stays tells that an instance runs and is not about to stop.
-func (r Report) stays() bool { return r.State == StateRunning && !r.StopRequested }
+// keepsRunning reports whether an instance is running and is not about to stop.
+func (r Report) keepsRunning() bool { return r.State == StateRunning && !r.StopRequested }
 
-// received tells that the instance has received the primary's barrier. A GTID that left the primary's owned set
-// without being executed was rolled back and will never come (ha-rules M3).
-func received(primary Report, i Instance) bool {
+// receivedBarrier reports whether the instance has received the primary's barrier. A GTID that left the primary's
+// owned set without being executed was rolled back and will never arrive (HA rule M3).
+func receivedBarrier(primary Report, i Instance) bool {
 	s, running := primary.Server.Get()
 	now, known := primary.GTID.Get()
 	mine, ok := i.Report.Get()

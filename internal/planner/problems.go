@@ -10,17 +10,16 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// FailureThreshold is how long an instance must be silent before silence counts as one witness: three heartbeats
-// of a second, so that one lost message is nothing.
+// FailureThreshold is how long an instance must be unreachable before that counts as one witness. It is three
+// one-second heartbeats, so that a single lost message has no effect.
 const FailureThreshold = 3 * time.Second
 
-// lookAgain is how soon a pass is repeated while something is not as it should be, for the facts that come as the
-// absence of messages.
-const lookAgain = time.Second
+// requeueInterval is how soon to plan again while the cluster is not in its desired state. Missing messages trigger no
+// event, so they must be polled for.
+const requeueInterval = time.Second
 
-// Steps that are persisted, and their deadlines, after which every decision says that the step is overdue. None of them
-// is aborted by time: before bootstrap there is nothing to go back to, and an adoption or a clone that is given up
-// would only be begun again.
+// Persisted steps and their deadlines, after which every decision reports the step as overdue. None is aborted at its
+// deadline: a bootstrap has no earlier state to return to, and an aborted adoption or clone would only start again.
 const (
 	stepBootstrap   = "Bootstrap"
 	stepAdopt       = "Adopt"
@@ -29,98 +28,108 @@ const (
 
 	bootstrapDeadline   = 10 * time.Minute
 	adoptDeadline       = 10 * time.Minute
-	reprovisionDeadline = 6 * time.Hour // a clone of terabytes
+	reprovisionDeadline = 6 * time.Hour // long enough to clone terabytes
 )
 
-// Reasons: the rows of the table, and what convergence reports. The comments are printed in
-// docs/reference/conditions.md: what it means, and what a person can do.
+// The reasons of decisions. Each comment gives the meaning and the remedy, and is published in
+// docs/reference/conditions.md and by `kubectl mysql why`.
 const (
-	// ReasonMixedClusters means that the volumes hold data of more than one cluster. Remove the volume claims that
-	// do not belong here.
+	// ReasonMixedClusters means that the volumes hold data of more than one cluster. Delete the PVCs that do not belong
+	// to this cluster.
 	ReasonMixedClusters Reason = "MixedClusters"
-	// ReasonWaitingToAdopt means that data was found and a volume has not said yet what it holds. Bring up the pod that
-	// the message names. If it cannot come back, promote another and accept the loss of data: the volume is kept. Delete a claim only if you
-	// know that it holds nothing you need.
+	// ReasonWaitingToAdopt means that existing data was found and a volume has not reported its content yet. Start the
+	// pod that the message names. If it cannot be recovered, promote another instance and accept data loss; the volume is
+	// retained. Delete a PVC only if you are sure that you do not need its data.
 	ReasonWaitingToAdopt Reason = "WaitingToAdopt"
-	// ReasonAdoptRefused means that an acknowledged write may be on a volume that is missing, or that two volumes each
-	// have transactions the other lacks. Bring the missing volume back.
+	// ReasonAdoptRefused means that an acknowledged write may be on a missing volume, or that two volumes each have
+	// transactions that the other lacks. Restore the missing volume.
 	ReasonAdoptRefused Reason = "AdoptRefused"
-	// ReasonAdopting means that the data on kept volumes is being taken over.
+	// ReasonAdopting means that the operator is adopting the data on existing volumes.
 	ReasonAdopting Reason = "Adopting"
-	// ReasonBootstrapWaiting means that no data is made before every volume is known to be empty. The message says which
-	// pod has not reported, and why.
+	// ReasonBootstrapWaiting means that the cluster is not initialized until every volume is known to be empty. The
+	// message names the pod that has not reported, and why.
 	ReasonBootstrapWaiting Reason = "WaitingForInstances"
-	// ReasonBootstrapping means that the first data is being made.
+	// ReasonBootstrapping means that the initial data directory is being created.
 	ReasonBootstrapping Reason = "Bootstrapping"
-	// ReasonPrimaryLost means that the primary's data is gone or cannot be used, and no other instance is known to hold every acknowledged
-	// write. If the message names a setting to set back, do that, and nothing is lost. Else bring a volume back that it names; or promote
-	// what is left, which gives up what only the lost ones held.
+	// ReasonPrimaryLost means that the primary's data is lost or unusable, and no other instance is known to hold every
+	// acknowledged write. If the message names a setting to revert, revert it; no data is lost. Otherwise restore a
+	// volume that the message names, or promote a remaining instance, which loses the writes that only the lost instances
+	// held.
 	ReasonPrimaryLost Reason = "PrimaryLost"
-	// ReasonElecting means that the primary does not serve, and the members of the in-sync set are asked what they have.
+	// ReasonElecting means that the primary is not serving, and the operator is collecting the GTID sets of the in-sync
+	// replicas for a failover.
 	ReasonElecting Reason = "ElectingPrimary"
-	// ReasonPromoting means that another instance was made primary. It opens when enough others follow it.
+	// ReasonPromoting means that another instance was made the primary. It accepts clients once enough replicas are
+	// connected to it.
 	ReasonPromoting Reason = "PromotingPrimary"
-	// ReasonPromotedWithLoss means that an instance was promoted although acknowledged writes may be on others that are
-	// missing. What these have is kept when they come back.
+	// ReasonPromotedWithLoss means that an instance was promoted although missing instances may hold acknowledged writes.
+	// Their data is kept if they return.
 	ReasonPromotedWithLoss Reason = "PromotedWithDataLoss"
-	// ReasonSwitchingOver means that the primary is being changed as planned: the old one is closed for a moment.
+	// ReasonSwitchingOver means that a planned switchover is in progress. The old primary briefly stops accepting
+	// clients.
 	ReasonSwitchingOver Reason = "SwitchingOver"
-	// ReasonSwitchoverGivenUp means that a planned change of the primary was given up or cannot begin, and the old one goes on.
+	// ReasonSwitchoverGivenUp means that a switchover was aborted or cannot start. The current primary continues.
 	ReasonSwitchoverGivenUp Reason = "SwitchoverGivenUp"
-	// ReasonRequestRefused means that what was asked for cannot be done. The message says why; ask again when that has
-	// changed.
+	// ReasonRequestRefused means that the promotion request cannot be carried out. Fix the cause given in the message and
+	// repeat the request.
 	ReasonRequestRefused Reason = "RequestRefused"
-	// ReasonRequestDone means that what was asked for is so.
+	// ReasonRequestDone means that the requested instance is already the primary.
 	ReasonRequestDone Reason = "RequestDone"
-	// ReasonPrimaryUnreachable means that the operator does not hear the primary. Alone that changes nothing: clients may
-	// well reach it. The message says why nobody else takes over, and what you can do.
+	// ReasonPrimaryUnreachable means that the operator cannot reach the primary. This alone does not cause a failover,
+	// and clients may be unaffected. The message says what blocks a failover and what you can do.
 	ReasonPrimaryUnreachable Reason = "PrimaryUnreachable"
-	// ReasonPrimaryDown means that the primary's mysqld does not run. It is started again by itself, unless the message names what keeps its
-	// pod from running: that is yours to mend.
+	// ReasonPrimaryDown means that the primary's mysqld is not running. It is restarted automatically. If the message
+	// says that the pod cannot start, fix that cause.
 	ReasonPrimaryDown Reason = "PrimaryDown"
-	// ReasonPrimaryClosed means that the primary runs and lets nobody in before enough replicas hold what it has. Bring another
-	// instance back; or lower replication.minInSync, which gives up that a write is on so many instances.
+	// ReasonPrimaryClosed means that the primary is running but accepts no clients until enough replicas hold its
+	// transactions. Restore another instance, or lower replication.minInSync, which reduces the number of copies of each
+	// write.
 	ReasonPrimaryClosed Reason = "PrimaryClosed"
-	// ReasonReplicaLost means that a replica left the in-sync set, so that writes do not wait for it. It returns by itself, unless
-	// the message names what only you can mend: give a full volume more room.
+	// ReasonReplicaLost means that a replica was removed from the in-sync set so that writes do not wait for it. It
+	// rejoins automatically, unless the message names a cause that you must fix, such as a full volume.
 	ReasonReplicaLost Reason = "ReplicaLost"
-	// ReasonReplicaErrant means that a replica left the in-sync set, because it has transactions that the primary lacks.
+	// ReasonReplicaErrant means that a replica was removed from the in-sync set because it has errant transactions, which
+	// the primary lacks.
 	ReasonReplicaErrant Reason = "ReplicaErrant"
-	// ReasonReplicaSlow means that a replica left the in-sync set for a while, because it kept commits waiting.
+	// ReasonReplicaSlow means that a replica was temporarily removed from the in-sync set because it delayed commits.
 	ReasonReplicaSlow Reason = "ReplicaSlow"
-	// ReasonDiscarding means that transactions which nobody was told are committed are given up, so that the instance that
-	// has them can follow again.
+	// ReasonDiscarding means that errant transactions are being discarded so that the instance can replicate again. They
+	// are unacknowledged transactions of a former primary, or were written directly to a replica.
 	ReasonDiscarding Reason = "DiscardingTransactions"
-	// ReasonReseeding means that the primary was closed so that a clone can be taken from it: it is the only copy left.
+	// ReasonReseeding means that the primary holds the only remaining copy and has stopped accepting clients so that it
+	// can be cloned.
 	ReasonReseeding Reason = "Reseeding"
 	// ReasonReplicaJoined means that a replica joined the in-sync set.
 	ReasonReplicaJoined Reason = "ReplicaJoined"
-	// ReasonOpening means that enough instances hold what the primary has, and it is being opened.
+	// ReasonOpening means that enough instances hold the primary's transactions, and it is about to accept clients.
 	ReasonOpening Reason = "Opening"
-	// ReasonTooFewInSync means that writes wait for a lost replica, because leaving it out would leave fewer than minInSync
-	// instances. Bring it back; or lower replication.minInSync, which gives up that a write is on so many instances.
+	// ReasonTooFewInSync means that writes are blocked by a lost replica, because removing it would leave fewer than
+	// minInSync instances. Restore the replica, or lower replication.minInSync, which reduces the number of copies of
+	// each write.
 	ReasonTooFewInSync Reason = "TooFewInSync"
-	// ReasonProvisioning means that an empty instance is being cloned, or waits for a donor.
+	// ReasonProvisioning means that an empty instance is being cloned or is waiting for a donor.
 	ReasonProvisioning Reason = "Provisioning"
-	// ReasonJoiningReplica means that a replica is catching up, or cannot start: the message says why.
+	// ReasonJoiningReplica means that a replica is catching up or cannot start. The message says why.
 	ReasonJoiningReplica Reason = "JoiningReplica"
-	// ReasonRepairingReplica means that a replica cannot follow any more and is cloned again as soon as it may be.
+	// ReasonRepairingReplica means that a replica can no longer replicate. It is rewound or re-cloned as soon as that is
+	// safe.
 	ReasonRepairingReplica Reason = "RepairingReplica"
-	// ReasonReplicaRefused means that an instance is left alone: it holds transactions that the primary lacks, or data of another cluster, or
-	// cannot be used as it is. If the message names a setting to set back, do that, and delete nothing but its pod. Else look at what it
-	// holds; if you do not need it, delete its volume claim and its pod.
+	// ReasonReplicaRefused means that the operator does not use or repair an instance: it has errant transactions, holds
+	// data of another cluster, or is unusable. If the message names a setting to revert, revert it and delete only the
+	// pod. Otherwise inspect the data; if you do not need it, delete the PVC and the pod.
 	ReasonReplicaRefused Reason = "ReplicaRefused"
-	// ReasonInstanceFenced means that an instance is stopped, or is left out of the in-sync set to be stopped, because a person
-	// wants it so. It comes back when it is unfenced.
+	// ReasonInstanceFenced means that an instance is stopped, or is being removed from the in-sync set to be stopped,
+	// because fencing was requested. It rejoins when it is unfenced.
 	ReasonInstanceFenced Reason = "InstanceFenced"
-	// ReasonFenceRefused means that an instance goes on although a person wants it stopped: too few others could go on
-	// without it. Bring another instance back, and it is stopped.
+	// ReasonFenceRefused means that an instance keeps running although fencing was requested, because too few instances
+	// would remain. It is fenced once you restore another instance.
 	ReasonFenceRefused Reason = "FenceRefused"
-	// ReasonSettingsChanged means that another replication.minInSync was recorded.
+	// ReasonSettingsChanged means that a new value of replication.minInSync was recorded.
 	ReasonSettingsChanged Reason = "MinInSyncChanged"
-	// ReasonInstanceMissing means that an instance does not report. The message says what Kubernetes says of its pod.
+	// ReasonInstanceMissing means that an instance is not reporting to the operator. The message includes the state of
+	// its pod.
 	ReasonInstanceMissing Reason = "InstanceMissing"
-	// ReasonHealthy means that nothing is to be done.
+	// ReasonHealthy means that no action is needed.
 	ReasonHealthy Reason = "Healthy"
 )
 
@@ -137,36 +146,36 @@ func Reasons() []Reason {
 	}
 }
 
-// problem pairs a question with its answer. decide returns false when the row does not apply. Plan takes the first
-// row that does, so the order of the table is the order of precedence.
+// problem is one row of the decision table. decide returns false if the row does not apply. Plan takes the first row
+// that applies, so the order of the table is the order of precedence.
 type problem struct {
-	// wrong and answer are for docs/development/ha-protocol.md.
-	wrong, answer string
-	decide        func(View) (Decision, bool)
+	// condition and action describe the row in docs/development/ha-protocol.md.
+	condition, action string
+	decide            func(View) (Decision, bool)
 }
 
-// problems is the table.
+// problems returns the decision table.
 func problems() []problem {
 	return []problem{
-		{"data on the volumes is newer than the status, or there is no status", "adopt what is there, or say what is missing", adopt},
-		{"nothing has data", "make the first datadir, once every volume of the name is known to be empty", bootstrap},
-		{"a person accepts the loss of data", "promote that instance, and keep what the members of the old set have", override},
-		{"a change of the primary has more time left than it may take: the clock of the operator that stored it is ahead", "store the deadline anew", correctDeadline},
-		{"an election is under way", "the member that the others can follow becomes primary; without an answer the old one goes on", elect},
-		{"the primary is dead, by its own word or by two witnesses, or too few replicas hear it; and others can go on without it", "raise the epoch, so that only this election or the old primary can go on", beginElection},
-		{"the primary has lost its data, and nobody may replace it", "say what is missing", primaryLost},
-		{"the primary does not answer, and that is all that is known", "decide nothing from silence", primaryUnreachable},
-		{"a switchover is under way", "when the old primary is closed and enough hold what it has, the new one is primary; over the deadline the old one opens again", switchOver},
-		{"a member of the set is gone, keeps commits waiting, has transactions of its own, or is to be fenced", "leave it out, so that commits wait for the others only", dropMember},
-		{"a lost member cannot be left out, and only the primary can give its data again", "close the primary while it is cloned: a clone cannot be taken from a server on which a commit waits", reseed},
-		{"the primary is closed, and enough members hold what it has", "let it open", openPrimary},
-		{"another primary is wanted: by a person, or because this one is to be fenced, or its pod or node is to go", "begin a switchover, or say why not", beginSwitchover},
-		{"a replica has received everything that could be acknowledged without it", "it is in sync", addMember},
-		{"a replica follows closely", "let commits wait for it, so that it can get in sync", joinMember},
-		{"`minInSync` was changed", "store the bound that is in force", recordSettings},
-		{"an instance has transactions that the primary lacks", "give them up in writing, before anything is cut", discard},
-		{"a replica cannot follow any more", "replace its data by a clone", reprovision},
-		{"an instance is not what it should be", "send it its order", converge},
+		{"The volumes are newer than the status, or there is no status", "Adopt the existing data, or report what is missing", adopt},
+		{"No instance has data", "Initialize the first data directory once every volume is known to be empty", bootstrap},
+		{"The user accepts data loss", "Promote the requested instance and keep the data of the other instances", override},
+		{"The deadline of a primary change is too far away, because it was stored by an operator whose clock is ahead", "Reset the deadline", correctDeadline},
+		{"An election is in progress", "Promote the member that the others can replicate from; if none responds, resume the old primary", elect},
+		{"The primary has failed (by its own report or by two witnesses) or has too few connected replicas, and the others can continue without it", "Raise the epoch, so that only this election or the old primary can continue", beginElection},
+		{"The primary has lost its data, and no instance can replace it", "Report what is missing", primaryLost},
+		{"The primary is unreachable, and there is no second witness", "Take no action", primaryUnreachable},
+		{"A switchover is in progress", "Promote the target once the old primary is closed and enough instances hold its transactions; after the deadline, reopen the old primary", switchOver},
+		{"A member of the in-sync set is lost, delays commits, has errant transactions, or is marked for fencing", "Remove it from the set, so that commits wait only for the others", dropMember},
+		{"A lost member cannot be removed, and only the primary can be the clone donor", "Close the primary during the clone, because a server with a waiting commit cannot be cloned", reseed},
+		{"The primary is closed, and enough members hold its transactions", "Open the primary", openPrimary},
+		{"The user requests another primary, or the primary is marked for fencing, its pod is terminating, or its node is cordoned", "Start a switchover, or report why it cannot start", beginSwitchover},
+		{"A joining replica has received every write that was acknowledged without it", "Add it to the in-sync set", addMember},
+		{"A replica has nearly caught up", "Make commits wait for it, so that it can join the in-sync set", joinMember},
+		{"`minInSync` was changed", "Record the new value", recordSettings},
+		{"An instance has errant transactions", "Record them as discarded before anything is removed", discard},
+		{"A replica can no longer replicate", "Re-clone it", reprovision},
+		{"An instance is not in its desired state", "Send it the command for that state", converge},
 	}
 }
 
@@ -174,52 +183,52 @@ func problems() []problem {
 func Plan(v View) Decision {
 	for _, p := range problems() {
 		if d, applies := p.decide(v); applies {
-			forgetKept(d.Persist)
-			return ripening(v, withWatermark(v, withOverdue(v, d)))
+			pruneKept(d.Persist)
+			return withRequeue(v, withWatermark(v, withOverdue(v, d)))
 		}
 	}
 	return Decision{Reason: ReasonHealthy}
 }
 
-// ripening looks again where something counts only once it has lasted: a silence, a lost connection, a commit that waits.
-// Nothing happens when it has, so nobody would wake us.
-func ripening(v View, d Decision) Decision {
+// withRequeue sets Decision.Wait while a condition is running towards a timeout: missed heartbeats, a disconnected
+// receiver, or a waiting commit. No event marks the timeout, so the planner would not be called otherwise.
+func withRequeue(v View, d Decision) Decision {
 	for _, i := range v.Instances {
 		r, _ := i.Report.Get()
 		s, _ := r.Server.Get()
-		if d.Wait == 0 && (i.Silence > lookAgain || s.ReceiverDown > 0 || s.OldestWait > lookAgain || r.Hang.Kind != HangNone) {
-			d.Wait = lookAgain
+		if d.Wait == 0 && (i.Silence > requeueInterval || s.ReceiverDown > 0 || s.OldestWait > requeueInterval || r.Hang.Kind != HangNone) {
+			d.Wait = requeueInterval
 		}
 	}
 	if rest := v.HA.RestUntil.Sub(v.Now); d.Wait == 0 && rest > 0 {
-		d.Wait = rest // what was given up may be tried again then
+		d.Wait = rest // the aborted change may be retried then
 	}
 	return d
 }
 
-// maxSet is the most text that the status takes of a GTID set. One with many gaps or sources is longer, and a state that cannot be
-// stored would end all decisions.
-const maxSet = 65536
+// maxGTIDSetLength is the CRD's limit for a GTID set in the status. A set with many gaps or sources can be longer, and
+// a state that cannot be stored would block all further decisions.
+const maxGTIDSetLength = 65536
 
-func storable(set gtid.Set) bool { return len(set.String()) <= maxSet }
+func storable(set gtid.Set) bool { return len(set.String()) <= maxGTIDSetLength }
 
-// withWatermark notes what the open primary has executed, whenever something is stored anyway. Where that cannot be stored the older
-// watermark stays, which only checks less.
+// withWatermark adds the open primary's executed set to the watermark whenever the status is written anyway. If the
+// result is too long to store, the older watermark stays, which only makes the check less strict.
 func withWatermark(v View, d Decision) Decision {
 	_, r, live := v.primary()
 	s, _ := r.Server.Get()
 	sets, known := r.GTID.Get()
 	if d.Persist != nil && d.Persist.Epoch == v.HA.Epoch && live && applied(r) && s.Open && known {
-		if next := d.Persist.Watermark.Union(v.onAll(d.Persist.InSync, sets.Executed)); storable(next) {
+		if next := d.Persist.Watermark.Union(v.heldByAll(d.Persist.InSync, sets.Executed)); storable(next) {
 			d.Persist.Watermark = next
 		}
 	}
 	return d
 }
 
-// onAll returns the part of a set that each member is known to hold. Their reports may be older than the primary's: were more
-// asked of them, one would seem to have lost what it received since.
-func (v View) onAll(list []Member, set gtid.Set) gtid.Set {
+// heldByAll returns the part of a set that every member is known to hold. Their reports may be older than the
+// primary's, and a higher watermark would make them appear to have lost transactions.
+func (v View) heldByAll(list []Member, set gtid.Set) gtid.Set {
 	for _, m := range list {
 		i, _ := v.instance(m.Name)
 		if i.member() != m {
@@ -230,13 +239,13 @@ func (v View) onAll(list []Member, set gtid.Set) gtid.Set {
 	return set
 }
 
-// withOverdue says that a step takes longer than it should, unless it ends now.
+// withOverdue adds a fact if the current step is past its deadline and this decision does not end it.
 func withOverdue(v View, d Decision) Decision {
 	if d.Persist != nil && d.Persist.Step != v.HA.Step {
 		return d
 	}
 	if v.HA.Step != "" && !v.HA.StepDeadline.IsZero() && v.Now.After(v.HA.StepDeadline) {
-		d.Because = append(slices.Clone(d.Because), "the step "+v.HA.Step+" is overdue")
+		d.Because = append(slices.Clone(d.Because), "step "+v.HA.Step+" is overdue")
 	}
 	return d
 }
@@ -250,13 +259,13 @@ func (v View) instance(name string) (Instance, bool) {
 	return v.Instances[i], true
 }
 
-// live returns what the instance said within the failure threshold.
+// live returns the instance's report, and whether it arrived within the failure threshold.
 func (i Instance) live() (Report, bool) {
 	r, known := i.Report.Get()
 	return r, known && i.Silence <= FailureThreshold
 }
 
-// incarnation returns the incarnation the instance last reported to hold complete data of; empty when unknown.
+// incarnation returns the last reported incarnation of the instance's complete data, or "" if unknown.
 func (i Instance) incarnation() string {
 	if m, ok := i.marker(); ok && m.Initialized {
 		return m.Incarnation
@@ -272,10 +281,10 @@ func (i Instance) marker() (Marker, bool) {
 	return r.Marker.Get()
 }
 
-// member returns the instance as the member it is now.
+// member returns the instance's name and current incarnation.
 func (i Instance) member() Member { return Member{Name: i.Name, Incarnation: i.incarnation()} }
 
-// primary returns the instance of record, when it answers and still is the incarnation of record.
+// primary returns the primary of record, its report, and whether that report is live.
 func (v View) primary() (Instance, Report, bool) {
 	i, found := v.instance(v.HA.Primary)
 	if !found {
@@ -288,19 +297,19 @@ func (v View) primary() (Instance, Report, bool) {
 // primaryMember returns the member entry of the primary of record.
 func (h HA) primaryMember() (Member, bool) { return h.member(h.Primary) }
 
-// silentBecause says why an instance does not answer, for people.
-func (i Instance) silentBecause() string {
+// whyUnreachable returns the message for an unreachable instance.
+func (i Instance) whyUnreachable() string {
 	if _, known := i.Report.Get(); known {
-		return i.Name + " is silent"
+		return i.Name + " is unreachable"
 	}
 	return i.whyNoReport()
 }
 
-// whyNoReport says why an instance has not reported, for people.
+// whyNoReport returns the message for an instance that has not reported.
 func (i Instance) whyNoReport() string {
 	switch {
-	case i.Obstacle != "":
-		return fmt.Sprintf("%s has not reported: %s", i.Name, i.Obstacle)
+	case i.StartupFailure != "":
+		return fmt.Sprintf("%s has not reported: %s", i.Name, i.StartupFailure)
 	case !i.Pod:
 		return fmt.Sprintf("%s has not reported: its pod does not exist", i.Name)
 	}

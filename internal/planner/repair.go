@@ -8,15 +8,15 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// errantSet returns what the instance has found that the primary lacks.
+// errantSet returns the transactions that the instance has found to be missing on the primary.
 func (i Instance) errantSet() gtid.Set {
 	r, _ := i.live()
 	set, _ := r.Errant.Get()
 	return set
 }
 
-// asked tells that the instance has compared itself with the primary.
-func (r Report) asked() bool {
+// errantKnown reports whether the instance has compared its GTID sets with the primary's.
+func (r Report) errantKnown() bool {
 	_, known := r.Errant.Get()
 	return known
 }
@@ -24,34 +24,38 @@ func (r Report) asked() bool {
 func (i Instance) errant() bool { return !i.errantSet().IsEmpty() }
 
 func (i Instance) whyErrant() string {
-	return fmt.Sprintf("%s has transactions that the primary lacks: %s", i.Name, i.errantSet())
+	return fmt.Sprintf("%s has errant transactions that the primary lacks: %s", i.Name, i.errantSet())
 }
 
-// keeps tells that only a person may give up what an instance has and the primary lacks. So it is with more than can be written down.
+// keeps reports whether only the user may discard an instance's errant transactions. That includes a set that is too
+// long for the status.
 func (v View) keeps(i Instance) bool {
 	return v.Spec.KeepErrant || v.HA.Keeps(i.member()) || !storable(i.errantSet())
 }
 
-// mayGiveUp tells that what an instance has and the primary lacks was told to nobody, and may go. The primary holds every
-// acknowledged write, be it open or elected by what the members answered; after an adoption that is not as sure. A member of
-// the in-sync set may only be cut, and only while the primary is closed: it still holds what was acknowledged then, and may be
-// the next primary. An open one leaves it out first. One that went through a node reset will not be the next, and a primary that
-// needs a copy in its place waited for it for ever.
-func (v View) mayGiveUp(i Instance) bool {
-	if v.HA.lists(i.member()) && (v.HA.Opened || !rewindable(i) && !v.useless(i)) {
+// mayDiscard reports whether an instance's errant transactions may be discarded. An open or elected primary holds
+// every acknowledged write; after an adoption, that is less certain.
+//
+// A member of the in-sync set may only be rewound, and only while the primary is closed: it then still holds the
+// acknowledged writes and may be the next primary. An open primary removes it from the set first. The exception is a
+// member whose node was reset. It cannot be the next primary, and a primary that needs a copy in its place would
+// otherwise wait forever.
+func (v View) mayDiscard(i Instance) bool {
+	if v.HA.lists(i.member()) && (v.HA.Opened || !rewindable(i) && !v.expendable(i)) {
 		return false
 	}
 	return (v.HA.Opened || v.HA.Step == stepPromote) && !v.keeps(i)
 }
 
-// useless tells that a member cannot be the next primary of one that is closed, while others hold all that the closed one has.
-func (v View) useless(i Instance) bool {
+// expendable reports whether a member cannot succeed the closed primary, while other replicas hold all of that
+// primary's transactions.
+func (v View) expendable(i Instance) bool {
 	_, primary, _ := v.primary()
 	r, live := i.live()
-	return live && !r.Intact && spare(v, primary)
+	return live && !r.Intact && hasSpareCopy(v, primary)
 }
 
-// discard stores which transactions are given up, before they are cut or cloned over.
+// discard records which transactions are discarded, before a rewind or a clone removes them.
 func discard(v View) (Decision, bool) {
 	_, r, _ := v.primary()
 	if !applied(r) {
@@ -59,12 +63,12 @@ func discard(v View) (Decision, bool) {
 	}
 	for _, i := range v.Instances {
 		extra := i.errantSet()
-		if extra.IsEmpty() || !v.mayGiveUp(i) || v.HA.Discarded.Contains(extra) {
+		if extra.IsEmpty() || !v.mayDiscard(i) || v.HA.Discarded.Contains(extra) {
 			continue
 		}
 		ha := v.HA.Clone()
 		if ha.Discarded = ha.Discarded.Union(extra); !storable(ha.Discarded) {
-			ha.Discarded = extra // whoever still has what was given up before is asked again
+			ha.Discarded = extra // an instance that still has earlier discarded transactions reports them again
 		}
 		return Decision{
 			Reason: ReasonDiscarding, Because: []string{i.whyErrant()}, Persist: &ha, Available: availability(r), Progressing: true,
@@ -73,21 +77,22 @@ func discard(v View) (Decision, bool) {
 	return Decision{}, false
 }
 
-// givenUp tells that what the instance has and the primary lacks is stored as given up.
-func (v View) givenUp(i Instance) bool {
-	return i.errant() && v.mayGiveUp(i) && v.HA.Discarded.Contains(i.errantSet())
+// isDiscarded reports whether the instance's errant transactions are recorded as discarded.
+func (v View) isDiscarded(i Instance) bool {
+	return i.errant() && v.mayDiscard(i) && v.HA.Discarded.Contains(i.errantSet())
 }
 
-// rewindable tells that the errant transactions can be cut off: the server was not started since they were written.
+// rewindable reports whether the errant transactions can be truncated from the binlog, which requires that mysqld has
+// not started since they were written.
 func rewindable(i Instance) bool {
 	r, _ := i.live()
 	return i.errant() && r.State == StateOffline && r.CannotRewind == ""
 }
 
-// mayHaveMore tells that an instance has transactions that the primary lacks, or that nobody can rule it out.
+// mayHaveMore reports whether an instance has errant transactions, or whether that cannot be ruled out.
 func mayHaveMore(primary Report, i Instance) bool {
 	r, _ := i.live()
-	if r.asked() {
+	if r.errantKnown() {
 		return i.errant()
 	}
 	theirs, known := primary.GTID.Get()
@@ -95,8 +100,9 @@ func mayHaveMore(primary Report, i Instance) bool {
 	return !known || !ok || !theirs.Held().Union(theirs.Owned).Contains(mine.Held())
 }
 
-// reprovision replaces the data of a replica that cannot follow any more. It must be out of the in-sync set, hold
-// nothing of its own, and be the only one (I6); the intent is stored before anything is overwritten.
+// reprovision replaces the data of a replica that can no longer replicate. The replica must be out of the in-sync set
+// and hold nothing that only it has, and only one is replaced at a time (I6). The decision is stored before anything
+// is overwritten.
 func reprovision(v View) (Decision, bool) {
 	p, r, _ := v.primary()
 	if !applied(r) || reprovisioning(v) {
@@ -104,13 +110,13 @@ func reprovision(v View) (Decision, bool) {
 	}
 	for _, i := range v.Instances {
 		why := v.mustClone(r, i)
-		if i.Name == p.Name || why == "" || v.HA.lists(i.member()) && !spare(v, r) {
+		if i.Name == p.Name || why == "" || v.HA.lists(i.member()) && !hasSpareCopy(v, r) {
 			continue
 		}
 		ha := v.HA.Clone()
 		ha.InSync = without(ha.InSync, i.member())
 		ha.Reprovision = i.member()
-		if ha.Step == "" { // another step goes on: one that makes a primary of somebody is not over before that can open
+		if ha.Step == "" { // a running step takes precedence: a promotion lasts until the primary opens
 			ha.Step, ha.StepDeadline = stepReprovision, v.Now.Add(reprovisionDeadline)
 		}
 		return Decision{
@@ -121,18 +127,18 @@ func reprovision(v View) (Decision, bool) {
 	return Decision{}, false
 }
 
-// spare tells that a broken member of the set may be given up although the primary is closed, and may stay closed without a
-// good one in its place: others hold all that the primary has. Otherwise it may be the only other copy (ha-rules F5).
-func spare(v View, primary Report) bool {
+// hasSpareCopy reports whether a broken member may be re-cloned although the primary is closed, because other replicas
+// hold all of the primary's transactions. Otherwise the member may be the only other copy (HA rule F5).
+func hasSpareCopy(v View, primary Report) bool {
 	return !v.HA.Opened && len(holders(v, primary)) > 0
 }
 
-// mustClone says why only a clone helps, when nothing of worth is lost by it; else it is empty.
+// mustClone returns why an instance needs a clone, or "" if it does not or a clone would destroy needed data.
 func (v View) mustClone(primary Report, i Instance) string {
 	if r, _ := i.live(); i.FenceWanted || r.Hang.Kind.OfDisk() {
-		return "" // it is stopped as it is; and a full disk has no room for a clone, and may be why it cannot apply
+		return "" // a fenced instance is left as it is; a full disk has no space for a clone and may be the cause
 	}
-	if v.givenUp(i) && !rewindable(i) {
+	if v.isDiscarded(i) && !rewindable(i) {
 		return i.whyErrant()
 	}
 	if !broken(i) || mayHaveMore(primary, i) {
@@ -141,9 +147,9 @@ func (v View) mustClone(primary Report, i Instance) string {
 	return whyBroken(i)
 }
 
-// reprovisioning tells that the data that was given up last is still there, or is being replaced. Once the instance
-// has other data the intent is fulfilled, whether or not that one has joined since. One that is to be fenced is left as it is, and
-// holds nobody else up.
+// reprovisioning reports whether the data recorded in Reprovision still exists or is being replaced. The re-clone is
+// complete once the instance has other data, whether or not it has joined. An instance that is marked for fencing is
+// left as it is and does not block others.
 func reprovisioning(v View) bool {
 	if v.HA.Reprovision == (Member{}) {
 		return false
@@ -152,7 +158,7 @@ func reprovisioning(v View) bool {
 	return found && !i.FenceWanted && (i.incarnation() == "" || i.incarnation() == v.HA.Reprovision.Incarnation)
 }
 
-// broken tells that the replica can never catch up by itself.
+// broken reports whether the replica can never catch up without repair.
 func broken(i Instance) bool {
 	r, live := i.live()
 	s, running := r.Server.Get()
@@ -163,7 +169,7 @@ func whyBroken(i Instance) string {
 	r, _ := i.Report.Get()
 	s, _ := r.Server.Get()
 	if s.NeedsClone {
-		return i.Name + " lacks transactions that the primary cannot send any more" + because(s.ReceiverError)
+		return i.Name + " needs transactions that the primary can no longer send" + detail(s.ReceiverError)
 	}
-	return i.Name + " cannot apply" + because(s.ApplierError)
+	return i.Name + " cannot apply transactions" + detail(s.ApplierError)
 }

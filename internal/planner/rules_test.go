@@ -12,10 +12,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner/plannertest"
 )
 
-// The tests in this file change one fact of what an operator sees of a healthy cluster, and look at the decision.
+// The tests in this file change one fact in the view of a healthy cluster and check the decision.
 
-// seen is a healthy cluster of n, as an operator sees it.
-func seen(t *testing.T, n, minInSync int) planner.View {
+// healthyView returns the view of a healthy cluster of n instances.
+func healthyView(t *testing.T, n, minInSync int) planner.View {
 	t.Helper()
 	w := plannertest.New(1, n, minInSync)
 	w.Operate()
@@ -25,7 +25,7 @@ func seen(t *testing.T, n, minInSync int) planner.View {
 	return w.View()
 }
 
-// change changes what one instance is seen to be.
+// change edits one instance in a view.
 func change(v planner.View, name string, do func(*planner.Instance, *planner.Report)) {
 	for n := range v.Instances {
 		if i := &v.Instances[n]; i.Name == name {
@@ -36,10 +36,10 @@ func change(v planner.View, name string, do func(*planner.Instance, *planner.Rep
 	}
 }
 
-// The write that begins a switchover notes what the primary has executed, and the target's last report is older: it was taken
-// for one whose volume was restored from an older copy, and the switchover was given up.
-func TestAReportFromBeforeTheWatermarkDoesNotEndASwitchover(t *testing.T) {
-	v := seen(t, 3, 2)
+// The write that starts a switchover raises the watermark, and the target's last report is older. That must not be
+// mistaken for a restored volume.
+func TestSwitchoverIgnoresReportOlderThanWatermark(t *testing.T) {
+	v := healthyView(t, 3, 2)
 	v.HA.Step, v.HA.Target, v.HA.StepDeadline = "Switchover", "c-1", v.Now.Add(time.Second)
 	v.HA.Watermark = gtid.MustParse("00000000-0000-0000-0000-000000000001:1-9")
 	change(v, "c-0", func(_ *planner.Instance, r *planner.Report) {
@@ -48,13 +48,13 @@ func TestAReportFromBeforeTheWatermarkDoesNotEndASwitchover(t *testing.T) {
 	if d := planner.Plan(v); d.Reason != planner.ReasonSwitchoverGivenUp {
 		t.Errorf("a volume that was restored from an older copy: %s %q", d.Reason, d.Because)
 	}
-	v.HA.Revision++ // nobody has heard of this state yet
+	v.HA.Revision++ // no instance has applied this revision yet
 	if d := planner.Plan(v); d.Reason == planner.ReasonSwitchoverGivenUp {
 		t.Errorf("an old report: %s %q", d.Reason, d.Because)
 	}
 }
 
-// gaps is a GTID set of which the status takes no more than one.
+// gaps returns a GTID set so long that only one fits in the status.
 func gaps(source string) gtid.Set {
 	text := "00000000-0000-0000-0000-00000000000" + source + ":1"
 	for n := 3; len(text) < 60_000; n += 2 {
@@ -63,10 +63,9 @@ func gaps(source string) gtid.Set {
 	return gtid.MustParse(text)
 }
 
-// What a replica had more was given up in writing, and the API server refused to store so much. The decision was made again and
-// again, and nobody got an order any more.
-func TestGivingUpMoreThanTheStatusTakesDoesNotEndAllDecisions(t *testing.T) {
-	v := seen(t, 3, 2)
+// If the API server rejected the discarded set, the same decision would repeat forever and no order would be sent.
+func TestOversizedDiscardDoesNotBlockDecisions(t *testing.T) {
+	v := healthyView(t, 3, 2)
 	v.HA.InSync = v.HA.InSync[:2]
 	has := func(errant gtid.Set) {
 		change(v, "c-2", func(_ *planner.Instance, r *planner.Report) { r.Errant = planner.Of(errant) })
@@ -74,10 +73,10 @@ func TestGivingUpMoreThanTheStatusTakesDoesNotEndAllDecisions(t *testing.T) {
 	has(gaps("2"))
 	v.HA.Discarded = gaps("3")
 	if d := planner.Plan(v); d.Persist == nil || !d.Persist.Discarded.Equal(gaps("2")) {
-		t.Errorf("what was given up before is not forgotten: %s, stores %t", d.Reason, d.Persist != nil)
+		t.Errorf("the earlier discarded set was not dropped: %s, stores %t", d.Reason, d.Persist != nil)
 	}
 	has(gaps("2").Union(gaps("3")))
 	if d := planner.Plan(v); d.Reason != planner.ReasonReplicaRefused {
-		t.Errorf("more than can be stored is not left to a person: %s, stores %t", d.Reason, d.Persist != nil)
+		t.Errorf("a set that is too long to store was not left to the user: %s, stores %t", d.Reason, d.Persist != nil)
 	}
 }

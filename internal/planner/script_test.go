@@ -19,20 +19,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/golden"
 )
 
-// TestStories plays testdata/*.txt. What follows the commands in them is written by go test -update.
-func TestStories(t *testing.T) {
-	for file, story := range stories(t) {
+// TestScenariosMatchTranscripts plays testdata/*.txt. go test -update rewrites the transcripts.
+func TestScenariosMatchTranscripts(t *testing.T) {
+	for file, scenario := range scenarios(t) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
-			told, err := plannertest.Script(story)
+			described, err := plannertest.Script(scenario)
 			if err != nil {
 				t.Fatal(err)
 			}
-			golden.Compare(t, file, []byte(told))
+			golden.Compare(t, file, []byte(described))
 		})
 	}
 }
 
-func stories(t *testing.T) map[string]string {
+func scenarios(t *testing.T) map[string]string {
 	t.Helper()
 	files, err := os.ReadDir("testdata")
 	if err != nil {
@@ -45,38 +45,38 @@ func stories(t *testing.T) map[string]string {
 			t.Errorf("%s belongs to no test: remove it", file)
 			continue
 		}
-		story, err := os.ReadFile(file)
+		scenario, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		out[file] = string(story)
+		out[file] = string(scenario)
 	}
 	return out
 }
 
-// TestEveryReasonIsTold keeps each row of the table, and each thing that a person may read in a condition, in a story.
-func TestEveryReasonIsTold(t *testing.T) {
+// TestEveryReasonHasScenario checks that every reason of a decision appears in a transcript.
+func TestEveryReasonHasScenario(t *testing.T) {
 	var all strings.Builder
-	for _, story := range stories(t) {
-		all.WriteString(story)
+	for _, scenario := range scenarios(t) {
+		all.WriteString(scenario)
 	}
 	for _, reason := range planner.Reasons() {
 		if !regexp.MustCompile(`(?m)^ *\d+s ` + string(reason) + `\b`).MatchString(all.String()) {
-			t.Errorf("no story tells of %s", reason)
+			t.Errorf("no scenario covers %s", reason)
 		}
 	}
 }
 
-// accidents are those that broke an earlier design (A to M), and those that users of other operators have suffered (T), as far
-// as failover is concerned. Each is told in a story, whose remark names it, or is closed elsewhere.
-func accidents() []string {
+// failureModeIDs returns the HA rules (A to M) and the failover-related failures reported for other operators (T).
+// Each is named in the description of a scenario or is listed in handledElsewhere.
+func failureModeIDs() []string {
 	var ids []string
 	for letter, last := range map[string]int{"A": 8, "B": 7, "C": 14, "F": 15, "M": 13} {
 		for n := 1; n <= last; n++ {
 			ids = append(ids, letter+strconv.Itoa(n))
 		}
 	}
-	// How a rewind is made, and what is archived, is not decided here.
+	// The planner decides neither the steps of a rewind nor what is archived.
 	ids = slices.DeleteFunc(ids, func(id string) bool { return slices.Contains([]string{"C12", "M13"}, id) })
 	for _, n := range []int{1, 2, 4, 5, 6, 7, 8, 9, 10, 11, 14, 20, 21, 22, 28, 34, 40, 41, 45, 46, 47, 49, 52, 54, 60, 80, 83, 90, 93, 94, 95} {
 		ids = append(ids, fmt.Sprintf("T-%02d", n))
@@ -90,79 +90,79 @@ func byNumber(a, b string) int {
 	return cmp.Or(strings.Compare(a[:1], b[:1]), cmp.Compare(number(a), number(b)))
 }
 
-// accident is what the page says of one.
-type accident struct{ what, where string }
+// failureMode is one row of the generated page.
+type failureMode struct{ what, where string }
 
-// elsewhere are accidents that no decision can prevent or cause, and where they are closed.
-func elsewhere() map[string]accident {
-	return map[string]accident{
-		"C5":  {"`SET PERSIST` beats my.cnf: options that must hold from the first moment are on the command line.", "../../internal/mycnf/safety.go"},
-		"C10": {"A timeout of a day ends, and commits are asynchronous then: it is the longest that the server knows.", "../../internal/mycnf/safety.go"},
-		"C13": {"Two servers with one `server_id` are one to the source: it changes with the incarnation.", "../../internal/instance/mysqld/identity.go"},
-		"F7":  {"An applier waits for acknowledgements: they are switched on only in a primary that has applied all.", "../../internal/instance/role/primary.go"},
-		"F8":  {"`offline_mode` locks replicas out: their accounts may log in all the same.", "../../internal/mysql/readonly.go"},
-		"F9":  {"Locking accounts takes seconds: a replica keeps all of them locked, so that a new primary only unlocks.", "../../internal/instance/role/replica.go"},
-		"F12": {"The binlogs of a cloned instance do not tell all that it holds: what they lack is in its marker.", "../../internal/instance/marker/record.go"},
-		"F13": {"Each crash adds a `server_uuid` to the sets: the old one is kept where no GTID can be given out twice.", "../../internal/instance/instancetest/crash_test.go"},
-		"M3":  {"A GTID that a session owned is never committed: it is not waited for.", "../../internal/instance/role/primary.go"},
+// handledElsewhere returns the failure modes that no decision can prevent or cause, with the file that handles each.
+func handledElsewhere() map[string]failureMode {
+	return map[string]failureMode{
+		"C5":  {"`SET PERSIST` overrides my.cnf, so options that must apply from startup are set on the command line.", "../../internal/mycnf/safety.go"},
+		"C10": {"A semi-sync timeout of a day expires into asynchronous commits, so the timeout is the server's maximum.", "../../internal/mycnf/safety.go"},
+		"C13": {"A source cannot tell apart two replicas with the same `server_id`, so it changes with the incarnation.", "../../internal/instance/mysqld/identity.go"},
+		"F7":  {"An applier would wait for acknowledgements, so semi-sync is enabled only on a primary that has applied its backlog.", "../../internal/instance/role/primary.go"},
+		"F8":  {"`offline_mode` would lock out replicas, so their accounts are exempt.", "../../internal/mysql/readonly.go"},
+		"F9":  {"Locking accounts takes seconds, so a replica keeps them all locked and a new primary only unlocks.", "../../internal/instance/role/replica.go"},
+		"F12": {"The binlogs of a cloned instance do not list all its GTIDs, so the rest are stored in its marker.", "../../internal/instance/marker/record.go"},
+		"F13": {"Each crash would add a `server_uuid` to the GTID sets, so the old one is kept when no GTID can be generated twice.", "../../internal/instance/instancetest/crash_test.go"},
+		"M3":  {"A GTID that a session owned may never be committed, so the primary does not wait for it.", "../../internal/instance/role/primary.go"},
 	}
 }
 
-// TestEveryAccidentHasAStory writes docs/development/scenarios.md from the remarks in the stories.
-func TestEveryAccidentHasAStory(t *testing.T) {
+// TestEveryFailureModeHasScenario writes docs/development/scenarios.md from the descriptions of the scenarios.
+func TestEveryFailureModeHasScenario(t *testing.T) {
 	const page = "../../docs/development/scenarios.md"
-	told := remarks(t)
-	for id, a := range elsewhere() {
+	described := describedFailureModes(t)
+	for id, a := range handledElsewhere() {
 		if _, err := os.Stat(filepath.Join("../../docs/development", a.where)); err != nil {
 			t.Errorf("%s: %v", id, err)
 		}
-		if told[id] != nil {
-			t.Errorf("%s is told in a story: it need not be listed as closed elsewhere", id)
+		if described[id] != nil {
+			t.Errorf("%s has a scenario; remove it from handledElsewhere", id)
 		}
-		told[id] = []accident{a}
+		described[id] = []failureMode{a}
 	}
 	var text strings.Builder
-	text.WriteString(`# Accidents, and what happens instead
+	text.WriteString(`# Failure scenarios
 
-Each accident that broke an earlier design of the failover (A to M), or that users of other operators have suffered (T), is
-played in a story: a text that a test carries out in a simulated cluster. Below the commands stands what the operator decides,
-after how many seconds, and what clients notice. Where no decision can cause or prevent one, the link leads to what does.
-[The glossary](../reference/glossary.md) explains the terms.
+Each row is a failure mode from the [HA rules](ha-protocol.md) (A to M) or one reported for other MySQL operators (T).
+The link leads to a scenario that a test plays in the simulator. Below the commands of each scenario, the transcript
+shows the operator's decisions, their time in seconds, and the effect on clients. If no decision can cause or prevent
+the failure, the link leads to the code that handles it. See the [glossary](../reference/glossary.md) for the terms.
 
-<!-- written by internal/planner from the remarks in its stories; make generate rewrites it -->
+<!-- generated by internal/planner from the scenario descriptions; make generate rewrites it -->
 
-| | what goes wrong | story |
+| ID | Failure | Scenario |
 |---|---|---|
 `)
-	for _, id := range accidents() {
-		if told[id] == nil {
-			t.Errorf("no story tells of %s", id)
+	for _, id := range failureModeIDs() {
+		if described[id] == nil {
+			t.Errorf("no scenario covers %s", id)
 		}
-		for _, a := range told[id] {
+		for _, a := range described[id] {
 			fmt.Fprintf(&text, "| %s | %s | [%s](%s) |\n", id, a.what, strings.TrimSuffix(filepath.Base(a.where), ".txt"), a.where)
 		}
-		delete(told, id)
+		delete(described, id)
 	}
-	for id := range told {
-		t.Errorf("a story tells of %s, which is not in the list", id)
+	for id := range described {
+		t.Errorf("a scenario names %s, which is not in failureModeIDs", id)
 	}
 	golden.Compare(t, page, []byte(text.String()))
 }
 
-// remarks finds the accidents that stories name, as "# A1, T-04: What goes wrong. And what follows." does.
-func remarks(t *testing.T) map[string][]accident {
+// describedFailureModes collects the failure modes that the scenarios name in the form "# A1, T-04: Failure. Outcome."
+func describedFailureModes(t *testing.T) map[string][]failureMode {
 	t.Helper()
-	remark := regexp.MustCompile(`(?m)^# ([ABCFMT]-?\d+(?:, [ABCFMT]-?\d+)*): ((?:.+\n#? ?)+)`)
-	told := map[string][]accident{}
-	all := stories(t)
+	description := regexp.MustCompile(`(?m)^# ([ABCFMT]-?\d+(?:, [ABCFMT]-?\d+)*): ((?:.+\n#? ?)+)`)
+	described := map[string][]failureMode{}
+	all := scenarios(t)
 	for _, file := range slices.Sorted(maps.Keys(all)) {
-		for _, m := range remark.FindAllStringSubmatch(all[file], -1) {
+		for _, m := range description.FindAllStringSubmatch(all[file], -1) {
 			text := strings.Join(strings.Fields(strings.ReplaceAll(m[2], "\n#", "\n")), " ")
 			what, _, _ := strings.Cut(text, ". ")
 			for id := range strings.SplitSeq(m[1], ", ") {
-				told[id] = append(told[id], accident{strings.TrimSuffix(what, ".") + ".", "../../internal/planner/" + filepath.ToSlash(file)})
+				described[id] = append(described[id], failureMode{strings.TrimSuffix(what, ".") + ".", "../../internal/planner/" + filepath.ToSlash(file)})
 			}
 		}
 	}
-	return told
+	return described
 }

@@ -18,8 +18,8 @@ const (
 	endPage   = "<!-- end: written by internal/planner -->"
 )
 
-// TestTable keeps docs/development/ha-protocol.md equal to the table, so that the page and the code have one order.
-func TestTable(t *testing.T) {
+// TestDecisionTableMatchesManual keeps docs/development/ha-protocol.md equal to the table in the code.
+func TestDecisionTableMatchesManual(t *testing.T) {
 	have, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
@@ -30,14 +30,14 @@ func TestTable(t *testing.T) {
 		t.Fatalf("%s lacks the lines %q and %q", page, beginPage, endPage)
 	}
 	var table strings.Builder
-	table.WriteString("\n| | what is wrong | the answer |\n|---|---|---|\n")
+	table.WriteString("\n| | Condition | Action |\n|---|---|---|\n")
 	for n, p := range problems() {
-		fmt.Fprintf(&table, "| %d | %s | %s |\n", n+1, p.wrong, p.answer)
+		fmt.Fprintf(&table, "| %d | %s | %s |\n", n+1, p.condition, p.action)
 	}
 	golden.Compare(t, page, []byte(before+beginPage+table.String()+"\n"+endPage+after))
 }
 
-// TestInvariantsAreExplained keeps the page from losing an invariant that a refusal names.
+// TestInvariantsAreExplained checks that the manual lists every invariant that an error can name.
 func TestInvariantsAreExplained(t *testing.T) {
 	text, err := os.ReadFile(page)
 	if err != nil {
@@ -50,7 +50,7 @@ func TestInvariantsAreExplained(t *testing.T) {
 	}
 }
 
-func TestAStepThatTakesTooLongIsSaid(t *testing.T) {
+func TestOverdueStepIsReported(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	v := View{Now: now, Spec: Spec{Replicas: 1, MinInSync: 1}, Instances: []Instance{{Name: "c-0", PVC: true}}}
 	v.HA = HA{ClusterUID: "u", Bootstrapping: "c-0", Step: stepBootstrap, StepDeadline: now.Add(time.Second)}
@@ -58,7 +58,7 @@ func TestAStepThatTakesTooLongIsSaid(t *testing.T) {
 		t.Fatalf("before the deadline: %q", d.Because)
 	}
 	v.Now = now.Add(2 * time.Second)
-	if d := Plan(v); len(d.Because) != 2 || d.Because[1] != "the step Bootstrap is overdue" {
+	if d := Plan(v); len(d.Because) != 2 || d.Because[1] != "step Bootstrap is overdue" {
 		t.Errorf("after the deadline: %q", d.Because)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// Known is a fact that may not have been observed. Unknown is not false: nothing is decided from silence alone.
+// Known is a value that may not have been observed. Unknown is not false: nothing is decided from missing data alone.
 type Known[T any] struct {
 	value T
 	ok    bool
@@ -21,56 +21,57 @@ func Of[T any](value T) Known[T] { return Known[T]{value: value, ok: true} }
 // Get returns the fact, and whether it is known.
 func (k Known[T]) Get() (value T, known bool) { return k.value, k.ok }
 
-// View is all that Plan may know about one cluster at one instant.
+// View is everything that Plan knows about one cluster at one instant.
 type View struct {
-	// Now is the one "now" of this pass.
+	// Now is the time of this pass.
 	Now  time.Time
 	Spec Spec
 	HA   HA
-	// NewUID is a fresh random cluster UID, used only if the decision bootstraps: randomness comes in as a value.
+	// NewUID is a random cluster UID, used only if the decision bootstraps. It is passed in to keep Plan deterministic.
 	NewUID string
-	// Request is what a person asked for last; the zero value: nothing.
+	// Request is the user's latest request; the zero value means none.
 	Request Request
-	// CutOff names a node that Kubernetes does not hear; empty when it hears all. It is looked for only while a person accepts the loss of data.
-	CutOff string
-	// Instances are those that the spec asks for and every other one of which a PVC or pod exists, by ordinal.
+	// UnreachableNode names a node that Kubernetes cannot reach, or is empty. It is set only while a request accepts data
+	// loss.
+	UnreachableNode string
+	// Instances are those in the spec and any other for which a PVC or pod exists, sorted by ordinal.
 	Instances []Instance
 }
 
-// Spec is what the planner needs of the user's wish.
+// Spec is the part of the cluster's spec that the planner uses.
 type Spec struct {
 	Replicas  int
-	MinInSync int // in force: the default is resolved
+	MinInSync int // with the default applied
 	Database  string
 	Owner     string
 
-	// Preferred is dataDurability: Preferred: writes go on with fewer than MinInSync instances, down to one.
+	// Preferred is dataDurability: Preferred. Writes continue with fewer than MinInSync instances, down to one.
 	Preferred bool
-	// FailoverDelay is how long a primary may be down before another takes over; 0: at once.
+	// FailoverDelay is how long a primary may be down before a failover; 0 means no delay.
 	FailoverDelay time.Duration
-	// MaxAckDelay is how long a commit may wait for a member that is connected; 0: for ever.
+	// MaxAckDelay is how long a commit may wait for a connected member; 0 means no limit.
 	MaxAckDelay time.Duration
-	// SwitchoverTimeout bounds how long clients are kept out for a planned change; 0: the default.
+	// SwitchoverTimeout is how long a switchover may block clients; 0 means the default.
 	SwitchoverTimeout time.Duration
-	// KeepErrant is errantPolicy: Manual: data that the primary lacks is never cut or cloned over.
+	// KeepErrant is errantPolicy: Manual. Errant transactions are never rewound or overwritten by a clone.
 	KeepErrant bool
 }
 
-// Request is what a person asked for. It is answered once, done or not: HA.Answered then has its ID. Whoever builds the
-// View leaves out a request that was made for another object: one that was copied with a manifest must not accept the
-// loss of data a second time.
+// Request is a promotion request from the user. It is answered once, whether or not it succeeds; HA.Answered then
+// holds its ID. The caller must omit a request that was made for another object, so that one copied with a manifest
+// does not accept data loss a second time.
 type Request struct {
 	ID string
-	// Promote is the instance that is to be primary.
+	// Promote is the instance to promote.
 	Promote string
-	// Force ends commits that keep the old primary from closing. With AcceptDataLoss it is the person's word that an old
-	// primary which nobody hears does not run.
+	// Force terminates the commits that keep the old primary from closing. With AcceptDataLoss, it is the user's
+	// confirmation that an unreachable old primary is not running.
 	Force bool
-	// AcceptDataLoss promotes although acknowledged writes may be on instances that are missing.
+	// AcceptDataLoss promotes even if missing instances may hold acknowledged writes.
 	AcceptDataLoss bool
 }
 
-// HA is the persisted state (status.ha), written only by compare-and-swap.
+// HA is the persisted state, written only by compare-and-swap. Its fields are named as in status.ha.
 type HA struct {
 	ClusterUID    string
 	Bootstrapping string
@@ -78,52 +79,53 @@ type HA struct {
 	Epoch         int64
 	Revision      int64
 	Primary       string
-	// InSync is the set of which every member holds every acknowledged write.
+	// InSync is the in-sync set: every member holds every acknowledged write.
 	InSync []Member
-	// Joining are replicas that the primary is to wait for, and that do not count yet. The list of an open primary is
-	// InSync and Joining, no more and no less: were it drawn from what one operator sees, another with an older view
-	// could take a member off it after it had been counted.
+	// Joining are the replicas that the primary waits for but that are not in sync yet. The list of an open primary is
+	// exactly InSync plus Joining. If it were derived from one operator's view, another operator with an older view could
+	// remove a member that already counts.
 	Joining      []Member
 	MinInSync    int
 	Opened       bool
 	Step         string
 	StepDeadline time.Time
-	// Target is whom a switchover under way makes the primary.
+	// Target is the instance that a running switchover promotes.
 	Target string
-	// RestUntil is until when some changes of the primary are not begun.
+	// RestUntil is the end of the cooldown that postpones some primary changes.
 	RestUntil time.Time
-	// RestCause says which.
+	// RestCause determines which changes are postponed.
 	RestCause RestCause
-	// Resting are instances that were left out for being slow, and may not join before a time.
+	// Resting are the rejoin cooldowns of instances that were removed for being slow.
 	Resting []Rest
-	// Reprovision is the one incarnation that may be replaced by a clone now.
+	// Reprovision is the only incarnation that a clone may overwrite now.
 	Reprovision Member
-	// Discarded are transactions that nobody was told are committed, and that are cut where they are found.
+	// Discarded are errant transactions that are removed from any instance that has them.
 	Discarded gtid.Set
-	// Watermark is a set that the open primary had executed: whoever lacks some of it has lost acknowledged writes.
+	// Watermark is a set that the open primary had executed. A member that lacks part of it has lost acknowledged writes.
 	Watermark gtid.Set
-	// Kept are instances that were passed over when a loss of data was accepted. They may hold acknowledged writes that nobody else
-	// has, so only a person may replace their data. Incarnation "*" is any: it was not known.
+	// Kept are the instances that were passed over when data loss was accepted. They may hold the only copy of
+	// acknowledged writes, so only the user may replace their data. Incarnation "*" matches any incarnation.
 	Kept []Member
-	// Answered is the ID of the last request that was carried out or given up.
+	// Answered is the ID of the last request that was carried out, refused or aborted.
 	Answered string
 }
 
-// lists tells that an open primary waits for the member, or is about to.
+// lists reports whether an open primary waits for the member, or is about to.
 func (h HA) lists(m Member) bool {
 	return slices.Contains(h.InSync, m) || slices.Contains(h.Joining, m)
 }
 
-// ChangesPrimary tells that another primary is being made, or that the present one has not opened yet.
+// ChangesPrimary reports whether the primary is being changed or has not opened yet.
 func (h HA) ChangesPrimary() bool {
 	return h.Bootstrapped && (!h.Opened || h.Step == stepElect || h.Step == stepSwitchover)
 }
 
-// pauseGrace is how long after its deadline a step may take to end.
+// pauseGrace is how long after its deadline a step still counts as in progress.
 const pauseGrace = 5 * time.Second
 
-// Ends tells that a change of the primary is under way that ends within moments, one way or the other. Clients are kept out until then.
-func (h HA) Ends(now time.Time) bool {
+// ChangeEndsSoon reports whether a primary change is in progress that will complete or abort within moments. Clients
+// are blocked until then.
+func (h HA) ChangeEndsSoon(now time.Time) bool {
 	return slices.Contains([]string{stepElect, stepPromote, stepSwitchover}, h.Step) && now.Before(h.StepDeadline.Add(pauseGrace))
 }
 
@@ -136,18 +138,18 @@ func (h HA) member(name string) (Member, bool) {
 	return h.InSync[i], true
 }
 
-// bound is how many instances must hold each write.
-func (s Spec) bound() int {
+// requiredCopies returns how many instances must hold each write.
+func (s Spec) requiredCopies() int {
 	if s.Preferred {
 		return 1
 	}
 	return s.MinInSync
 }
 
-// silence is how long nobody must have heard a primary until that means anything.
-func (s Spec) silence() time.Duration { return max(FailureThreshold, s.FailoverDelay) }
+// silenceTimeout returns how long the primary must be unreachable before that counts as a witness.
+func (s Spec) silenceTimeout() time.Duration { return max(FailureThreshold, s.FailoverDelay) }
 
-// Rest keeps an instance from joining for a while.
+// Rest is the rejoin cooldown of one instance.
 type Rest struct {
 	Instance string
 	Until    time.Time
@@ -170,33 +172,33 @@ func (h HA) Clone() HA {
 type Instance struct {
 	Name    string
 	Ordinal int
-	// PVC and Pod tell whether these objects exist; Deleting that the pod is going.
+	// PVC and Pod are true if these objects exist. Deleting is true if the pod is terminating.
 	PVC, Pod, Deleting bool
-	// Unbound tells that the PVC was never bound to a volume, and so cannot hold data.
+	// Unbound is true if the PVC was never bound to a volume and so cannot hold data.
 	Unbound bool
-	// Obstacle says why the pod cannot report (image pull, scheduling, crash loop), in the kubelet's or the
-	// scheduler's words; empty when nothing is known to be wrong.
-	Obstacle string
-	// Report is the newest snapshot of the instance's state stream; unknown when there is none from the pod
-	// that exists now.
+	// StartupFailure is the kubelet's or scheduler's message on why the pod cannot report (image pull, scheduling, crash
+	// loop). It is empty if no failure is known.
+	StartupFailure string
+	// Report is the latest snapshot from the instance's state stream. It is unknown if the current pod has sent none.
 	Report Known[Report]
-	// Silence is the time since the stream said anything; when it never did, since somebody began to listen.
+	// Silence is the time since the last message on the stream, or since the operator started watching if there was none.
 	Silence time.Duration
-	// Recreated tells that the pod took the place of another, or of none, while somebody watched, and has said nothing yet.
+	// Recreated is true if the pod was created while the operator was watching and has not reported yet.
 	Recreated bool
-	// Leaving tells that the instance is to go soon, by somebody's will: its node is cordoned or drained, or does not hear that the pod was deleted.
+	// Leaving is true if the instance will be stopped soon: its node is cordoned or drained, or has not seen the pod's
+	// deletion.
 	Leaving bool
-	// FenceWanted tells that a person wants it stopped, until the same says otherwise.
+	// FenceWanted is true while the user requests that the instance be stopped.
 	FenceWanted bool
-	// Gone is proof that its mysqld cannot be running: the pod does not exist and its volume is attached nowhere, or the
-	// node was declared out of service.
+	// Gone is true if mysqld cannot be running: the pod does not exist and its volume is detached, or the node is marked
+	// out of service.
 	Gone bool
 }
 
 // State mirrors wire.State.
 type State string
 
-// States of an instance, as wire.State explains them.
+// The states of an instance; see wire.State.
 const (
 	StateEmpty        State = "Empty"
 	StateInitializing State = "Initializing"
@@ -210,7 +212,7 @@ const (
 	StateQuarantined  State = "Quarantined"
 )
 
-// Role is what an instance is to be.
+// Role is the role that an instance is ordered to take.
 type Role string
 
 // Roles.
@@ -221,7 +223,7 @@ const (
 	RoleFenced  Role = "Fenced"
 )
 
-// Report is what an instance says of itself.
+// Report is the state that an instance reports.
 type Report struct {
 	State   State
 	Why     string
@@ -230,45 +232,45 @@ type Report struct {
 	Offline bool // GTID comes from an offline scan
 	Server  Known[Server]
 	Intact  bool
-	// Applied is the (epoch, revision) of the stored order once it is fully in effect in the running mysqld, else 0.
-	AppliedEpoch, AppliedRevision int64
-	Ready, StopRequested, Lending bool
+	// AppliedEpoch and AppliedRevision identify the stored order once it is fully in effect, and are 0 until then.
+	AppliedEpoch, AppliedRevision  int64
+	Ready, StopRequested, Donating bool
 
-	// Errant is what the instance holds and the source of its stored order lacks; unknown until it has asked, which it does
-	// before it attaches, and now and then while it follows: somebody may write to it behind everybody's back. It reads
-	// its own sets first and asks the source afterwards, so that nothing on its way is taken for errant. An instance that
-	// was primary asks before it starts mysqld, which would commit its tail.
+	// Errant is what the instance holds and its source lacks. It is unknown until the instance has compared the sets. It
+	// does so before it attaches, and periodically afterwards, to detect direct writes to a replica. It reads its own
+	// sets before the source's, so that a transaction in flight is not mistaken for errant. A former primary compares
+	// before it starts mysqld, which would commit its binlog tail.
 	Errant Known[gtid.Set]
-	// CannotRewind says why the errant transactions cannot be cut; empty while it is not known to be so.
+	// CannotRewind is why the errant transactions cannot be rewound. It is empty if no reason is known.
 	CannotRewind string
 	// DownFor is how long mysqld has not served, by the manager's clock; 0 while it does.
 	DownFor time.Duration
-	// Hang is a server that runs and gets nothing done.
+	// Hang describes a server that is running but makes no progress.
 	Hang Hang
 }
 
-// HangKind is what a hanging server does not do.
+// HangKind is the symptom of a hang.
 type HangKind string
 
-// Kinds of hangs. Too many connections is none of them.
+// The kinds of hangs. Reaching max_connections is not a hang.
 const (
 	HangNone HangKind = ""
-	// HangProbe: a standing connection gets no answer.
+	// HangProbe: a persistent connection gets no response.
 	HangProbe HangKind = "Probe"
-	// HangCommit: commits wait, although every member is connected or could be (ha-rules B1).
+	// HangCommit: commits wait although every member is connected or could be (HA rule B1).
 	HangCommit HangKind = "Commit"
 	// HangDisk: writes to the volume do not return, or fail.
 	HangDisk HangKind = "Disk"
-	// HangFull: the volume has no room.
+	// HangFull: the volume is full.
 	HangFull HangKind = "Full"
 	// HangEngine: the storage engine reports a long semaphore wait.
 	HangEngine HangKind = "Engine"
 )
 
-// OfDisk tells that the disk is why nothing gets done.
+// OfDisk reports whether the disk is the cause of the hang.
 func (k HangKind) OfDisk() bool { return k == HangDisk || k == HangFull }
 
-// mayRecur tells that the next primary may hang in the same way, for the same reason.
+// mayRecur reports whether the next primary may hang for the same reason.
 func (k HangKind) mayRecur() bool { return k == HangCommit || k == HangFull }
 
 // Hang is a hang and how long it has lasted.
@@ -295,8 +297,8 @@ type Marker struct {
 	Acking      bool
 	Source      string
 	Initialized bool
-	// Hollow tells that changes are missing although their GTIDs are there.
-	Hollow bool
+	// SkippedTransactions is true if the instance has GTIDs whose changes are missing.
+	SkippedTransactions bool
 }
 
 // GTIDs are the sets of an instance.
@@ -307,18 +309,18 @@ type GTIDs struct {
 // Held returns what the instance has, applied or not.
 func (g GTIDs) Held() gtid.Set { return g.Executed.Union(g.Received) }
 
-// Hearsay is what the members of its list told a primary itself: the operator may not hear one of them.
-type Hearsay struct {
-	// Lacking are those that did not answer, or lacked what was waiting.
+// PeerStatus is what the primary learned by polling its members, some of which the operator may be unable to reach.
+type PeerStatus struct {
+	// Lacking are the members that did not respond or lacked the waiting transactions.
 	Lacking []string
-	// BarrierHeld tells that all answered, and hold the barrier.
+	// BarrierHeld is true if all members responded and hold the barrier.
 	BarrierHeld bool
 }
 
-// Server is what the running mysqld says.
+// Server is the state of the running mysqld.
 type Server struct {
 	StartID string
-	// UpFor is how long it has answered; 0: unknown.
+	// UpFor is how long it has been responding; 0 means unknown.
 	UpFor         time.Duration
 	ServerUUID    string
 	SourceEnabled bool
@@ -327,8 +329,8 @@ type Server struct {
 	Open          bool
 	// Barrier is executed ∪ owned, read once after the applied member list took effect.
 	Barrier gtid.Set
-	// Hearsay is what the other members of the list told a primary whose commits wait; unknown while it has not asked them.
-	Hearsay           Known[Hearsay]
+	// PeerStatus is unknown until the primary has polled its members, which it does when commits wait.
+	PeerStatus        Known[PeerStatus]
 	ReplicaEnabled    bool
 	ReplicaStatus     bool
 	ReceiverConnected bool
@@ -336,14 +338,14 @@ type Server struct {
 	ApplierError      string
 	ReceiverError     string
 	NeedsClone        bool
-	// Followers are the instances whose own replication account has a dump thread here, sorted.
-	Followers []string
+	// ConnectedReplicas are the instances whose own replication account has a binlog dump thread here, sorted.
+	ConnectedReplicas []string
 	// OldestWait is how long the oldest waiting commit has waited; 0 while none waits.
 	OldestWait time.Duration
-	// Closed tells that nothing can be committed any more: read-only to everybody, and no commit waits.
+	// Closed is true if nothing can be committed: the server is read-only for all accounts, and no commit is waiting.
 	Closed bool
 	// ReceiverDown is how long the receiver has not been connected; 0 while it is.
 	ReceiverDown time.Duration
-	// Lag is how old the transaction is that a replica applies; 0 when it has applied all that it received.
+	// Lag is the age of the transaction that a replica is applying; 0 if it has applied everything it received.
 	Lag Known[time.Duration]
 }

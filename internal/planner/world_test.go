@@ -14,7 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner/plannertest"
 )
 
-// empty is a cluster of n that an operator has just begun to see.
+// empty returns a new cluster of n instances with a running operator.
 func empty(n, minInSync int) *plannertest.World {
 	w := plannertest.New(1, n, minInSync)
 	w.Operate()
@@ -41,11 +41,11 @@ func mustBecome(t *testing.T, w *plannertest.World, want planner.Reason) planner
 	return d
 }
 
-// mustSoon lets time pass until something is so.
-func mustSoon(t *testing.T, w *plannertest.World, what string, so func() bool) {
+// mustEventually advances the time until a condition holds.
+func mustEventually(t *testing.T, w *plannertest.World, what string, so func() bool) {
 	t.Helper()
 	if !w.Until(time.Minute, so) {
-		t.Fatalf("within a minute it is not so that %s: %v", what, w.Err())
+		t.Fatalf("timed out after a minute waiting until %s: %v", what, w.Err())
 	}
 }
 
@@ -57,14 +57,14 @@ func names(members []planner.Member) []string {
 	return out
 }
 
-// cut cuts the link between two, both ways.
+// cut partitions two nodes in both directions.
 func cut(w *plannertest.World, a, b plannertest.Node) {
 	w.Cut(a, b)
 	w.Cut(b, a)
 }
 
-// lose forgets the status while everything is down, as when a MySQLCluster is deleted and made again over its volumes.
-func lose(w *plannertest.World) {
+// loseStatus drops the status and restarts all instances, as when a MySQLCluster is recreated over its volumes.
+func loseStatus(w *plannertest.World) {
 	w.Store(planner.HA{})
 	for _, i := range w.Instances {
 		i.Crash()
@@ -85,7 +85,7 @@ func TestBootstrapOfAnySizeEndsWithEveryInstanceInSync(t *testing.T) {
 	}
 }
 
-func TestNothingIsInitialisedWhileAVolumeCannotReport(t *testing.T) {
+func TestBootstrapWaitsForEveryVolume(t *testing.T) {
 	w := empty(3, 2)
 	w.Get("c-2").RemovePod()
 	d := mustBecome(t, w, planner.ReasonBootstrapWaiting)
@@ -95,7 +95,7 @@ func TestNothingIsInitialisedWhileAVolumeCannotReport(t *testing.T) {
 	}
 }
 
-func TestALostReplicaIsLeftOutAndComesBack(t *testing.T) {
+func TestLostReplicaIsRemovedAndRejoins(t *testing.T) {
 	w := healthy(t, 3, 2)
 	cut(w, w.Get("c-0"), w.Get("c-1"))
 	w.Commit()
@@ -113,7 +113,7 @@ func TestALostReplicaIsLeftOutAndComesBack(t *testing.T) {
 	}
 }
 
-func TestTheSetIsNotShrunkBelowMinInSync(t *testing.T) {
+func TestInSyncSetStaysAtMinInSync(t *testing.T) {
 	w := healthy(t, 2, 2)
 	cut(w, w.Get("c-0"), w.Get("c-1"))
 	w.Commit()
@@ -123,9 +123,9 @@ func TestTheSetIsNotShrunkBelowMinInSync(t *testing.T) {
 	}
 }
 
-// ha-rules F11: with two instances the lost one cannot be left out, and a clone cannot be taken from a primary on which
-// a commit waits. The waiting commit's client hears nothing; the transaction is on both when the cluster opens again.
-func TestOfTwoInstancesALostVolumeIsReplaced(t *testing.T) {
+// HA rule F11: with two instances, the lost one cannot be removed, and a primary with a waiting commit cannot be
+// cloned. That commit's client gets no response; the transaction is on both instances when the cluster reopens.
+func TestReseedReplacesLostVolumeOfTwo(t *testing.T) {
 	w := healthy(t, 2, 2)
 	before := w.HA.InSync[1]
 	w.Get("c-1").Wipe(time.Second)
@@ -147,7 +147,7 @@ func TestOfTwoInstancesALostVolumeIsReplaced(t *testing.T) {
 	}
 }
 
-func TestAReplicaWithoutVolumeIsClonedAgain(t *testing.T) {
+func TestReplicaWithoutVolumeIsRecloned(t *testing.T) {
 	w := healthy(t, 3, 2)
 	w.Get("c-2").Wipe(time.Second)
 	mustBecome(t, w, planner.ReasonHealthy)
@@ -156,12 +156,13 @@ func TestAReplicaWithoutVolumeIsClonedAgain(t *testing.T) {
 	}
 }
 
-// Somebody loaded a dump into the primary with GTID_PURGED. A clone of another replica lacks that as well, and one was taken after the other.
-func TestADonorHasWhatThePrimaryPurged(t *testing.T) {
+// After a dump is imported into the primary with GTID_PURGED, a clone of a replica would lack those GTIDs too and be
+// repeated forever.
+func TestDonorHoldsPurgedTransactions(t *testing.T) {
 	w := healthy(t, 3, 2)
 	w.Get("c-2").Wipe(time.Second)
 	donors := map[string]bool{}
-	mustSoon(t, w, "a clone is ordered", func() bool {
+	mustEventually(t, w, "a clone is ordered", func() bool {
 		v := w.View()
 		for _, o := range planner.Plan(v).Orders {
 			if o.Kind != planner.OrderClone {
@@ -183,9 +184,8 @@ func TestADonorHasWhatThePrimaryPurged(t *testing.T) {
 	}
 }
 
-// A replica's node lost a third of its packets, and acknowledgements with them: commits hung on each primary in turn, and the role went from one to
-// the next.
-func TestCommitsThatHangEverywhereDoNotMoveTheRoleOn(t *testing.T) {
+// If a replica's node drops acknowledgements, commits hang on every primary. The role must not keep moving.
+func TestRecurringHangGetsLongerTimeout(t *testing.T) {
 	v := healthy(t, 3, 2).View()
 	after := func(hang time.Duration, rest time.Duration) planner.Decision {
 		r, _ := v.Instances[0].Report.Get()
@@ -211,7 +211,7 @@ func TestCommitsThatHangEverywhereDoNotMoveTheRoleOn(t *testing.T) {
 	}
 }
 
-func TestGrowingFromOneToThree(t *testing.T) {
+func TestScaleOutEndsInSync(t *testing.T) {
 	w := healthy(t, 1, 1)
 	w.Commit()
 	w.Spec.MinInSync = 2
@@ -222,7 +222,7 @@ func TestGrowingFromOneToThree(t *testing.T) {
 	}
 }
 
-func TestKeptVolumesAreAdopted(t *testing.T) {
+func TestRetainedVolumesAreAdopted(t *testing.T) {
 	for _, lost := range []string{"", "c-0", "c-1", "c-2"} {
 		t.Run("without "+lost, func(t *testing.T) {
 			w := healthy(t, 3, 2)
@@ -230,7 +230,7 @@ func TestKeptVolumesAreAdopted(t *testing.T) {
 				w.Commit()
 			}
 			w.Run(time.Second)
-			lose(w)
+			loseStatus(w)
 			if lost != "" {
 				w.Get(lost).Wipe(time.Second)
 			}
@@ -242,16 +242,16 @@ func TestKeptVolumesAreAdopted(t *testing.T) {
 	}
 }
 
-func TestAdoptionIsRefusedWhenAnAcknowledgedWriteMayBeOnTheMissingVolumes(t *testing.T) {
+func TestAdoptionRefusesWithTooManyMissingVolumes(t *testing.T) {
 	w := healthy(t, 3, 2)
-	lose(w)
+	loseStatus(w)
 	w.Get("c-0").Wipe(time.Second)
 	w.Get("c-1").Wipe(time.Second)
 	mustBecome(t, w, planner.ReasonAdoptRefused)
 }
 
-// ha-rules F3: etcd was restored from an older copy; the instances know better.
-func TestAStatusOlderThanTheMarkersIsNotTheTruth(t *testing.T) {
+// HA rule F3: etcd was restored from an older copy, and the markers are newer.
+func TestOutdatedStatusTriggersAdoption(t *testing.T) {
 	w := healthy(t, 3, 2)
 	old := w.HA.Clone()
 	w.Get("c-2").Wipe(time.Second)
@@ -272,20 +272,20 @@ func TestVolumesOfTwoClustersAreRefused(t *testing.T) {
 	mustBecome(t, w, planner.ReasonMixedClusters)
 }
 
-func TestSilenceOfThePrimarySeenByUsAloneChangesNothing(t *testing.T) {
+func TestUnreachablePrimaryAloneChangesNothing(t *testing.T) {
 	w := healthy(t, 3, 2)
 	cut(w, w.Get("c-0"), w.Operators[0])
 	before := w.HA
 	d := mustBecome(t, w, planner.ReasonPrimaryUnreachable)
 	if _, known := d.Available.Get(); known {
-		t.Error("nobody can tell whether the cluster is available")
+		t.Error("availability is known, want unknown")
 	}
 	if diff := cmp.Diff(before.InSync, w.HA.InSync); diff != "" {
 		t.Errorf("in-sync changed (-before +after):\n%s", diff)
 	}
 }
 
-func TestASilentReplicaThatStillAcknowledgesStays(t *testing.T) {
+func TestUnreachableReplicaStaysWhileAcknowledging(t *testing.T) {
 	w := healthy(t, 3, 2)
 	cut(w, w.Get("c-1"), w.Operators[0])
 	mustBecome(t, w, planner.ReasonInstanceMissing)
@@ -294,13 +294,13 @@ func TestASilentReplicaThatStillAcknowledgesStays(t *testing.T) {
 	}
 }
 
-func TestAReplicaWithTransactionsOfItsOwnIsNotAttached(t *testing.T) {
+func TestErrantReplicaIsNotAttached(t *testing.T) {
 	w := healthy(t, 3, 2)
 	w.Spec.KeepErrant = true
 	r := w.Get("c-1")
 	cut(w, r, w.Get("c-0"))
 	mustBecome(t, w, planner.ReasonJoiningReplica)
-	r.Scribble()
+	r.WriteErrant()
 	w.Heal()
 	d := mustBecome(t, w, planner.ReasonReplicaRefused)
 	if d.Refused["c-1"] == "" {
@@ -308,14 +308,15 @@ func TestAReplicaWithTransactionsOfItsOwnIsNotAttached(t *testing.T) {
 	}
 }
 
-// The last primary is preferred as the seed, but not when another member holds more: it was deposed without hearing of it.
+// The last primary is preferred as the seed, unless another member holds more: it may have been deposed without
+// knowing.
 func TestAdoptionTakesTheMemberThatHasEverything(t *testing.T) {
 	w := healthy(t, 3, 2)
 	w.Commit()
 	w.Run(time.Second)
-	w.Get("c-1").Scribble()
-	lose(w)
-	mustSoon(t, w, "the cluster is adopted", func() bool { return w.HA.Bootstrapped })
+	w.Get("c-1").WriteErrant()
+	loseStatus(w)
+	mustEventually(t, w, "the cluster is adopted", func() bool { return w.HA.Bootstrapped })
 	if w.HA.Primary != "c-1" {
 		t.Errorf("primary = %s, want c-1", w.HA.Primary)
 	}
@@ -324,21 +325,21 @@ func TestAdoptionTakesTheMemberThatHasEverything(t *testing.T) {
 func TestAdoptionRefusesHistoriesThatDiverged(t *testing.T) {
 	w := healthy(t, 3, 2)
 	for _, i := range w.Instances {
-		i.Scribble()
+		i.WriteErrant()
 	}
-	lose(w)
+	loseStatus(w)
 	d := mustBecome(t, w, planner.ReasonAdoptRefused)
 	if len(d.Because) != 4 {
 		t.Errorf("facts = %q", d.Because)
 	}
 }
 
-// ha-rules A5b: a replica acknowledges before its relay log is synced, so after a reset of its node it may lack what
-// it acknowledged. It is no seed, and it leaves the set until it has caught up.
-func TestAResetNodeIsNeitherSeedNorMember(t *testing.T) {
+// HA rule A5b: a replica acknowledges before its relay log is synced, so after a node reset it may lack acknowledged
+// writes. It cannot be the seed, and it leaves the set until it has caught up.
+func TestResetReplicaIsNeitherSeedNorMember(t *testing.T) {
 	w := healthy(t, 3, 2)
 	w.Get("c-1").PowerOff()
-	lose(w)
+	loseStatus(w)
 	w.Get("c-0").Wipe(time.Second)
 	w.Get("c-1").PowerOn()
 	d := mustBecome(t, w, planner.ReasonAdoptRefused)
@@ -347,7 +348,7 @@ func TestAResetNodeIsNeitherSeedNorMember(t *testing.T) {
 	}
 }
 
-func TestAnEmptyVolumeThatWasNeverBoundBlocksNothing(t *testing.T) {
+func TestUnboundPVCDoesNotBlockBootstrap(t *testing.T) {
 	v := plannertest.New(1, 3, 2).View()
 	v.Instances[2].Unbound = true
 	v.Instances[2].Report = planner.Known[planner.Report]{}
@@ -360,22 +361,22 @@ func TestAnEmptyVolumeThatWasNeverBoundBlocksNothing(t *testing.T) {
 	}
 }
 
-// A claim kept from a larger cluster may hold the newest data, and no pod can say so.
-func TestAKeptClaimBeyondReplicasBlocksWithWhatToDo(t *testing.T) {
+// A PVC retained from a larger cluster may hold the newest data, and no pod can report it.
+func TestExtraPVCBlocksBootstrapWithRemedy(t *testing.T) {
 	w := empty(4, 2)
 	w.Spec.Replicas = 3
 	w.Get("c-3").RemovePod()
 	d := mustBecome(t, w, planner.ReasonBootstrapWaiting)
-	want := []string{"the volume claim of c-3 exists, and may hold acknowledged writes, which only a pod can tell: raise replicas to 4"}
+	want := []string{"the PVC of c-3 may hold acknowledged writes and has no pod to read it: increase spec.replicas to 4"}
 	if diff := cmp.Diff(want, d.Because); diff != "" {
 		t.Errorf("facts mismatch (-want +got):\n%s", diff)
 	}
 }
 
-// Every instance's data is gone except what has never been told anything: the cluster is that one instance.
-func TestDeathBetweenInitializeAndTheFirstOrderIsAdopted(t *testing.T) {
+// The status is lost when only the first instance has data and it has no role yet. It is adopted as the only member.
+func TestAdoptionAcceptsInstanceWithoutRole(t *testing.T) {
 	w := empty(3, 2)
-	mustSoon(t, w, "c-0 has data", func() bool {
+	mustEventually(t, w, "c-0 has data", func() bool {
 		m, _ := w.Get("c-0").Report().Marker.Get()
 		return m.Initialized
 	})
@@ -386,8 +387,9 @@ func TestDeathBetweenInitializeAndTheFirstOrderIsAdopted(t *testing.T) {
 	}
 }
 
-// A replica whose source purged what it lacks can never catch up; its data is given up in writing, then replaced.
-func TestABrokenReplicaIsGivenUpInWritingAndClonedAgain(t *testing.T) {
+// A replica whose source has purged what it lacks can never catch up. It is recorded for re-cloning and then
+// re-cloned.
+func TestBrokenReplicaIsRecloned(t *testing.T) {
 	w := healthy(t, 3, 2)
 	old := w.HA.InSync
 	cut(w, w.Get("c-0"), w.Get("c-2"))
@@ -405,11 +407,11 @@ func TestABrokenReplicaIsGivenUpInWritingAndClonedAgain(t *testing.T) {
 	}
 }
 
-func TestAReplicaThatIsBeingStoppedIsLeftOutFirst(t *testing.T) {
+func TestStoppingReplicaIsRemovedFirst(t *testing.T) {
 	w := healthy(t, 3, 2)
 	r := w.Get("c-1")
 	r.Delete()
-	mustSoon(t, w, "it is asked to stop, and nobody waits for it", func() bool {
+	mustEventually(t, w, "it is stopping and no commit waits for it", func() bool {
 		report := r.Report()
 		m, _ := report.Marker.Get()
 		return report.StopRequested && !m.Acking
@@ -420,9 +422,9 @@ func TestAReplicaThatIsBeingStoppedIsLeftOutFirst(t *testing.T) {
 	mustBecome(t, w, planner.ReasonHealthy)
 }
 
-// Found by a reviewer: of four, c-2 acknowledges T, c-1 does not yet, c-2 dies, and c-3 comes close enough to join before
-// c-1 has the barrier. c-3's ACK and the one that c-2 had given released T without c-1, which is in the set.
-func TestANewcomerDuringAShrinkReleasesNothingThatAMemberLacks(t *testing.T) {
+// Of four instances, c-2 acknowledges T and fails before c-1 has T, and c-3 joins before c-1 has the barrier. The ACKs
+// of c-2 and c-3 must not release T, because c-1 is in the set and lacks it.
+func TestJoinDuringShrinkReleasesNoCommitEarly(t *testing.T) {
 	w := healthy(t, 4, 2)
 	cut(w, w.Get("c-3"), w.Get("c-0"))
 	mustBecome(t, w, planner.ReasonJoiningReplica)
@@ -430,17 +432,17 @@ func TestANewcomerDuringAShrinkReleasesNothingThatAMemberLacks(t *testing.T) {
 	w.Commit()
 	w.Run(100 * time.Millisecond)
 	w.Get("c-2").PowerOff()
-	w.Mend(w.Get("c-3"), w.Get("c-0"))
-	w.Mend(w.Get("c-0"), w.Get("c-3"))
+	w.HealLink(w.Get("c-3"), w.Get("c-0"))
+	w.HealLink(w.Get("c-0"), w.Get("c-3"))
 	w.Run(time.Minute)
 	w.Heal()
 	w.Get("c-2").PowerOn()
 	mustBecome(t, w, planner.ReasonHealthy)
 }
 
-// Found by a reviewer: the status comes from an older copy while commits wait on a primary that runs. The seed is that
-// primary, although a replica has received what it owns, and it is not told to wait for fewer before it is closed.
-func TestAnOlderStatusDoesNotReleaseWhatWaits(t *testing.T) {
+// The status is restored from an older copy while commits wait on a running primary. That primary is the seed,
+// although a replica has received the GTIDs it owns, and its count is not lowered before it is closed.
+func TestOutdatedStatusReleasesNoWaitingCommit(t *testing.T) {
 	w := healthy(t, 3, 2)
 	old := w.HA.Clone()
 	cut(w, w.Get("c-2"), w.Get("c-0"))
@@ -449,7 +451,7 @@ func TestAnOlderStatusDoesNotReleaseWhatWaits(t *testing.T) {
 	w.Commit()
 	w.Run(time.Second)
 	w.Store(old)
-	mustSoon(t, w, "the cluster is adopted", func() bool { return w.HA.Epoch > 1 })
+	mustEventually(t, w, "the cluster is adopted", func() bool { return w.HA.Epoch > 1 })
 	if w.HA.Primary != "c-0" {
 		t.Fatalf("ha = %+v", w.HA)
 	}
@@ -459,24 +461,24 @@ func TestAnOlderStatusDoesNotReleaseWhatWaits(t *testing.T) {
 	}
 }
 
-// handOver ends an operator, and lets another one with its own clock go on.
+// handOver replaces an operator with one whose clock has the given skew.
 func handOver(o *plannertest.Operator, ahead time.Duration) {
 	o.Stop()
 	o.Ahead = ahead
 	o.Start()
 }
 
-// Nothing that is stored for a healthy cluster depends on the time, whoever leads and whatever clock that one has.
-func TestAWrongClockChangesNothingInAHealthyCluster(t *testing.T) {
+// The stored state of a healthy cluster does not depend on any operator's clock.
+func TestClockSkewLeavesHealthyClusterUnchanged(t *testing.T) {
 	for _, clocks := range [][2]time.Duration{{time.Hour, time.Hour}, {-time.Hour, -time.Hour}, {time.Hour, -time.Hour}, {-time.Hour, time.Hour}} {
 		w := healthy(t, 3, 2)
 		w.Write(time.Second, 0)
 		before := w.HA.Clone()
-		w.Operators[0].Ahead = clocks[0] // it is set while the operator runs
+		w.Operators[0].Ahead = clocks[0] // the clock changes while the operator runs
 		w.Run(10 * time.Minute)
 		handOver(w.Operators[0], clocks[1])
 		w.Run(10 * time.Minute)
-		w.Operate().Ahead = clocks[0] // both believe to lead
+		w.Operate().Ahead = clocks[0] // both act as the leader
 		w.Run(10 * time.Minute)
 		if diff := cmp.Diff(before, w.HA); diff != "" || w.Err() != nil {
 			t.Errorf("clocks ahead by %v: %v, and what is stored changed (-before +after):\n%s", clocks, w.Err(), diff)
@@ -487,12 +489,13 @@ func TestAWrongClockChangesNothingInAHealthyCluster(t *testing.T) {
 	}
 }
 
-// A step that cannot end as it should ends by its deadline, which another clock may have stored: without that nobody was let in
-// for as long as one was ahead of the other.
-func TestAStepThatAnotherClockBeganEndsWithAPrimary(t *testing.T) {
-	deaf := func(w *plannertest.World) { w.Cut(w.Operators[0], w.Get("c-3")) } // it is waited for, and no order reaches it
+// A step that cannot complete ends at its deadline, which another clock may have stored. Clients must not be blocked
+// for as long as the clocks differ.
+func TestStepEndsWithPrimaryDespiteClockSkew(t *testing.T) {
+	// It is waited for, but receives no orders.
+	disconnected := func(w *plannertest.World) { w.Cut(w.Operators[0], w.Get("c-3")) }
 	hinder := map[string]func(*plannertest.World){
-		"Elect": deaf, "Promote": deaf, "Switchover": func(w *plannertest.World) { w.Get("c-1").Behind = 2 * time.Hour },
+		"Elect": disconnected, "Promote": disconnected, "Switchover": func(w *plannertest.World) { w.Get("c-1").Behind = 2 * time.Hour },
 	}
 	set := func(o *plannertest.Operator, ahead time.Duration) { o.Ahead = ahead }
 	for step := range hinder {
@@ -505,11 +508,11 @@ func TestAStepThatAnotherClockBeganEndsWithAPrimary(t *testing.T) {
 				} else {
 					w.Get("c-0").PowerOff()
 				}
-				mustSoon(t, w, "the step is "+step, func() bool { return w.HA.Step == step })
+				mustEventually(t, w, "the step is "+step, func() bool { return w.HA.Step == step })
 				hinder[step](w)
 				change(w.Operators[0], ahead)
 				before := w.Acked().Count()
-				mustSoon(t, w, "it can be written after "+step, func() bool { return w.HA.Step == "" && w.Acked().Count() > before })
+				mustEventually(t, w, "writes succeed after "+step, func() bool { return w.HA.Step == "" && w.Acked().Count() > before })
 			}
 		}
 	}
@@ -564,9 +567,9 @@ func TestCheckRefuses(t *testing.T) {
 	}
 }
 
-// The status was lost while c-2 followed outside of the set, and said what it has a moment later than the primary. It seemed to have more, was kept for that, and was promoted
-// without anybody's word: what the primary had acknowledged since was gone.
-func TestAnAdoptionTakesNoFollowerForAStranger(t *testing.T) {
+// The status is lost while c-2 replicates outside the set, and its report is newer than the primary's. If it were kept
+// for appearing to have more, it could be promoted without a request, and later acknowledged writes would be lost.
+func TestAdoptionDoesNotKeepConnectedReplica(t *testing.T) {
 	kept := func(follows bool) int {
 		v := healthy(t, 3, 2).View()
 		v.HA = planner.HA{}
@@ -591,6 +594,6 @@ func TestAnAdoptionTakesNoFollowerForAStranger(t *testing.T) {
 		return len(d.Persist.Kept)
 	}
 	if kept(true) != 0 || kept(false) != 1 {
-		t.Errorf("kept %d who follow, and %d who do not; want 0 and 1", kept(true), kept(false))
+		t.Errorf("kept %d connected and %d disconnected replicas; want 0 and 1", kept(true), kept(false))
 	}
 }

@@ -186,7 +186,7 @@ func TestEveryRemedyIsForAReasonThatExists(t *testing.T) {
 func TestAReasonOfTwoMeaningsIsExplainedByItsCondition(t *testing.T) {
 	available := meaning(mysqlv1.ConditionAvailable, "TooFewInSync")
 	durable := meaning(mysqlv1.ConditionDurable, "TooFewInSync")
-	if !strings.HasPrefix(available, "Writes wait") || !strings.HasPrefix(durable, "Fewer than minInSync") {
+	if !strings.HasPrefix(available, "Writes are blocked") || !strings.HasPrefix(durable, "Fewer than minInSync") {
 		t.Errorf("Available: %q; Durable: %q", available, durable)
 	}
 }

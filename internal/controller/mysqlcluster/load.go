@@ -52,7 +52,7 @@ func (r *Reconciler) load(ctx context.Context, request ctrl.Request) (*scope, er
 		now:      now,
 		storedAt: storedAt,
 		// Nobody would be primary until the end of a pause that began in the middle.
-		paused:  cluster.Annotations[naming.AnnotationPaused] == "true" && !haToPlanner(haOf(cluster)).Ends(now),
+		paused:  cluster.Annotations[naming.AnnotationPaused] == "true" && !haToPlanner(haOf(cluster)).ChangeEndsSoon(now),
 		invalid: validation.Validate(cluster).ToAggregate(),
 	}, nil
 }

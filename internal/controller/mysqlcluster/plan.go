@@ -22,12 +22,12 @@ import (
 // buildView maps what is known of a cluster to what the planner may know: the whole of what it decides from.
 func buildView(s *scope) planner.View {
 	view := planner.View{
-		Now:     s.now,
-		Spec:    viewSpec(s.cluster),
-		HA:      haToPlanner(s.ha()),
-		NewUID:  string(uuid.NewUUID()),
-		Request: readRequest(s.cluster),
-		CutOff:  s.cutOff,
+		Now:             s.now,
+		Spec:            viewSpec(s.cluster),
+		HA:              haToPlanner(s.ha()),
+		NewUID:          string(uuid.NewUUID()),
+		Request:         readRequest(s.cluster),
+		UnreachableNode: s.cutOff,
 	}
 	for _, name := range s.names() {
 		view.Instances = append(view.Instances, viewInstance(s, name))
@@ -64,13 +64,13 @@ func viewInstance(s *scope, name string) planner.Instance {
 		Name:    name,
 		Ordinal: ordinal,
 		// A pod that runs has its volume, whatever the cache says of the claim.
-		PVC:         s.claims[name] != nil || pod != nil && pod.Status.PodIP != "",
-		Pod:         pod != nil || s.lingers[name],
-		Obstacle:    silencing(pod).text,
-		FenceWanted: wantsFence(s.cluster, name),
-		Report:      s.report(name),
-		Recreated:   s.seen[name].recreated && s.said[name].Snapshot == nil,
-		Unbound:     neverBound(s.claims[name]),
+		PVC:            s.claims[name] != nil || pod != nil && pod.Status.PodIP != "",
+		Pod:            pod != nil || s.lingers[name],
+		StartupFailure: silencing(pod).text,
+		FenceWanted:    wantsFence(s.cluster, name),
+		Report:         s.report(name),
+		Recreated:      s.seen[name].recreated && s.said[name].Snapshot == nil,
+		Unbound:        neverBound(s.claims[name]),
 	}
 	if heard := s.heard(name); !heard.IsZero() {
 		out.Silence = max(0, s.now.Sub(heard))
@@ -124,7 +124,7 @@ func toReport(s *wire.Snapshot) planner.Report {
 		AppliedRevision: s.GetAppliedRevision(),
 		Ready:           s.GetReady(),
 		StopRequested:   s.GetStopRequested(),
-		Lending:         s.GetLending(),
+		Donating:        s.GetLending(),
 		CannotRewind:    s.GetCannotRewind(),
 		DownFor:         milliseconds(s.GetDownMilliseconds()),
 		Hang:            toHang(s.GetHang()),
@@ -194,22 +194,22 @@ func toRole(r wire.Role) planner.Role {
 
 func toMarker(m *wire.Marker) planner.Marker {
 	return planner.Marker{
-		ClusterUID:  m.GetClusterUid(),
-		Incarnation: m.GetIncarnation(),
-		Epoch:       m.GetEpoch(),
-		Revision:    m.GetRevision(),
-		Primary:     m.GetPrimary(),
-		Role:        toRole(m.GetRole()),
-		InSync:      toMembers(m.GetInSync()),
-		MinInSync:   int(m.GetMinInSync()),
-		Members:     toMembers(m.GetMembers()),
-		WaitFor:     int(m.GetWaitFor()),
-		Open:        m.GetOpen(),
-		Drain:       m.GetDrain(),
-		Acking:      m.GetAcking(),
-		Source:      m.GetSource(),
-		Initialized: m.GetInitialized(),
-		Hollow:      m.GetHollow(),
+		ClusterUID:          m.GetClusterUid(),
+		Incarnation:         m.GetIncarnation(),
+		Epoch:               m.GetEpoch(),
+		Revision:            m.GetRevision(),
+		Primary:             m.GetPrimary(),
+		Role:                toRole(m.GetRole()),
+		InSync:              toMembers(m.GetInSync()),
+		MinInSync:           int(m.GetMinInSync()),
+		Members:             toMembers(m.GetMembers()),
+		WaitFor:             int(m.GetWaitFor()),
+		Open:                m.GetOpen(),
+		Drain:               m.GetDrain(),
+		Acking:              m.GetAcking(),
+		Source:              m.GetSource(),
+		Initialized:         m.GetInitialized(),
+		SkippedTransactions: m.GetHollow(),
 	}
 }
 
@@ -260,7 +260,7 @@ func toServer(instance string, s *wire.Server) planner.Known[planner.Server] {
 		WaitSessions:      int(s.GetWaitSessions()),
 		Open:              s.GetOpen(),
 		Barrier:           barrier,
-		Hearsay:           toHearsay(s.GetHearsay()),
+		PeerStatus:        toHearsay(s.GetHearsay()),
 		ReplicaEnabled:    s.GetReplicaEnabled(),
 		ReplicaStatus:     s.GetReplicaStatus(),
 		ReceiverConnected: s.GetReceiver() == wire.ReceiverState_RECEIVER_STATE_CONNECTED,
@@ -268,7 +268,7 @@ func toServer(instance string, s *wire.Server) planner.Known[planner.Server] {
 		ApplierError:      s.GetApplierError(),
 		ReceiverError:     s.GetReceiverError(),
 		NeedsClone:        s.GetNeedsClone(),
-		Followers:         toFollowers(instance, s.GetDumpAccounts()),
+		ConnectedReplicas: toFollowers(instance, s.GetDumpAccounts()),
 		ReceiverDown:      milliseconds(s.GetReceiverDownMilliseconds()),
 		OldestWait:        milliseconds(s.GetOldestWaitMilliseconds()),
 		Closed:            s.GetClosed(),
@@ -276,11 +276,11 @@ func toServer(instance string, s *wire.Server) planner.Known[planner.Server] {
 	})
 }
 
-func toHearsay(h *wire.Hearsay) planner.Known[planner.Hearsay] {
+func toHearsay(h *wire.Hearsay) planner.Known[planner.PeerStatus] {
 	if h == nil {
-		return planner.Known[planner.Hearsay]{}
+		return planner.Known[planner.PeerStatus]{}
 	}
-	return planner.Of(planner.Hearsay{Lacking: h.GetLacking(), BarrierHeld: h.GetBarrierHeld()})
+	return planner.Of(planner.PeerStatus{Lacking: h.GetLacking(), BarrierHeld: h.GetBarrierHeld()})
 }
 
 // toLag leaves a lag unknown while the applier does not run.

@@ -31,7 +31,7 @@ func TestSnapshotsOfEveryReleaseAreUnderstood(t *testing.T) {
 	const uuid = "0a0a0a0a-0a0a-0a0a-0a0a-0a0a00000000"
 	members := []planner.Member{{Name: "db-0", Incarnation: "i-0"}, {Name: "db-1", Incarnation: "i-1"}}
 	want := planner.Report{
-		State: planner.StateRunning, Intact: true, AppliedEpoch: 2, AppliedRevision: 8, Ready: true, Lending: true,
+		State: planner.StateRunning, Intact: true, AppliedEpoch: 2, AppliedRevision: 8, Ready: true, Donating: true,
 		Marker: planner.Of(planner.Marker{
 			ClusterUID: "uid", Incarnation: "i-0", Epoch: 2, Revision: 8, Primary: "db-0", Role: planner.RolePrimary,
 			InSync: members, MinInSync: 2, Members: members, WaitFor: 1, Open: true, Initialized: true,
@@ -41,11 +41,11 @@ func TestSnapshotsOfEveryReleaseAreUnderstood(t *testing.T) {
 		}),
 		Server: planner.Of(planner.Server{
 			StartID: "s-0", ServerUUID: uuid, SourceEnabled: true, WaitFor: 1, WaitSessions: 1, Open: true,
-			Barrier: gtid.MustParse(uuid + ":1-6"), Followers: []string{"db-1"}, Lag: planner.Of(time.Duration(0)),
+			Barrier: gtid.MustParse(uuid + ":1-6"), ConnectedReplicas: []string{"db-1"}, Lag: planner.Of(time.Duration(0)),
 		}),
 	}
 	facts := cmp.AllowUnexported(planner.Known[planner.Marker]{}, planner.Known[planner.GTIDs]{}, planner.Known[planner.Server]{},
-		planner.Known[gtid.Set]{}, planner.Known[time.Duration]{}, planner.Known[planner.Hearsay]{})
+		planner.Known[gtid.Set]{}, planner.Known[time.Duration]{}, planner.Known[planner.PeerStatus]{})
 	for _, file := range files {
 		var snapshot wire.Snapshot
 		if err := proto.Unmarshal(golden.Hex(t, file), &snapshot); err != nil {

@@ -96,7 +96,7 @@ func TestAPersonIsToldWhatCameOfARequest(t *testing.T) {
 		told    []string
 		primary string
 	}{
-		{mysqlv1.PromoteRequest{ID: "r1", Object: uid, Instance: "c-1"}, []string{"Normal RequestDone Request r1: c-1 is the primary"}, "c-1"},
+		{mysqlv1.PromoteRequest{ID: "r1", Object: uid, Instance: "c-1"}, []string{"Normal RequestDone Request r1: c-1 is already the primary"}, "c-1"},
 		{
 			mysqlv1.PromoteRequest{ID: "r2", Object: uid, Instance: "c-7"},
 			[]string{"Warning RequestRefused Request r2: c-7 was not made the primary: there is no instance c-7"},
@@ -104,7 +104,7 @@ func TestAPersonIsToldWhatCameOfARequest(t *testing.T) {
 		},
 		{
 			mysqlv1.PromoteRequest{ID: "r3", Object: uid, Instance: "c-2", AcceptDataLoss: true},
-			[]string{"Warning RequestRefused Request r3: c-2 was not made the primary: c-1 is not lost"},
+			[]string{"Warning RequestRefused Request r3: c-2 was not made the primary: c-1 has not failed"},
 			"c-1",
 		},
 		{mysqlv1.PromoteRequest{ID: "r4", Object: "copied with a manifest", Instance: "c-2"}, nil, "c-1"},

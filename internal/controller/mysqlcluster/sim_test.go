@@ -235,7 +235,7 @@ func toSnapshot(name string, r planner.Report) *wire.Snapshot {
 	out := &wire.Snapshot{
 		Instance: name, State: wire.State(wire.State_value["STATE_"+strings.ToUpper(string(r.State))]), Why: r.Why,
 		Offline: r.Offline, Intact: r.Intact, AppliedEpoch: r.AppliedEpoch, AppliedRevision: r.AppliedRevision,
-		Ready: ready(r), StopRequested: r.StopRequested, Lending: r.Lending, CannotRewind: r.CannotRewind,
+		Ready: ready(r), StopRequested: r.StopRequested, Lending: r.Donating, CannotRewind: r.CannotRewind,
 		DownMilliseconds: int64(r.DownFor / time.Millisecond),
 	}
 	if errant, ok := r.Errant.Get(); ok {
@@ -260,7 +260,7 @@ func toSnapshot(name string, r planner.Report) *wire.Snapshot {
 			WaitSessions: int32(s.WaitSessions), Open: s.Open, Barrier: s.Barrier.String(), ReplicaEnabled: s.ReplicaEnabled,
 			ReplicaStatus: s.ReplicaStatus, ApplierRunning: s.ApplierRunning, ApplierError: s.ApplierError,
 			ReceiverError: s.ReceiverError, NeedsClone: s.NeedsClone,
-			ReceiverDownMilliseconds: int64(s.ReceiverDown / time.Millisecond), DumpAccounts: dumpAccounts(s.Followers),
+			ReceiverDownMilliseconds: int64(s.ReceiverDown / time.Millisecond), DumpAccounts: dumpAccounts(s.ConnectedReplicas),
 			Receiver: wire.ReceiverState_RECEIVER_STATE_CONNECTING, Closed: s.Closed,
 			OldestWaitMilliseconds: int64(s.OldestWait / time.Millisecond), UpMilliseconds: int64(s.UpFor / time.Millisecond),
 		}

@@ -11,27 +11,28 @@ import (
 	"time"
 )
 
-// The commands of a story read their words with these. A word that was mistyped must not pass for one that was left out.
+// Scenario commands parse their arguments with these helpers, so that a mistyped argument is an error and is not
+// ignored.
 
-// alone is a command without arguments.
-func alone(do func(*script)) func(*script, []string) error {
+// noArgs wraps a command that takes no arguments.
+func noArgs(do func(*script)) func(*script, []string) error {
 	return func(s *script, args []string) error {
 		if len(args) > 0 {
-			return fmt.Errorf("nothing can be said after it, and %q is", strings.Join(args, " "))
+			return fmt.Errorf("unexpected arguments %q", strings.Join(args, " "))
 		}
 		do(s)
 		return nil
 	}
 }
 
-// each is a command that does something to the instances it names.
-func each(do func(*Instance)) func(*script, []string) error {
+// forEachInstance wraps a command that applies to each named instance.
+func forEachInstance(do func(*Instance)) func(*script, []string) error {
 	return func(s *script, args []string) error {
 		if len(args) == 0 {
-			return errors.New("to which instance?")
+			return errors.New("missing instance name")
 		}
 		for _, name := range args {
-			if _, err := s.named(name); err != nil {
+			if _, err := s.instanceNamed(name); err != nil {
 				return err
 			}
 		}
@@ -42,23 +43,23 @@ func each(do func(*Instance)) func(*script, []string) error {
 	}
 }
 
-func (s *script) named(name string) (*Instance, error) {
+func (s *script) instanceNamed(name string) (*Instance, error) {
 	if i := s.w.find(name); i != nil {
 		return i, nil
 	}
 	return nil, fmt.Errorf("there is no instance %q", name)
 }
 
-// one returns the instance that is named first.
-func (s *script) one(args []string) (i *Instance, rest []string, err error) {
+// firstInstance returns the instance named by the first argument.
+func (s *script) firstInstance(args []string) (i *Instance, rest []string, err error) {
 	if len(args) == 0 {
-		return nil, nil, errors.New("to which instance?")
+		return nil, nil, errors.New("missing instance name")
 	}
-	i, err = s.named(args[0])
+	i, err = s.instanceNamed(args[0])
 	return i, args[1:], err
 }
 
-// oneOf reads a word that must be one of a few.
+// oneOf checks that word is one of the known values.
 func oneOf(word string, known ...string) error {
 	if !slices.Contains(known, word) {
 		return fmt.Errorf("%q is not one of %s", word, strings.Join(known, ", "))
@@ -69,7 +70,7 @@ func oneOf(word string, known ...string) error {
 func number(word string) (int, error) {
 	n, err := strconv.Atoi(word)
 	if err != nil || n < 1 {
-		return 0, fmt.Errorf("%q is no number from 1", word)
+		return 0, fmt.Errorf("%q is not a positive integer", word)
 	}
 	return n, nil
 }
@@ -77,7 +78,7 @@ func number(word string) (int, error) {
 func duration(word string) (time.Duration, error) {
 	d, err := time.ParseDuration(word)
 	if err != nil || d < 0 {
-		return 0, fmt.Errorf("%q is no time: it is written as 500ms, 5s or 2m", word)
+		return 0, fmt.Errorf("%q is not a duration such as 500ms, 5s or 2m", word)
 	}
 	return d, nil
 }

@@ -10,22 +10,22 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// Bug is a mistake that is planted to see whether it is found. The product has no hooks for it: what its planner sees and
-// decides is changed on the way, or the instances of the model make the mistake.
+// Bug is a deliberate fault that the simulator must detect. The product has no hooks for it: the planner's view or
+// decision is altered in transit, or the modeled instances misbehave.
 type Bug struct {
 	Name string
-	// Breaks is what it must be found by: the invariant, or stuck.
+	// Breaks is the invariant that must detect it, or "stuck".
 	Breaks string
-	// Faults are the kinds that lead to the accident; others only make it rare. None: all kinds.
+	// Faults are the fault kinds that expose it; other kinds only make it rarer. Empty means all kinds.
 	Faults []string
 
-	// View and Decision change what the planner sees, and what it decided.
+	// View and Decision alter the planner's input and output.
 	View     func(planner.View) planner.View
 	Decision func(planner.View, planner.Decision) planner.Decision
-	// Unchecked switches planner.Check off, which would find the mistake before it has an effect.
+	// Unchecked disables planner.Check, which would catch the bug before it has an effect.
 	Unchecked bool
 
-	// Mistakes of instances.
+	// Bugs in the instances.
 	IgnoresEpoch, TakesAnyPrimary, KeepsUUID, OpensEarly, AcksUnlisted bool
 }
 
@@ -43,7 +43,7 @@ func (b Bug) decision(v planner.View, d planner.Decision) planner.Decision {
 	return b.Decision(v, d)
 }
 
-// Bugs are the mistakes that the simulator must find: each was made in a draft of the protocol, or in another operator.
+// Bugs returns the bugs that the simulator must detect. Each is a known way for a failover protocol to fail.
 func Bugs() []Bug {
 	return append(append(instanceBugs(), electionBugs()...), memberBugs()...)
 }
@@ -52,11 +52,11 @@ func instanceBugs() []Bug {
 	return []Bug{
 		{Name: "ignore the epoch", IgnoresEpoch: true, Breaks: "I4", Faults: []string{"lose orders", "kill"}},
 		{
-			// Two primaries of one epoch exist only when the write that names the second does not raise it.
+			// One epoch has two primaries only if the write that names the second does not raise the epoch.
 			Name:            "accept an equal epoch with another primary",
 			TakesAnyPrimary: true, Decision: keepEpoch, Unchecked: true, Breaks: "I4",
 		},
-		{Name: "keep server_uuid after a rewind", KeepsUUID: true, Breaks: "I10", Faults: []string{"kill cut off", "promote"}},
+		{Name: "keep server_uuid after a rewind", KeepsUUID: true, Breaks: "I10", Faults: []string{"kill isolated", "promote"}},
 		{Name: "open before the barrier", OpensEarly: true, Breaks: "I1", Faults: []string{"kill", "cut"}},
 	}
 }
@@ -66,7 +66,7 @@ func electionBugs() []Bug {
 		{Name: "promote an instance that is not in sync", Decision: promoteOutsider, Unchecked: true, Breaks: "I1"},
 		{Name: "let CAS 1 shrink the set", Decision: shrinkAtPromotion, Unchecked: true, Breaks: "stuck", Faults: []string{"kill", "wipe"}},
 		{Name: "elect on a streamed snapshot", View: trustStream, Unchecked: true, Breaks: "I2"},
-		{Name: "promote on silence of one witness", View: forgetWitnesses, Unchecked: true, Breaks: "I5", Faults: []string{"hide"}},
+		{Name: "fail over with only one witness", View: ignoreWitnesses, Unchecked: true, Breaks: "I5", Faults: []string{"hide"}},
 		{Name: "revert a switchover after its CAS", Decision: revertSwitchover, Unchecked: true, Breaks: "I1"},
 	}
 }
@@ -82,25 +82,25 @@ func memberBugs() []Bug {
 		{Name: "count a member before it has caught up", Decision: countAtOnce, Unchecked: true, Breaks: "I1"},
 		{Name: "look at executed only, not owned", View: hideOwned, Unchecked: true, Breaks: "I1"},
 		{Name: "trust a wiped or re-cloned instance", Decision: trustClone, Unchecked: true, Breaks: "I1"},
-		{Name: "let a member rest for as long as another clock says", Decision: restByAnyClock, Breaks: "stuck", Faults: []string{"slow", "set clock"}},
+		{Name: "trust a cooldown stored by any clock", Decision: trustAnyCooldown, Breaks: "stuck", Faults: []string{"slow", "set clock"}},
 		{Name: "reuse a stale PVC", Decision: trustVolume, Unchecked: true, Breaks: "I1", Faults: []string{"swap volume", "promote"}},
 	}
 }
 
-// marked returns an instance's report and what it has stored.
-func marked(i planner.Instance) (planner.Report, planner.Marker) {
+// reportAndMarker returns an instance's report and its stored marker.
+func reportAndMarker(i planner.Instance) (planner.Report, planner.Marker) {
 	r, _ := i.Report.Get()
 	m, _ := r.Marker.Get()
 	return r, m
 }
 
-// promoteOutsider makes a running instance the primary that the election had left out.
+// promoteOutsider promotes a running instance that is not in the in-sync set.
 func promoteOutsider(v planner.View, d planner.Decision) planner.Decision {
 	if d.Persist == nil || v.HA.Step != "Elect" || d.Persist.Step != "Promote" {
 		return d
 	}
 	for _, i := range v.Instances {
-		r, m := marked(i)
+		r, m := reportAndMarker(i)
 		member := planner.Member{Name: i.Name, Incarnation: m.Incarnation}
 		if r.State == planner.StateRunning && m.Initialized && !slices.Contains(v.HA.InSync, member) {
 			d.Persist.Primary = i.Name
@@ -111,7 +111,7 @@ func promoteOutsider(v planner.View, d planner.Decision) planner.Decision {
 	return d
 }
 
-// shrinkAtPromotion takes the winner for the only one that counts.
+// shrinkAtPromotion reduces the in-sync set to the winner.
 func shrinkAtPromotion(v planner.View, d planner.Decision) planner.Decision {
 	if d.Persist != nil && v.HA.Step == "Elect" && d.Persist.Step == "Promote" && d.Persist.Primary != v.HA.Primary {
 		d.Persist.InSync = slices.DeleteFunc(d.Persist.InSync, func(m planner.Member) bool { return m.Name != d.Persist.Primary })
@@ -119,7 +119,7 @@ func shrinkAtPromotion(v planner.View, d planner.Decision) planner.Decision {
 	return d
 }
 
-// changeReports changes what instances say.
+// changeReports alters the report of every instance.
 func changeReports(v planner.View, change func(i planner.Instance, r *planner.Report)) planner.View {
 	for n, i := range v.Instances {
 		if r, known := i.Report.Get(); known {
@@ -130,7 +130,7 @@ func changeReports(v planner.View, change func(i planner.Instance, r *planner.Re
 	return v
 }
 
-// trustStream takes what an instance said last for its answer, although it may go on receiving.
+// trustStream treats an instance's last snapshot as its election answer, although it may still be receiving.
 func trustStream(v planner.View) planner.View {
 	if v.HA.Step != "Elect" {
 		return v
@@ -143,8 +143,8 @@ func trustStream(v planner.View) planner.View {
 	})
 }
 
-// forgetWitnesses takes the silence of the primary for its death, whatever its replicas say.
-func forgetWitnesses(v planner.View) planner.View {
+// ignoreWitnesses treats an unreachable primary as failed, whatever its replicas report.
+func ignoreWitnesses(v planner.View) planner.View {
 	for _, i := range v.Instances {
 		if i.Name == v.HA.Primary && i.Silence <= planner.FailureThreshold {
 			return v
@@ -158,7 +158,7 @@ func forgetWitnesses(v planner.View) planner.View {
 	})
 }
 
-// keepEpoch names another primary within the epoch.
+// keepEpoch changes the primary without raising the epoch.
 func keepEpoch(v planner.View, d planner.Decision) planner.Decision {
 	if d.Persist != nil && v.HA.Primary != "" && d.Persist.Primary != v.HA.Primary {
 		d.Persist.Epoch = v.HA.Epoch
@@ -166,8 +166,8 @@ func keepEpoch(v planner.View, d planner.Decision) planner.Decision {
 	return d
 }
 
-// revertSwitchover makes the old primary the primary again some seconds after the new one was named, as if the deadline of the
-// switchover still counted. The target of a switchover that is over is where it goes back to.
+// revertSwitchover reinstates the old primary a few seconds after the new one was named, as if the switchover deadline
+// still applied. It stores the old primary in Target.
 func revertSwitchover(v planner.View, d planner.Decision) planner.Decision {
 	if d.Persist != nil && v.HA.Step == "Switchover" && d.Persist.Primary != v.HA.Primary {
 		d.Persist.Target, d.Persist.RestUntil = v.HA.Primary, v.Now.Add(3*time.Second)
@@ -179,7 +179,7 @@ func revertSwitchover(v planner.View, d planner.Decision) planner.Decision {
 	ha := v.HA.Clone()
 	ha.Target = ""
 	for _, i := range v.Instances {
-		if _, m := marked(i); i.Name == v.HA.Target && m.Incarnation != "" {
+		if _, m := reportAndMarker(i); i.Name == v.HA.Target && m.Incarnation != "" {
 			ha.Epoch++
 			ha.Primary = i.Name
 			ha.InSync = append(ha.InSync, planner.Member{Name: i.Name, Incarnation: m.Incarnation})
@@ -188,13 +188,13 @@ func revertSwitchover(v planner.View, d planner.Decision) planner.Decision {
 	return planner.Decision{Reason: planner.ReasonSwitchoverGivenUp, Persist: &ha}
 }
 
-// shrinkBeforeStoring tells the primary to wait for fewer, and stores only then that fewer count.
+// shrinkBeforeStoring lowers the primary's count before the smaller set is stored.
 func shrinkBeforeStoring(v planner.View, d planner.Decision) planner.Decision {
 	if d.Persist == nil || !v.HA.Opened || d.Persist.Epoch != v.HA.Epoch || len(d.Persist.InSync) >= len(v.HA.InSync) {
 		return d
 	}
 	for _, i := range v.Instances {
-		_, m := marked(i)
+		_, m := reportAndMarker(i)
 		list := slices.DeleteFunc(slices.Clone(m.Members), func(o planner.Member) bool { return !slices.Contains(d.Persist.InSync, o) })
 		if i.Name == v.HA.Primary && len(list) < len(m.Members) {
 			return planner.Decision{Reason: d.Reason, Wait: time.Second, Orders: []planner.Order{{
@@ -206,7 +206,7 @@ func shrinkBeforeStoring(v planner.View, d planner.Decision) planner.Decision {
 	return d
 }
 
-// lowerAtOnce forgets that a lost member may have acknowledged what the others lack.
+// lowerAtOnce ignores that a lost member may have acknowledged transactions that the others lack.
 func lowerAtOnce(_ planner.View, d planner.Decision) planner.Decision {
 	for n, o := range d.Orders {
 		if o.Role == planner.RolePrimary {
@@ -216,7 +216,7 @@ func lowerAtOnce(_ planner.View, d planner.Decision) planner.Decision {
 	return d
 }
 
-// acknowledgeAtOnce lets whoever follows the primary acknowledge.
+// acknowledgeAtOnce lets every replica acknowledge.
 func acknowledgeAtOnce(_ planner.View, d planner.Decision) planner.Decision {
 	for n, o := range d.Orders {
 		d.Orders[n].Acking = o.Role == planner.RoleReplica && o.Source != ""
@@ -224,7 +224,7 @@ func acknowledgeAtOnce(_ planner.View, d planner.Decision) planner.Decision {
 	return d
 }
 
-// countAtOnce stores as in sync whom the primary is only about to wait for.
+// countAtOnce stores joining replicas as in sync.
 func countAtOnce(v planner.View, d planner.Decision) planner.Decision {
 	if d.Persist != nil && len(d.Persist.Joining) > len(v.HA.Joining) {
 		d.Persist.InSync, d.Persist.Joining = append(d.Persist.InSync, d.Persist.Joining...), nil
@@ -232,7 +232,7 @@ func countAtOnce(v planner.View, d planner.Decision) planner.Decision {
 	return d
 }
 
-// hideOwned forgets what a primary has prepared, and what therefore may be released by an acknowledgement that was given.
+// hideOwned hides the primary's prepared transactions, which an earlier acknowledgement may still release.
 func hideOwned(v planner.View) planner.View {
 	return changeReports(v, func(_ planner.Instance, r *planner.Report) {
 		if sets, known := r.GTID.Get(); known {
@@ -242,8 +242,8 @@ func hideOwned(v planner.View) planner.View {
 	})
 }
 
-// restByAnyClock keeps out whoever is to rest until a time that has not come, however far ahead that is.
-func restByAnyClock(v planner.View, d planner.Decision) planner.Decision {
+// trustAnyCooldown honors a rejoin cooldown however far ahead it ends.
+func trustAnyCooldown(v planner.View, d planner.Decision) planner.Decision {
 	if d.Persist == nil || len(d.Persist.Joining) <= len(v.HA.Joining) {
 		return d
 	}
@@ -256,23 +256,23 @@ func restByAnyClock(v planner.View, d planner.Decision) planner.Decision {
 
 // trustClone counts an instance as in sync as soon as it has data.
 func trustClone(v planner.View, d planner.Decision) planner.Decision {
-	return counting(v, d, func(m planner.Marker) bool { return m.Role == planner.RoleNone })
+	return countAsInSync(v, d, func(m planner.Marker) bool { return m.Role == planner.RoleNone })
 }
 
-// trustVolume counts an instance as in sync because its volume says so.
+// trustVolume counts an instance as in sync because its own marker says so.
 func trustVolume(v planner.View, d planner.Decision) planner.Decision {
-	return counting(v, d, func(m planner.Marker) bool {
+	return countAsInSync(v, d, func(m planner.Marker) bool {
 		return m.Role == planner.RoleReplica && slices.ContainsFunc(m.InSync, func(o planner.Member) bool { return o.Incarnation == m.Incarnation })
 	})
 }
 
-// counting stores an instance as in sync for what it has stored itself.
-func counting(v planner.View, d planner.Decision, counts func(planner.Marker) bool) planner.Decision {
+// countAsInSync stores an instance as in sync on the basis of its own marker.
+func countAsInSync(v planner.View, d planner.Decision, counts func(planner.Marker) bool) planner.Decision {
 	if !v.HA.Opened || v.HA.Step != "" {
 		return d
 	}
 	for _, i := range v.Instances {
-		_, m := marked(i)
+		_, m := reportAndMarker(i)
 		if !m.Initialized || m.ClusterUID != v.HA.ClusterUID || !counts(m) {
 			continue
 		}

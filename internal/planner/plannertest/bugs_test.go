@@ -9,16 +9,16 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner/plannertest"
 )
 
-// within is how many scenarios may pass before a planted mistake is found.
-const within = 2000
+// maxScenarios is the number of scenarios within which a planted bug must be found.
+const maxScenarios = 2000
 
-// TestPlantedBugsAreFound shows that the simulator can fail: each mistake breaks its invariant in one of the first scenarios,
-// and without the mistake nothing is broken in the same ones.
+// TestPlantedBugsAreFound shows that the simulator can fail: each bug violates its invariant in one of the first
+// scenarios, and the same scenarios pass without the bug.
 func TestPlantedBugsAreFound(t *testing.T) {
 	for _, bug := range plannertest.Bugs() {
 		t.Run(bug.Name, func(t *testing.T) {
 			t.Parallel()
-			for seed := range uint64(within) {
+			for seed := range uint64(maxScenarios) {
 				s := plannertest.Draw(seed).Only(bug.Faults...)
 				if r := plannertest.Play(s, plannertest.Options{}); r.Err != nil {
 					t.Fatalf("seed %d without the bug: %v", seed, r.Err)
@@ -29,7 +29,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 					return
 				}
 			}
-			t.Errorf("not found in %d scenarios", within)
+			t.Errorf("not found in %d scenarios", maxScenarios)
 		})
 	}
 }

@@ -8,60 +8,61 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// client writes again and again, and keeps what it was told: a commit that was answered is in the ledger, one whose
-// connection broke may have been committed or not.
+// client writes repeatedly. An acknowledged commit is recorded in the ledger; a commit whose connection broke has an
+// unknown outcome.
 type client struct {
 	w *World
-	// every is the mean time between its writes; accounts how many of its writes are one about accounts.
+	// every is the mean time between writes. One write in aclOneIn is an account-management statement.
 	every    time.Duration
-	accounts int
+	aclOneIn int
 
-	server  *server // that it is connected to
-	waiting int32   // for the answer of this one; -1: for none
+	server  *server // the server it is connected to
+	waiting int32   // the transaction it waits for, or -1
 	since   time.Duration
-	took    time.Duration // until the last answer
+	took    time.Duration // latency of the last acknowledged write
 }
 
-// patience is how long a client waits for an answer before it hangs up.
-const patience = 8 * time.Second
+// clientTimeout is how long a client waits for a response before it disconnects.
+const clientTimeout = 8 * time.Second
 
-// Write starts a client that writes about so often; one write in so many is a statement about accounts, 0: none.
+// Write starts a client that writes at about the given interval. One write in accounts is an account-management
+// statement; 0 means none.
 func (w *World) Write(every time.Duration, accounts int) {
-	c := &client{w: w, every: every, accounts: accounts, waiting: -1}
+	c := &client{w: w, every: every, aclOneIn: accounts, waiting: -1}
 	w.clients = append(w.clients, c)
-	c.think()
+	c.scheduleWrite()
 }
 
-// Commit lets a client write once, if it is let in.
+// Commit writes once to the primary, if it accepts clients.
 func (w *World) Commit() { w.commit(w.find(w.HA.Primary), 0) }
 
-// commit writes once to an instance, whoever the primary is: a client may have been connected to it before.
+// commit writes once to an instance, even if it is not the primary: a client may still be connected to it.
 func (w *World) commit(to *Instance, accounts int) {
-	c := &client{w: w, waiting: -1, accounts: accounts}
+	c := &client{w: w, waiting: -1, aclOneIn: accounts}
 	w.clients = append(w.clients, c)
 	if to != nil && to.server != nil && to.server.open {
 		c.server = to.server
-		c.turn()
+		c.tryWrite()
 	}
 }
 
-// Acked are the transactions that clients were told are committed.
+// Acked returns the transactions that were acknowledged to clients.
 func (w *World) Acked() gtid.Set { return w.set(nil, w.ledger.answered) }
 
-// Counts says what happened so far.
+// Counts returns the event counts so far.
 func (w *World) Counts() Counts { return w.counts }
 
-func (c *client) think() {
+func (c *client) scheduleWrite() {
 	c.w.after(c.w.between(c.every/2, c.every*3/2), func() {
 		if c.every > 0 {
-			c.turn()
-			c.think()
+			c.tryWrite()
+			c.scheduleWrite()
 		}
 	})
 }
 
-func (c *client) turn() {
-	if c.waiting >= 0 && c.w.now-c.since < patience {
+func (c *client) tryWrite() {
+	if c.waiting >= 0 && c.w.now-c.since < clientTimeout {
 		return
 	}
 	if c.server == nil || c.waiting >= 0 || !c.server.open {
@@ -70,15 +71,15 @@ func (c *client) turn() {
 	if s := c.server; s != nil && s.open && !s.stopped() {
 		c.since = c.w.now
 		c.waiting = int32(len(c.w.written))
-		s.write(c, c.accounts == 1 || c.accounts > 0 && c.w.oneIn(c.accounts))
+		s.write(c, c.aclOneIn == 1 || c.aclOneIn > 0 && c.w.oneIn(c.aclOneIn))
 	}
 }
 
-// connect goes where the Service leads: to the primary of record, or for a while to one that was it.
+// connect models the Service, which routes to the primary of record or, for a while, to a former primary.
 func (c *client) connect() {
 	c.server, c.waiting = nil, -1
 	to := c.w.find(c.w.HA.Primary)
-	if all := c.w.everybody(); c.w.oneIn(4) {
+	if all := c.w.allInstances(); c.w.oneIn(4) {
 		to = all[c.w.rng.IntN(len(all))]
 	}
 	if to != nil && to.server != nil && to.server.open && !to.server.loginsBlocked() {
@@ -86,14 +87,14 @@ func (c *client) connect() {
 	}
 }
 
-// wrote keeps a transaction; its place is its payload.
+// wrote records a transaction. Its index serves as its payload.
 func (w *World) wrote(t transaction) int32 {
 	w.checkNumber(t)
 	w.written = append(w.written, t)
 	return int32(len(w.written) - 1)
 }
 
-// committed answers the client that waits for it. Whether or not one does, others can see it now.
+// committed makes a transaction visible and acknowledges it to its client, if that is still waiting.
 func (w *World) committed(s *server, t int32) {
 	w.ledger.show(w.written[t])
 	c := w.written[t].client

@@ -8,22 +8,22 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// job fills an instance. What it makes becomes the datadir only when it is complete; until then the old one is kept.
+// job initializes or clones an instance. The old data directory is kept until the new one is complete.
 type job struct {
-	state planner.State
-	donor *Instance
-	lent  *server
+	state       planner.State
+	donor       *Instance
+	donorServer *server
 }
 
 func (i *Instance) initialize(from planner.HA) string {
 	if i.disk.marker.Initialized {
 		return "the instance has data"
 	}
-	i.disk.numbered(from)
+	i.disk.storeEpoch(from)
 	i.begin(&job{state: planner.StateInitializing})
 	i.later(i.w.between(500*time.Millisecond, 2*time.Second), func() {
-		i.fill(history{}, from.ClusterUID)
-		i.w.notef("%s: the first data is made", i.Name)
+		i.provision(history{}, from.ClusterUID)
+		i.w.notef("%s: initialized", i.Name)
 	})
 	return ""
 }
@@ -33,8 +33,8 @@ func (i *Instance) begin(j *job) {
 	i.changed()
 }
 
-// fill makes new data the datadir's: another incarnation, with a server_uuid of its own.
-func (i *Instance) fill(h history, uid string) {
+// provision installs new data as a new incarnation with its own server_uuid.
+func (i *Instance) provision(h history, uid string) {
 	m := i.disk.marker
 	i.w.checkSoon()
 	incarnation := i.w.newIncarnation(i.Ordinal)
@@ -43,46 +43,46 @@ func (i *Instance) fill(h history, uid string) {
 		ClusterUID: uid, Epoch: m.Epoch, Revision: m.Revision, Primary: m.Primary,
 		Incarnation: incarnation, Initialized: true,
 	}
-	i.job, i.verdict = nil, verdict{}
+	i.job, i.errantCheck = nil, errantCheck{}
 	i.start()
 }
 
-// clone takes the data of a donor, into an empty instance or in the place of the one incarnation that was given up.
+// clone copies a donor's data into an empty instance, or over the incarnation that the order names.
 func (i *Instance) clone(from planner.HA, o planner.Order) string {
 	m := &i.disk.marker
 	if m.Initialized && (o.Reprovision == "" || o.Reprovision != m.Incarnation) {
 		return "the instance has data"
 	}
 	donor := i.ask(o.Donor)
-	if donor == nil || !donor.mayLend() {
+	if donor == nil || !donor.mayDonate() {
 		return "the donor does not answer"
 	}
-	i.disk.numbered(from)
+	i.disk.storeEpoch(from)
 	i.w.notef("%s is cloned from %s", i.Name, donor.Name)
 	i.endServer()
-	j := &job{state: planner.StateCloning, donor: donor, lent: donor.server}
-	donor.lending++
+	j := &job{state: planner.StateCloning, donor: donor, donorServer: donor.server}
+	donor.recipients++
 	donor.changed()
 	i.begin(j)
 	i.cloneStep(j, i.w.between(500*time.Millisecond, 5*time.Second))
 	return ""
 }
 
-func (i *Instance) mayLend() bool {
-	return i.disk.marker.Initialized && i.server != nil && i.server.up && !i.server.frozen && i.lending == 0 && i.stopping == 0
+func (i *Instance) mayDonate() bool {
+	return i.disk.marker.Initialized && i.server != nil && i.server.up && !i.server.frozen && i.recipients == 0 && i.stopping == 0
 }
 
-// cloneStep waits for the clone to be complete. A donor on which a commit waits does not finish one, and a donor that dies
-// or begins to lead takes it back.
+// cloneStep waits for the clone to complete. It stalls while a commit waits on the donor, and is aborted if the donor
+// fails or becomes the primary.
 func (i *Instance) cloneStep(j *job, took time.Duration) {
 	i.later(took, func() {
 		switch {
 		case i.job != j:
-		case i.ask(j.donor.Name) != j.donor || j.donor.server != j.lent || j.donor.lending == 0:
-			i.abandon()
+		case i.ask(j.donor.Name) != j.donor || j.donor.server != j.donorServer || j.donor.recipients == 0:
+			i.abortJob()
 			i.changed()
-			i.poke(i.w.soon())
-		case j.lent.leads && j.lent.waits():
+			i.schedulePass(i.w.soon())
+		case j.donorServer.isPrimary && j.donorServer.waits():
 			i.cloneStep(j, poll)
 		default:
 			i.replace(j)
@@ -95,21 +95,21 @@ func (i *Instance) replace(j *job) {
 	copied, uid := j.donor.disk.copied(), j.donor.disk.marker.ClusterUID
 	i.release(j)
 	i.w.counts.Clones++
-	i.fill(copied, uid)
+	i.provision(copied, uid)
 }
 
 func (i *Instance) release(j *job) {
-	if j.donor != nil && j.donor.server == j.lent {
-		j.donor.lending = max(0, j.donor.lending-1)
-		if j.lent != nil && j.lent.up {
-			j.lent.apply()
+	if j.donor != nil && j.donor.server == j.donorServer {
+		j.donor.recipients = max(0, j.donor.recipients-1)
+		if j.donorServer != nil && j.donorServer.up {
+			j.donorServer.apply()
 		}
 		j.donor.changed()
 	}
 }
 
-// abandon ends a job; the old data is there again, if there was any.
-func (i *Instance) abandon() {
+// abortJob ends the job and restores the old data, if any.
+func (i *Instance) abortJob() {
 	if j := i.job; j != nil {
 		i.release(j)
 		i.job = nil

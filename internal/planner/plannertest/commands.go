@@ -12,7 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// commands are what a story can tell.
+// commands returns the commands of a scenario script.
 func commands() map[string]func(*script, []string) error {
 	return map[string]func(*script, []string) error{
 		// cluster n=3 min=2 [fresh] [preferred] [keep-errant] [delay=5s] [ack=2s] [in-full]
@@ -20,60 +20,60 @@ func commands() map[string]func(*script, []string) error {
 		"change":  (*script).change, // change n=5 min=3
 		"write":   (*script).write,  // write [3|accounts|to c-0]
 		"run":     (*script).run,    // run 5s, run until healthy
-		"show":    alone((*script).show),
+		"show":    noArgs((*script).show),
 
 		// Processes, pods and nodes.
-		"kill":      each(func(i *Instance) { i.Kill() }),
-		"crash":     each(func(i *Instance) { i.Crash() }),
-		"power-off": each(func(i *Instance) { i.PowerOff() }),
-		"power-on":  each(func(i *Instance) { i.PowerOn() }),
-		"delete":    each(func(i *Instance) { i.Delete() }),
-		"drain":     each(func(i *Instance) { i.Leave(true) }),
-		"uncordon":  each(func(i *Instance) { i.Leave(false) }),
-		"fence":     each(func(i *Instance) { i.Fence(true) }),
-		"unfence":   each(func(i *Instance) { i.Fence(false) }),
-		"remove":    each(func(i *Instance) { i.RemovePod() }),
-		"unplug":    each(func(i *Instance) { i.Unplug() }),
-		"create":    each(func(i *Instance) { i.CreatePod() }),
-		"replace":   each(func(i *Instance) { i.Replace() }),
-		"freeze":    each(func(i *Instance) { i.Freeze() }),
-		"thaw":      each(func(i *Instance) { i.Thaw() }),
-		"hang":      (*script).hang,                       // hang c-0 Probe|Disk|Engine
-		"fill":      each(func(i *Instance) { i.Fill() }), // the volume is full
-		"unhang":    each(func(i *Instance) { i.Unhang() }),
-		"strand":    (*script).strand, // strand c-2 no node has room
-		"schedule":  each(func(i *Instance) { i.Schedule() }),
+		"kill":       forEachInstance(func(i *Instance) { i.Kill() }),
+		"crash":      forEachInstance(func(i *Instance) { i.Crash() }),
+		"power-off":  forEachInstance(func(i *Instance) { i.PowerOff() }),
+		"power-on":   forEachInstance(func(i *Instance) { i.PowerOn() }),
+		"delete":     forEachInstance(func(i *Instance) { i.Delete() }),
+		"drain":      forEachInstance(func(i *Instance) { i.Leave(true) }),
+		"uncordon":   forEachInstance(func(i *Instance) { i.Leave(false) }),
+		"fence":      forEachInstance(func(i *Instance) { i.Fence(true) }),
+		"unfence":    forEachInstance(func(i *Instance) { i.Fence(false) }),
+		"remove":     forEachInstance(func(i *Instance) { i.RemovePod() }),
+		"unplug":     forEachInstance(func(i *Instance) { i.Unplug() }),
+		"create":     forEachInstance(func(i *Instance) { i.CreatePod() }),
+		"replace":    forEachInstance(func(i *Instance) { i.Replace() }),
+		"freeze":     forEachInstance(func(i *Instance) { i.Freeze() }),
+		"thaw":       forEachInstance(func(i *Instance) { i.Thaw() }),
+		"hang":       (*script).hang,                                  // hang c-0 Probe|Disk|Engine
+		"fill":       forEachInstance(func(i *Instance) { i.Fill() }), // fills the volume
+		"unhang":     forEachInstance(func(i *Instance) { i.Unhang() }),
+		"unschedule": (*script).unschedule, // unschedule c-2 no node has room
+		"schedule":   forEachInstance(func(i *Instance) { i.Schedule() }),
 
-		// Volumes and what is on them.
-		"wipe":     (*script).wipe,
-		"copy":     (*script).copyVolume, // copy c-1, and later: mount c-1
-		"mount":    (*script).mount,      // the volume that was wiped or copied last
-		"estrange": each(func(i *Instance) { i.Estrange() }),
-		"purge":    each(func(i *Instance) { i.Purge() }),
-		"scribble": each(func(i *Instance) { i.Scribble() }),
-		"break":    each(func(i *Instance) { i.BreakApplier() }),
-		"lag":      (*script).lag,      // lag c-1 30s
-		"recovery": (*script).recovery, // recovery c-0 5m: what a start takes longer after an unclean end
+		// Volumes and their data.
+		"wipe":         (*script).wipe,
+		"copy":         (*script).copyVolume, // copy c-1, and later: mount c-1
+		"mount":        (*script).mount,      // the volume that was wiped or copied last
+		"foreign-uid":  forEachInstance(func(i *Instance) { i.SetForeignClusterUID() }),
+		"purge":        forEachInstance(func(i *Instance) { i.Purge() }),
+		"write-errant": forEachInstance(func(i *Instance) { i.WriteErrant() }),
+		"break":        forEachInstance(func(i *Instance) { i.BreakApplier() }),
+		"lag":          (*script).lag,      // lag c-1 30s
+		"recovery":     (*script).recovery, // recovery c-0 5m: extra start time after an unclean stop
 
 		"cut":      link((*World).Cut),  // cut c-0 operator
 		"slow":     link((*World).Slow), // slow c-0 c-1
 		"isolate":  (*script).isolate,   // isolate c-0
-		"heal":     alone(func(s *script) { s.w.Heal() }),
+		"heal":     noArgs(func(s *script) { s.w.Heal() }),
 		"operator": (*script).operator, // operator off|on|other
 		"promote":  (*script).promote,  // promote c-1 [force|accept-data-loss]
 
-		// The status: lost, or restored from a copy.
-		"forget":   alone(func(s *script) { s.w.Store(planner.HA{}) }),
-		"remember": alone(func(s *script) { s.status = s.w.HA.Clone() }),
-		"restore":  alone(func(s *script) { s.w.Store(s.status) }),
+		// Loss of the status, and its restoration from a copy.
+		"forget":   noArgs(func(s *script) { s.w.Store(planner.HA{}) }),
+		"remember": noArgs(func(s *script) { s.status = s.w.HA.Clone() }),
+		"restore":  noArgs(func(s *script) { s.w.Store(s.status) }),
 	}
 }
 
-// link is a command about the link between two, in both directions.
+// link wraps a command that applies to both directions of a link.
 func link(do func(w *World, from, to Node)) func(*script, []string) error {
 	return func(s *script, args []string) error {
 		if len(args) != 2 {
-			return errors.New("a link is between two")
+			return errors.New("a link needs two endpoints")
 		}
 		var ends [2]Node
 		for n, name := range args {
@@ -92,7 +92,7 @@ func link(do func(w *World, from, to Node)) func(*script, []string) error {
 }
 
 func (s *script) isolate(args []string) error {
-	return each(func(i *Instance) { hit{w: s.w, a: i}.others(s.w.Cut) })(s, args)
+	return forEachInstance(func(i *Instance) { faultContext{w: s.w, a: i}.others(s.w.Cut) })(s, args)
 }
 
 func (s *script) write(args []string) error {
@@ -103,7 +103,7 @@ func (s *script) write(args []string) error {
 	case slices.Equal(args, []string{"accounts"}):
 		accounts = 1
 	case len(args) == 2 && args[0] == "to":
-		to, err = s.named(args[1])
+		to, err = s.instanceNamed(args[1])
 	default:
 		times, err = number(strings.Join(args, " "))
 	}
@@ -115,9 +115,9 @@ func (s *script) write(args []string) error {
 
 func (s *script) run(args []string) error {
 	if strings.Join(args, " ") == "until healthy" {
-		s.w.Run(time.Second) // what was just told has its effect first
-		if !s.w.Until(settling, s.settled) {
-			s.teller.say("   not healthy within " + settling.String())
+		s.w.Run(time.Second) // let the previous command take effect
+		if !s.w.Until(recoveryTimeout, s.settled) {
+			s.transcript.print("   not healthy within " + recoveryTimeout.String())
 		}
 		return nil
 	}
@@ -126,9 +126,9 @@ func (s *script) run(args []string) error {
 	return err
 }
 
-// show tells what each instance holds.
+// show prints what each instance holds.
 func (s *script) show() {
-	s.teller.now()
+	s.transcript.flush()
 	for _, i := range s.w.Instances {
 		text := fmt.Sprintf("    %s: %s", i.Name, i.state())
 		if m := &i.disk.marker; m.Initialized {
@@ -137,12 +137,12 @@ func (s *script) show() {
 		if i.server != nil && i.server.open {
 			text += ", open"
 		}
-		s.teller.say(text)
+		s.transcript.print(text)
 	}
 }
 
 func (s *script) hang(args []string) error {
-	i, rest, err := s.one(args)
+	i, rest, err := s.firstInstance(args)
 	if err != nil {
 		return err
 	}
@@ -154,8 +154,8 @@ func (s *script) hang(args []string) error {
 	return nil
 }
 
-func (s *script) strand(args []string) error {
-	i, why, err := s.one(args)
+func (s *script) unschedule(args []string) error {
+	i, why, err := s.firstInstance(args)
 	if err == nil {
 		i.Unschedule(strings.Join(why, " "))
 	}
@@ -163,7 +163,7 @@ func (s *script) strand(args []string) error {
 }
 
 func (s *script) lag(args []string) error {
-	i, by, err := s.one(args)
+	i, by, err := s.firstInstance(args)
 	if err == nil {
 		i.Behind, err = duration(strings.Join(by, " "))
 	}
@@ -171,7 +171,7 @@ func (s *script) lag(args []string) error {
 }
 
 func (s *script) recovery(args []string) error {
-	i, takes, err := s.one(args)
+	i, takes, err := s.firstInstance(args)
 	if err == nil {
 		i.Recovery, err = duration(strings.Join(takes, " "))
 	}
@@ -179,15 +179,15 @@ func (s *script) recovery(args []string) error {
 }
 
 func (s *script) wipe(args []string) error {
-	return each(func(i *Instance) { s.volumes[i.Name] = i.Wipe(time.Second) })(s, args)
+	return forEachInstance(func(i *Instance) { s.volumes[i.Name] = i.Wipe(time.Second) })(s, args)
 }
 
 func (s *script) copyVolume(args []string) error {
-	return each(func(i *Instance) { s.volumes[i.Name] = i.Backup() })(s, args)
+	return forEachInstance(func(i *Instance) { s.volumes[i.Name] = i.Backup() })(s, args)
 }
 
 func (s *script) mount(args []string) error {
-	i, rest, err := s.one(args)
+	i, rest, err := s.firstInstance(args)
 	switch {
 	case err != nil:
 		return err
@@ -209,21 +209,21 @@ func (s *script) operator(args []string) error {
 	case "other":
 		s.w.Operate()
 	default:
-		return errors.New("the operator is on or off, or there is an other one")
+		return errors.New("want on, off or other")
 	}
 	return nil
 }
 
 func (s *script) promote(args []string) error {
 	if len(args) == 0 {
-		return errors.New("promote whom?")
+		return errors.New("missing instance name")
 	}
 	for _, how := range args[1:] {
 		if err := oneOf(how, "force", "accept-data-loss"); err != nil {
 			return err
 		}
 	}
-	s.w.Promote(planner.Request{ // also of one that does not exist: the operator is to answer
+	s.w.Promote(planner.Request{ // an unknown name is allowed, to test the refusal
 		Promote: args[0], Force: slices.Contains(args, "force"), AcceptDataLoss: slices.Contains(args, "accept-data-loss"),
 	})
 	return nil

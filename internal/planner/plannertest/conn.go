@@ -9,30 +9,30 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// conn is a replica's connection to its source. Each side may take it for alive longer than the other does.
+// conn is a replica's connection to its source. Either side may notice its end later than the other.
 type conn struct {
-	w        *World
-	from, to *server
-	member   planner.Member // whose account it is
-	acking   bool
-	next     int // place in the source's log of what is sent next
-	sending  bool
-	owed     int // what is to be acknowledged up to, and could not be sent
-	had      counters
-	began    time.Duration
+	w                   *World
+	from, to            *server
+	member              planner.Member // owner of the account
+	acking              bool
+	next                int // index in the source's log of the next transaction to send
+	sending             bool
+	pendingAck          int // position that still has to be acknowledged
+	sourceHeldAtConnect counters
+	began               time.Duration
 
-	endedAtReplica, endedAtSource, strained bool
+	endedAtReplica, endedAtSource, timingOut bool
 }
 
 // receiverTimeout is how long a receiver waits for heartbeats.
 const receiverTimeout = 3 * time.Second
 
-// connect is what the receiver thread does: it logs in with the account of its instance when it is to acknowledge, else
-// with the one for catching up.
+// connect models the receiver thread. It logs in with the instance's account if it acknowledges, and otherwise with
+// the catch-up account.
 func (s *server) connect(source *Instance, m *planner.Marker) {
 	to := source.server
 	member := s.i.member()
-	if to == nil || !to.up || to.frozen || !to.leads || to.barrier == nil || to.loginsBlocked() ||
+	if to == nil || !to.up || to.frozen || !to.isPrimary || to.barrier == nil || to.loginsBlocked() ||
 		m.Acking && !slices.Contains(to.admitted, member) && !s.w.Bug.AcksUnlisted {
 		return
 	}
@@ -44,30 +44,30 @@ func (s *server) connect(source *Instance, m *planner.Marker) {
 		}
 		return
 	}
-	c := &conn{w: s.w, from: s, to: to, member: member, acking: m.Acking, next: d.purged, had: slices.Clone(d.held), began: s.w.now}
+	c := &conn{w: s.w, from: s, to: to, member: member, acking: m.Acking, next: d.purged, sourceHeldAtConnect: slices.Clone(d.held), began: s.w.now}
 	s.conn, s.needsClone = c, false
-	s.i.disk.led = false
+	s.i.disk.wasPrimary = false
 	for _, old := range slices.Clone(to.sessions) {
 		if old.member == member {
-			old.endAtSource() // mysqld ends the dump thread that the same replica had before
+			old.endAtSource() // mysqld kills the previous binlog dump thread of the same replica
 		}
 	}
 	to.sessions = append(to.sessions, c)
 	s.i.changed()
 	to.i.changed()
-	c.received() // it may have all already
+	c.received() // it may already have everything
 	c.send()
-	to.lookLater()
-	to.i.poke(s.w.soon())
+	to.scheduleStallCheck()
+	to.i.schedulePass(s.w.soon())
 }
 
-// works tells whether both ends live and messages arrive.
+// works reports whether both ends are running and the link is up.
 func (c *conn) works() bool {
 	return !c.endedAtReplica && !c.endedAtSource && !c.from.ended && !c.to.ended && !c.from.stopped() && !c.to.stopped() &&
 		c.w.net.linked(c.from.i.end, c.to.i.end)
 }
 
-func (s *server) stopped() bool { return s.frozen || s.i.frozen || s.i.dark }
+func (s *server) stopped() bool { return s.frozen || s.i.frozen || s.i.poweredOff }
 
 // send sends what the replica lacks; it is in the source's binlog whether or not it is committed.
 func (c *conn) send() {
@@ -82,7 +82,7 @@ func (c *conn) send() {
 	})
 }
 
-// receive writes to the relay log what is new, and acknowledges it. It is not synced then (A5b).
+// receive writes new transactions to the relay log and acknowledges them, without a sync (HA rule A5b).
 func (c *conn) receive(first int, part []int32) {
 	c.sending = false
 	if c.endedAtReplica {
@@ -98,7 +98,7 @@ func (c *conn) receive(first int, part []int32) {
 	}
 	c.next = first + len(part)
 	if c.acking && place > 0 {
-		c.owed = place
+		c.pendingAck = place
 		c.acknowledge()
 	}
 	c.received()
@@ -106,60 +106,60 @@ func (c *conn) receive(first int, part []int32) {
 	c.send()
 }
 
-// received notes that nothing is missing any more on an instance that had lost something, or feared so.
+// received marks an instance as intact once it has caught up with its source.
 func (c *conn) received() {
 	i := c.from.i
-	if !i.disk.held.holds(c.had) || c.to.i.disk.doubt {
-		return // a source that may have lost the same end knows no better
+	if !i.disk.held.holds(c.sourceHeldAtConnect) || c.to.i.disk.relayLogSuspect {
+		return // a source that may have lost the same transactions proves nothing
 	}
-	i.disk.torn = false
+	i.disk.lostTransactions = false
 	if !i.intact() {
-		i.disk.boot, i.disk.doubt = i.boot, false
+		i.disk.boot, i.disk.relayLogSuspect = i.boot, false
 		i.changed()
 	}
 }
 
 func (c *conn) acknowledge() {
-	if c.owed == 0 || !c.w.net.reaches(c.from.i.end, c.to.i.end) {
+	if c.pendingAck == 0 || !c.w.net.reaches(c.from.i.end, c.to.i.end) {
 		return
 	}
-	place := c.owed
-	c.owed = 0
+	place := c.pendingAck
+	c.pendingAck = 0
 	c.w.after(c.w.latency(c.from.i.end, c.to.i.end), func() {
 		c.to.awake(func() {
 			if !c.endedAtSource {
-				c.to.bank(c.member.Incarnation, place)
+				c.to.recordAck(c.member.Incarnation, place)
 			}
 		})
 	})
 }
 
-// apply lets the applier commit what was received. It lags by its own time.
+// apply commits the received transactions after the instance's lag.
 func (s *server) apply() {
 	d := s.i.disk
-	if s.applying || s.leads || !s.waits() || s.i.lending > 0 || d.applierError != "" {
+	if s.applying || s.isPrimary || !s.waits() || s.i.recipients > 0 || d.applierError != "" {
 		return
 	}
 	s.applying = true
 	upTo := len(d.log)
 	s.later(s.i.Behind+s.w.between(time.Millisecond, 50*time.Millisecond), func() {
 		s.applying = false
-		if s.leads || d.applierError != "" {
+		if s.isPrimary || d.applierError != "" {
 			return
 		}
 		d.commit(s.w, min(upTo, len(d.log)))
 		s.apply()
 		if !s.waits() && s.i.disk.marker.Role == planner.RolePrimary {
-			s.i.poke(s.w.soon())
+			s.i.schedulePass(s.w.soon())
 		}
 	})
 }
 
-// stopReceiver ends the connection from the replica's side, and is sure of it.
+// stopReceiver closes the connection on the replica's side.
 func (s *server) stopReceiver() {
 	c := s.conn
 	c.endAtReplica()
-	c.hungUp(c.to, c.endAtSource)
+	c.notifyClosed(c.to, c.endAtSource)
 }
 
 func (c *conn) endAtReplica() {
@@ -170,7 +170,7 @@ func (c *conn) endAtReplica() {
 	if s := c.from; s.conn == c && !s.ended {
 		s.conn, s.lost = nil, c.w.now
 		s.i.changed()
-		s.i.poke(c.w.between(10*time.Millisecond, 2*poll))
+		s.i.schedulePass(c.w.between(10*time.Millisecond, 2*poll))
 	}
 }
 
@@ -186,53 +186,53 @@ func (c *conn) endAtSource() {
 	}
 }
 
-// hungUp lets the other side hear that the connection was closed, or find out by itself.
-func (c *conn) hungUp(other *server, end func()) {
+// notifyClosed lets the other side see the close, or time out if it cannot.
+func (c *conn) notifyClosed(other *server, end func()) {
 	closer := c.from
 	if other == c.from {
 		closer = c.to
 	}
-	if closer.i.dark || !c.w.net.reaches(closer.i.end, other.i.end) {
-		c.strain()
+	if closer.i.poweredOff || !c.w.net.reaches(closer.i.end, other.i.end) {
+		c.startTimeout()
 		return
 	}
 	c.w.after(c.w.latency(closer.i.end, other.i.end), func() { other.awake(end) })
 }
 
-// strain lets both sides give up a connection on which nothing arrives.
-func (c *conn) strain() {
-	if c.strained || c.works() {
+// startTimeout makes both sides time out a connection on which nothing arrives.
+func (c *conn) startTimeout() {
+	if c.timingOut || c.works() {
 		return
 	}
-	c.strained = true
+	c.timingOut = true
 	c.w.after(c.w.between(receiverTimeout, receiverTimeout+time.Second), func() {
 		if c.works() {
-			c.strained = false
+			c.timingOut = false
 			return
 		}
 		c.from.awake(c.endAtReplica)
-		c.unread(c.w.now + c.w.between(time.Second, 2*time.Minute))
+		c.timeOutAtSource(c.w.now + c.w.between(time.Second, 2*time.Minute))
 	})
 }
 
-// unread lets a source notice that nobody reads: when the other node can answer again and knows nothing of the connection,
-// or when the kernel gives up to send, which takes minutes. Until then it counts a dead replica as a follower.
-func (c *conn) unread(giveUp time.Duration) {
-	if c.w.now >= giveUp || !c.from.i.dark && c.w.net.linked(c.from.i.end, c.to.i.end) {
+// timeOutAtSource ends the connection on the source when the other node responds again and resets it, or when TCP
+// retransmission times out, which takes minutes. Until then the source counts a dead replica as connected.
+func (c *conn) timeOutAtSource(giveUp time.Duration) {
+	if c.w.now >= giveUp || !c.from.i.poweredOff && c.w.net.linked(c.from.i.end, c.to.i.end) {
 		c.to.awake(c.endAtSource)
 		return
 	}
-	c.w.after(time.Second, func() { c.unread(giveUp) })
+	c.w.after(time.Second, func() { c.timeOutAtSource(giveUp) })
 }
 
-// linksChanged looks after the connections when messages stop or begin to arrive.
+// linksChanged updates the connections after a link goes down or up.
 func (s *server) linksChanged() {
 	if c := s.conn; c != nil {
-		c.strain()
+		c.startTimeout()
 		c.acknowledge()
 	}
 	for _, c := range s.sessions {
-		c.strain()
+		c.startTimeout()
 		c.acknowledge()
 		c.send()
 	}

@@ -8,15 +8,15 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// Counts says what happened, so that nobody believes in runs in which nothing did.
+// Counts counts events, to show that a run exercised something.
 type Counts struct {
-	// Plans counts decisions, Acts those that wrote or ordered something.
+	// Plans counts decisions, and Acts those that wrote the status or sent an order.
 	Plans, Acts int
 
 	Acknowledged, Unknown, Failovers, Switchovers, Rewinds, Clones, Refusals, RefusedOrders, Losses int
 }
 
-// Plus returns what happened in both.
+// Plus returns the sum of both counts.
 func (c Counts) Plus(o Counts) Counts {
 	return Counts{
 		Plans: c.Plans + o.Plans, Acts: c.Acts + o.Acts,
@@ -27,7 +27,7 @@ func (c Counts) Plus(o Counts) Counts {
 	}
 }
 
-// String lists them.
+// String lists the counts.
 func (c Counts) String() string {
 	return fmt.Sprintf("%d decisions, %d writes acknowledged and %d with unknown outcome, %d failovers, %d switchovers, "+
 		"%d rewinds, %d clones, %d refusals, %d orders refused, %d promotions with loss",

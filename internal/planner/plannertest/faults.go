@@ -10,21 +10,21 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// Fault is something that goes wrong, or that somebody wants, at a time. A run draws all of its faults first, so that one
-// in which something breaks can be told again with fewer.
+// Fault is a failure or user action at a given time. A run draws all its faults in advance, so that a failing run can
+// be replayed with fewer.
 type Fault struct {
 	At, For time.Duration
-	// During delays it until a step is under way: what breaks a protocol comes while it is at work.
+	// During delays the fault until the named step is in progress, when a protocol is most vulnerable.
 	During string
 	Kind   string
-	// A and B are ordinals; onPrimary stands for whoever is the primary then.
+	// A and B are ordinals, or onPrimary.
 	A, B int
 }
 
-// onPrimary is the ordinal of whoever is the primary when the fault happens.
+// onPrimary stands for the instance that is the primary when the fault occurs.
 const onPrimary = -1
 
-// String tells the fault on one line.
+// String describes the fault on one line.
 func (f Fault) String() string {
 	text := fmt.Sprintf("%s %s", f.Kind, ordinalName(f.A))
 	if f.B != f.A {
@@ -43,120 +43,120 @@ func ordinalName(n int) string {
 	return fmt.Sprintf("c-%d", n)
 }
 
-// hit is a fault that happens to somebody.
-type hit struct {
+// faultContext is a fault with its targets resolved.
+type faultContext struct {
 	w    *World
 	a, b *Instance
 	f    Fault
 }
 
-// trouble is a kind of fault: what it does, and what ends it. The weight makes common here what is common in the field.
-type trouble struct {
+// faultKind defines how a kind of fault begins and ends. Its weight reflects how common it is in production.
+type faultKind struct {
 	kind       string
 	weight     int
-	begin, end func(hit)
+	begin, end func(faultContext)
 }
 
-// troubles are all kinds of faults.
-func troubles() []trouble {
-	return slices.Concat(processTroubles(), volumeTroubles(), networkTroubles(), operatorTroubles(), wishes())
+// faultKinds returns all kinds of faults.
+func faultKinds() []faultKind {
+	return slices.Concat(processFaults(), volumeFaults(), networkFaults(), operatorFaults(), userActions())
 }
 
-func processTroubles() []trouble {
-	return []trouble{
-		{"kill", 12, func(x hit) { x.a.Kill() }, nil},
-		{"kill cut off", 6, hit.killCutOff, func(x hit) { x.others(x.w.Mend) }},
-		{"kill with much to recover", 4, func(x hit) { x.a.Recovery = 10 * x.f.For; x.a.Kill() }, func(x hit) { x.a.Recovery = 0 }},
-		{"crash", 6, func(x hit) { x.a.Crash() }, nil},
-		{"power off", 8, func(x hit) { x.a.PowerOff() }, func(x hit) { x.a.PowerOn() }},
-		{"freeze", 5, func(x hit) { x.a.Freeze() }, func(x hit) { x.a.Thaw() }},
-		{"hang", 4, func(x hit) { x.a.Hang(planner.HangProbe) }, func(x hit) { x.a.Unhang() }},
-		{"delete", 5, func(x hit) { x.a.Delete() }, nil},
-		{"drain", 4, hit.drain, func(x hit) { x.a.Leave(false) }},
-		{"remove pod", 4, func(x hit) { x.a.RemovePod() }, func(x hit) { x.a.CreatePod() }},
+func processFaults() []faultKind {
+	return []faultKind{
+		{"kill", 12, func(x faultContext) { x.a.Kill() }, nil},
+		{"kill isolated", 6, faultContext.killIsolated, func(x faultContext) { x.others(x.w.HealLink) }},
+		{"kill with slow recovery", 4, func(x faultContext) { x.a.Recovery = 10 * x.f.For; x.a.Kill() }, func(x faultContext) { x.a.Recovery = 0 }},
+		{"crash", 6, func(x faultContext) { x.a.Crash() }, nil},
+		{"power off", 8, func(x faultContext) { x.a.PowerOff() }, func(x faultContext) { x.a.PowerOn() }},
+		{"freeze", 5, func(x faultContext) { x.a.Freeze() }, func(x faultContext) { x.a.Thaw() }},
+		{"hang", 4, func(x faultContext) { x.a.Hang(planner.HangProbe) }, func(x faultContext) { x.a.Unhang() }},
+		{"delete", 5, func(x faultContext) { x.a.Delete() }, nil},
+		{"drain", 4, faultContext.drain, func(x faultContext) { x.a.Leave(false) }},
+		{"remove pod", 4, func(x faultContext) { x.a.RemovePod() }, func(x faultContext) { x.a.CreatePod() }},
 	}
 }
 
-func volumeTroubles() []trouble {
-	return []trouble{
-		{"wipe", 5, func(x hit) { x.spared(func() { x.a.Wipe(x.f.For) }) }, nil},
-		{"swap volume", 2, hit.swap, nil},
-		{"stall disk", 3, func(x hit) { x.a.Hang(planner.HangDisk) }, func(x hit) { x.a.Unhang() }},
-		{"fill disk", 2, func(x hit) { x.a.Fill() }, func(x hit) { x.a.Unhang() }},
-		{"restore volume", 1, hit.restoreVolume, nil},
-		{"replace", 3, func(x hit) { x.spared(x.a.Replace) }, nil},
-		{"fall behind", 3, func(x hit) { x.a.Behind = x.f.For }, func(x hit) { x.a.Behind = 0 }},
-		{"purge", 2, func(x hit) { x.a.Purge() }, nil},
-		{"break applier", 2, func(x hit) { x.a.BreakApplier() }, nil},
+func volumeFaults() []faultKind {
+	return []faultKind{
+		{"wipe", 5, func(x faultContext) { x.ifRedundant(func() { x.a.Wipe(x.f.For) }) }, nil},
+		{"swap volume", 2, faultContext.swap, nil},
+		{"stall disk", 3, func(x faultContext) { x.a.Hang(planner.HangDisk) }, func(x faultContext) { x.a.Unhang() }},
+		{"fill disk", 2, func(x faultContext) { x.a.Fill() }, func(x faultContext) { x.a.Unhang() }},
+		{"restore volume", 1, faultContext.restoreVolume, nil},
+		{"replace", 3, func(x faultContext) { x.ifRedundant(x.a.Replace) }, nil},
+		{"fall behind", 3, func(x faultContext) { x.a.Behind = x.f.For }, func(x faultContext) { x.a.Behind = 0 }},
+		{"purge", 2, func(x faultContext) { x.a.Purge() }, nil},
+		{"break applier", 2, func(x faultContext) { x.a.BreakApplier() }, nil},
 	}
 }
 
-func networkTroubles() []trouble {
-	mend := func(x hit) { x.w.Mend(x.a, x.b); x.w.Mend(x.b, x.a) }
-	return []trouble{
-		{"cut", 8, func(x hit) { x.w.Cut(x.a, x.b); x.w.Cut(x.b, x.a) }, mend},
-		{"cut one way", 4, func(x hit) { x.w.Cut(x.a, x.b) }, mend},
-		{"slow", 4, func(x hit) { x.w.Slow(x.a, x.b); x.w.Slow(x.b, x.a) }, mend},
-		{"isolate", 5, func(x hit) { x.others(x.w.Cut) }, func(x hit) { x.others(x.w.Mend) }},
-		{"hide", 6, func(x hit) { x.operators(x.w.Cut) }, func(x hit) { x.operators(x.w.Mend) }},
-		{"lose orders", 4, func(x hit) { x.w.net.lossy = true }, func(x hit) { x.w.net.lossy = false }},
+func networkFaults() []faultKind {
+	heal := func(x faultContext) { x.w.HealLink(x.a, x.b); x.w.HealLink(x.b, x.a) }
+	return []faultKind{
+		{"cut", 8, func(x faultContext) { x.w.Cut(x.a, x.b); x.w.Cut(x.b, x.a) }, heal},
+		{"cut one way", 4, func(x faultContext) { x.w.Cut(x.a, x.b) }, heal},
+		{"slow", 4, func(x faultContext) { x.w.Slow(x.a, x.b); x.w.Slow(x.b, x.a) }, heal},
+		{"isolate", 5, func(x faultContext) { x.others(x.w.Cut) }, func(x faultContext) { x.others(x.w.HealLink) }},
+		{"hide", 6, func(x faultContext) { x.operators(x.w.Cut) }, func(x faultContext) { x.operators(x.w.HealLink) }},
+		{"lose orders", 4, func(x faultContext) { x.w.net.lossy = true }, func(x faultContext) { x.w.net.lossy = false }},
 	}
 }
 
-func operatorTroubles() []trouble {
-	start := func(x hit) { x.operator().Lag = 0; x.operator().Start() }
-	return []trouble{
-		{"stop operator", 6, func(x hit) { x.operator().Stop() }, start},
-		{"crash operator", 6, func(x hit) { x.operator().Stop(); x.operator().Start() }, nil},
-		{"lose status", 1, func(x hit) { x.w.Store(planner.HA{}) }, nil},
-		{"restore status", 1, hit.restoreStatus, nil},
-		{"delay cache", 3, func(x hit) { x.operator().Lag = x.f.For / 4 }, start},
-		{"set clock", 3, hit.setClock, nil},
-		{"hand over", 4, func(x hit) { x.operator().Stop(); x.setClock() }, start},
+func operatorFaults() []faultKind {
+	start := func(x faultContext) { x.operator().Lag = 0; x.operator().Start() }
+	return []faultKind{
+		{"stop operator", 6, func(x faultContext) { x.operator().Stop() }, start},
+		{"crash operator", 6, func(x faultContext) { x.operator().Stop(); x.operator().Start() }, nil},
+		{"lose status", 1, func(x faultContext) { x.w.Store(planner.HA{}) }, nil},
+		{"restore status", 1, faultContext.restoreStatus, nil},
+		{"delay cache", 3, func(x faultContext) { x.operator().Lag = x.f.For / 4 }, start},
+		{"set clock", 3, faultContext.setClock, nil},
+		{"hand over", 4, func(x faultContext) { x.operator().Stop(); x.setClock() }, start},
 	}
 }
 
-// wishes are what people ask for.
-func wishes() []trouble {
-	return []trouble{
-		{"promote", 6, func(x hit) { x.w.Promote(planner.Request{Promote: x.a.Name}) }, nil},
-		{"force", 2, func(x hit) { x.w.Promote(planner.Request{Promote: x.a.Name, Force: true}) }, nil},
-		{"accept loss", 2, hit.acceptLoss, nil},
-		{"fence", 4, func(x hit) { x.a.Fence(true) }, func(x hit) { x.a.Fence(false) }},
-		{"add instance", 1, func(x hit) { x.w.Grow(min(7, len(x.w.Instances)+1)) }, nil},
-		{"change minInSync", 1, func(x hit) {
+// userActions returns the requests and spec changes that users make.
+func userActions() []faultKind {
+	return []faultKind{
+		{"promote", 6, func(x faultContext) { x.w.Promote(planner.Request{Promote: x.a.Name}) }, nil},
+		{"force", 2, func(x faultContext) { x.w.Promote(planner.Request{Promote: x.a.Name, Force: true}) }, nil},
+		{"accept loss", 2, faultContext.acceptLoss, nil},
+		{"fence", 4, func(x faultContext) { x.a.Fence(true) }, func(x faultContext) { x.a.Fence(false) }},
+		{"add instance", 1, func(x faultContext) { x.w.Grow(min(7, len(x.w.Instances)+1)) }, nil},
+		{"change minInSync", 1, func(x faultContext) {
 			x.w.Spec.MinInSync = 1 + x.f.B%x.w.Spec.Replicas
 			x.w.objectsChanged()
 		}, nil},
 	}
 }
 
-// strike lets a fault happen, and end.
-func (w *World) strike(f Fault) {
+// scheduleFault schedules a fault.
+func (w *World) scheduleFault(f Fault) {
 	w.after(f.At, func() {
 		if f.During == "" {
-			w.hit(f)
+			w.inject(f)
 		} else {
-			w.ambushes = append(w.ambushes, f)
+			w.stepFaults = append(w.stepFaults, f)
 		}
 	})
 }
 
-// ambush lets the faults happen that waited for the step that was just stored.
-func (w *World) ambush() {
-	w.ambushes = slices.DeleteFunc(w.ambushes, func(f Fault) bool {
+// triggerStepFaults injects the faults that were waiting for the step that was just stored.
+func (w *World) triggerStepFaults() {
+	w.stepFaults = slices.DeleteFunc(w.stepFaults, func(f Fault) bool {
 		if f.During != w.HA.Step {
 			return false
 		}
-		w.after(w.between(0, 300*time.Millisecond), func() { w.hit(f) })
+		w.after(w.between(0, 300*time.Millisecond), func() { w.inject(f) })
 		return true
 	})
 }
 
-func (w *World) hit(f Fault) {
-	kinds := troubles()
-	t := kinds[slices.IndexFunc(kinds, func(t trouble) bool { return t.kind == f.Kind })]
-	x := hit{w: w, a: w.target(f.A), b: w.target(f.B), f: f}
+func (w *World) inject(f Fault) {
+	kinds := faultKinds()
+	t := kinds[slices.IndexFunc(kinds, func(t faultKind) bool { return t.kind == f.Kind })]
+	x := faultContext{w: w, a: w.target(f.A), b: w.target(f.B), f: f}
 	w.notef("! %s", f)
 	t.begin(x)
 	if t.end != nil {
@@ -177,17 +177,17 @@ func (w *World) target(ordinal int) *Instance {
 	return w.Instances[0]
 }
 
-func (x hit) operator() *Operator { return x.w.Operators[max(0, x.f.B)%len(x.w.Operators)] }
+func (x faultContext) operator() *Operator { return x.w.Operators[max(0, x.f.B)%len(x.w.Operators)] }
 
-func (x hit) operators(do func(from, to Node)) {
+func (x faultContext) operators(do func(from, to Node)) {
 	for _, o := range x.w.Operators {
 		do(x.a, o)
 		do(o, x.a)
 	}
 }
 
-// others does something to the links to everybody.
-func (x hit) others(do func(from, to Node)) {
+// others applies do to all links of the target.
+func (x faultContext) others(do func(from, to Node)) {
 	x.operators(do)
 	for _, i := range x.w.Instances {
 		if i != x.a {
@@ -197,83 +197,83 @@ func (x hit) others(do func(from, to Node)) {
 	}
 }
 
-// spared destroys data only where the cluster can go on without it: another member of the in-sync set must be whole. A
-// cluster that lost every copy proves nothing but a refusal, which stories do.
-func (x hit) spared(destroy func()) {
+// ifRedundant destroys data only if another member of the in-sync set is intact. A cluster that has lost every copy
+// can only refuse, which the scripted scenarios cover.
+func (x faultContext) ifRedundant(destroy func()) {
 	for _, i := range x.w.Instances {
-		if i != x.a && i.whole() {
+		if i != x.a && i.intactMember() {
 			destroy()
 			return
 		}
 	}
 }
 
-// swap loses a volume, and brings it back in the place of the one that replaced it.
-func (x hit) swap() {
-	x.spared(func() {
+// swap removes a volume and later mounts it in place of its replacement.
+func (x faultContext) swap() {
+	x.ifRedundant(func() {
 		old := x.a.Wipe(x.f.For / 4)
-		x.w.after(x.f.For, func() { x.spared(func() { x.a.Mount(old) }) })
+		x.w.after(x.f.For, func() { x.ifRedundant(func() { x.a.Mount(old) }) })
 	})
 }
 
-// restoreStatus brings back an older copy of the status. It is believed while nobody who knows better is heard (ADR 0008), so all
-// must be there.
-func (x hit) restoreStatus() {
+// restoreStatus restores an older copy of the status. The planner trusts it while no instance with a newer marker is
+// reachable (ADR 0008), so all instances must be reachable.
+func (x faultContext) restoreStatus() {
 	old := x.w.HA.Clone()
 	x.w.after(x.f.For, func() {
-		if !slices.ContainsFunc(x.w.Instances, func(i *Instance) bool { return !i.up || i.frozen || !x.w.heard(i) }) {
+		if !slices.ContainsFunc(x.w.Instances, func(i *Instance) bool { return !i.up || i.frozen || !x.w.reachedByOperator(i) }) {
 			x.w.Store(old)
 		}
 	})
 }
 
-// restoreVolume restores the volume of a replica that was left out from a copy made a while ago. Of a member nobody could tell that
-// it has forgotten what it acknowledged; and a primary of earlier times that runs on somewhere would ask one that has
-// forgotten that there is another.
-func (x hit) restoreVolume() {
+// restoreVolume restores an older copy of the volume of a replica that is not in sync. Two cases are excluded because
+// they cannot be detected: a member that has forgotten writes it acknowledged, and a former primary that is still
+// running and would ask a peer that has forgotten the failover.
+func (x faultContext) restoreVolume() {
 	old := x.a.Backup()
 	x.a.RemovePod()
 	x.w.after(x.f.For, func() {
 		if ha := x.w.HA; x.a.Name != ha.Primary && !slices.Contains(ha.InSync, x.a.member()) && len(x.w.ghosts) == 0 {
-			x.spared(func() { x.a.Mount(old) })
+			x.ifRedundant(func() { x.a.Mount(old) })
 		}
 		x.w.after(5*time.Second, x.a.CreatePod)
 	})
 }
 
-// setClock makes the clock of an operator wrong, and nobody ever puts it right. What is stored is to last for seconds up to a minute, so
-// that a clock which is a little off does other harm than one that is off by an hour.
-func (x hit) setClock() {
+// setClock permanently skews an operator's clock. Stored deadlines range from seconds to a minute, so small and large
+// skews have different effects.
+func (x faultContext) setClock() {
 	most := []time.Duration{10 * time.Second, time.Minute, time.Hour}[x.w.rng.IntN(3)]
 	x.operator().Ahead = x.w.between(-most, most)
-	x.w.notef("%s: its clock is ahead by %s", x.operator().Name, x.operator().Ahead)
+	x.w.notef("%s: clock is ahead by %s", x.operator().Name, x.operator().Ahead)
 }
 
-// killCutOff kills mysqld when nobody has received its last transactions.
-func (x hit) killCutOff() {
+// killIsolated kills mysqld when no replica has received its last transactions.
+func (x faultContext) killIsolated() {
 	x.others(x.w.Cut)
 	x.w.after(min(x.f.For/2, time.Second), x.a.Kill)
 }
 
-// despair is after how long somebody accepts the loss of data.
-const despair = 5 * time.Second
+// acceptLossDelay is how long the user waits before accepting data loss.
+const acceptLossDelay = 5 * time.Second
 
-// acceptLoss promotes an instance whatever is lost by it, if the cluster is not seen to be available. The person has made sure that
-// no old primary runs, and that none starts where the operator does not hear it, if that is so.
-func (x hit) acceptLoss() {
-	x.w.after(despair, func() {
+// acceptLoss promotes an instance with data loss if the cluster is not available. The user adds force only if no old
+// primary is running and none can start where the operator cannot reach it.
+func (x faultContext) acceptLoss() {
+	x.w.after(acceptLossDelay, func() {
 		if available, _ := x.operator().last.Available.Get(); available {
 			return
 		}
-		runs := slices.ContainsFunc(x.w.everybody(), func(i *Instance) bool {
+		runs := slices.ContainsFunc(x.w.allInstances(), func(i *Instance) bool {
 			return i.server != nil && i.server.open || !x.w.net.linked(i.end, x.operator().end)
 		})
 		x.w.Promote(planner.Request{Promote: x.b.Name, AcceptDataLoss: true, Force: !runs})
 	})
 }
 
-// drain says first that the instance is to go.
-func (x hit) drain() {
+// drain cordons the node and then deletes the pod.
+func (x faultContext) drain() {
 	x.a.Leave(true)
 	x.w.after(x.f.For/2, x.a.Delete)
 }

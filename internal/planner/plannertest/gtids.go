@@ -11,18 +11,19 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// transaction is one that was written. Its GTID is (source, number); what it did, its payload, is its place in
-// World.written. A GTID that is handed out again therefore has another payload, and counts as I10 broken.
+// transaction is a written transaction. Its GTID is (source, number), and its payload is its index in World.written. A
+// reused GTID therefore has a different payload, which violates I10.
 type transaction struct {
 	source, number int32
 	at             time.Duration
-	// accounts tells of a statement about accounts: while it waits for its acknowledgement nobody can log in (B1).
-	accounts bool
-	client   *client
+	// aclStatement marks an account-management statement, which blocks all logins while it waits for its acknowledgement
+	// (HA rule B1).
+	aclStatement bool
+	client       *client
 }
 
-// counters is a set of GTIDs: of each source the numbers 1 to n. That is enough, since whoever receives a transaction has
-// received all that its source wrote before it, and only ends are ever cut off.
+// counters is a GTID set that holds the numbers 1 to n of each source. That is sufficient, because a source's
+// transactions are received in order and only the end of a log is ever truncated.
 type counters []int32
 
 func (c counters) of(source int32) int32 {
@@ -41,7 +42,7 @@ func (c counters) with(t transaction) counters {
 	return c
 }
 
-// holds tells whether everything of o is in c.
+// holds reports whether c contains o.
 func (c counters) holds(o counters) bool {
 	for source, n := range o {
 		if n > c.of(int32(source)) {
@@ -54,10 +55,10 @@ func (c counters) holds(o counters) bool {
 // history is what a volume holds: transactions in the order of its binlog, and after them what is prepared or received
 // and not committed yet.
 type history struct {
-	log []int32 // places in World.written
-	// applied is how many of them the engine has committed; synced how many survive a reset of the node.
+	log []int32 // indexes in World.written
+	// applied is how many of them the engine has committed, and synced how many survive a node reset.
 	applied, synced int
-	// purged is how many are not in the binlog any more.
+	// purged is how many are no longer in the binlog.
 	purged int
 
 	held, executed, gone counters // of log, of log[:applied], of log[:purged]
@@ -76,8 +77,8 @@ func (h *history) commit(w *World, n int) {
 	h.synced = max(h.synced, h.applied)
 }
 
-// cut drops what comes after the first n. Others may still be reading the old log, so it stays as it is.
-func (h *history) cut(w *World, n int) {
+// truncate drops everything after the first n. It copies the log, because connections may still be reading it.
+func (h *history) truncate(w *World, n int) {
 	h.log = slices.Clone(h.log[:n])
 	h.held, h.executed = nil, nil
 	h.synced = min(h.synced, n)
@@ -97,7 +98,7 @@ func (h *history) copied() history {
 	return out
 }
 
-// snapshot returns a copy that later changes do not reach.
+// snapshot returns a deep copy.
 func (h *history) snapshot() history {
 	out := *h
 	out.log = slices.Clone(h.log)
@@ -105,14 +106,13 @@ func (h *history) snapshot() history {
 	return out
 }
 
-// newIncarnation returns that of new data: as many digits as in reality, which tell whose they are.
+// newIncarnation returns a new incarnation of the real length. It begins with the ordinal.
 func (w *World) newIncarnation(ordinal int) string {
 	w.ids++
 	return fmt.Sprintf("%08d%016d", ordinal, w.ids)
 }
 
-// newSource returns a server_uuid that nobody had before. It begins with the incarnation, and ends with a number by which a reader tells those of one
-// instance apart.
+// newSource returns a new server_uuid. It begins with the incarnation and ends with a per-instance counter.
 func (w *World) newSource(incarnation string) int32 {
 	n := 1
 	for _, text := range w.sources {
@@ -125,8 +125,8 @@ func (w *World) newSource(incarnation string) int32 {
 	return int32(len(w.sources) - 1)
 }
 
-// legible writes c-1.2 for the second server_uuid of c-1.
-func (w *World) legible(text string) string {
+// abbreviateUUIDs writes c-1.2 for the second server_uuid of c-1.
+func (w *World) abbreviateUUIDs(text string) string {
 	for _, source := range w.sources {
 		ordinal, n := strings.TrimLeft(source[:7], "0")+source[7:8], strings.TrimLeft(source[28:], "0")
 		text = strings.ReplaceAll(text, source, "c-"+ordinal+"."+n)
@@ -134,8 +134,7 @@ func (w *World) legible(text string) string {
 	return text
 }
 
-// set returns what is in high and not in low as the planner knows it. Sets are made once and shared: making them is most
-// of the cost of a report.
+// set returns high minus low as a gtid.Set. Sets are cached, because building them is most of the cost of a report.
 func (w *World) set(low, high counters) gtid.Set {
 	key := w.key[:0]
 	for source, last := range high {

@@ -9,22 +9,22 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// Freeze stops the whole pod, as a paused virtual machine does. What reaches it meanwhile is handled when it wakes up.
-func (i *Instance) Freeze() { i.w.quieten(func() { i.frozen = true }) }
+// Freeze suspends the whole pod, like a paused virtual machine. Messages are handled when it resumes.
+func (i *Instance) Freeze() { i.w.disrupt(func() { i.frozen = true }) }
 
-// Thaw lets it go on.
+// Thaw resumes a frozen pod.
 func (i *Instance) Thaw() {
 	if !i.frozen {
 		return
 	}
 	i.frozen, i.woke = false, i.w.now
-	i.w.play(&i.parked)
+	i.w.runParked(&i.parked)
 	i.w.relinked()
 	i.changed()
 }
 
-// Hang makes mysqld do nothing any more, while its manager goes on. A disk that does not answer keeps a new process from
-// starting, too.
+// Hang makes mysqld unresponsive while its manager keeps running. A stalled disk also keeps a new process from
+// starting.
 func (i *Instance) Hang(kind planner.HangKind) {
 	if i.server == nil || i.hang != planner.HangNone {
 		return
@@ -34,7 +34,8 @@ func (i *Instance) Hang(kind planner.HangKind) {
 	i.changed()
 }
 
-// Fill takes the last room on the volume. mysqld goes on with what it has reserved, so that it looks well to the others.
+// Fill uses up the free space on the volume. mysqld continues in its preallocated files, so it looks healthy to its
+// peers.
 func (i *Instance) Fill() {
 	if i.server == nil || i.hang != planner.HangNone {
 		return
@@ -43,7 +44,7 @@ func (i *Instance) Fill() {
 	i.changed()
 }
 
-// Unhang lets it go on.
+// Unhang ends a hang or frees a full volume.
 func (i *Instance) Unhang() {
 	if i.hang != planner.HangNone {
 		i.hang, i.woke = planner.HangNone, i.w.now
@@ -54,13 +55,13 @@ func (i *Instance) Unhang() {
 		return
 	}
 	s.frozen, i.woke = false, i.w.now
-	i.w.play(&s.parked)
+	i.w.runParked(&s.parked)
 	s.linksChanged()
 	i.changed()
-	i.poke(i.w.soon())
+	i.schedulePass(i.w.soon())
 }
 
-// killStuck ends a mysqld that does not take its role because it does nothing at all (M5).
+// killStuck kills a hung mysqld that does not apply its role (HA rule M5).
 func (i *Instance) killStuck() time.Duration {
 	if i.effect == i.disk.orders {
 		return 0
@@ -73,8 +74,8 @@ func (i *Instance) killStuck() time.Duration {
 	return 0
 }
 
-// play does what was put off, in its order. More may be put off meanwhile.
-func (w *World) play(parked *[]func()) {
+// runParked runs deferred events in order. They may defer further events.
+func (w *World) runParked(parked *[]func()) {
 	all := *parked
 	*parked = nil
 	for _, do := range all {
@@ -82,20 +83,20 @@ func (w *World) play(parked *[]func()) {
 	}
 }
 
-// Leave says that the instance is to go soon, since its node is drained, or that it may stay.
+// Leave cordons or uncordons the instance's node.
 func (i *Instance) Leave(soon bool) {
 	i.Leaving = soon
 	i.w.objectsChanged()
 }
 
-// Fence says that a person wants the instance stopped, or no longer.
+// Fence sets or clears the user's fence request.
 func (i *Instance) Fence(wanted bool) {
 	i.FenceWanted = wanted
 	i.w.objectsChanged()
 }
 
-// Purge removes binlogs that no member of the in-sync set needs any more, since these are kept for longer than any of them
-// lags. Whoever else lacks some of it needs a clone.
+// Purge removes the binlogs that no member of the in-sync set needs; the retention period is longer than any member's
+// lag. Any other instance that lacks them needs a clone.
 func (i *Instance) Purge() {
 	d := i.disk
 	for d.purged < d.applied && i.w.everyMemberHas(i.w.written[d.log[d.purged]]) {
@@ -115,22 +116,22 @@ func (w *World) everyMemberHas(t transaction) bool {
 
 // BreakApplier makes an instance unable to apply what it has received, until it is cloned.
 func (i *Instance) BreakApplier() {
-	if s := i.server; s != nil && s.up && !s.leads {
-		i.disk.applierError = "a row is not there"
+	if s := i.server; s != nil && s.up && !s.isPrimary {
+		i.disk.applierError = "row not found"
 		i.changed()
 	}
 }
 
-// Scribble writes to the instance behind everybody's back, as a person may who has the right to.
-func (i *Instance) Scribble() {
+// WriteErrant writes directly to the instance, as a privileged user can.
+func (i *Instance) WriteErrant() {
 	d := i.disk
 	d.add(i.w, i.w.wrote(transaction{source: d.source, number: d.held.of(d.source) + 1, at: i.w.now}))
 	d.commit(i.w, len(d.log))
 	i.changed()
-	i.poke(i.w.soon())
+	i.schedulePass(i.w.soon())
 }
 
-// Promote is a person's wish.
+// Promote submits a promotion request.
 func (w *World) Promote(r planner.Request) {
 	r.ID = w.id("request")
 	w.Request = r

@@ -13,57 +13,57 @@ import (
 type Instance struct {
 	Name    string
 	Ordinal int
-	// Unbound, Obstacle, Leaving and FenceWanted are what Kubernetes says, as in planner.Instance.
-	Unbound     bool
-	Obstacle    string
-	Leaving     bool
-	FenceWanted bool
-	// Behind is by how much its applier lags.
+	// Unbound, StartupFailure, Leaving and FenceWanted are as in planner.Instance.
+	Unbound        bool
+	StartupFailure string
+	Leaving        bool
+	FenceWanted    bool
+	// Behind is the lag of its applier.
 	Behind time.Duration
-	// Recovery is what a start of mysqld takes longer after an unclean end.
+	// Recovery is the extra start time of mysqld after an unclean stop.
 	Recovery time.Duration
 
 	w   *World
 	end endpoint
 
 	pvc, pod, deleting bool
-	pods               int // how many pods of this name there were: an operator trusts no report of an earlier one
-	boot               int // the node's boot id, and another for each pod
-	dark               bool
-	ghost              bool // Kubernetes has replaced it
+	pods               int // number of pods with this name so far; reports of an earlier pod are ignored
+	boot               int // the node's boot ID; also changes with each pod
+	poweredOff         bool
+	ghost              bool // still running, but replaced in Kubernetes
 
 	disk *disk
 
-	// up tells that the manager runs; life is which one it is, so that nothing planned by an earlier one happens.
-	up       bool
-	life     int
-	frozen   bool
-	parked   []func() // what happens when it wakes up
-	alarm    alarm
-	telling  bool
-	snapshot int64
+	// up is true while the manager runs. life counts its starts, so that events of an earlier manager are dropped.
+	up            bool
+	life          int
+	frozen        bool
+	parked        []func() // events deferred while it is frozen
+	alarm         alarm
+	reportPending bool
+	snapshot      int64
 
 	server *server
 	job    *job
-	// confirmed tells that an order named it the primary since its mysqld ended.
+	// confirmed is true if an order has named it the primary since its mysqld exited.
 	confirmed bool
 	// ordered is when its last role was ordered.
-	ordered time.Duration
-	scanned bool
-	cutting bool // a rewind is under way: mysqld is not started before it has ended
-	effect  int  // the stored order that is in effect, as disk.orders counts them
-	// stopping is when the pod was asked to end; 0: it was not.
-	stopping  time.Duration
-	downSince time.Duration
-	notBefore time.Duration
-	alone     time.Duration // since when a primary has heard no operator and missed a member; 0: it does not
-	shut      bool          // it closed for that
-	hang      planner.HangKind
-	hangSince time.Duration
-	woke      time.Duration // when it last went on after it had done nothing
-	verdict   verdict
-	fenced    bool // when it looked last; an order that is stored since shows beside what was so before
-	lending   int  // how many clones are being taken from it
+	ordered   time.Duration
+	scanned   bool
+	rewinding bool // mysqld does not start until the rewind is complete
+	effect    int  // the stored order that is in effect, as disk.orders counts them
+	// stopping is when the pod was asked to terminate, or 0.
+	stopping          time.Duration
+	downSince         time.Duration
+	notBefore         time.Duration
+	isolatedSince     time.Duration // since when a primary has reached no operator and missed a member, or 0
+	closedByIsolation bool          // it closed because of that
+	hang              planner.HangKind
+	hangSince         time.Duration
+	woke              time.Duration // when it last resumed after a freeze or hang
+	errantCheck       errantCheck
+	fenced            bool // as of the last pass, so a newer stored order is reported with the older state
+	recipients        int  // number of running clones from it
 }
 
 // disk is what survives a restart.
@@ -74,17 +74,18 @@ type disk struct {
 	// orders counts the orders that were stored.
 	orders int
 	source int32 // its server_uuid
-	boot   int   // of the node when all that it acknowledged was known to be there
+	boot   int   // the last boot ID at which it was known to be intact
 	clean  bool
-	// doubt tells that it once started after a reset of its node, and has not caught up since. Neither a clean stop nor another
-	// role ends that.
-	doubt bool
-	// led tells that its mysqld was a primary since it last followed one: its log may end in what nobody else has.
-	led bool
-	// applierError is an error that only a clone ends.
+	// relayLogSuspect is true if it started after a node reset and has not caught up since. Neither a clean stop nor a
+	// new role clears it.
+	relayLogSuspect bool
+	// wasPrimary is true if its mysqld has been a primary since it last replicated, so its log may have an unacknowledged
+	// tail.
+	wasPrimary bool
+	// applierError is an error that only a clone fixes.
 	applierError string
-	// torn is the truth that no instance knows: a fault took transactions away.
-	torn bool
+	// lostTransactions is true if a fault destroyed transactions. Only the invariant checks know this.
+	lostTransactions bool
 }
 
 // member is the volume's present entry in a list of members.
@@ -102,7 +103,7 @@ func newInstance(w *World, ordinal int) *Instance {
 
 func (i *Instance) where() endpoint { return i.end }
 
-// later plans something that this manager does, when it is awake.
+// later schedules an action of this manager.
 func (i *Instance) later(after time.Duration, do func()) {
 	life := i.life
 	i.w.after(after, func() {
@@ -114,7 +115,7 @@ func (i *Instance) later(after time.Duration, do func()) {
 	})
 }
 
-// awake does something now, or when the instance wakes up: whatever reached a stopped process is in its sockets.
+// awake runs do now, or when a frozen instance resumes: messages to a suspended process wait in its sockets.
 func (i *Instance) awake(do func()) {
 	if i.frozen {
 		i.parked = append(i.parked, do)
@@ -123,35 +124,35 @@ func (i *Instance) awake(do func()) {
 	do()
 }
 
-// poke lets the manager look after a while, unless it does so sooner.
-func (i *Instance) poke(after time.Duration) {
+// schedulePass schedules a pass of the manager, unless an earlier one is scheduled.
+func (i *Instance) schedulePass(after time.Duration) {
 	if !i.up {
 		return
 	}
 	i.alarm.set(i.w.now, after, i.later, func() {
 		if again := i.pass(); again > 0 {
-			i.poke(again)
+			i.schedulePass(again)
 		}
 	})
 }
 
 const (
-	// soon is how long one step of a manager takes at the most.
+	// soon is the longest duration of one manager step.
 	soon = 20 * time.Millisecond
-	// poll is how often a manager looks at what others must do first.
+	// poll is the interval at which a manager polls its peers.
 	poll = 500 * time.Millisecond
 )
 
 func (w *World) soon() time.Duration { return w.between(time.Millisecond, soon) }
 
-// pass goes one step towards what is stored. It returns when to go on; 0: when something happens.
+// pass takes one step towards the stored order. It returns the delay until the next pass; 0 means on the next event.
 func (i *Instance) pass() time.Duration {
 	m := &i.disk.marker
 	i.fenced = m.Role == planner.RoleFenced
 	switch {
 	case i.stopping > 0:
 		return i.stopStep()
-	case i.job != nil || !m.Initialized || i.cutting:
+	case i.job != nil || !m.Initialized || i.rewinding:
 		return 0
 	case m.Role == planner.RoleFenced:
 		return i.fenceStep()
@@ -162,15 +163,15 @@ func (i *Instance) pass() time.Duration {
 	case !i.server.up:
 		return 0
 	case m.Role == planner.RolePrimary:
-		return i.server.leadStep(m)
+		return i.server.primaryStep(m)
 	case m.Role == planner.RoleReplica:
-		return i.server.followStep(m)
+		return i.server.replicaStep(m)
 	}
 	return 0
 }
 
-// settle notes that the stored order is in effect.
-func (i *Instance) settle() {
+// markApplied records that the stored order is in effect.
+func (i *Instance) markApplied() {
 	if i.effect != i.disk.orders {
 		i.effect = i.disk.orders
 		if i.server != nil {
@@ -180,24 +181,24 @@ func (i *Instance) settle() {
 	}
 }
 
-// changed tells the operators.
+// changed sends a snapshot to the operators.
 func (i *Instance) changed() {
-	if i.telling || !i.up {
+	if i.reportPending || !i.up {
 		return
 	}
-	i.telling = true
+	i.reportPending = true
 	i.later(i.w.between(0, 3*time.Millisecond), func() {
-		i.telling = false
+		i.reportPending = false
 		for _, o := range i.w.Operators {
-			o.tell(i)
+			o.sendSnapshot(i)
 		}
 	})
 }
 
-// linksChanged lets it notice that others are out of reach, or are back.
+// linksChanged lets the instance notice that a link went down or up.
 func (i *Instance) linksChanged() {
 	if s := i.server; s != nil {
 		s.linksChanged()
 	}
-	i.poke(i.w.between(10*time.Millisecond, poll))
+	i.schedulePass(i.w.between(10*time.Millisecond, poll))
 }

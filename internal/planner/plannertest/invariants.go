@@ -10,21 +10,21 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// ledger is what clients were told, and what follows from it for everybody else.
+// ledger records what clients have seen, for the invariant checks.
 type ledger struct {
-	// acked is what was acknowledged, and what could be read: neither may ever be gone. answered is the first alone.
+	// acked is what was acknowledged or visible to readers; neither may be lost. answered is only what was acknowledged.
 	acked, answered counters
 	// everAcked is like acked, but still includes the writes whose loss the user has accepted.
 	everAcked counters
-	// members is the in-sync set with which a primary was last open: whoever is whole among them can go on.
+	// members is the last in-sync set of an open primary. Any intact one of them can take over.
 	members []planner.Member
-	// epoch is the highest in which a write was acknowledged, by whom.
+	// epoch is the highest epoch in which a write was acknowledged, and leader is its primary.
 	epoch  int64
 	leader *Instance
-	// primaries are those of the epochs that were stored.
+	// primaries maps each stored epoch to its primary.
 	primaries map[int64]string
-	// authoritative tells that the stored in-sync set is the truth: not after a status was lost, until the cluster that
-	// was adopted opens.
+	// authoritative is true if the stored in-sync set is correct. It is false from the loss of the status until the
+	// adopted cluster opens.
 	authoritative bool
 	dirty         bool
 }
@@ -34,7 +34,7 @@ func (l *ledger) show(t transaction) {
 	l.dirty = true
 }
 
-// check looks whether an invariant is broken. Nothing that it looks at changes without a mark.
+// check checks I1 if anything it depends on has changed.
 func (w *World) check() {
 	if !w.ledger.dirty {
 		return
@@ -45,10 +45,10 @@ func (w *World) check() {
 	}
 }
 
-// checkSoon marks that something changed that check looks at.
+// checkSoon marks a change that check depends on.
 func (w *World) checkSoon() { w.ledger.dirty = true }
 
-// Audit looks at what was acknowledged in a world whose state is kept by somebody else.
+// Audit checks the acknowledged writes of a world whose HA state is stored externally.
 func (w *World) Audit() error {
 	if w.HA.Opened {
 		w.checkHeld()
@@ -58,19 +58,19 @@ func (w *World) Audit() error {
 
 // checkHeld is I1: every member of the stored set holds every acknowledged write, unless a fault took its data.
 func (w *World) checkHeld() {
-	for _, i := range w.everybody() {
+	for _, i := range w.allInstances() {
 		d := i.disk
 		if !d.marker.Initialized || !slices.Contains(w.HA.InSync, i.member()) {
 			continue
 		}
-		if !d.torn && !d.held.holds(w.ledger.acked) {
+		if !d.lostTransactions && !d.held.holds(w.ledger.acked) {
 			w.failf("I1: %s is in the in-sync set and lacks acknowledged %s", i.Name, w.set(d.held, w.ledger.acked))
 		}
 	}
 }
 
-// acknowledged takes down that a client was told. It checks I2: nobody acknowledges what is not in the history of the
-// highest epoch.
+// acknowledged records an acknowledgement and checks I2: no instance acknowledges a write that is not in the history
+// of the highest epoch.
 func (w *World) acknowledged(s *server, t transaction) {
 	l := &w.ledger
 	w.counts.Acknowledged++
@@ -85,18 +85,18 @@ func (w *World) acknowledged(s *server, t transaction) {
 	}
 }
 
-// opened is I1 for those who read: whoever lets clients in has every acknowledged write, whatever happened before.
+// opened checks I1 for readers: a primary that accepts clients has every acknowledged write.
 func (w *World) opened(s *server) {
-	w.notef("%s lets clients in", s.i.Name)
+	w.notef("%s accepts clients", s.i.Name)
 	if held := s.i.disk.held; !held.holds(w.ledger.acked) {
-		w.failf("I1: %s lets clients in and lacks acknowledged %s", s.i.Name, w.set(held, w.ledger.acked))
+		w.failf("I1: %s accepts clients and lacks acknowledged %s", s.i.Name, w.set(held, w.ledger.acked))
 	}
 	for _, t := range s.i.disk.log[:s.i.disk.applied] {
 		w.ledger.show(w.written[t])
 	}
 }
 
-// checkNumber is I10: no GTID is handed out twice, since two that have it would have different rows.
+// checkNumber checks I10: no GTID is generated twice, which would give two instances equal sets and different rows.
 func (w *World) checkNumber(t transaction) {
 	if t.number <= w.highest.of(t.source) {
 		w.failf("I10: %s:%d is written a second time", w.sources[t.source], t.number)
@@ -104,7 +104,7 @@ func (w *World) checkNumber(t transaction) {
 	w.highest = w.highest.with(t)
 }
 
-// checkStored looks at a change of the stored state that an operator made.
+// checkStored checks a status write by an operator.
 func (w *World) checkStored(before, after planner.HA) {
 	l := &w.ledger
 	if l.primaries == nil {
@@ -118,7 +118,7 @@ func (w *World) checkStored(before, after planner.HA) {
 	if after.Opened || lossAccepted {
 		l.members = after.InSync
 	}
-	// An answer to a person that was stored in a status restored from an older copy does not make its set the truth.
+	// Answering a request in a restored status does not make its in-sync set authoritative.
 	asBefore := before.Opened && before.Epoch == after.Epoch && slices.Equal(before.InSync, after.InSync)
 	switch {
 	case after.Opened && asBefore:
@@ -136,18 +136,19 @@ func (w *World) checkStored(before, after planner.HA) {
 	}
 }
 
-// acceptsLoss tells that a change overrides an in-sync set. Only a person has that done, and gets an answer; an adoption keeps data by itself.
+// acceptsLoss reports whether a write overrides the in-sync set. That needs a request, which is answered; an adoption
+// can also add to Kept without one.
 func acceptsLoss(before, after planner.HA) bool {
 	return len(after.Kept) > len(before.Kept) && (after.Step != "Adopt" || after.Answered != before.Answered)
 }
 
-// checkElection looks at what is true when an election begins and when it ends, whatever the operator saw. It begins only if
-// the primary does not serve (I5), and ends only when the old one can acknowledge nothing any more, since the new one does not
-// receive from it (I2).
+// checkElection checks the real state at the start and end of an election, whatever the operator observed. An election
+// starts only if the primary is not serving (I5), and ends only when the new primary has stopped receiving, so that
+// the old one cannot acknowledge (I2).
 func (w *World) checkElection(before, after planner.HA) {
 	switch {
 	case before.Step == "" && after.Step == "Elect" && w.serves(before):
-		w.failf("I5: an election begins, and %s serves and is heard by all who are in sync", before.Primary)
+		w.failf("I5: an election starts while %s is serving and all in-sync replicas are connected", before.Primary)
 	case before.Step == "Elect" && after.Step == "Promote" && before.Primary != after.Primary && !acceptsLoss(before, after):
 		i := w.find(after.Primary)
 		if slices.Contains(before.InSync, i.member()) && i.disk.marker.Epoch < before.Epoch {
@@ -156,21 +157,21 @@ func (w *World) checkElection(before, after planner.HA) {
 	}
 }
 
-// steadily is for how long something must have been so that everybody has heard of it.
-const steadily = 10 * time.Second
+// stableFor is how long a state must have lasted for every operator to have observed it.
+const stableFor = 10 * time.Second
 
-// serves tells that the primary lets clients in, and that all others in sync have received from it for long. One that waits for somebody who was left out,
-// since it was not told of that, serves nobody. Nor does one that was to wait for a replica which joins and has lost it: where the order did not arrive it
-// serves, and no operator that does not hear it can tell.
+// serves reports whether the primary accepts clients and all other members have been connected for stableFor. A
+// primary that still waits for a removed member does not serve. Nor does one that has lost a joining replica: it may
+// serve if the order never arrived, but an operator that cannot reach it cannot know that.
 func (w *World) serves(ha planner.HA) bool {
 	p := w.find(ha.Primary)
 	if p == nil || p.server == nil || !p.server.open || p.server.stopped() || p.hanging().Kind != planner.HangNone ||
-		p.woke > 0 && w.now-p.woke < steadily {
+		p.woke > 0 && w.now-p.woke < stableFor {
 		return false
 	}
 	hears := map[planner.Member]bool{}
 	for _, c := range p.server.sessions {
-		if c.works() && w.now-c.began > steadily {
+		if c.works() && w.now-c.began > stableFor {
 			hears[c.member] = true
 		}
 	}
@@ -178,7 +179,8 @@ func (w *World) serves(ha planner.HA) bool {
 		!slices.ContainsFunc(slices.Concat(ha.InSync, ha.Joining), func(m planner.Member) bool { return m != p.member() && !hears[m] })
 }
 
-// checkObeyed is I4 for who obeys: an instance does not go back, and has one primary in an epoch.
+// checkObeyed checks I4 for the receiver of an order: its epoch and revision never decrease, and it has one primary
+// per epoch.
 func (w *World) checkObeyed(i *Instance, from planner.HA) {
 	m := &i.disk.marker
 	switch {
@@ -190,10 +192,10 @@ func (w *World) checkObeyed(i *Instance, from planner.HA) {
 	}
 }
 
-// overridden forgives what was lost by somebody's will.
+// overridden removes from the ledger the writes whose loss the user accepted.
 func (w *World) overridden(after planner.HA) {
 	if !w.Request.AcceptDataLoss {
-		w.failf("I1: the in-sync set was overridden, and nobody asked for it")
+		w.failf("I1: the in-sync set was overridden without a request")
 	}
 	w.counts.Losses++
 	if p := w.find(after.Primary); p != nil {
@@ -203,8 +205,8 @@ func (w *World) overridden(after planner.HA) {
 	}
 }
 
-// overwritten is I6: nobody cuts or clones over the last copy of an acknowledged write, nor over data that only a person
-// may give up.
+// overwritten checks I6 for a clone: it destroys neither the last copy of an acknowledged write nor data that only the
+// user may discard.
 func (w *World) overwritten(i *Instance, log []int32) {
 	kept := w.HA.Keeps(i.member())
 	for _, t := range log {
@@ -244,13 +246,13 @@ func (w *World) failLastCopy(i *Instance, tx transaction) {
 }
 
 func (w *World) heldElsewhere(than *Instance, t transaction) bool {
-	return slices.ContainsFunc(w.everybody(), func(i *Instance) bool { return i != than && i.disk.held.of(t.source) >= t.number })
+	return slices.ContainsFunc(w.allInstances(), func(i *Instance) bool { return i != than && i.disk.held.of(t.source) >= t.number })
 }
 
-// sampled is how seldom the expensive checks of a decision are made.
-const sampled = 64
+// sampleEvery is the interval, in decisions, of the expensive determinism check.
+const sampleEvery = 64
 
-// checkDecision looks at a decision before it is carried out: its own invariants, and that the same view gives the same
+// checkDecision checks a decision's invariants before it is carried out, and that the same view gives the same
 // decision.
 func (w *World) checkDecision(o *Operator, v planner.View, d planner.Decision) {
 	if err := planner.Check(v, d); err != nil && !w.Bug.Unchecked {
@@ -259,7 +261,7 @@ func (w *World) checkDecision(o *Operator, v planner.View, d planner.Decision) {
 	if available, known := d.Available.Get(); known && !available && len(d.Orders) == 0 && d.Persist == nil {
 		w.counts.Refusals++
 	}
-	if w.Bug.Name != "" || o.plans%sampled != 0 {
+	if w.Bug.Name != "" || o.plans%sampleEvery != 0 {
 		return
 	}
 	text := Describe(d)
@@ -268,7 +270,7 @@ func (w *World) checkDecision(o *Operator, v planner.View, d planner.Decision) {
 	}
 }
 
-// Describe writes all of a decision.
+// Describe formats a decision in full.
 func Describe(d planner.Decision) string {
 	text := fmt.Sprintf("%s %q %+v %v %v", d.Reason, d.Because, d.Orders, d.Refused, d.Wait)
 	if d.Persist != nil {

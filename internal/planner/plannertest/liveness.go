@@ -10,13 +10,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// settling is how long a cluster may take, once nothing is wrong any more. It is bounded by what the planner waits for on
-// purpose: a member that is given up only after a minute, a rest after a change that was given up.
-const settling = 15 * time.Minute
+// recoveryTimeout is how long a cluster may take to recover after the faults end. It covers the planner's deliberate
+// waits: the reseed delay and the cooldowns.
+const recoveryTimeout = 15 * time.Minute
 
-// calm ends all that is wrong: messages arrive, nodes run, pods exist, volumes that are not destroyed are there.
-func (w *World) calm() {
-	w.notef("nothing is wrong any more")
+// endFaults restores all links, nodes and pods, and all volumes that were not destroyed.
+func (w *World) endFaults() {
+	w.notef("all faults have ended")
 	for _, i := range w.ghosts {
 		i.endManager()
 	}
@@ -36,28 +36,27 @@ func (w *World) calm() {
 	}
 }
 
-// healthy tells that the primary lets clients in and that every instance is in sync.
+// healthy reports whether the primary accepts clients and every instance is in sync.
 func (w *World) healthy() bool {
 	p := w.find(w.HA.Primary)
 	return p != nil && w.HA.Opened && w.HA.Step == "" && p.server != nil && p.server.open &&
-		!slices.ContainsFunc(w.Instances, func(i *Instance) bool { return !i.inSync() && !i.leftAlone() })
+		!slices.ContainsFunc(w.Instances, func(i *Instance) bool { return !i.inSync() && !i.keptErrant() })
 }
 
 func (i *Instance) inSync() bool {
 	return i.state() == planner.StateRunning && slices.Contains(i.w.HA.InSync, i.member())
 }
 
-// leftAlone tells of an instance that has more than the primary, after a person accepted the loss of it: what it has is kept.
-func (i *Instance) leftAlone() bool {
+// keptErrant reports whether an instance has errant transactions that are kept after an accepted data loss.
+func (i *Instance) keptErrant() bool {
 	return i.w.HA.Keeps(i.member()) && !i.w.Get(i.w.HA.Primary).disk.held.holds(i.disk.held)
 }
 
-// Settle lets time pass until the operator has said the same for so long that nothing it waits for can be left, and
-// returns that.
+// Settle runs until the operator's decision has been stable for two minutes, and returns that decision.
 func (w *World) Settle() (planner.Decision, error) {
 	o := w.Operators[0]
 	text, since := "", w.now
-	w.Until(settling, func() bool {
+	w.Until(recoveryTimeout, func() bool {
 		if next := Brief(o.last); next != text {
 			text, since = next, w.now
 		}
@@ -66,12 +65,12 @@ func (w *World) Settle() (planner.Decision, error) {
 	return o.last, w.broken
 }
 
-// end expects a healthy cluster within a bounded time, or a refusal that is the truth; and then that nobody goes on
-// deciding. It returns how long that took.
-func (w *World) end() (took time.Duration) {
+// expectRecovery expects a healthy cluster within recoveryTimeout, or a justified refusal, and then that the operators
+// become idle. It returns the recovery time.
+func (w *World) expectRecovery() (took time.Duration) {
 	began := w.now
-	if !w.Until(settling, w.healthy) {
-		if w.broken == nil && !w.lossIsTrue() {
+	if !w.Until(recoveryTimeout, w.healthy) {
+		if w.broken == nil && !w.refusalJustified() {
 			w.failf("stuck: %s", w.why())
 		}
 		return 0
@@ -80,30 +79,31 @@ func (w *World) end() (took time.Duration) {
 	for _, c := range w.clients {
 		c.every = 0
 	}
-	w.rest()
+	w.expectQuiescence()
 	return took
 }
 
-// relapses is how often a cluster may find something to do after it was healthy: a member that kept commits waiting before
-// is left out for a while, and comes back.
-const relapses = 5
+// maxRelapses is how often a healthy cluster may become busy again: a member that delayed commits earlier is removed
+// for a while and then rejoins.
+const maxRelapses = 5
 
-// rest expects that the operators write nothing and order nothing any more.
-func (w *World) rest() {
-	for range relapses {
+// expectQuiescence expects that the operators stop writing the status and sending orders.
+func (w *World) expectQuiescence() {
+	for range maxRelapses {
 		w.Run(time.Minute)
 		acts := w.counts.Acts
 		if w.Run(time.Minute); w.counts.Acts == acts || w.broken != nil {
 			return
 		}
 	}
-	w.failf("the operator goes on for ever: %s", w.why())
+	w.failf("the operator never becomes idle: %s", w.why())
 }
 
-// lossIsTrue tells that a refusal names what is so: no member of the last in-sync set is whole; or each instance is needed
-// and one cannot follow, so that its copy may not be replaced; or the status was lost, and with it the knowledge that a volume
-// which was destroyed or reset meanwhile was not needed (ADR 0008).
-func (w *World) lossIsTrue() bool {
+// refusalJustified reports whether the planner is right to refuse, because one of these holds:
+//   - No member of the last in-sync set is intact.
+//   - Every instance is required and one cannot replicate, so its copy may not be replaced.
+//   - The status was lost, and with it the knowledge that a destroyed or reset volume was not needed (ADR 0008).
+func (w *World) refusalJustified() bool {
 	var broken, doubtful bool
 	for _, i := range w.Instances {
 		broken = broken || i.disk.applierError != "" || i.server != nil && i.server.needsClone
@@ -111,16 +111,16 @@ func (w *World) lossIsTrue() bool {
 	}
 	needed := !w.Spec.Preferred && w.Spec.MinInSync >= len(w.Instances)
 	return needed && broken || !w.ledger.authoritative && (w.destroyed || doubtful) ||
-		!slices.ContainsFunc(w.Instances, (*Instance).whole)
+		!slices.ContainsFunc(w.Instances, (*Instance).intactMember)
 }
 
-// whole tells that the instance is in the in-sync set, and neither lost anything nor has reason to believe so.
-func (i *Instance) whole() bool {
-	return i.disk.marker.Initialized && !i.disk.torn && i.disk.applierError == "" && i.intact() &&
+// intactMember reports whether the instance is in the in-sync set, has lost nothing, and reports itself intact.
+func (i *Instance) intactMember() bool {
+	return i.disk.marker.Initialized && !i.disk.lostTransactions && i.disk.applierError == "" && i.intact() &&
 		slices.Contains(i.w.ledger.members, i.member())
 }
 
-// why is what the operators would say now.
+// why describes the decision that an operator would make now.
 func (w *World) why() string {
 	d := planner.Plan(w.View())
 	return fmt.Sprintf("%s %q; stored is %s", d.Reason, d.Because, briefHA(w.HA))

@@ -7,17 +7,17 @@ import (
 	"strings"
 )
 
-// tries is how often a smaller scenario may be played with another noise before it counts as one that goes well: with a
-// fault less everything after it happens at other moments.
+// tries is how many seeds a smaller scenario is played with before it counts as passing. Removing a fault changes the
+// timing of everything after it.
 const tries = 20
 
-// Minimise returns a smaller scenario in which the same goes wrong, and how: what can be left out is left out.
+// Minimise returns the result of a minimal scenario that fails in the same way.
 func Minimise(r Result, o Options) Result {
 	o.Trace = false
 	for smaller := true; smaller; {
 		smaller = false
 		for _, s := range smallerThan(r.Scenario) {
-			if found, same := alike(s, r, o); same {
+			if found, same := reproduce(s, r, o); same {
 				r, smaller = found, true
 				break
 			}
@@ -27,7 +27,7 @@ func Minimise(r Result, o Options) Result {
 	return Play(r.Scenario, o)
 }
 
-// smallerThan returns the scenarios with one thing less.
+// smallerThan returns each scenario that has one element fewer.
 func smallerThan(s Scenario) []Scenario {
 	var out []Scenario
 	for n := range s.Faults {
@@ -53,8 +53,8 @@ func smallerThan(s Scenario) []Scenario {
 	return out
 }
 
-// alike plays a scenario until the same goes wrong as in r.
-func alike(s Scenario, r Result, o Options) (found Result, same bool) {
+// reproduce plays a scenario with successive seeds until it fails in the same way as r.
+func reproduce(s Scenario, r Result, o Options) (found Result, same bool) {
 	for range tries {
 		if found = Play(s, o); found.Err != nil && symptom(found.Err) == symptom(r.Err) {
 			return found, true
@@ -64,7 +64,7 @@ func alike(s Scenario, r Result, o Options) (found Result, same bool) {
 	return found, false
 }
 
-// symptom is the beginning of an error: the invariant that was broken.
+// symptom returns the prefix of an error, which names the violated invariant.
 func symptom(err error) string {
 	text, _, _ := strings.Cut(err.Error(), ":")
 	return text

@@ -4,11 +4,10 @@ package plannertest
 
 import "time"
 
-// endpoint is where an instance or an operator is on the network.
+// endpoint is the network address of an instance or an operator.
 type endpoint int
 
-// network holds, for each sender, the receivers that nothing reaches, or reaches late. There are few endpoints, so a set
-// of them is a number.
+// network holds, for each sender, bit sets of the receivers that are partitioned from it or have a slow link.
 type network struct {
 	ends      endpoint
 	cut, slow []uint64
@@ -22,10 +21,10 @@ func (n *network) join() endpoint {
 	return n.ends - 1
 }
 
-// reaches tells whether what one sends arrives at the other.
+// reaches reports whether messages from one endpoint arrive at the other.
 func (n *network) reaches(from, to endpoint) bool { return n.cut[from]&(1<<to) == 0 }
 
-// linked tells whether they can talk, which takes both directions.
+// linked reports whether messages arrive in both directions.
 func (n *network) linked(a, b endpoint) bool { return n.reaches(a, b) && n.reaches(b, a) }
 
 // latency is how long a message takes.
@@ -36,12 +35,12 @@ func (w *World) latency(from, to endpoint) time.Duration {
 	return w.between(time.Millisecond, 5*time.Millisecond)
 }
 
-// Cut loses all that one sends to the other.
+// Cut drops all messages in one direction.
 func (w *World) Cut(from, to Node) {
-	w.quieten(func() { w.net.cut[from.where()] |= 1 << to.where() })
+	w.disrupt(func() { w.net.cut[from.where()] |= 1 << to.where() })
 }
 
-// Heal lets all messages arrive, and in time.
+// Heal restores all links.
 func (w *World) Heal() {
 	clear(w.net.cut)
 	clear(w.net.slow)
@@ -49,22 +48,22 @@ func (w *World) Heal() {
 	w.relinked()
 }
 
-// Mend ends what was done to one direction.
-func (w *World) Mend(from, to Node) {
+// HealLink restores one direction of a link.
+func (w *World) HealLink(from, to Node) {
 	w.net.cut[from.where()] &^= 1 << to.where()
 	w.net.slow[from.where()] &^= 1 << to.where()
 	w.relinked()
 }
 
-// Slow delays all that one sends to the other.
+// Slow delays all messages in one direction.
 func (w *World) Slow(from, to Node) { w.net.slow[from.where()] |= 1 << to.where() }
 
-// Node is whatever is on the network.
+// Node is an instance or an operator.
 type Node interface{ where() endpoint }
 
-// quieten does something after which an operator may hear less, and lets the operators notice the silence when a real
-// one would: after the last heartbeat has aged.
-func (w *World) quieten(do func()) {
+// disrupt runs an action that may make instances unreachable, and wakes the operators when real ones would notice:
+// after the last heartbeat has aged.
+func (w *World) disrupt(do func()) {
 	type pair struct {
 		o *Operator
 		i *Instance
@@ -72,7 +71,7 @@ func (w *World) quieten(do func()) {
 	var heard []pair
 	for _, o := range w.Operators {
 		for _, i := range w.Instances {
-			if o.hears(i) {
+			if o.reaches(i) {
 				heard = append(heard, pair{o, i})
 			}
 		}
@@ -82,28 +81,28 @@ func (w *World) quieten(do func()) {
 	}
 	do()
 	for _, p := range heard {
-		if !p.o.hears(p.i) {
-			p.o.silent()
+		if !p.o.reaches(p.i) {
+			p.o.scheduleSilenceCheck()
 		}
 	}
-	for _, i := range w.everybody() {
+	for _, i := range w.allInstances() {
 		i.linksChanged()
 	}
 }
 
-// relinked lets everybody notice that messages arrive again.
+// relinked lets instances and operators notice that links are up again.
 func (w *World) relinked() {
-	for _, i := range w.everybody() {
+	for _, i := range w.allInstances() {
 		i.linksChanged()
-		i.changed() // what it told meanwhile did not arrive
+		i.changed() // snapshots sent in the meantime were lost
 	}
 	for _, o := range w.Operators {
 		o.wake(w.between(100*time.Millisecond, 2*time.Second))
 	}
 }
 
-// everybody is every instance that runs, also those that Kubernetes knows nothing of any more.
-func (w *World) everybody() []*Instance {
+// allInstances returns every instance, including those that Kubernetes has replaced.
+func (w *World) allInstances() []*Instance {
 	if len(w.ghosts) == 0 {
 		return w.Instances
 	}

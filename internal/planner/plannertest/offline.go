@@ -10,42 +10,42 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// verdict is what an instance found when it compared itself with the source of its stored order.
-type verdict struct {
+// errantCheck is the result of comparing an instance's GTID sets with its source's.
+type errantCheck struct {
 	asked bool
 	// theirs and mine are the sets it compared; both are nil when the source has all that is here.
 	theirs, mine counters
 	cannotRewind string
 }
 
-func (v verdict) errant() bool { return v.mine != nil }
+func (v errantCheck) errant() bool { return v.mine != nil }
 
-// compare asks the source whether it has all that is here. The instance reads its own sets first, so that nothing on its
-// way is taken for errant. It returns nil while the source cannot tell.
+// compare checks whether the source has every local transaction. The instance reads its own sets first, so that a
+// transaction in flight is not mistaken for errant. It returns nil if the source cannot answer.
 func (i *Instance) compare(source string) *Instance {
 	o := i.ask(source)
-	if o == nil || !o.disk.marker.Initialized || o.disk.marker.ClusterUID != i.disk.marker.ClusterUID || !o.knowsItsSets() {
+	if o == nil || !o.disk.marker.Initialized || o.disk.marker.ClusterUID != i.disk.marker.ClusterUID || !o.hasGTIDSets() {
 		return nil
 	}
-	before := i.verdict
-	i.verdict.asked = true
+	before := i.errantCheck
+	i.errantCheck.asked = true
 	if o.disk.held.holds(i.disk.held) {
-		i.verdict.theirs, i.verdict.mine = nil, nil
+		i.errantCheck.theirs, i.errantCheck.mine = nil, nil
 	} else {
-		i.verdict.theirs, i.verdict.mine = slices.Clone(o.disk.held), slices.Clone(i.disk.held)
+		i.errantCheck.theirs, i.errantCheck.mine = slices.Clone(o.disk.held), slices.Clone(i.disk.held)
 		if !i.endsInErrant() {
-			i.verdict.cannotRewind = "transactions that the source has follow them"
+			i.errantCheck.cannotRewind = "transactions that the source has follow them"
 		}
 	}
-	if !before.asked || !slices.Equal(before.mine, i.verdict.mine) || !slices.Equal(before.theirs, i.verdict.theirs) {
+	if !before.asked || !slices.Equal(before.mine, i.errantCheck.mine) || !slices.Equal(before.theirs, i.errantCheck.theirs) {
 		i.changed()
 	}
 	return o
 }
 
-// endsInErrant tells that what the source lacks is the end of the log.
+// endsInErrant reports whether the errant transactions are at the end of the log.
 func (i *Instance) endsInErrant() bool {
-	v, ended := i.verdict, false
+	v, ended := i.errantCheck, false
 	for _, t := range i.disk.log {
 		tx := i.w.written[t]
 		lacks := tx.number > v.theirs.of(tx.source)
@@ -57,12 +57,12 @@ func (i *Instance) endsInErrant() bool {
 	return true
 }
 
-// knowsItsSets tells whether the instance can say what it holds: a server that answers, or a scan of its logs.
-func (i *Instance) knowsItsSets() bool {
+// hasGTIDSets reports whether the instance knows its GTID sets, from a responding server or an offline scan.
+func (i *Instance) hasGTIDSets() bool {
 	if i.server != nil {
 		return i.server.up && !i.server.frozen
 	}
-	return i.scanned && !i.cutting
+	return i.scanned && !i.rewinding
 }
 
 // fenceStep keeps mysqld stopped.
@@ -78,7 +78,7 @@ func (i *Instance) fenceStep() time.Duration {
 	if !i.scanned {
 		return i.scan()
 	}
-	i.settle()
+	i.markApplied()
 	return 0
 }
 
@@ -91,14 +91,15 @@ func (i *Instance) scan() time.Duration {
 		if i.server == nil && !i.scanned {
 			i.scanned = true
 			i.changed()
-			i.poke(i.w.soon())
+			i.schedulePass(i.w.soon())
 		}
 	})
 	return 0
 }
 
-// startStep starts mysqld when it may. A replica starts at once, where a real one reads its logs first (instance.mayStart): it
-// follows only whom it is told to. A former primary is scanned first, and starts when somebody who knows says what is to become of its tail.
+// startStep starts mysqld when that is safe. A replica starts at once, whereas a real one scans its logs first; it
+// replicates only when ordered to. A former primary is scanned first, and starts only when it is known what to do with
+// its binlog tail.
 func (i *Instance) startStep() time.Duration {
 	m := &i.disk.marker
 	switch {
@@ -106,64 +107,65 @@ func (i *Instance) startStep() time.Duration {
 		return i.notBefore - i.w.now
 	case i.hang.OfDisk():
 		return poll
-	case m.Role != planner.RolePrimary && !i.disk.led:
+	case m.Role != planner.RolePrimary && !i.disk.wasPrimary:
 		i.start()
 	case !i.scanned:
 		return i.scan()
 	case m.Role == planner.RolePrimary:
 		return i.resume(m)
 	case m.Source == "":
-		i.settle()
+		i.markApplied()
 	default:
-		return i.startBehind(m)
+		return i.startAsReplica(m)
 	}
 	return 0
 }
 
-// resume starts a primary that an operator, or every other member when no operator is heard, says still is one.
+// resume starts a primary once its role is confirmed by an operator or, if none is reachable, by all other members.
 func (i *Instance) resume(m *planner.Marker) time.Duration {
-	if !i.confirmed && (i.w.heard(i) || !i.peersConfirm(m)) {
+	if !i.confirmed && (i.w.reachedByOperator(i) || !i.peersConfirm(m)) {
 		return poll
 	}
 	i.start()
 	return 0
 }
 
-// startBehind starts a former primary whose source has all that is here.
-func (i *Instance) startBehind(m *planner.Marker) time.Duration {
-	if i.compare(m.Source) == nil || i.verdict.errant() {
+// startAsReplica starts a former primary once its source has all its transactions.
+func (i *Instance) startAsReplica(m *planner.Marker) time.Duration {
+	if i.compare(m.Source) == nil || i.errantCheck.errant() {
 		return 2 * poll
 	}
 	i.start()
 	return 0
 }
 
-// rewind cuts transactions that nobody was told are committed off the end of the log, which takes its time: they are saved first.
+// rewind truncates unacknowledged transactions from the log. It takes time, because they are saved first.
 func (i *Instance) rewind(from planner.HA, o planner.Order) string {
-	if i.server != nil || !i.scanned || i.cutting {
-		return "mysqld runs, or something is cut already"
+	if i.server != nil || !i.scanned || i.rewinding {
+		return "mysqld is running, or a rewind is in progress"
 	}
-	i.disk.numbered(from)
-	i.cutting = true
+	i.disk.storeEpoch(from)
+	i.rewinding = true
 	kept := i.w.HA.Keeps(i.member())
 	takes := i.w.between(time.Millisecond, soon)
 	if i.w.oneIn(3) {
-		takes += i.w.between(0, aLongCut)
+		takes += i.w.between(0, slowRewind)
 	}
 	i.later(takes, func() {
-		i.cutting = false
-		i.cut(o.Discard, kept)
+		i.rewinding = false
+		i.finishRewind(o.Discard, kept)
 		i.changed()
-		i.poke(i.w.soon())
+		i.schedulePass(i.w.soon())
 	})
 	return ""
 }
 
-// aLongCut is how long a rewind may take that has much to save.
-const aLongCut = 3 * time.Second
+// slowRewind is the longest duration of a rewind with much to save.
+const slowRewind = 3 * time.Second
 
-// cut ends a rewind. The server_uuid changes with it, or its numbers would be given out again (A1).
-func (i *Instance) cut(discard gtid.Set, keptWhenOrdered bool) {
+// finishRewind truncates the log. It changes the server_uuid, or the removed GTIDs would be generated again (HA rule
+// A1).
+func (i *Instance) finishRewind(discard gtid.Set, keptWhenOrdered bool) {
 	d := i.disk
 	keep := len(d.log)
 	for keep > 0 && discard.Contains(i.w.single(d.log[keep-1])) {
@@ -172,18 +174,18 @@ func (i *Instance) cut(discard gtid.Set, keptWhenOrdered bool) {
 	discarded := i.w.set(nil, d.held).Intersect(discard)
 	switch {
 	case discarded.Count() != int64(len(d.log)-keep):
-		i.verdict.cannotRewind = "what is discarded is not the end of the binlog"
+		i.errantCheck.cannotRewind = "what is discarded is not the end of the binlog"
 	case keep < d.applied:
-		// Seen only once mysqld runs: the GTID is there again, so that nothing but a clone helps (C2).
-		i.verdict.cannotRewind = "the engine has committed what was cut"
+		// This shows only after mysqld starts: the GTID reappears, and only a clone can remove it (HA rule C2).
+		i.errantCheck.cannotRewind = "the engine has committed the truncated transactions"
 	default:
 		i.w.checkRewind(i, d.log[keep:], keptWhenOrdered)
-		d.cut(i.w, keep)
+		d.truncate(i.w, keep)
 		i.w.counts.Rewinds++
 		if !i.w.Bug.KeepsUUID {
 			d.source = i.w.newSource(d.marker.Incarnation)
 		}
-		i.verdict = verdict{}
+		i.errantCheck = errantCheck{}
 	}
 }
 

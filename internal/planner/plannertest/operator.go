@@ -9,7 +9,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// Operator is one process of the operator. Two may believe to be the leader.
+// Operator is one operator process. Two may act as the leader at once.
 type Operator struct {
 	w    *World
 	end  endpoint
@@ -17,15 +17,14 @@ type Operator struct {
 
 	up   bool
 	life int
-	// Lag is how far what it reads of the API server may be behind.
+	// Lag is how far its cache may be behind the API server.
 	Lag time.Duration
-	// Ahead is by how much its clock is ahead of the true time. It measures by it what is stored, as another operator may have
-	// stored it; how long ago it heard somebody is measured by a clock that nobody sets.
+	// Ahead is the skew of its wall clock, which it uses for stored times. Heartbeat ages use a monotonic clock.
 	Ahead time.Duration
 
-	ha      planner.HA // as its cache has it
-	version int        // the resourceVersion of that
-	seen    map[*Instance]*sight
+	ha      planner.HA // cached copy
+	version int        // resourceVersion of the cached copy
+	seen    map[*Instance]*observation
 	busy    bool
 	again   bool // something changed while it was busy
 	alarm   alarm
@@ -33,14 +32,14 @@ type Operator struct {
 	last    planner.Decision
 }
 
-// sight is what one operator knows of an instance.
-type sight struct {
-	report   planner.Report
-	known    bool
-	snapshot int64
-	pod      int
-	heard    time.Duration
-	// recreated: the operator knew the pod before this one, and has not heard this one.
+// observation is what one operator knows about an instance.
+type observation struct {
+	report     planner.Report
+	known      bool
+	snapshot   int64
+	pod        int
+	receivedAt time.Duration
+	// recreated is true if the operator knew the previous pod and has no report from this one.
 	recreated bool
 }
 
@@ -57,29 +56,29 @@ func (w *World) Operate() *Operator {
 
 func (o *Operator) where() endpoint { return o.end }
 
-// Stop ends the process between any two things it does.
+// Stop kills the process between any two of its actions.
 func (o *Operator) Stop() {
 	o.up, o.busy, o.alarm = false, false, alarm{}
 	o.life++
 	o.w.checkSoon()
-	for _, i := range o.w.everybody() {
-		i.poke(o.w.between(poll, 2*poll))
+	for _, i := range o.w.allInstances() {
+		i.schedulePass(o.w.between(poll, 2*poll))
 	}
 }
 
-// Start starts it with an empty memory.
+// Start starts the process with no state.
 func (o *Operator) Start() {
 	if o.up {
 		return
 	}
-	o.up, o.seen = true, map[*Instance]*sight{}
+	o.up, o.seen = true, map[*Instance]*observation{}
 	o.read()
 	o.wake(o.w.between(10*time.Millisecond, 500*time.Millisecond))
 }
 
 func (o *Operator) read() { o.ha, o.version = o.w.HA.Clone(), o.w.version }
 
-// watch lets the cache learn of a write, some time later.
+// watch delivers a status write to the cache after a delay.
 func (o *Operator) watch() {
 	if !o.up {
 		return
@@ -102,7 +101,7 @@ func (o *Operator) later(after time.Duration, do func()) {
 	})
 }
 
-// wake plans after a while, unless it does so sooner.
+// wake schedules a pass, unless an earlier one is scheduled.
 func (o *Operator) wake(after time.Duration) {
 	if !o.up {
 		return
@@ -116,13 +115,14 @@ func (o *Operator) wake(after time.Duration) {
 	})
 }
 
-// hears tells whether the instance's stream arrives.
-func (o *Operator) hears(i *Instance) bool {
+// reaches reports whether the operator receives the instance's stream.
+func (o *Operator) reaches(i *Instance) bool {
 	return o.up && i.up && !i.frozen && o.w.net.reaches(i.end, o.end)
 }
 
-// heard tells whether any operator talks to the instance. A world that has none is played by one from outside.
-func (w *World) heard(i *Instance) bool {
+// reachedByOperator reports whether any operator is connected to the instance. A world without operators is driven by
+// an external one.
+func (w *World) reachedByOperator(i *Instance) bool {
 	if len(w.Operators) == 0 {
 		return true
 	}
@@ -134,27 +134,27 @@ func (w *World) heard(i *Instance) bool {
 	return false
 }
 
-// tell sends a snapshot; the operator takes in none that is older than what it has.
-func (o *Operator) tell(i *Instance) {
-	if !o.hears(i) {
+// sendSnapshot sends a snapshot. The operator ignores one that is older than its current one.
+func (o *Operator) sendSnapshot(i *Instance) {
+	if !o.reaches(i) {
 		return
 	}
-	s := o.look(i)
+	s := o.snapshotOf(i)
 	o.later(o.w.latency(i.end, o.end), func() {
-		if o.take(i, s) {
+		if o.acceptSnapshot(i, s) {
 			o.wake(o.w.soon())
 		}
 	})
 }
 
-// look is the instance's present word.
-func (o *Operator) look(i *Instance) sight {
+// snapshotOf returns the instance's current state.
+func (o *Operator) snapshotOf(i *Instance) observation {
 	i.snapshot++
-	return sight{report: i.Report(), known: true, snapshot: i.snapshot, pod: i.pods, heard: o.w.now}
+	return observation{report: i.Report(), known: true, snapshot: i.snapshot, pod: i.pods, receivedAt: o.w.now}
 }
 
-func (o *Operator) take(i *Instance, s sight) bool {
-	have := o.sight(i)
+func (o *Operator) acceptSnapshot(i *Instance, s observation) bool {
+	have := o.observationOf(i)
 	if s.pod != have.pod || s.snapshot <= have.snapshot {
 		return false
 	}
@@ -162,35 +162,35 @@ func (o *Operator) take(i *Instance, s sight) bool {
 	return true
 }
 
-// sight returns what is known of the pod that exists now.
-func (o *Operator) sight(i *Instance) *sight {
+// observationOf returns what is known about the current pod.
+func (o *Operator) observationOf(i *Instance) *observation {
 	s := o.seen[i]
 	if s == nil || s.pod != i.pods {
-		s = &sight{pod: i.pods, heard: o.w.now, recreated: s != nil}
+		s = &observation{pod: i.pods, receivedAt: o.w.now, recreated: s != nil}
 		o.seen[i] = s
 	}
 	return s
 }
 
-// refresh is a heartbeat. They are not events of their own: it is enough that whoever looks has heard one not long ago.
-func (o *Operator) refresh(i *Instance) { o.take(i, o.look(i)) }
+// refresh models a heartbeat. Heartbeats are not separate events; it is enough that each pass sees a recent one.
+func (o *Operator) refresh(i *Instance) { o.acceptSnapshot(i, o.snapshotOf(i)) }
 
-// silent lets the operator notice that heartbeats do not come any more.
-func (o *Operator) silent() {
+// scheduleSilenceCheck wakes the operator once heartbeats have been missing for the failure threshold.
+func (o *Operator) scheduleSilenceCheck() {
 	o.wake(planner.FailureThreshold + o.w.between(time.Millisecond, time.Second))
 }
 
-// View is what an operator that hears everything at once would know.
+// View returns the view of an operator that has a current report from every running instance.
 func (w *World) View() planner.View {
-	return w.view(w.HA, func(i *Instance) sight {
+	return w.view(w.HA, func(i *Instance) observation {
 		if !i.up || i.frozen {
-			return sight{heard: w.now - time.Minute}
+			return observation{receivedAt: w.now - time.Minute}
 		}
-		return sight{report: i.Report(), known: true, heard: w.now}
+		return observation{report: i.Report(), known: true, receivedAt: w.now}
 	})
 }
 
-func (w *World) view(ha planner.HA, see func(*Instance) sight) planner.View {
+func (w *World) view(ha planner.HA, see func(*Instance) observation) planner.View {
 	v := planner.View{
 		Now: w.Now(), Spec: w.Spec, HA: ha.Clone(), Request: w.Request,
 		Instances: make([]planner.Instance, 0, len(w.Instances)),
@@ -202,7 +202,7 @@ func (w *World) view(ha planner.HA, see func(*Instance) sight) planner.View {
 		s := see(i)
 		p := planner.Instance{
 			Name: i.Name, Ordinal: i.Ordinal, PVC: i.pvc, Pod: i.pod, Deleting: i.deleting, Unbound: i.Unbound,
-			Obstacle: i.Obstacle, Leaving: i.Leaving, FenceWanted: i.FenceWanted, Gone: !i.pod && !i.up, Silence: w.now - s.heard,
+			StartupFailure: i.StartupFailure, Leaving: i.Leaving, FenceWanted: i.FenceWanted, Gone: !i.pod && !i.up, Silence: w.now - s.receivedAt,
 			Recreated: s.recreated && i.pod,
 		}
 		if s.known && i.pod {
@@ -213,22 +213,22 @@ func (w *World) view(ha planner.HA, see func(*Instance) sight) planner.View {
 	return v
 }
 
-// see returns what the operator knows of an instance; a heartbeat is never older than a second.
-func (o *Operator) see(i *Instance) sight {
-	s := o.sight(i)
+// observe returns what the operator knows about an instance. On a healthy link, that is at most a second old.
+func (o *Operator) observe(i *Instance) observation {
+	s := o.observationOf(i)
 	switch {
-	case !o.hears(i):
+	case !o.reaches(i):
 	case o.w.net.slow[i.end]&(1<<o.end) != 0:
-		s.heard = max(s.heard, o.w.now-planner.FailureThreshold)
-	case o.w.now-s.heard >= time.Second || o.w.oneIn(2):
+		s.receivedAt = max(s.receivedAt, o.w.now-planner.FailureThreshold)
+	case o.w.now-s.receivedAt >= time.Second || o.w.oneIn(2):
 		o.refresh(i)
 	}
 	return *s
 }
 
-// pass decides, and carries the decision out: the write, or the orders.
+// pass plans and carries out the decision: the status write or the orders.
 func (o *Operator) pass() {
-	v := o.w.view(o.ha, o.see)
+	v := o.w.view(o.ha, o.observe)
 	v.Now = v.Now.Add(o.Ahead)
 	v = o.w.Bug.view(v)
 	d := o.w.Bug.decision(v, planner.Plan(v))
@@ -254,7 +254,7 @@ func (o *Operator) pass() {
 	o.send(v.HA, d.Orders)
 }
 
-// persist stores the state decided on. After a conflict the operator looks again.
+// persist stores the new state. After a conflict, the operator plans again.
 func (o *Operator) persist(next planner.HA) {
 	version := o.version
 	o.later(o.w.between(2*time.Millisecond, 20*time.Millisecond), func() {
@@ -269,7 +269,7 @@ func (o *Operator) persist(next planner.HA) {
 // send sends orders one after the other, so that the process may end between any two.
 func (o *Operator) send(from planner.HA, orders []planner.Order) {
 	if len(orders) == 0 {
-		o.later(o.w.between(5*time.Millisecond, 15*time.Millisecond), o.done) // the answers
+		o.later(o.w.between(5*time.Millisecond, 15*time.Millisecond), o.done) // wait for the replies
 		return
 	}
 	i := o.w.find(orders[0].Instance)
@@ -291,7 +291,7 @@ func (o *Operator) transmit(i *Instance, from planner.HA, order planner.Order) {
 	o.w.after(o.w.latency(o.end, i.end), func() { o.arrive(i, from, order) })
 }
 
-// arrive hands an order over. Whoever sent it may be gone by then.
+// arrive delivers an order. Its sender may have stopped by then.
 func (o *Operator) arrive(i *Instance, from planner.HA, order planner.Order) {
 	i.awake(func() {
 		if refused := o.w.Deliver(from, order); refused != "" {

@@ -8,7 +8,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// createPod is what the StatefulSet controller and the kubelet do; a claim that is missing is made too.
+// createPod models the StatefulSet controller and the kubelet. It also creates a missing PVC.
 func (i *Instance) createPod() {
 	i.pod, i.pvc, i.deleting = true, true, false
 	i.pods++
@@ -18,33 +18,33 @@ func (i *Instance) createPod() {
 }
 
 func (i *Instance) startManager() {
-	if i.up || i.dark || !i.pod {
+	if i.up || i.poweredOff || !i.pod {
 		return
 	}
 	if i.deleting {
-		i.ended() // the kubelet is back, and carries out what it was asked to
+		i.ended() // the kubelet is back and completes the deletion
 		return
 	}
 	i.life++
-	i.up, i.telling, i.alarm, i.stopping = true, false, alarm{}, 0
-	i.confirmed, i.scanned, i.cutting, i.effect, i.notBefore = false, false, false, -1, 0
-	i.downSince, i.verdict, i.fenced = i.w.now, verdict{}, false
+	i.up, i.reportPending, i.alarm, i.stopping = true, false, alarm{}, 0
+	i.confirmed, i.scanned, i.rewinding, i.effect, i.notBefore = false, false, false, -1, 0
+	i.downSince, i.errantCheck, i.fenced = i.w.now, errantCheck{}, false
 	i.changed()
-	i.poke(i.w.soon())
+	i.schedulePass(i.w.soon())
 	i.w.checkSoon()
 }
 
-// endManager is the end of all processes of the pod, without a word.
+// endManager kills all processes of the pod.
 func (i *Instance) endManager() {
-	i.w.quieten(func() {
+	i.w.disrupt(func() {
 		i.endServer()
-		i.abandon()
+		i.abortJob()
 		i.life++
 		i.up, i.frozen, i.parked, i.hang = false, false, nil, planner.HangNone
 	})
 }
 
-// Kill ends mysqld as kill -9 does. The manager starts it again by its rules.
+// Kill sends SIGKILL to mysqld. The manager restarts it when that is safe.
 func (i *Instance) Kill() {
 	if i.server == nil {
 		return
@@ -53,10 +53,10 @@ func (i *Instance) Kill() {
 	i.endServer()
 	i.notBefore = i.w.now + i.w.between(100*time.Millisecond, time.Second)
 	i.changed()
-	i.poke(i.w.soon())
+	i.schedulePass(i.w.soon())
 }
 
-// Crash ends the container; the kubelet starts it again.
+// Crash kills the container; the kubelet restarts it.
 func (i *Instance) Crash() {
 	if !i.up {
 		return
@@ -65,56 +65,56 @@ func (i *Instance) Crash() {
 	i.w.after(i.w.between(500*time.Millisecond, 3*time.Second), i.startManager)
 }
 
-// PowerOff resets the node: all that was not synced is gone. The node stays dark until PowerOn.
+// PowerOff resets the node, which loses unsynced data. The node stays off until PowerOn.
 func (i *Instance) PowerOff() {
-	if i.dark {
+	if i.poweredOff {
 		return
 	}
-	i.dark = true // first, so that no socket is closed
+	i.poweredOff = true // first, so that no socket is closed
 	i.endManager()
 	i.boot++
-	i.disk.lose(i.w)
+	i.disk.loseUnsynced(i.w)
 }
 
 // PowerOn starts the node again.
 func (i *Instance) PowerOn() {
-	if !i.dark {
+	if !i.poweredOff {
 		return
 	}
-	i.dark = false
+	i.poweredOff = false
 	i.w.after(i.w.between(100*time.Millisecond, 2*time.Second), i.startManager)
 }
 
-// Unschedule removes the pod; the next one waits for a node, for a reason that Kubernetes tells, until Schedule.
+// Unschedule removes the pod. Its replacement is pending for the given reason until Schedule.
 func (i *Instance) Unschedule(why string) {
 	i.RemovePod()
-	i.pod, i.Obstacle = true, why
+	i.pod, i.StartupFailure = true, why
 	i.pods++
 	i.w.objectsChanged()
 }
 
-// Schedule finds a node for a pod that waits for one.
+// Schedule starts a pending pod.
 func (i *Instance) Schedule() {
-	if i.Obstacle != "" {
-		i.Obstacle = ""
+	if i.StartupFailure != "" {
+		i.StartupFailure = ""
 		i.startManager()
 		i.w.objectsChanged()
 	}
 }
 
-// lose takes a random end of the relay log that was not synced, or all of it where chance has no place: a replica
-// acknowledges after write, not after fsync. The binlog of a primary is synced before anybody hears of a transaction.
-func (d *disk) lose(w *World) {
-	if low := max(d.applied, d.synced); !d.led && low < len(d.log) {
-		d.torn = true
-		if !w.steady {
+// loseUnsynced drops a random part of the unsynced relay log, or all of it with fixed times. A replica acknowledges
+// after write, not after fsync. A primary syncs its binlog before it sends a transaction.
+func (d *disk) loseUnsynced(w *World) {
+	if low := max(d.applied, d.synced); !d.wasPrimary && low < len(d.log) {
+		d.lostTransactions = true
+		if !w.fixedTimes {
 			low += w.rng.IntN(len(d.log) - low)
 		}
-		d.cut(w, low)
+		d.truncate(w, low)
 	}
 }
 
-// Delete asks the pod to end, as kubectl delete or an eviction does. Another one comes when it has ended.
+// Delete terminates the pod gracefully, like kubectl delete or an eviction. It is then recreated.
 func (i *Instance) Delete() {
 	if !i.pod || i.deleting {
 		return
@@ -122,16 +122,16 @@ func (i *Instance) Delete() {
 	i.deleting = true
 	i.w.objectsChanged()
 	if !i.up {
-		return // its node is off: the kubelet cannot end it, and so Kubernetes keeps it
+		return // its node is off, so the pod stays terminating
 	}
 	i.later(i.w.soon(), func() {
 		i.stopping = i.w.now
 		i.changed()
-		i.poke(i.w.soon())
+		i.schedulePass(i.w.soon())
 	})
 }
 
-// ended is the end of a pod that was deleted; its volume stays.
+// ended completes the deletion of a pod. Its volume stays.
 func (i *Instance) ended() {
 	i.endManager()
 	i.RemovePod()
@@ -142,11 +142,11 @@ func (i *Instance) ended() {
 	})
 }
 
-// Unplug is the loss of a volume on the network: the pod ends, and the next one finds it without what was not synced, as after a reset of the node.
+// Unplug disconnects a network volume. The pod is removed, and unsynced data is lost as after a node reset.
 func (i *Instance) Unplug() {
 	i.RemovePod()
 	if !i.disk.clean {
-		i.disk.lose(i.w)
+		i.disk.loseUnsynced(i.w)
 	}
 }
 
@@ -166,7 +166,8 @@ func (i *Instance) CreatePod() {
 	}
 }
 
-// Wipe loses pod and volume; Kubernetes makes both anew after a while. It returns the volume, which may come back.
+// Wipe removes the pod and its volume; Kubernetes recreates both after a while. It returns the volume, which can be
+// mounted again.
 func (i *Instance) Wipe(absent time.Duration) (lost *Volume) {
 	i.RemovePod()
 	lost = &Volume{i.disk}
@@ -177,16 +178,16 @@ func (i *Instance) Wipe(absent time.Duration) (lost *Volume) {
 	return lost
 }
 
-// Volume is one that was taken out of an instance.
+// Volume is a detached volume.
 type Volume struct{ disk *disk }
 
-// Mount puts another volume into the place of the present one: one that was lost came back, or a copy was restored.
+// Mount replaces the instance's volume with a recovered volume or a restored copy.
 func (i *Instance) Mount(v *Volume) (lost *Volume) {
 	i.RemovePod()
 	lost = &Volume{i.disk}
 	i.w.checkSoon()
 	if v.disk.marker.Incarnation == i.disk.marker.Incarnation && !v.disk.held.holds(i.disk.held) {
-		v.disk.torn = true // there were two copies of one volume, and this one is older
+		v.disk.lostTransactions = true // an older copy of the same volume
 	}
 	i.disk, i.pvc = v.disk, true
 	i.w.checkSoon()
@@ -194,14 +195,14 @@ func (i *Instance) Mount(v *Volume) (lost *Volume) {
 	return lost
 }
 
-// Estrange makes the volume one of another cluster.
-func (i *Instance) Estrange() {
+// SetForeignClusterUID makes the volume belong to another cluster.
+func (i *Instance) SetForeignClusterUID() {
 	i.disk.marker.ClusterUID = "another-cluster"
 	i.changed()
 }
 
-// Replace makes Kubernetes forget the pod and its volume although both live on: the node is cut off from it, and somebody
-// deleted them by force. A new pod of the same name gets an empty volume.
+// Replace force-deletes the pod and its PVC on a partitioned node, where both keep running. A new pod with the same
+// name gets an empty volume.
 func (i *Instance) Replace() {
 	w := i.w
 	for _, o := range w.Operators {
@@ -214,30 +215,30 @@ func (i *Instance) Replace() {
 	w.checkSoon()
 }
 
-// Backup returns a copy of the volume as it is now. Where it is restored later, something is missing.
+// Backup returns a copy of the volume, marked as having lost transactions.
 func (i *Instance) Backup() *Volume {
 	copied := *i.disk
-	copied.torn = true
+	copied.lostTransactions = true
 	copied.history = i.disk.snapshot()
 	return &Volume{&copied}
 }
 
-// stopTimeout is how long a pod that is to end waits for others to do without it.
+// stopTimeout is how long a terminating pod waits until the cluster no longer depends on it.
 const stopTimeout = 10 * time.Second
 
-// stopStep ends the pod. It says so first, and waits a while: a replica until nobody waits for its acknowledgement, a
-// primary until it is relieved.
+// stopStep terminates the pod. It reports the stop first and waits: a replica until no commit needs its
+// acknowledgement, a primary until the switchover.
 func (i *Instance) stopStep() time.Duration {
 	m, s := &i.disk.marker, i.server
 	if s != nil && s.up && !s.frozen && i.w.now-i.stopping < stopTimeout && (m.Acking || m.Role == planner.RolePrimary) {
-		again := s.leadOrFollow(m)
+		again := s.roleStep(m)
 		if again == 0 {
 			again = poll
 		}
 		return min(again, poll)
 	}
 	if s != nil && s.up && !s.frozen && !s.commitWaits() {
-		// Nothing waits, so that a clean stop commits nothing that nobody acknowledged (B6).
+		// No commit is waiting, so a clean stop commits nothing unacknowledged (HA rule B6).
 		i.disk.clean = true
 		i.disk.synced = len(i.disk.log)
 	}

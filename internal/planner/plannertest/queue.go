@@ -4,24 +4,24 @@ package plannertest
 
 import "time"
 
-// event is something that happens at a time.
+// event is an action at a virtual time.
 type event struct {
 	at  time.Duration
 	seq int64
 	do  func()
 }
 
-// queue is a heap of what is to happen. Events of the same time happen in the order in which they were planned, so that
-// a run depends on nothing but its seed.
+// queue is a heap of events. Simultaneous events run in the order in which they were scheduled, so that a run depends
+// only on its seed.
 type queue struct {
 	events []event
 	seq    int64
 }
 
-// alarm rings once for all who set it, at the earliest time that was asked for.
+// alarm coalesces timers: it fires once, at the earliest requested time.
 type alarm struct{ at time.Duration }
 
-// set plans it with the function by which its owner plans things.
+// set schedules the alarm with its owner's scheduling function.
 func (a *alarm) set(now, after time.Duration, later func(time.Duration, func()), ring func()) {
 	at := now + after
 	if a.at > now && a.at <= at {

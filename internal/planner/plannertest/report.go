@@ -10,7 +10,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// state is what the manager says of itself.
+// state returns the state that the manager reports.
 func (i *Instance) state() planner.State {
 	m, s := &i.disk.marker, i.server
 	switch {
@@ -24,17 +24,17 @@ func (i *Instance) state() planner.State {
 		return planner.StateRunning
 	case s != nil:
 		return planner.StateStarting
-	case m.Role == planner.RolePrimary || i.disk.led:
+	case m.Role == planner.RolePrimary || i.disk.wasPrimary:
 		return planner.StateOffline
 	}
 	return planner.StateDown
 }
 
-// Report is what the instance says now. All of it is read at one instant.
+// Report returns an atomic snapshot of the instance.
 func (i *Instance) Report() planner.Report {
 	r := planner.Report{
-		State: i.state(), Intact: i.intact(), StopRequested: i.stopping > 0, Lending: i.lending > 0,
-		DownFor: i.since(i.downSince), Hang: i.hanging(), CannotRewind: i.verdict.cannotRewind,
+		State: i.state(), Intact: i.intact(), StopRequested: i.stopping > 0, Donating: i.recipients > 0,
+		DownFor: i.since(i.downSince), Hang: i.hanging(), CannotRewind: i.errantCheck.cannotRewind,
 	}
 	m := i.disk.marker
 	if m.ClusterUID == "" {
@@ -47,11 +47,11 @@ func (i *Instance) Report() planner.Report {
 	if i.effect == i.disk.orders {
 		r.AppliedEpoch, r.AppliedRevision = m.Epoch, m.Revision
 	}
-	if i.knowsItsSets() {
+	if i.hasGTIDSets() {
 		r.GTID, r.Offline = planner.Of(i.sets()), i.server == nil
 	}
-	if i.verdict.asked {
-		r.Errant = planner.Of(i.w.set(i.verdict.theirs, i.verdict.mine))
+	if i.errantCheck.asked {
+		r.Errant = planner.Of(i.w.set(i.errantCheck.theirs, i.errantCheck.mine))
 	}
 	if s := i.server; s != nil && s.up {
 		r.Server = planner.Of(s.report())
@@ -70,14 +70,14 @@ func (i *Instance) since(t time.Duration) time.Duration {
 func (i *Instance) hanging() planner.Hang {
 	if i.hang != planner.HangNone {
 		why := map[planner.HangKind]string{
-			planner.HangProbe: "mysqld does not answer", planner.HangDisk: "writes to the volume do not return",
-			planner.HangFull: "the volume takes no writes: no space left on device", planner.HangEngine: "a long semaphore wait",
+			planner.HangProbe: "mysqld does not respond", planner.HangDisk: "writes to the volume do not return",
+			planner.HangFull: "the volume is full: no space left on device", planner.HangEngine: "a long semaphore wait",
 		}
 		return planner.Hang{Kind: i.hang, For: i.w.now - i.hangSince, Why: why[i.hang]}
 	}
-	// Not while somebody is left out: then commits go on as soon as they wait for fewer (ADR 0020).
+	// Not during a shrink: commits continue as soon as the count is lowered (ADR 0020).
 	if s := i.server; s != nil && s.up && s.loginsBlocked() && s.ackers() < s.count && s.count < len(s.admitted) {
-		return planner.Hang{Kind: planner.HangCommit, For: s.oldestWait(), Why: "a statement about accounts waits, and nobody can log in"}
+		return planner.Hang{Kind: planner.HangCommit, For: s.oldestWait(), Why: "a waiting account-management statement blocks all logins"}
 	}
 	return planner.Hang{}
 }
@@ -89,7 +89,7 @@ func (i *Instance) sets() planner.GTIDs {
 	switch {
 	case s == nil:
 		out.Executed = i.w.set(nil, d.held)
-	case s.leads:
+	case s.isPrimary:
 		out.Executed, out.Owned = i.w.set(nil, d.executed), i.w.set(d.executed, d.held)
 	default:
 		out.Executed, out.Received = i.w.set(nil, d.executed), i.w.set(d.executed, d.held)
@@ -103,11 +103,11 @@ func (s *server) report() planner.Server {
 		StartID: strconv.Itoa(s.id), UpFor: s.i.since(s.since), ServerUUID: s.w.sources[d.source],
 		SourceEnabled: s.count > 0, WaitFor: s.count, Open: s.open, OldestWait: s.oldestWait(),
 		ReplicaEnabled: m.Role == planner.RoleReplica && m.Acking, NeedsClone: s.needsClone,
-		ApplierRunning: !s.leads && d.applierError == "" && s.i.lending == 0, ApplierError: d.applierError,
+		ApplierRunning: !s.isPrimary && d.applierError == "" && s.i.recipients == 0, ApplierError: d.applierError,
 		Closed: !s.open && !s.commitWaits(),
 	}
 	switch {
-	case s.leads:
+	case s.isPrimary:
 		out.WaitSessions = len(d.log) - d.applied
 	case !s.waits():
 		out.Lag = planner.Of(time.Duration(0))
@@ -115,7 +115,7 @@ func (s *server) report() planner.Server {
 		out.Lag = planner.Of((s.w.now - s.w.written[d.log[d.applied]].at).Truncate(time.Second))
 	}
 	if s.barrier != nil && s.i.effect == s.i.disk.orders {
-		out.Barrier, out.Hearsay = s.w.set(nil, s.barrier), s.hearsay(m)
+		out.Barrier, out.PeerStatus = s.w.set(nil, s.barrier), s.peerStatus(m)
 	}
 	if c := s.conn; c != nil {
 		out.ReceiverConnected, out.ReplicaStatus = true, c.acking
@@ -124,9 +124,9 @@ func (s *server) report() planner.Server {
 	}
 	for _, c := range s.sessions {
 		if c.acking {
-			out.Followers = append(out.Followers, c.member.Name)
+			out.ConnectedReplicas = append(out.ConnectedReplicas, c.member.Name)
 		}
 	}
-	slices.Sort(out.Followers)
+	slices.Sort(out.ConnectedReplicas)
 	return out
 }

@@ -21,7 +21,7 @@ func replacedPrimary(t *testing.T, seed uint64, spec planner.Spec) (*World, *Ins
 	w.Commit()
 	w.Run(time.Second)
 	old := w.Get("c-0")
-	hit{w: w, a: old}.others(w.Cut)
+	faultContext{w: w, a: old}.others(w.Cut)
 	w.Commit()
 	if !w.Until(time.Minute, func() bool { return w.HA.Primary != old.Name && w.HA.Opened }) {
 		t.Fatalf("seed %d: no failover: %v", seed, w.Err())
@@ -36,15 +36,15 @@ func TestRewindDuringAdoptionLosesNoAcknowledgedWrite(t *testing.T) {
 	overlaps := 0
 	for seed := range uint64(40) {
 		w, old := replacedPrimary(t, seed, planner.Spec{Replicas: 3, MinInSync: 2})
-		if !w.Until(time.Minute, func() bool { return old.cutting }) {
+		if !w.Until(time.Minute, func() bool { return old.rewinding }) {
 			t.Fatalf("seed %d: no rewind: %v", seed, w.Err())
 		}
 		w.Store(planner.HA{})
-		w.Until(time.Minute, func() bool { return !old.cutting })
+		w.Until(time.Minute, func() bool { return !old.rewinding })
 		if w.HA.Keeps(old.member()) {
 			overlaps++
 		}
-		if !w.Until(settling, func() bool { return w.healthy() && old.inSync() }) {
+		if !w.Until(recoveryTimeout, func() bool { return w.healthy() && old.inSync() }) {
 			t.Fatalf("seed %d: the cluster did not recover: %v; %s", seed, w.Err(), w.why())
 		}
 		for _, i := range w.Instances {

@@ -9,40 +9,41 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-func (s *server) leadOrFollow(m *planner.Marker) time.Duration {
+func (s *server) roleStep(m *planner.Marker) time.Duration {
 	if m.Role == planner.RolePrimary {
-		return s.leadStep(m)
+		return s.primaryStep(m)
 	}
-	return s.followStep(m)
+	return s.replicaStep(m)
 }
 
-// leadStep goes one step towards the role of a primary. Each step is one pass, so that anything can happen in between.
-func (s *server) leadStep(m *planner.Marker) time.Duration {
+// primaryStep takes one step towards the primary role. Each step is a separate pass, so that faults can occur in
+// between.
+func (s *server) primaryStep(m *planner.Marker) time.Duration {
 	d := s.i.disk
 	switch {
 	case s.conn != nil:
 		s.stopReceiver()
-	case !s.leads && s.waits():
+	case !s.isPrimary && s.waits():
 		s.apply()
 		return poll / 5
-	case !s.leads:
-		s.leads, d.led = true, true
+	case !s.isPrimary:
+		s.isPrimary, d.wasPrimary = true, true
 	case !m.Open && s.open:
-		s.open, s.opened = false, s.opened && m.Drain // only who was drained may open again without asking the others
+		s.open, s.opened = false, s.opened && m.Drain // only a drained primary may reopen without a new check
 		s.i.changed()
 	case !m.Open && !m.Drain && s.waits():
-		// super_read_only cannot be had while a commit waits, and only the end of the process ends that (B6).
+		// A waiting commit blocks super_read_only, and only killing the process ends it (HA rule B6).
 		s.i.Kill()
 	case s.admit(m):
 	default:
-		s.i.settle()
-		return s.letIn(m)
+		s.i.markApplied()
+		return s.openIfReady(m)
 	}
 	return s.w.soon()
 }
 
-// admit brings the list and the count into effect, one at a time: a count that rises comes before the list, one that
-// falls after it. The barrier is read after both. It returns false when nothing is left to do.
+// admit applies the list and the count, one at a time: a higher count before the list, a lower count after it. The
+// barrier is read after both. It returns false when nothing is left to do.
 func (s *server) admit(m *planner.Marker) bool {
 	switch {
 	case m.WaitFor > s.count:
@@ -62,31 +63,31 @@ func (s *server) admit(m *planner.Marker) bool {
 	return true
 }
 
-// evict ends the connections of those who acknowledge and are not on the list. While a statement about accounts waits the manager has to keep everybody from connecting for
-// that (ADR 0020); here nobody can log in then anyway.
+// evict disconnects acknowledging replicas that are not on the list. While an account-management statement waits, the
+// real manager has to block new connections for this (ADR 0020); in the model, logins are blocked then anyway.
 func (s *server) evict() {
 	for _, c := range slices.Clone(s.sessions) {
 		if c.acking && !slices.Contains(s.admitted, c.member) {
 			c.endAtSource()
-			c.hungUp(c.from, c.endAtReplica)
+			c.notifyClosed(c.from, c.endAtReplica)
 		}
 	}
 }
 
-// letIn opens the primary when it may: every other member on its list is connected to this process and holds what it has
-// executed (B3). It also looks whether the primary is alone.
-func (s *server) letIn(m *planner.Marker) time.Duration {
+// openIfReady opens the primary once every other member on its list is connected to this process and holds its
+// executed set (HA rule B3). It also checks whether the primary is isolated.
+func (s *server) openIfReady(m *planner.Marker) time.Duration {
 	i := s.i
 	if i.isolated(m) {
 		s.open = false
 		i.changed()
 		return poll
 	}
-	if i.disk.doubt {
-		return poll // it does not know whether it has all
+	if i.disk.relayLogSuspect {
+		return poll // it may lack acknowledged writes
 	}
 	if !m.Open || s.open {
-		return i.nextLook()
+		return i.nextCheck()
 	}
 	if !s.opened && !s.everyMemberHolds(m) && !s.w.Bug.OpensEarly {
 		return poll / 2
@@ -94,7 +95,7 @@ func (s *server) letIn(m *planner.Marker) time.Duration {
 	s.open, s.opened = true, true
 	s.w.opened(s)
 	i.changed()
-	return i.nextLook()
+	return i.nextCheck()
 }
 
 func (s *server) everyMemberHolds(m *planner.Marker) bool {
@@ -110,12 +111,12 @@ func (s *server) everyMemberHolds(m *planner.Marker) bool {
 	return s.ackers() >= m.WaitFor
 }
 
-// hearsay asks every other member of the list what it has, when commits have waited for as long as the answers take.
-func (s *server) hearsay(m *planner.Marker) planner.Known[planner.Hearsay] {
+// peerStatus polls the other members of the list, once commits have waited for as long as the real poll takes.
+func (s *server) peerStatus(m *planner.Marker) planner.Known[planner.PeerStatus] {
 	if s.oldestWait() < 2*time.Second {
-		return planner.Known[planner.Hearsay]{}
+		return planner.Known[planner.PeerStatus]{}
 	}
-	d, h := s.i.disk, planner.Hearsay{BarrierHeld: true}
+	d, h := s.i.disk, planner.PeerStatus{BarrierHeld: true}
 	waits := s.w.written[d.log[d.applied]]
 	for _, member := range m.Members {
 		if member == s.i.member() {
@@ -130,34 +131,35 @@ func (s *server) hearsay(m *planner.Marker) planner.Known[planner.Hearsay] {
 	return planner.Of(h)
 }
 
-// isolation is how long a primary that hears no operator and misses a member goes on.
+// isolation is how long a primary stays open while it reaches no operator and misses a member.
 const isolation = 15 * time.Second
 
-// isolated tells that the primary hears no operator and has missed a member for too long. It closes then, and opens again
-// when an order or all members say that it still is the primary.
+// isolated reports whether the primary has reached no operator and missed a member for too long. It then closes, and
+// reopens when an order or all members confirm its role.
 func (i *Instance) isolated(m *planner.Marker) bool {
 	switch {
-	case i.shut && !i.confirmed && !i.peersConfirm(m):
+	case i.closedByIsolation && !i.confirmed && !i.peersConfirm(m):
 		return true
-	case i.shut || i.w.heard(i) || i.peersConfirm(m):
-		i.shut, i.alone = false, 0
-	case i.alone == 0:
-		i.alone = i.w.now
-	case i.w.now-i.alone > isolation:
-		i.shut, i.confirmed = true, false
+	case i.closedByIsolation || i.w.reachedByOperator(i) || i.peersConfirm(m):
+		i.closedByIsolation, i.isolatedSince = false, 0
+	case i.isolatedSince == 0:
+		i.isolatedSince = i.w.now
+	case i.w.now-i.isolatedSince > isolation:
+		i.closedByIsolation, i.confirmed = true, false
 		return true
 	}
 	return false
 }
 
-func (i *Instance) nextLook() time.Duration {
-	if i.alone > 0 {
+func (i *Instance) nextCheck() time.Duration {
+	if i.isolatedSince > 0 {
 		return poll * 2
 	}
 	return 0
 }
 
-// peersConfirm asks all other members of the stored list whether this instance still is the primary, and everybody else who answers whether another one is.
+// peersConfirm reports whether all other members of the stored list confirm this primary, and no reachable instance
+// has a higher epoch.
 func (i *Instance) peersConfirm(m *planner.Marker) bool {
 	deposed := slices.ContainsFunc(i.w.Instances, func(o *Instance) bool {
 		theirs := &o.disk.marker
@@ -179,7 +181,7 @@ func (i *Instance) confirmedBy(m *planner.Marker, member planner.Member) bool {
 		theirs.Incarnation == member.Incarnation && !newer
 }
 
-// ask returns another instance if it answers. A name leads to the pod that exists now.
+// ask returns another instance if it is reachable. The name resolves to the current pod.
 func (i *Instance) ask(name string) *Instance {
 	o := i.w.find(name)
 	if o == nil || !o.up || o.frozen || !i.w.net.linked(i.end, o.end) {
@@ -188,25 +190,25 @@ func (i *Instance) ask(name string) *Instance {
 	return o
 }
 
-// followStep goes one step towards the role of a replica.
-func (s *server) followStep(m *planner.Marker) time.Duration {
+// replicaStep takes one step towards the replica role.
+func (s *server) replicaStep(m *planner.Marker) time.Duration {
 	i := s.i
 	switch {
 	case s.commitWaits():
 		s.open = false
 		i.Kill()
-	case s.leads:
+	case s.isPrimary:
 		s.stepDown()
 	case s.conn != nil && s.mustWait(m):
-		return i.patience()
+		return i.retryInterval()
 	case s.conn != nil && (s.conn.to.i.Name != m.Source || s.conn.acking != m.Acking):
 		s.stopReceiver()
 	case m.Source == "":
-		i.settle()
+		i.markApplied()
 		return 0
 	case s.conn != nil:
 		i.compare(m.Source)
-		i.settle()
+		i.markApplied()
 		return 0
 	default:
 		return s.attach(m)
@@ -214,7 +216,7 @@ func (s *server) followStep(m *planner.Marker) time.Duration {
 	return s.w.soon()
 }
 
-// mustWait tells that a replica which catches up is to acknowledge and is not let in for that yet. It goes on receiving.
+// mustWait reports whether a replica was ordered to acknowledge and is not admitted yet. It keeps receiving meanwhile.
 func (s *server) mustWait(m *planner.Marker) bool {
 	c := s.conn
 	return c.to.i.Name == m.Source && m.Acking && !c.acking && c.works() && !slices.Contains(c.to.admitted, s.i.member()) && !s.w.Bug.AcksUnlisted
@@ -222,43 +224,43 @@ func (s *server) mustWait(m *planner.Marker) bool {
 
 // stepDown closes a former primary on which no commit waits.
 func (s *server) stepDown() {
-	s.open, s.opened, s.leads = false, false, false
+	s.open, s.opened, s.isPrimary = false, false, false
 	s.count, s.admitted, s.barrier, s.slots = 0, nil, nil, nil
 	for _, c := range slices.Clone(s.sessions) {
 		c.endAtSource()
-		c.hungUp(c.from, c.endAtReplica)
+		c.notifyClosed(c.from, c.endAtReplica)
 	}
 	s.w.disconnected(s)
 	s.i.changed()
 }
 
-// eagerFor is how long after an order a manager looks more often at what others must do first.
-const eagerFor = 2 * time.Second
+// fastRetryPeriod is how long after an order a manager polls its peers more often.
+const fastRetryPeriod = 2 * time.Second
 
-func (i *Instance) patience() time.Duration {
-	if i.w.now-i.ordered < eagerFor {
+func (i *Instance) retryInterval() time.Duration {
+	if i.w.now-i.ordered < fastRetryPeriod {
 		return poll / 10
 	}
 	return poll
 }
 
-// attach connects the receiver, if the source has all that is here.
+// attach connects the receiver if the instance has no errant transactions.
 func (s *server) attach(m *planner.Marker) time.Duration {
 	i := s.i
 	source := i.compare(m.Source)
 	switch {
 	case source == nil:
-		return i.patience()
-	case i.verdict.errant():
-		if i.disk.led {
-			i.Kill() // what it alone has can be cut only while mysqld does not run
+		return i.retryInterval()
+	case i.errantCheck.errant():
+		if i.disk.wasPrimary {
+			i.Kill() // a rewind requires a stopped mysqld
 		}
 		return 2 * poll
 	}
-	i.settle()
+	i.markApplied()
 	s.connect(source, m)
 	if s.conn == nil {
-		return i.patience()
+		return i.retryInterval()
 	}
 	return 0
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// Options choose what a run is about.
+// Options configure a run.
 type Options struct {
 	Bug Bug
-	// Trace keeps what happened, one line an event.
+	// Trace records one line per event.
 	Trace bool
 }
 
@@ -22,16 +22,16 @@ type Scenario struct {
 	Seed      uint64
 	Spec      planner.Spec
 	Operators int
-	// Fresh begins with empty volumes instead of a cluster that was healthy before.
+	// Fresh starts with empty volumes instead of an existing cluster.
 	Fresh   bool
-	Clients []time.Duration // how often each writes
+	Clients []time.Duration // the write interval of each client
 	Faults  []Fault
 }
 
 // Result is how a run ended.
 type Result struct {
 	Scenario Scenario
-	// Err is the invariant that was broken, or what the cluster did not become.
+	// Err is the violated invariant or the failure to recover.
 	Err    error
 	Counts Counts
 	Trace  []string
@@ -42,7 +42,7 @@ type Result struct {
 // Run draws a scenario and plays it.
 func Run(seed uint64, o Options) Result { return Play(Draw(seed), o) }
 
-// Only returns the scenario with faults of these kinds in the place of its own; none: it stays as it is.
+// Only returns the scenario with its faults replaced by the given kinds. Without kinds, it is unchanged.
 func (s Scenario) Only(kinds ...string) Scenario {
 	if len(kinds) == 0 {
 		return s
@@ -94,7 +94,7 @@ func Draw(seed uint64) Scenario {
 }
 
 func drawFault(rng *rand.Rand, n int, within time.Duration) Fault {
-	kinds, total := troubles(), 0
+	kinds, total := faultKinds(), 0
 	for _, t := range kinds {
 		total += t.weight
 	}
@@ -124,17 +124,17 @@ func Play(s Scenario, o Options) Result {
 	if o.Trace {
 		w.trace(&r.Trace)
 	}
-	if !w.Until(settling, w.healthy) {
-		w.failf("the cluster does not come up: %s", w.why())
+	if !w.Until(recoveryTimeout, w.healthy) {
+		w.failf("the cluster does not start: %s", w.why())
 	}
-	w.suffer(s)
-	w.calm()
-	r.Took = w.end()
+	w.runFaults(s)
+	w.endFaults()
+	r.Took = w.expectRecovery()
 	r.Err, r.Counts = w.broken, w.counts
 	return r
 }
 
-// begin makes the world of a scenario.
+// begin creates the world of a scenario.
 func begin(s Scenario, o Options) *World {
 	w := New(s.Seed, s.Spec.Replicas, s.Spec.MinInSync)
 	w.Spec, w.Bug = s.Spec, o.Bug
@@ -147,20 +147,20 @@ func begin(s Scenario, o Options) *World {
 	return w
 }
 
-// suffer lets clients write and faults happen until the last one has ended.
-func (w *World) suffer(s Scenario) {
+// runFaults runs the clients and the faults until the last fault has ended.
+func (w *World) runFaults(s Scenario) {
 	for n, every := range s.Clients {
 		w.Write(every, 40*n)
 	}
 	var end time.Duration
 	for _, f := range s.Faults {
-		w.strike(f)
+		w.scheduleFault(f)
 		end = max(end, f.At+f.For)
 	}
 	w.Run(end + time.Millisecond)
 }
 
-// prepare makes the state that a healthy cluster has after all of it was stopped: it saves each run the bootstrap.
+// prepare creates the state of a healthy cluster after a clean shutdown, which saves each run the bootstrap.
 func (w *World) prepare() {
 	uid := w.id("cluster")
 	ha := planner.HA{
@@ -176,7 +176,7 @@ func (w *World) prepare() {
 		m := &i.disk.marker
 		m.Epoch, m.Revision, m.Primary, m.InSync, m.MinInSync = 1, 1, ha.Primary, ha.InSync, ha.MinInSync
 		m.Role, m.Source, m.Acking = planner.RoleReplica, ha.Primary, true
-		i.poke(w.soon())
+		i.schedulePass(w.soon())
 	}
 	m := &w.Instances[0].disk.marker
 	m.Role, m.Source, m.Acking = planner.RolePrimary, "", false

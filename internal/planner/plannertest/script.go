@@ -12,20 +12,19 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// Script plays a story, and returns it together with what a person would notice:
+// Script plays a scripted scenario and returns it with its transcript:
 //
-//	# What this is about.
+//	# Description.
 //
 //	kill c-0
 //	run until healthy
 //	----
 //	 0s ElectingPrimary: c-0 is Offline [epoch 2, step Elect]
-//	 …
-//	    clients were kept out for 0.6s
+//	    …
+//	    clients were blocked for 0.6s
 //
-// A paragraph is commands, one a line; below the dashes is what followed, with the seconds since the paragraph began, as
-// teller chooses it. Everything takes the same time always, so that a story changes only when a decision does. Commands are
-// listed in commands.
+// A paragraph has one command per line; see commands. The transcript follows the dashes, with the seconds since the
+// start of the paragraph. All delays are fixed, so that a transcript changes only when a decision does.
 func Script(text string) (string, error) {
 	var s script
 	var out []string
@@ -42,16 +41,16 @@ func Script(text string) (string, error) {
 	return strings.Join(out, "\n\n") + "\n", nil
 }
 
-// script is a story under way.
+// script is a running scripted scenario.
 type script struct {
-	w      *World
-	teller *teller
-	// volumes are those that were lost or copied, by the name of their instance, and status the state that was.
+	w          *World
+	transcript *transcript
+	// volumes holds the lost or copied volumes by instance name, and status the saved HA state.
 	volumes map[string]*Volume
 	status  planner.HA
 }
 
-// play carries out the commands of a paragraph that begins on a line. A paragraph of remarks has no answer.
+// play runs the commands of a paragraph that starts at line first. A paragraph of comments has no transcript.
 func (s *script) play(first int, paragraph string) (answer string, err error) {
 	commanded := false
 	for n, line := range strings.Split(paragraph, "\n") {
@@ -64,13 +63,13 @@ func (s *script) play(first int, paragraph string) (answer string, err error) {
 			return "", fmt.Errorf("line %d: %s: %w", first+n, line, err)
 		}
 		if err := s.w.Err(); err != nil {
-			return "", fmt.Errorf("line %d: %s: %w\n%s", first+n, line, err, strings.Join(s.teller.out, "\n"))
+			return "", fmt.Errorf("line %d: %s: %w\n%s", first+n, line, err, strings.Join(s.transcript.out, "\n"))
 		}
 	}
 	if !commanded {
 		return "", nil
 	}
-	return s.w.legible("\n" + strings.Join(append([]string{"----"}, s.teller.paragraph()...), "\n")), nil
+	return s.w.abbreviateUUIDs("\n" + strings.Join(append([]string{"----"}, s.transcript.paragraph()...), "\n")), nil
 }
 
 func (s *script) command(name string, args []string) error {
@@ -78,25 +77,25 @@ func (s *script) command(name string, args []string) error {
 		return err
 	}
 	if s.w == nil && name != "cluster" {
-		return errors.New("a story begins with a cluster")
+		return errors.New("a scenario must begin with cluster")
 	}
 	return commands()[name](s, args)
 }
 
-// start is the cluster that a story begins with.
+// start describes the initial cluster of a scenario.
 type start struct {
 	n     int
 	fresh bool // with empty volumes
-	full  bool // every order is told
+	full  bool // print every order
 	spec  planner.Spec
 }
 
-// settings are what can be said of it.
+// settings returns the arguments of the cluster and change commands.
 func settings() map[string]func(*start, string) error {
 	is := func(set func(*start)) func(*start, string) error {
 		return func(c *start, value string) error {
 			if value != "" {
-				return errors.New("it is so or not, and has no value")
+				return errors.New("takes no value")
 			}
 			set(c)
 			return nil
@@ -134,33 +133,33 @@ func (s *script) cluster(args []string) error {
 		return err
 	}
 	s.w = New(0, c.n, c.spec.MinInSync)
-	s.w.Spec, s.w.steady = c.spec, true
+	s.w.Spec, s.w.fixedTimes = c.spec, true
 	s.volumes = map[string]*Volume{}
 	s.w.Operate()
-	s.teller = &teller{w: s.w, full: c.full}
+	s.transcript = &transcript{w: s.w, full: c.full}
 	if !c.fresh {
 		s.w.prepare()
-		s.w.Until(settling, s.settled)
+		s.w.Until(recoveryTimeout, s.settled)
 	}
-	s.teller.listen()
+	s.transcript.listen()
 	return nil
 }
 
-// change is another wish of the user: change min=1.
+// change edits the spec: change min=1.
 func (s *script) change(args []string) error {
 	c := start{n: s.w.Spec.Replicas, spec: s.w.Spec}
 	if err := c.apply(args); err != nil {
 		return err
 	}
 	if c.fresh || c.full {
-		return errors.New("that can be said of a new cluster only")
+		return errors.New("applies only to a new cluster")
 	}
 	s.w.Spec = c.spec
 	s.w.Grow(c.n)
 	return nil
 }
 
-// settled tells that all is well and that the operator said so.
+// settled reports whether the cluster is healthy and the operator reports it so.
 func (s *script) settled() bool {
-	return s.w.healthy() && !s.teller.shut() && s.w.Operators[0].last.Reason == planner.ReasonHealthy && len(s.w.Operators[0].last.Orders) == 0
+	return s.w.healthy() && !s.transcript.blocked() && s.w.Operators[0].last.Reason == planner.ReasonHealthy && len(s.w.Operators[0].last.Orders) == 0
 }

@@ -14,7 +14,7 @@ type server struct {
 	i      *Instance
 	w      *World
 	id     int
-	up     bool // it answers
+	up     bool // it responds
 	since  time.Duration
 	ended  bool
 	frozen bool
@@ -23,32 +23,32 @@ type server struct {
 	// epoch is that of the order that was last in effect.
 	epoch int64
 
-	// As a primary. leads tells that it has applied all that it received, and waits for acknowledgements.
-	leads    bool
-	count    int
-	admitted []planner.Member
-	barrier  counters // nil until it was read for this list and count
-	open     bool
-	opened   bool // every member held what it had, once (B3)
-	sessions []*conn
-	slots    []slot
-	looking  bool // a look at what waits is planned
-	nudged   time.Duration
+	// Primary state. isPrimary is true once it has applied its backlog and waits for acknowledgements.
+	isPrimary           bool
+	count               int
+	admitted            []planner.Member
+	barrier             counters // nil until it was read for this list and count
+	open                bool
+	opened              bool // every member has held its transactions once (HA rule B3)
+	sessions            []*conn
+	slots               []slot
+	stallCheckScheduled bool
+	lastNoOp            time.Duration
 
-	// As a replica.
+	// Replica state.
 	conn       *conn
 	lost       time.Duration // since when it has not been connected
 	needsClone bool
 	applying   bool
 }
 
-// slot is how far one incarnation has acknowledged to this process. It stays when the acker dies (A3).
+// slot is the position that one incarnation has acknowledged to this process. It outlives the replica (HA rule A3).
 type slot struct {
 	incarnation string
 	place       int
 }
 
-// later plans something that this process does, when it is not stopped.
+// later schedules an action of this process.
 func (s *server) later(after time.Duration, do func()) {
 	s.w.after(after, func() { s.awake(do) })
 }
@@ -65,17 +65,17 @@ func (s *server) awake(do func()) {
 	})
 }
 
-// start starts mysqld. After an unclean stop recovery commits all that a primary had prepared, which is why it is not
-// started before somebody has said what is to become of that.
+// start starts mysqld. Crash recovery commits everything a primary had prepared, so it must not start before the fate
+// of those transactions is decided.
 func (i *Instance) start() {
 	d := i.disk
-	if d.led && !d.clean {
+	if d.wasPrimary && !d.clean {
 		d.commit(i.w, len(d.log))
 		if !i.w.Bug.KeepsUUID {
 			d.source = i.w.newSource(d.marker.Incarnation)
 		}
 	}
-	if d.doubt = !i.intact(); !d.doubt {
+	if d.relayLogSuspect = !i.intact(); !d.relayLogSuspect {
 		d.boot = i.boot
 	}
 	takes := i.w.between(200*time.Millisecond, 2*time.Second)
@@ -90,63 +90,62 @@ func (i *Instance) start() {
 	s.later(takes, func() {
 		s.up, s.since, i.downSince = true, i.w.now, 0
 		i.changed()
-		i.poke(i.w.soon())
+		i.schedulePass(i.w.soon())
 	})
 }
 
-// intact tells whether the instance can know that nothing it acknowledged is missing (A5b).
+// intact reports whether the instance knows that it holds every write it acknowledged (HA rule A5b).
 func (i *Instance) intact() bool {
 	d := i.disk
-	return !d.doubt && (d.clean || d.boot == i.boot || d.led)
+	return !d.relayLogSuspect && (d.clean || d.boot == i.boot || d.wasPrimary)
 }
 
-// endServer ends the process, whatever it was doing. Its sockets are closed, which the others hear unless its node or
-// the network is gone too.
+// endServer kills the process. Peers see its sockets close, unless the node or the link is down too.
 func (i *Instance) endServer() {
 	s := i.server
 	if s == nil {
 		return
 	}
 	s.ended, s.up, s.open = true, false, false
-	i.server, i.effect, i.confirmed, i.scanned, i.verdict = nil, -1, false, false, verdict{}
+	i.server, i.effect, i.confirmed, i.scanned, i.errantCheck = nil, -1, false, false, errantCheck{}
 	if i.downSince == 0 {
 		i.downSince = i.w.now
 	}
-	i.lending, i.shut, i.alone = 0, false, 0
+	i.recipients, i.closedByIsolation, i.isolatedSince = 0, false, 0
 	if !i.hang.OfDisk() {
 		i.hang = planner.HangNone
 	}
 	for _, c := range s.sessions {
-		c.hungUp(c.from, c.endAtReplica)
+		c.notifyClosed(c.from, c.endAtReplica)
 	}
 	if c := s.conn; c != nil {
-		c.hungUp(c.to, c.endAtSource)
+		c.notifyClosed(c.to, c.endAtSource)
 	}
 	s.w.disconnected(s)
 }
 
-// waits tells whether something is in the log that the engine has not committed.
+// waits reports whether the log has transactions that the engine has not committed.
 func (s *server) waits() bool { return s.i.disk.applied < len(s.i.disk.log) }
 
-// commitWaits tells whether a client's commit waits, and not the applier.
-func (s *server) commitWaits() bool { return s.leads && s.waits() }
+// commitWaits reports whether a client's commit is waiting, as opposed to the applier.
+func (s *server) commitWaits() bool { return s.isPrimary && s.waits() }
 
-// write is a client's transaction: in the binlog, sent, and committed when enough have acknowledged it.
+// write adds a client's transaction to the binlog and sends it. It commits when enough replicas have acknowledged it.
 func (s *server) write(c *client, accounts bool) {
 	d := s.i.disk
 	number := d.held.of(d.source) + 1
-	d.add(s.w, s.w.wrote(transaction{source: d.source, number: number, at: s.w.now, accounts: accounts, client: c}))
+	d.add(s.w, s.w.wrote(transaction{source: d.source, number: number, at: s.w.now, aclStatement: accounts, client: c}))
 	s.release()
 	for _, session := range s.sessions {
 		session.send()
 	}
-	s.lookLater()
+	s.scheduleStallCheck()
 }
 
-// release commits what enough ackers have acknowledged, whoever they are and whether or not they still live.
+// release commits what enough replicas have acknowledged, whether or not they are members or still running.
 func (s *server) release() {
 	d := s.i.disk
-	if !s.leads || s.ended || !s.waits() {
+	if !s.isPrimary || s.ended || !s.waits() {
 		return
 	}
 	upTo := len(d.log)
@@ -167,8 +166,8 @@ func (s *server) release() {
 	}
 }
 
-// bank keeps an acknowledgement; the ones of a dead replica stay (A3).
-func (s *server) bank(incarnation string, place int) {
+// recordAck records an acknowledgement. Those of a dead replica still count (HA rule A3).
+func (s *server) recordAck(incarnation string, place int) {
 	n := slices.IndexFunc(s.slots, func(o slot) bool { return o.incarnation == incarnation })
 	if n < 0 {
 		s.slots = append(s.slots, slot{incarnation, place})
@@ -178,55 +177,55 @@ func (s *server) bank(incarnation string, place int) {
 	s.release()
 }
 
-// loginsBlocked tells that a statement about accounts waits, and nobody can log in meanwhile (B1).
+// loginsBlocked reports whether a waiting account-management statement blocks all logins (HA rule B1).
 func (s *server) loginsBlocked() bool {
 	d := s.i.disk
-	return s.leads && slices.ContainsFunc(d.log[d.applied:], func(t int32) bool { return s.w.written[t].accounts })
+	return s.isPrimary && slices.ContainsFunc(d.log[d.applied:], func(t int32) bool { return s.w.written[t].aclStatement })
 }
 
 // oldestWait is how long the oldest commit has waited.
 func (s *server) oldestWait() time.Duration {
 	d := s.i.disk
-	if !s.leads || !s.waits() {
+	if !s.isPrimary || !s.waits() {
 		return 0
 	}
 	return max(time.Millisecond, s.w.now-s.w.written[d.log[d.applied]].at)
 }
 
-// lookLater looks after commits that wait for long.
-func (s *server) lookLater() {
-	if s.looking || !s.waits() {
+// scheduleStallCheck schedules a check for stalled commits.
+func (s *server) scheduleStallCheck() {
+	if s.stallCheckScheduled || !s.waits() {
 		return
 	}
-	s.looking = true
+	s.stallCheckScheduled = true
 	first := s.i.disk.applied
 	s.later(s.w.between(300*time.Millisecond, time.Second), func() {
-		s.looking = false
+		s.stallCheckScheduled = false
 		if s.i.disk.applied == first {
-			s.i.changed() // a commit waits: the operator is told when that begins
+			s.i.changed() // report the stall to the operator
 		}
-		s.look()
-		s.lookLater()
+		s.releaseStall()
+		s.scheduleStallCheck()
 	})
 }
 
-// blockedPatience is how long nobody may be able to log in before the manager ends its mysqld.
-const blockedPatience = time.Second
+// blockedLoginTimeout is how long logins may be blocked before the manager kills mysqld.
+const blockedLoginTimeout = time.Second
 
-// look frees what would wait for ever. A replica that received a transaction before it acknowledged does not get it
-// again, and acknowledges it only together with a later one; and while a statement about accounts waits no replica can
-// come back to acknowledge it.
-func (s *server) look() {
+// releaseStall resolves two stalls that would never end. A replica that received a transaction before it started to
+// acknowledge does so only with a later one, so a no-op is written. While an account-management statement waits, no
+// replica can reconnect to acknowledge it, so mysqld is killed.
+func (s *server) releaseStall() {
 	waited := s.oldestWait()
 	switch {
 	case waited == 0:
-	case s.loginsBlocked() && s.ackers() < s.count && waited > blockedPatience:
+	case s.loginsBlocked() && s.ackers() < s.count && waited > blockedLoginTimeout:
 		s.i.Kill()
-	case s.ackers() >= s.count && waited > 200*time.Millisecond && s.w.now-s.nudged > time.Second:
-		s.nudged = s.w.now
+	case s.ackers() >= s.count && waited > 200*time.Millisecond && s.w.now-s.lastNoOp > time.Second:
+		s.lastNoOp = s.w.now
 		s.write(nil, false)
 	}
-	s.i.poke(s.w.soon())
+	s.i.schedulePass(s.w.soon())
 }
 
 // ackers counts the replicas that are connected and acknowledge.

@@ -14,19 +14,21 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner/plannertest"
 )
 
-// make simulate sets these; go test alone plays the first 200.
+// make simulate sets these flags. Plain go test plays the first 200 seeds.
 var (
 	seeds = flag.Uint64("seeds", 200, "how many scenarios TestSimulation plays")
-	seed  = flag.Uint64("seed", 0, "the first of them")
+	seed  = flag.Uint64("seed", 0, "the first seed")
 )
 
-// told is how many failing seeds are minimised and told, listed how many are named: many fail for one reason.
+// maxMinimised is how many failing seeds are minimized and traced, and maxListed how many are listed. Many seeds
+// usually fail for the same reason.
 const (
-	told   = 3
-	listed = 30
+	maxMinimised = 3
+	maxListed    = 30
 )
 
-// TestSimulation plays scenarios on all processors. Each is drawn from its seed, so that one that fails can be told again.
+// TestSimulation plays random scenarios on all processors. Each depends only on its seed, so a failure can be
+// replayed.
 func TestSimulation(t *testing.T) {
 	next, results := make(chan uint64), make(chan plannertest.Result)
 	var players sync.WaitGroup
@@ -48,16 +50,16 @@ func TestSimulation(t *testing.T) {
 	counts, failed, slowest := collect(t, results)
 	slices.SortFunc(failed, func(a, b plannertest.Result) int { return int(a.Scenario.Seed) - int(b.Scenario.Seed) })
 	for n, r := range failed {
-		if t.Errorf("seed %d: %v", r.Scenario.Seed, r.Err); n < told {
+		if t.Errorf("seed %d: %v", r.Scenario.Seed, r.Err); n < maxMinimised {
 			r = plannertest.Minimise(r, plannertest.Options{})
-			t.Errorf("with less, from seed %d:\n%s\n%v\n", r.Scenario.Seed, strings.Join(r.Trace, "\n"), r.Err)
+			t.Errorf("minimized, with seed %d:\n%s\n%v\n", r.Scenario.Seed, strings.Join(r.Trace, "\n"), r.Err)
 		}
-		if n == listed {
+		if n == maxListed {
 			break
 		}
 	}
 	t.Logf("%d of %d scenarios failed; the slowest was healthy %s after its faults; %s", len(failed), *seeds, slowest, counts)
-	// A simulator in which nothing happens finds nothing.
+	// A simulation that exercises nothing proves nothing.
 	if *seeds >= 200 && slices.Contains([]int{
 		counts.Acknowledged, counts.Failovers, counts.Switchovers, counts.Rewinds, counts.Clones, counts.Refusals, counts.RefusedOrders,
 	}, 0) {
@@ -65,7 +67,7 @@ func TestSimulation(t *testing.T) {
 	}
 }
 
-// collect adds up what happened, and says how far it is.
+// collect sums the results and logs progress.
 func collect(t *testing.T, results <-chan plannertest.Result) (counts plannertest.Counts, failed []plannertest.Result, slowest time.Duration) {
 	t.Helper()
 	began := time.Now() //nolint:forbidigo // only the progress depends on it
@@ -85,8 +87,8 @@ func collect(t *testing.T, results <-chan plannertest.Result) (counts plannertes
 	return counts, failed, slowest
 }
 
-// TestAcceptedLossMakesNoSecondPrimary lets the only member of the in-sync set fall silent, in a way that leaves it running or
-// not, and a person accept the loss of what it has.
+// TestAcceptedLossMakesNoSecondPrimary makes the only member of the in-sync set unreachable, running or not, and has
+// the user accept data loss.
 func TestAcceptedLossMakesNoSecondPrimary(t *testing.T) {
 	const alone = 8 * time.Second
 	var counts plannertest.Counts
@@ -104,7 +106,7 @@ func TestAcceptedLossMakesNoSecondPrimary(t *testing.T) {
 		}
 	}
 	if counts.Losses == 0 {
-		t.Errorf("nobody was ever promoted: %s", counts)
+		t.Errorf("no instance was promoted with data loss: %s", counts)
 	}
 	t.Log(counts)
 }

@@ -12,7 +12,7 @@ import (
 // trace keeps one line for each event.
 func (w *World) trace(lines *[]string) {
 	line := func(format string, args ...any) {
-		*lines = append(*lines, fmt.Sprintf("%8.3f ", w.now.Seconds())+w.legible(fmt.Sprintf(format, args...)))
+		*lines = append(*lines, fmt.Sprintf("%8.3f ", w.now.Seconds())+w.abbreviateUUIDs(fmt.Sprintf(format, args...)))
 	}
 	w.noted = line
 	last := map[*Operator]string{}
@@ -24,7 +24,7 @@ func (w *World) trace(lines *[]string) {
 	}
 }
 
-// Brief writes a decision on one line.
+// Brief formats a decision on one line.
 func Brief(d planner.Decision) string {
 	parts := []string{string(d.Reason), strings.Join(d.Because, "; ")}
 	if d.Persist != nil {
@@ -69,11 +69,11 @@ func briefOrder(o planner.Order) string {
 	case o.Role == planner.RolePrimary:
 		return fmt.Sprintf("%s: %s of %s, wait for %d", o.Instance, openness(o), memberNames(o.Members), o.WaitFor)
 	case o.Role == planner.RoleReplica && o.Source == "":
-		return o.Instance + ": follow nobody"
+		return o.Instance + ": stop replicating"
 	case o.Role == planner.RoleReplica && o.Acking:
-		return fmt.Sprintf("%s: follow %s and acknowledge", o.Instance, o.Source)
+		return fmt.Sprintf("%s: replicate from %s and acknowledge", o.Instance, o.Source)
 	case o.Role == planner.RoleReplica:
-		return fmt.Sprintf("%s: follow %s", o.Instance, o.Source)
+		return fmt.Sprintf("%s: replicate from %s", o.Instance, o.Source)
 	}
 	return fmt.Sprintf("%s: %s", o.Instance, o.Role)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// World is one cluster with its network, its operators and its clients. What happens in it depends on its seed only.
+// World is one cluster with its network, operators and clients. Its behavior depends only on its seed.
 type World struct {
 	Spec    planner.Spec
 	Request planner.Request
@@ -21,7 +21,7 @@ type World struct {
 	HA        planner.HA
 	Instances []*Instance
 	Operators []*Operator
-	// Bug is a mistake that was planted; none by default.
+	// Bug is the planted bug, if any.
 	Bug Bug
 
 	now   time.Duration
@@ -31,22 +31,22 @@ type World struct {
 
 	// version is the resourceVersion of what is stored.
 	version int
-	// ghosts run on although Kubernetes has replaced them: their node is cut off from it.
+	// ghosts are instances on partitioned nodes that keep running although Kubernetes has replaced them.
 	ghosts []*Instance
-	// destroyed tells that a volume with data was lost.
+	// destroyed is true if a volume with data was lost.
 	destroyed bool
 
 	clients []*client
-	// ambushes are faults that wait for a step.
-	ambushes []Fault
-	ledger   ledger
-	counts   Counts
-	broken   error
-	// steady lets everything take the same time always.
-	steady bool
-	// noted hears what happens, for traces and scripts.
+	// stepFaults are faults that wait for a step.
+	stepFaults []Fault
+	ledger     ledger
+	counts     Counts
+	broken     error
+	// fixedTimes replaces all random delays with fixed ones.
+	fixedTimes bool
+	// noted receives events, for traces and scripts.
 	noted func(format string, args ...any)
-	// decided hears what an operator decided.
+	// decided receives each decision of an operator.
 	decided func(o *Operator, d planner.Decision)
 
 	ids     int
@@ -57,7 +57,7 @@ type World struct {
 	key     []byte
 }
 
-// epochStart is the wall clock's time when a world begins.
+// epochStart is the wall-clock time at which a world starts.
 func epochStart() time.Time { return time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) }
 
 // New makes a world of n empty instances, without an operator.
@@ -97,16 +97,16 @@ func (w *World) find(name string) *Instance {
 	return w.Instances[n]
 }
 
-// Now is the wall clock's time.
+// Now returns the wall-clock time.
 func (w *World) Now() time.Time { return epochStart().Add(w.now) }
 
-// Err is the first invariant that was broken.
+// Err returns the first invariant violation.
 func (w *World) Err() error { return w.broken }
 
-// after plans something.
+// after schedules an event.
 func (w *World) after(d time.Duration, do func()) { w.queue.push(w.now+d, do) }
 
-// step lets the next thing happen, and checks the invariants.
+// step runs the next event and checks the invariants.
 func (w *World) step() {
 	e := w.queue.pop()
 	w.now = e.at
@@ -114,10 +114,11 @@ func (w *World) step() {
 	w.check()
 }
 
-// Run lets time pass.
+// Run advances the time by d.
 func (w *World) Run(d time.Duration) { w.Until(d, func() bool { return false }) }
 
-// Until lets time pass until something is so, at most for a while; it tells whether it became so.
+// Until advances the time until a condition holds, by at most the given duration. It reports whether the condition
+// holds.
 func (w *World) Until(most time.Duration, so func() bool) bool {
 	for end := w.now + most; w.broken == nil; w.step() {
 		if so() {
@@ -131,54 +132,54 @@ func (w *World) Until(most time.Duration, so func() bool) bool {
 	return false
 }
 
-// between returns a random time; everything takes its time, so that anything may overtake anything.
+// between returns a random duration. Every action is delayed, so that any event can overtake any other.
 func (w *World) between(low, high time.Duration) time.Duration {
-	if w.steady {
+	if w.fixedTimes {
 		return (low + high) / 2
 	}
 	return low + time.Duration(w.rng.Int64N(int64(high-low)+1))
 }
 
-// oneIn is true once in so many times.
-func (w *World) oneIn(n int) bool { return !w.steady && w.rng.IntN(n) == 0 }
+// oneIn returns true with probability 1/n.
+func (w *World) oneIn(n int) bool { return !w.fixedTimes && w.rng.IntN(n) == 0 }
 
 func (w *World) id(prefix string) string {
 	w.ids++
 	return prefix + strconv.Itoa(w.ids)
 }
 
-// notef tells whoever listens what happened.
+// notef reports an event to the listener.
 func (w *World) notef(format string, args ...any) {
 	if w.noted != nil {
 		w.noted(format, args...)
 	}
 }
 
-// failf records the first broken invariant; the world stops there.
+// failf records the first invariant violation, which stops the world.
 func (w *World) failf(format string, args ...any) {
 	if w.broken == nil {
 		w.broken = fmt.Errorf(format, args...)
 	}
 }
 
-// Store writes the state as somebody else than an operator would: a person, or a restored backup.
+// Store writes the status from outside the operator, as a user or a restore does.
 func (w *World) Store(ha planner.HA) {
 	w.HA = ha
 	w.ledger.authoritative = false
 	w.stored()
 }
 
-// stored tells everybody who watches the API server.
+// stored notifies the watchers of the status.
 func (w *World) stored() {
 	w.version++
 	w.ledger.dirty = true
 	for _, o := range w.Operators {
 		o.watch()
 	}
-	w.ambush()
+	w.triggerStepFaults()
 }
 
-// compareAndSwap is how an operator writes: only if nobody has written since it read.
+// compareAndSwap writes the status only if it is unchanged since the operator read it.
 func (w *World) compareAndSwap(read int, next planner.HA) bool {
 	if read != w.version {
 		return false
@@ -191,7 +192,7 @@ func (w *World) compareAndSwap(read int, next planner.HA) bool {
 	return true
 }
 
-// objectsChanged wakes the operators after a change of a pod, a claim, a node or the spec.
+// objectsChanged wakes the operators after a change to a pod, a PVC, a node or the spec.
 func (w *World) objectsChanged() {
 	for _, o := range w.Operators {
 		o.wake(w.between(time.Millisecond, 50*time.Millisecond))
