@@ -11,8 +11,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// runInstall is the init container of an instance pod: it brings this binary into the MySQL container, and keeps the
-// settings as they are now.
+// runInstall is the init container of an instance pod. It copies this binary and the current settings to the volumes
+// of the MySQL container.
 func runInstall(args []string) error {
 	flags := flag.NewFlagSet("install", flag.ContinueOnError)
 	into := flags.String("into", naming.PathBin, "directory to copy this binary to")

@@ -16,15 +16,16 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance"
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// runInstance runs one MySQL instance as PID 1 of its container. All it is told comes from the environment that the
-// pod template sets.
+// runInstance runs one MySQL instance as PID 1 of its container. It is configured by the environment variables of the
+// pod template.
 func runInstance(args []string) error {
 	flags := flag.NewFlagSet("instance", flag.ContinueOnError)
-	verbosity := flags.Int("v", 0, "verbosity of the log: 1 tells what was decided and why, 2 details for the authors")
+	verbosity := flags.Int("v", 0, "log verbosity: 1 adds decisions and their reasons, 2 adds debugging details")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -46,6 +47,11 @@ func runInstance(args []string) error {
 	return m.Run(ctx)
 }
 
+// instanceComponents constructs the components that run beside the manager's loop. Register new ones here.
+func instanceComponents() component.Set {
+	return component.Set{}
+}
+
 func instanceConfig() (instance.Config, error) {
 	for _, needed := range []string{naming.EnvNamespace, naming.EnvCluster, naming.EnvInstance, naming.EnvPodUID} {
 		if os.Getenv(needed) == "" {
@@ -54,10 +60,10 @@ func instanceConfig() (instance.Config, error) {
 	}
 	namespace, cluster, name := os.Getenv(naming.EnvNamespace), os.Getenv(naming.EnvCluster), os.Getenv(naming.EnvInstance)
 	if _, ok := naming.Ordinal(cluster, name); !ok {
-		return instance.Config{}, fmt.Errorf("%s is no instance of cluster %s", name, cluster)
+		return instance.Config{}, fmt.Errorf("%s is not an instance of cluster %s", name, cluster)
 	}
 	cfg := instance.PodConfig(namespace, cluster, name)
-	cfg.Version = version
+	cfg.Version, cfg.Components = version, instanceComponents()
 	limit := os.Getenv(naming.EnvMemoryLimit)
 	var errs [2]error
 	if limit != "" {

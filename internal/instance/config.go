@@ -12,6 +12,7 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -35,7 +36,9 @@ type Config struct {
 	Timeouts Timeouts
 	// MysqldOptions are added to mysqld's command line: a test keeps its servers small with them.
 	MysqldOptions []string
-	Log           logr.Logger
+	// Components run beside the manager's loop.
+	Components component.Set
+	Log        logr.Logger
 }
 
 // Timeouts is how long an instance waits for others before it acts by itself.

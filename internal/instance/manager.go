@@ -18,6 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/accounts"
 	"github.com/keelson-dev/mysql-operator/internal/instance/certs"
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/hosts"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
@@ -304,6 +305,9 @@ func (m *Manager) Run(ctx context.Context) error {
 		"manager", m.cfg.Version)
 	m.tasks.Go(func() { m.volume.Run(services) })
 	m.tasks.Go(func() { m.reportDiskHangs(services) })
+	m.tasks.Go(func() {
+		m.cfg.Components.Run(services, component.Host{Paths: m.cfg.Paths, Latest: m.hub.Latest, Log: m.log})
+	})
 	next := time.NewTimer(passInterval)
 	defer next.Stop()
 	quit := ctx.Done()

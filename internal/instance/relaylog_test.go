@@ -42,7 +42,7 @@ const (
 // container.
 func newStoppedManager(t *testing.T, dir string) *Manager {
 	t.Helper()
-	paths := layout.Paths{Data: dir, Run: dir, Tmp: dir, Config: dir, Internal: dir, App: dir, TLS: dir, Mysqld: "false"}
+	paths := testPaths(dir)
 	for _, file := range []string{
 		naming.KeyManagerPassword, naming.KeyClonePassword, naming.KeyCatchupPassword, naming.KeyAppUsername, naming.KeyAppPassword, naming.SettingsKey,
 	} {
@@ -84,6 +84,27 @@ func (m *Manager) storeRecord(t *testing.T, change func(*marker.Record)) {
 	}
 }
 
+// testPaths puts all files in dir. Its mysqld exits immediately.
+func testPaths(dir string) layout.Paths {
+	return layout.Paths{Data: dir, Run: dir, Tmp: dir, Config: dir, Internal: dir, App: dir, TLS: dir, Mysqld: "false"}
+}
+
+// mountCertificates issues a certificate for the instance and writes it where the kubelet would.
+func mountCertificates(t *testing.T, paths layout.Paths, ca pki.CA, name string) pki.Identity {
+	t.Helper()
+	id := pki.Identity{Namespace: "ns", Cluster: "db", Role: naming.IdentityInstance, Instance: name}
+	pair, err := ca.Issue(pki.Request{Identity: id}, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for file, pem := range map[string][]byte{naming.KeyCACert: ca.CertPEM(), naming.CertKey(name): pair.CertPEM, naming.PrivateKey(name): pair.KeyPEM} {
+		if err := os.WriteFile(filepath.Join(paths.TLS, file), pem, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return id
+}
+
 // connect lets the replica ask the source.
 func connect(t *testing.T, replica, source *Manager) {
 	t.Helper()
@@ -92,17 +113,7 @@ func connect(t *testing.T, replica, source *Manager) {
 		t.Fatal(err)
 	}
 	for name, m := range map[string]*Manager{"db-0": source, "db-1": replica} {
-		id := pki.Identity{Namespace: "ns", Cluster: "db", Role: naming.IdentityInstance, Instance: name}
-		pair, err := ca.Issue(pki.Request{Identity: id}, time.Now())
-		if err != nil {
-			t.Fatal(err)
-		}
-		for file, pem := range map[string][]byte{naming.KeyCACert: ca.CertPEM(), naming.CertKey(name): pair.CertPEM, naming.PrivateKey(name): pair.KeyPEM} {
-			if err := os.WriteFile(filepath.Join(m.cfg.Paths.TLS, file), pem, 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-		m.certs = certs.NewLoader(m.cfg.Paths, id, m.log)
+		m.certs = certs.NewLoader(m.cfg.Paths, mountCertificates(t, m.cfg.Paths, ca, name), m.log)
 		if _, err := m.certs.Load(); err != nil {
 			t.Fatal(err)
 		}
@@ -111,7 +122,7 @@ func connect(t *testing.T, replica, source *Manager) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	service := server.New("ns", "db", source.certs.ServerTLS(), server.NewHub(&wire.Snapshot{}), source)
+	service := server.New(server.Config{Namespace: "ns", Cluster: "db", TLS: source.certs.ServerTLS(), Hub: server.NewHub(&wire.Snapshot{}), Orders: source})
 	var wg sync.WaitGroup
 	wg.Go(func() { _ = service.Serve(listener) })
 	replica.peers = &peers.Client{Self: "db-1", Address: func(string) string { return listener.Addr().String() }, TLS: replica.certs.ClientTLS}

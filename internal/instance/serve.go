@@ -23,7 +23,10 @@ func (m *Manager) serve(ctx context.Context) (<-chan error, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listen for orders: %w", err)
 	}
-	s := server.New(m.cfg.Namespace, m.cfg.Cluster, m.certs.ServerTLS(), m.hub, m)
+	s := server.New(server.Config{
+		Namespace: m.cfg.Namespace, Cluster: m.cfg.Cluster, TLS: m.certs.ServerTLS(), Hub: m.hub, Orders: m,
+		Services: m.cfg.Components.Services(), Log: m.log,
+	})
 	go func() { failed <- s.Serve(rpc) }()
 	context.AfterFunc(ctx, s.Stop)
 	for _, h := range []struct {
@@ -31,7 +34,7 @@ func (m *Manager) serve(ctx context.Context) (<-chan error, error) {
 		handler http.Handler
 	}{
 		{m.cfg.ProbesAddress, server.Probes(m.hub, m)},
-		{m.cfg.MetricsAddress, server.Metrics(m.hub, m.usage)},
+		{m.cfg.MetricsAddress, server.Metrics(m.hub, m.usage, m.log, m.cfg.Components.Collectors()...)},
 	} {
 		l, err := lc.Listen(ctx, "tcp", h.address)
 		if err != nil {

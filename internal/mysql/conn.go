@@ -7,12 +7,9 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"errors"
-	"fmt"
 	"strings"
 	"sync/atomic"
 	"time"
-
-	"github.com/go-sql-driver/mysql"
 )
 
 const (
@@ -51,25 +48,11 @@ type Server struct {
 
 // Open returns a Server; it does not connect yet.
 func Open(c Config) (*Server, error) {
-	cfg := mysql.NewConfig()
-	cfg.Net, cfg.Addr = "unix", c.Socket
-	cfg.User, cfg.Passwd = c.User, c.Password
-	cfg.Timeout = loginTimeout
-	cfg.InterpolateParams = true
-	cfg.Params = session()
-	cfg.Logger = &mysql.NopLogger{} // errors are returned; the driver's own log lines would be unstructured
 	password := &atomic.Pointer[string]{}
 	password.Store(&c.Password)
-	err := cfg.Apply(mysql.BeforeConnect(func(_ context.Context, one *mysql.Config) error {
-		one.Passwd = *password.Load()
-		return nil
-	}))
+	connector, err := newConnector(c.Socket, c.User, func() (string, error) { return *password.Load(), nil })
 	if err != nil {
-		return nil, fmt.Errorf("configure connection: %w", err)
-	}
-	connector, err := mysql.NewConnector(cfg)
-	if err != nil {
-		return nil, fmt.Errorf("configure connection: %w", err)
+		return nil, err
 	}
 	db := sql.OpenDB(connector)
 	db.SetMaxOpenConns(Connections)

@@ -55,7 +55,7 @@ func (s *Server) AccountStatementSession(ctx context.Context) (session uint64, e
 	return session, classify("look for statements about accounts", err)
 }
 
-// LockAccounts is a session that keeps statements about accounts waiting.
+// LockHolder is a session that keeps statements about accounts waiting.
 type LockHolder struct {
 	Session
 	// Accounts tells that it has locked or written a grant table, which is no backup.

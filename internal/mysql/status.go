@@ -47,7 +47,7 @@ type Session struct {
 	ID   uint64
 	User string
 	Host string
-	// DumpThreads tells that the binlog is being sent to a replica.
+	// IsDumpThread tells that the binlog is being sent to a replica.
 	IsDumpThread bool
 }
 

@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"time"
 
+	"github.com/go-logr/logr"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
@@ -29,18 +30,34 @@ type Orders interface {
 	CommitEmpty(ctx context.Context, req *wire.CommitEmptyRequest) error
 }
 
-// New returns the gRPC server of one instance. tlsConfig must require and verify the certificates of callers.
-func New(namespace, cluster string, tlsConfig *tls.Config, hub *Hub, orders Orders) *grpc.Server {
-	g := guard{namespace: namespace, cluster: cluster, table: callers()}
+// Config configures the gRPC server of one instance.
+type Config struct {
+	Namespace, Cluster string
+	// TLS must require and verify client certificates.
+	TLS    *tls.Config
+	Hub    *Hub
+	Orders Orders
+	// Services are served in addition to the Instance service.
+	Services []Service
+	Log      logr.Logger
+}
+
+// New returns the gRPC server of one instance.
+func New(c Config) *grpc.Server {
+	g := guard{namespace: c.Namespace, cluster: c.Cluster, table: callers()}
 	s := grpc.NewServer(
-		grpc.Creds(credentials.NewTLS(tlsConfig)),
+		grpc.Creds(credentials.NewTLS(c.TLS)),
 		grpc.UnaryInterceptor(g.unary),
 		grpc.StreamInterceptor(g.stream),
 		// A caller that vanished with its node must not hold a lent donor for the kernel's two hours.
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 5 * time.Second, Timeout: 5 * time.Second}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second, PermitWithoutStream: true}),
 	)
-	wire.RegisterInstanceServer(s, &service{hub: hub, orders: orders})
+	wire.RegisterInstanceServer(s, &service{hub: c.Hub, orders: c.Orders})
+	for _, extra := range c.Services {
+		extra.addCallers(g.table)
+		s.RegisterService(extra.recovering(c.Log), extra.Impl)
+	}
 	return s
 }
 

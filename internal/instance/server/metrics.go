@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -28,15 +29,19 @@ type Usage struct {
 }
 
 // Metrics returns the handler of the metrics, which are made from the newest snapshot at each scrape.
-func Metrics(hub *Hub, usage func() Usage) http.Handler {
+func Metrics(hub *Hub, usage func() Usage, log logr.Logger, extra ...prometheus.Collector) http.Handler {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(
 		collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 		Collector(hub, usage),
 	)
+	for _, c := range extra {
+		registry.MustRegister(recoveringCollector{Collector: c, log: log})
+	}
+	options := promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, ErrorLog: scrapeLog{log}}
 	mux := http.NewServeMux()
-	mux.Handle("GET "+PathMetrics, promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
+	mux.Handle("GET "+PathMetrics, promhttp.HandlerFor(registry, options))
 	return mux
 }
 

@@ -8,13 +8,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/go-logr/logr"
+
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // TestManagerTellsItsOwnStart: only by that do alerts notice an instance that is killed as a whole, again and again.
 func TestManagerTellsItsOwnStart(t *testing.T) {
 	response := httptest.NewRecorder()
-	handler := Metrics(NewHub(&wire.Snapshot{}), func() Usage { return Usage{} })
+	handler := Metrics(NewHub(&wire.Snapshot{}), func() Usage { return Usage{} }, logr.Discard())
 	handler.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, PathMetrics, nil))
 	if !strings.Contains(response.Body.String(), "\nprocess_start_time_seconds ") {
 		t.Errorf("the answer has no process_start_time_seconds:\n%s", response.Body)

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package component
+
+import (
+	"context"
+	"database/sql"
+
+	"github.com/go-logr/logr"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/keelson-dev/mysql-operator/internal/instance/server"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// Component is a background task of the instance manager.
+type Component interface {
+	// Run works until ctx is canceled, which happens after mysqld has stopped. If Run returns an error or panics, it is
+	// called again after a backoff; if it returns nil, it is not. A panic in a goroutine that Run starts cannot be
+	// recovered and would terminate the manager and mysqld, so the component must recover there itself.
+	//
+	// Run starts with the manager, whatever the state of the instance. Use Env.Latest to find out whether mysqld is
+	// running and which role it has.
+	Run(ctx context.Context, env Env) error
+}
+
+// Env is what the manager provides to one call of Component.Run.
+type Env struct {
+	// Latest returns the current snapshot, which must not be modified, and a channel that is closed when a newer one
+	// exists.
+	Latest func() (*wire.Snapshot, <-chan struct{})
+	// OpenDB returns a pool of at most maxConns connections to the local mysqld. It does not connect yet, and the pool
+	// survives restarts of mysqld and password changes. Give every query a deadline.
+	//
+	// The pool is closed when Run returns. Until then maxConns counts against MaxConnections, so open it once.
+	OpenDB func(account string, maxConns int) (*sql.DB, error)
+	// Log is named after the component.
+	Log logr.Logger
+}
+
+// Registration describes a component and what it serves on the manager's ports.
+type Registration struct {
+	// Name identifies the component in the log.
+	Name      string
+	Component Component
+	// Services are added to the manager's gRPC server. They can be called while Run is not running.
+	Services []server.Service
+	// Collectors are added to the metrics endpoint. They must answer from a cache: a scrape waits for all collectors.
+	Collectors []prometheus.Collector
+}
+
+// Set is the list of components of one manager.
+type Set []Registration
+
+// Services returns the gRPC services of all components.
+func (s Set) Services() (all []server.Service) {
+	for _, r := range s {
+		all = append(all, r.Services...)
+	}
+	return all
+}
+
+// Collectors returns the metric collectors of all components.
+func (s Set) Collectors() (all []prometheus.Collector) {
+	for _, r := range s {
+		all = append(all, r.Collectors...)
+	}
+	return all
+}
