@@ -10,8 +10,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// Ask answers with what is stored and with sets read now: decisions about what may be lost are made on them, so they
-// never come from a snapshot (A8).
+// Ask returns the stored marker and freshly read GTID sets. Callers decide from the reply what may be discarded, so it
+// never comes from a snapshot (HA rule A8).
 func (m *Manager) Ask(ctx context.Context, _ *wire.AskRequest) (*wire.AskReply, error) {
 	reply := &wire.AskReply{Instance: m.cfg.Instance}
 	if m.quarantine != "" {
@@ -34,7 +34,7 @@ func (m *Manager) Ask(ctx context.Context, _ *wire.AskRequest) (*wire.AskReply, 
 	}
 	st, err := db.DB.Status(ctx)
 	if err != nil {
-		return reply, nil //nolint:nilerr // unknown is an answer
+		return reply, nil //nolint:nilerr // a reply without GTID sets means unknown
 	}
 	reply.Gtid = wireSets(st)
 	for _, a := range st.Accounts {
@@ -55,7 +55,7 @@ func wireSets(st mysql.Status) *wire.GTIDs {
 	}
 }
 
-// offlineSets returns the scanned set of a server that does not run; nil while it is unknown.
+// offlineSets returns the scanned GTID set of a stopped server, or nil while it is unknown.
 func (m *Manager) offlineSets(rec marker.Record) *wire.GTIDs {
 	m.published.mu.Lock()
 	defer m.published.mu.Unlock()

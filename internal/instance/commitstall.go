@@ -14,12 +14,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// stuckAfter is how long a commit waits, without any progress and with everybody connected who must acknowledge,
-// until a transaction is sent after it.
+// stuckAfter is how long commits may make no progress, with all required replicas connected, before a no-op transaction
+// is committed to release them.
 const stuckAfter = 200 * time.Millisecond
 
-// stallThreshold is stuckAfter, or one more look shortly after an order: it may have let somebody in, or locked somebody out whose dump
-// ends only when there is something to send.
+// stallThreshold returns stuckAfter, or a single pass shortly after an order. The order may have admitted a replica, or
+// evicted one whose binlog dump thread exits only when there is something to send.
 func (m *Manager) stallThreshold() time.Duration {
 	if m.untilNext() == fastPassInterval {
 		return fastPassInterval
@@ -27,17 +27,18 @@ func (m *Manager) stallThreshold() time.Duration {
 	return stuckAfter
 }
 
-// commitWait is a primary whose commits make no progress.
+// commitWait tracks a primary whose commits make no progress.
 type commitWait struct {
 	since    time.Time
 	executed int64
-	// first is what was there, or waited, at that moment: what has come since may still be on its way to everybody.
+	// first is the executed and owned set when the wait began. Later transactions may still be in transit to the members.
 	first gtid.Set
 	stall poll.Async[stall]
 }
 
-// observe begins anew when anything was committed since the last time. Where all was that is in first, the commit that waits came after the server had been
-// asked for its GTIDs: every member would have had first, and a healthy primary that sends a large transaction would have been replaced.
+// observe restarts the wait if anything was committed since the last call. If all of first is executed, the waiting
+// commit began after the GTIDs were read, so first is extended. Otherwise every member would hold first, and a healthy
+// primary that is sending a large transaction would be reported as hung.
 func (w *commitWait) observe(st mysql.Status) {
 	executed := st.Executed.Count()
 	switch {
@@ -48,25 +49,26 @@ func (w *commitWait) observe(st mysql.Status) {
 	}
 }
 
-// stall is why commits make no progress.
+// stall is the diagnosis of why commits make no progress.
 type stall struct {
 	members replies
-	// lacking are those that did not answer, or lack what waits.
+	// lacking lists the members that did not respond or lack the waiting transactions.
 	lacking []string
-	// hangs says why they never will, although every member is there to acknowledge them; empty when they may.
+	// hangs explains why the commits will never finish although every member is reachable. It is empty if they may.
 	hangs string
-	// loginsBlocked tells that nobody can log in, and refused who does not confirm that this instance is still the primary.
+	// loginsBlocked is true when no login succeeds. unconfirmed lists the members that do not confirm this primary.
 	loginsBlocked bool
 	unconfirmed   string
 }
 
-// releaseStalledCommits frees a commit that everybody holds and nobody acknowledges. A replica that received a transaction while it
-// did not acknowledge yet (it was catching up, or its connection broke in between) does not get it again when it
-// reconnects, since it asks by GTID; so it never acknowledges it, and with a single writer nothing ever follows that it
-// could acknowledge instead. Seen on MySQL 9.7.4 as a writer that hung for ever after a replica joined.
+// releaseStalledCommits releases a commit that every member holds but none acknowledges. A replica that received a
+// transaction while it was not acknowledging (it was catching up, or its connection broke) does not receive it again
+// after reconnecting, because it requests by GTID. It therefore never acknowledges it, and with a single writer no
+// later transaction follows. On MySQL 9.7.4 that writer then hangs forever.
 //
-// Acknowledgements are positions, so one for any later transaction frees all before it; the statement sent is logged
-// and changes nothing. There is at most one at a time while nobody connects: where a replica is merely slow, it waits like the others.
+// Acknowledgements are binlog positions, so one for a later transaction releases all earlier ones. The transaction used
+// here is binlogged but changes nothing. Unless a replica reconnects, only one is in flight; if a replica is merely
+// slow, it waits like any other commit.
 func (m *Manager) releaseStalledCommits(ctx context.Context, rec marker.Record) {
 	st := m.status
 	if !m.commitsWait() {
@@ -95,20 +97,21 @@ func (m *Manager) releaseStalledCommits(ctx context.Context, rec marker.Record) 
 	m.commitNoOp(ctx, &m.noOpsInFlight, limit)
 }
 
-// maxNoOpsInFlight bounds how many transactions that change nothing wait at a time. When a member has connected anew, and the binlog was rotated before, the last one may be
-// among those that it is never sent (see role.Comparison): a single writer waited for ever.
+// maxNoOpsInFlight limits the no-op transactions that wait at the same time. If a member reconnects after a binlog
+// rotation, it may never be sent the first one (see role.Comparison), so a second one must be possible.
 const maxNoOpsInFlight = 2
 
-// gapProbeCount is how many are sent, in case that the first comes too early for somebody.
+// gapProbeCount is how many gap probes are sent, in case the first is too early for a replica.
 const gapProbeCount = 2
 
-// gapProbeInterval is longer than it takes until each replica has looked what the primary has.
+// gapProbeInterval is longer than the interval at which replicas compare themselves with the primary.
 const gapProbeInterval = 10 * time.Second
 
-// scheduleGapProbes has something sent after this, from which replicas know that they were passed over.
+// scheduleGapProbes schedules delayed no-op transactions that expose a GTID gap on the replicas.
 func (m *Manager) scheduleGapProbes() { m.gapProbesLeft, m.lastGapProbe = gapProbeCount, time.Now() }
 
-// sendGapProbe sends something later, from which a replica that was passed over knows it. Where nobody writes nothing else would come.
+// sendGapProbe commits a scheduled no-op transaction. A replica detects that the source skipped a transaction only when
+// a later one arrives, and on an idle cluster none would.
 func (m *Manager) sendGapProbe(ctx context.Context) {
 	if m.gapProbesLeft > 0 && time.Since(m.lastGapProbe) >= gapProbeInterval && m.memory.MayCommit(m.status) {
 		m.gapProbesLeft, m.lastGapProbe = m.gapProbesLeft-1, time.Now()
@@ -116,7 +119,7 @@ func (m *Manager) sendGapProbe(ctx context.Context) {
 	}
 }
 
-// newestDumpThread is the newest connection of a replica; 0 when there is none.
+// newestDumpThread returns the ID of the newest binlog dump thread, or 0 if there is none.
 func newestDumpThread(st mysql.Status) (id uint64) {
 	for _, d := range st.DumpThreads {
 		id = max(id, d.ID)
@@ -124,8 +127,9 @@ func newestDumpThread(st mysql.Status) (id uint64) {
 	return id
 }
 
-// relayedPeerStatus tells an operator what the other members said, since commits wait. It may not hear one of them: then it would leave out the wrong one, or
-// never learn that the shorter list may come into effect, and each write would go on waiting for a member that was left out.
+// relayedPeerStatus passes on what the other members reported while commits wait. The operator may be unable to reach
+// one of them. Without this information it could remove the wrong member, or never learn that the shorter list may take
+// effect, and every write would keep waiting for a removed member.
 func (m *Manager) relayedPeerStatus(rec marker.Record) *wire.Hearsay {
 	found := m.commits.stall.Last()
 	if found == nil {
@@ -135,10 +139,10 @@ func (m *Manager) relayedPeerStatus(rec marker.Record) *wire.Hearsay {
 	return &wire.Hearsay{Lacking: found.lacking, BarrierHeld: known && found.members.allHold(rec, m.cfg.Instance, barrier)}
 }
 
-// commitsWait tells that commits of clients wait for an acknowledgement.
+// commitsWait reports whether client commits are waiting for an acknowledgement.
 func (m *Manager) commitsWait() bool { return m.status.WaitSessions > 0 && m.memory.Opened() }
 
-// diagnose tells why commits wait, of which st tells; the first of them are in first.
+// diagnose determines why commits wait. first holds the oldest of the waiting transactions.
 func (r replies) diagnose(rec marker.Record, st mysql.Status, first gtid.Set, loginsBlocked func() bool) stall {
 	found := stall{members: r, lacking: r.lacking(first), unconfirmed: r.unconfirmed(rec)}
 	there := r.missing(rec) == ""
@@ -156,46 +160,47 @@ func (r replies) diagnose(rec marker.Record, st mysql.Status, first gtid.Set, lo
 	return found
 }
 
-// What it says of a server whose commits may wait for ever.
+// Reasons why commits may wait forever.
 const (
-	hangUnacknowledged = "every member has the commits that wait, and they are not acknowledged"
-	hangLoginsBlocked  = "nobody can log in while a statement about accounts waits for its acknowledgement"
+	hangUnacknowledged = "commits are not acknowledged although every member has received them"
+	hangLoginsBlocked  = "logins are blocked by an account-management statement that waits for an acknowledgement"
 )
 
-// blockedLoginsTimeout keeps a statement about accounts that ends in a moment from being taken for one that never will.
+// blockedLoginsTimeout keeps a short account-management statement from being mistaken for a deadlock.
 const blockedLoginsTimeout = time.Second
 
-// unblockLogins ends a deadlock: a statement about accounts waits for the acknowledgement of a replica that lost its
-// connection, and while it waits nobody can log in, the replica neither (B1). Nothing but the end of the process frees
-// it, unless an operator leaves the replica out; the statement is committed when the server comes back, and resumes as primary when the others confirm it. So they
-// must be there to do so: while one does not even answer, the end of the process would only take the sessions that are
-// left.
+// unblockLogins resolves a deadlock: an account-management statement waits for the acknowledgement of a disconnected
+// replica, and blocks all logins including that replica's (HA rule B1). Unless the operator removes the replica from
+// the in-sync set, only killing mysqld helps. The statement is committed at the restart, and the instance resumes as
+// primary once the other members confirm it. If one of them would not, killing mysqld would only drop the remaining
+// sessions, so it is left running.
 func (m *Manager) unblockLogins(found *stall, waited time.Duration) {
-	if found == nil || !found.loginsBlocked || waited < blockedLoginsTimeout || m.memory.ConnectionsBlocked() { // then that replica is being left out
+	// While connections are blocked, the replica is already being removed.
+	if found == nil || !found.loginsBlocked || waited < blockedLoginsTimeout || m.memory.ConnectionsBlocked() {
 		return
 	}
 	if found.unconfirmed != "" {
 		m.why = hangLoginsBlocked + ": " + found.unconfirmed
 		return
 	}
-	m.log.Info("Killing mysqld: a commit waits for a replica that cannot log in, since nobody can", "waited", waited.String())
+	m.log.Info("Killing mysqld: a commit waits for a replica, and all logins are blocked", "waited", waited.String())
 	if err := m.server.Kill(); err != nil {
-		m.log.Error(err, "Killing mysqld")
+		m.log.Error(err, "Failed to kill mysqld")
 	}
 }
 
-// commitNoOp sends a transaction that changes nothing, unless so many are under way. Only the loop calls it.
+// commitNoOp commits a no-op transaction in the background, unless limit are in flight. Only the loop calls it.
 func (m *Manager) commitNoOp(ctx context.Context, inFlight *atomic.Int32, limit int32) {
 	if inFlight.Load() >= limit {
 		return
 	}
 	inFlight.Add(1)
-	m.log.Info("Sending a transaction that changes nothing: commits may wait for one", "waiting", m.status.WaitSessions)
+	m.log.Info("Committing a no-op transaction to release waiting commits", "waiting", m.status.WaitSessions)
 	server := m.server
 	m.tasks.Go(func() {
 		defer inFlight.Add(-1)
 		if err := server.DB.CommitNoOp(ctx); err != nil && server.Running() {
-			m.log.Error(err, "Sending a transaction that changes nothing")
+			m.log.Error(err, "Failed to commit a no-op transaction")
 		}
 	})
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// Config is all that one instance must be told.
+// Config configures the manager of one instance.
 type Config struct {
 	Namespace, Cluster, Instance string
 	Paths                        layout.Paths
@@ -29,47 +29,48 @@ type Config struct {
 	MemoryLimit     int64
 	// PeerAddress returns host:port of another instance's manager.
 	PeerAddress func(instance string) string
-	// BootID changes with each boot of the node, and with each new pod: see ReadBootID. If it is not the stored one, what was not synced may be gone.
+	// BootID changes with each node boot and each new pod; see ReadBootID. If it differs from the stored one, writes that
+	// were not synced may be lost.
 	BootID string
-	// Version is this binary's.
+	// Version is the version of this binary.
 	Version  string
 	Timeouts Timeouts
-	// MysqldOptions are added to mysqld's command line: a test keeps its servers small with them.
+	// MysqldOptions are added to mysqld's command line. Tests use them to keep their servers small.
 	MysqldOptions []string
 	// Components run beside the manager's loop.
 	Components component.Set
 	Log        logr.Logger
 }
 
-// Timeouts is how long an instance waits for others before it acts by itself.
+// Timeouts are how long an instance waits for other components before it acts on its own.
 type Timeouts struct {
-	// Operator is how long one that could resume leaves the decision to an operator that listens: it may be about to make
-	// another one primary, and a start would commit what must then be cut.
+	// Operator is how long a primary that could resume defers to a connected operator. The operator may be about to
+	// promote another instance, and starting mysqld would commit transactions that must then be discarded.
 	Operator time.Duration
-	// Switchover is how long one that must stop goes on serving, so that another takes over before it ends and not after.
+	// Switchover is how long a terminating primary keeps serving, so that a switchover can finish before it stops.
 	Switchover time.Duration
-	// Isolation is how long one that hears no operator and misses a member of its list goes on before it closes.
+	// Isolation is how long a primary stays open while it can reach neither the operator nor one of its members.
 	Isolation time.Duration
-	// Hang is how long mysqld may give no answer until it is ended and started again, if nobody else has decided anything.
+	// Hang is how long mysqld may be unresponsive before the manager restarts it, unless the operator acts first.
 	Hang time.Duration
-	// Login is how long a primary keeps statements about accounts waiting for a member that may log in and does not.
+	// Login is how long a primary blocks account-management statements while it waits for an admitted member to log in.
 	Login time.Duration
-	// Mount is how long Kubernetes may take to bring a Secret that was changed to the pod.
+	// Mount is how long Kubernetes may take to deliver a changed Secret to the pod.
 	Mount time.Duration
 }
 
 const (
-	// operatorTimeout is the failure threshold: an operator that listens has decided by then.
+	// operatorTimeout equals the failure threshold: a connected operator has decided by then.
 	operatorTimeout = 3 * time.Second
-	// switchoverTimeout leaves room for a change of the primary that is given up, after 5 s by default, and then for an election.
+	// switchoverTimeout allows for an aborted switchover (5 s by default) followed by an election.
 	switchoverTimeout = 20 * time.Second
-	// isolationTimeout is longer than an operator takes to be replaced by its stand-in.
+	// isolationTimeout is longer than a standby operator needs to take over.
 	isolationTimeout = 15 * time.Second
-	// mountTimeout is what a kubelet takes at most by default, rounded up.
+	// mountTimeout is the kubelet's default maximum, rounded up.
 	mountTimeout = 2 * time.Minute
-	// hangTimeout is longer than any change of the primary, and than a server is silent that will answer again.
+	// hangTimeout is longer than any failover, and longer than any pause that mysqld recovers from.
 	hangTimeout = time.Minute
-	// loginTimeout is much longer than a login takes, and short for whoever changes a table meanwhile.
+	// loginTimeout is much longer than a login, yet short for the DDL statements that wait meanwhile.
 	loginTimeout = 2 * time.Second
 )
 
@@ -91,11 +92,11 @@ func PodConfig(namespace, cluster, instance string) Config {
 
 func listen(port int) string { return ":" + strconv.Itoa(port) }
 
-// bootIDFile is where the kernel tells its boot id.
+// bootIDFile holds the kernel's boot ID.
 const bootIDFile = "/proc/sys/kernel/random/boot_id"
 
-// ReadBootID reads the kernel's boot id, and adds the pod's UID: a volume on the network that was lost for a while is mounted anew for the next pod,
-// without what had not reached it, on a node that never stopped (ADR 0032).
+// ReadBootID returns the kernel's boot ID combined with the pod's UID. A network volume that was unreachable is
+// remounted for the next pod without its unsynced writes, even though the node never rebooted (ADR 0032).
 func ReadBootID(podUID string) (string, error) {
 	raw, err := os.ReadFile(bootIDFile)
 	if err != nil {

@@ -14,19 +14,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// donorLease is a clone that is being taken from this instance.
+// donorLease represents a clone that is being taken from this instance.
 type donorLease struct {
 	recipient string
-	replica   bool // its applier is stopped for it
+	replica   bool // the donor is a replica, whose applier is stopped during the clone
 	source    string
 	cancel    context.CancelFunc
 }
 
-// evictTimeout bounds the end of a clone session whose recipient has gone.
+// evictTimeout bounds killing the clone session of a recipient that has disconnected.
 const evictTimeout = 10 * time.Second
 
-// conflictsWith tells that the clone keeps the instance from what it is ordered to be. A winner must apply what it has received; so must one
-// that is to follow another source, since it would lose that, and writes may wait for it to follow (A5d, M9).
+// conflictsWith reports whether the clone prevents the instance from taking the ordered role. A promoted replica must
+// apply what it has received. So must a replica that changes its source, because it would otherwise lose those
+// transactions, and writes may be waiting for it (HA rules A5d, M9).
 func (l *donorLease) conflictsWith(order *wire.RoleOrder) bool {
 	if order.GetRole() == wire.Role_ROLE_PRIMARY {
 		return l.replica
@@ -34,7 +35,8 @@ func (l *donorLease) conflictsWith(order *wire.RoleOrder) bool {
 	return l.replica && order.GetSource() != "" && order.GetSource() != l.source
 }
 
-// convergeReplica notes that a primary which lends its data is a replica now: its applier stops for the clone as well. It kept a new primary waiting for hours.
+// trackRole records that a donor which was primary is now a replica, so its applier is stopped too. Without this, a
+// later role change would not cancel the clone, and a new primary could wait for hours.
 func (l *donorLease) trackRole(order *wire.RoleOrder) {
 	if order.GetRole() == wire.Role_ROLE_REPLICA && order.GetSource() != "" {
 		l.replica, l.source = true, order.GetSource()
@@ -47,9 +49,9 @@ func (m *Manager) isDonor() bool {
 	return m.inbox.lease != nil
 }
 
-// LendClone keeps this instance ready as a donor until ctx ends or its role needs it. A replica's applier is stopped
-// meanwhile: with parallel workers it deadlocks with a clone when DDL arrives, and only the end of the clone session
-// frees it. However the call ends, that session is ended, and the role loop starts the applier again.
+// LendClone keeps this instance ready as a clone donor until ctx is canceled or its role needs it. A replica's applier
+// is stopped meanwhile: with parallel workers it deadlocks with the clone when DDL arrives, until the clone session is
+// killed. That session is killed however the call returns, and the loop restarts the applier.
 func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(settings map[string]string) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -57,7 +59,7 @@ func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(se
 	if err != nil {
 		return err
 	}
-	m.log.Info("Lending data for a clone", "recipient", recipient)
+	m.log.Info("Acting as clone donor", "recipient", recipient)
 	defer m.endLease(ctx, s, recipient)
 	if err := m.stopApplier(ctx, s); err != nil {
 		return status.Error(codes.Unavailable, err.Error())
@@ -74,7 +76,7 @@ func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(se
 	case <-ctx.Done():
 		return status.FromContextError(ctx.Err()).Err()
 	case <-s.Exited():
-		return status.Error(codes.Unavailable, "the donor's mysqld ended")
+		return status.Error(codes.Unavailable, "the donor's mysqld exited")
 	}
 }
 
@@ -87,9 +89,9 @@ func (m *Manager) grantLease(recipient string, cancel context.CancelFunc) (*mysq
 	rec, _ := m.store.Get()
 	switch {
 	case m.inbox.lease != nil:
-		return nil, refuse("another clone is being taken, by " + m.inbox.lease.recipient)
+		return nil, refuse("the instance is already the clone donor for " + m.inbox.lease.recipient)
 	case m.inbox.db == nil || m.inbox.job != nil || !rec.Initialized:
-		return nil, refuse("the donor's mysqld does not answer, or its data is not complete")
+		return nil, refuse("the donor's mysqld is not responding, or its data is incomplete")
 	}
 	m.inbox.lease = &donorLease{recipient: recipient, replica: rec.Order.Role != wire.Role_ROLE_PRIMARY, source: rec.Order.Source, cancel: cancel}
 	return m.inbox.db, nil
@@ -106,13 +108,13 @@ func (m *Manager) stopApplier(ctx context.Context, s *mysqld.Server) error {
 func (m *Manager) endLease(ctx context.Context, s *mysqld.Server, recipient string) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), evictTimeout)
 	defer cancel()
-	// Closing the recipient's sockets is not enough: the session waits five minutes for it to come back.
+	// Closing the recipient's sockets is not enough: the session waits five minutes for a reconnect.
 	if err := s.DB.KillSessions(ctx, naming.AccountClone); err != nil && s.Running() {
-		m.log.Error(err, "Ending clone sessions", "recipient", recipient)
+		m.log.Error(err, "Failed to kill clone sessions", "recipient", recipient)
 	}
 	m.inbox.mu.Lock()
 	m.inbox.lease = nil
 	m.inbox.mu.Unlock()
-	m.log.Info("Clone ended", "recipient", recipient)
+	m.log.Info("No longer acting as clone donor", "recipient", recipient)
 	m.wakeLoop()
 }

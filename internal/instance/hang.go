@@ -9,19 +9,19 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// A server that runs and gets nothing done is told as a hang, with how long it has lasted: others decide when another
-// instance does better. Too many connections are none, since those of the manager are open already.
+// A mysqld that runs but makes no progress is reported as a hang, with its duration. The operator decides whether to
+// fail over. Reaching max_connections is not a hang, because the manager's connections are already open.
 
 const (
-	// noAnswer is what a server says that does not answer.
-	noAnswer = "mysqld does not answer"
-	// semaphoreWait is what it says whose storage engine stands still.
-	semaphoreWait = "a thread of the storage engine waits for a semaphore for minutes"
-	// commitHangThreshold is how long commits make no progress until that is told: an acknowledgement may be on its way.
+	// noAnswer is the message for an unresponsive server.
+	noAnswer = "mysqld is not responding"
+	// semaphoreWait is the message for a stalled storage engine.
+	semaphoreWait = "an InnoDB thread has been waiting for a semaphore for several minutes"
+	// commitHangThreshold is how long commits must stall before that is reported; an acknowledgement may be in transit.
 	commitHangThreshold = time.Second
 )
 
-// hang returns what hangs, first what others wait the least for; nil when nothing does.
+// hang returns the current hang, or nil. The kinds that the operator tolerates for the shortest time come first.
 func (m *Manager) hang() *wire.Hang {
 	if m.server == nil || !m.served {
 		return nil
@@ -43,7 +43,8 @@ func (m *Manager) hang() *wire.Hang {
 
 func (m *Manager) commitHang() *wire.Hang {
 	found, lasts := m.commits.stall.Last(), time.Since(m.commits.since)
-	if !m.commitsWait() || found == nil || found.hangs == "" || lasts < commitHangThreshold || m.memory.ConnectionsBlocked() { // then they go on as soon as somebody is left out
+	// While connections are blocked, a member is being removed, which releases the commits.
+	if !m.commitsWait() || found == nil || found.hangs == "" || lasts < commitHangThreshold || m.memory.ConnectionsBlocked() {
 		return nil
 	}
 	return &wire.Hang{Kind: wire.HangKind_HANG_KIND_COMMIT, Milliseconds: milliseconds(lasts), Why: found.hangs}
@@ -57,11 +58,11 @@ func (m *Manager) diskHang() *wire.Hang {
 	return &wire.Hang{Kind: wire.HangKind_HANG_KIND_DISK, Milliseconds: milliseconds(lasts), Why: why, Full: m.volume.Full()}
 }
 
-// loopBlockedAfter is how long the loop may be without a pass until somebody else tells of the disk.
+// loopBlockedAfter is how long the loop may go without a pass before reportDiskHangs publishes in its place.
 const loopBlockedAfter = 2 * time.Second
 
-// reportDiskHangs tells that the disk hangs while the loop cannot: an order that arrives then waits for the disk to store it, and the
-// loop waits for the order. What was told last would stand, and say for ever that it hangs for a moment only.
+// reportDiskHangs publishes disk hangs while the loop is blocked. An order that arrives during a disk stall waits for
+// the marker write, and the loop waits for the order. The last snapshot would then report a short stall forever.
 func (m *Manager) reportDiskHangs(ctx context.Context) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()

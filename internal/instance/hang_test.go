@@ -21,11 +21,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// An order that arrived while the disk stalled was waiting for it, and the loop for the order: what was told last was a stall of
-// a moment, for ever, and nobody took over.
-func TestAStalledDiskIsToldWhileTheLoopWaits(t *testing.T) {
+// An order that arrives during a disk stall waits for the disk, and the loop waits for the order. If the reported
+// duration stopped growing, the operator would never fail over.
+func TestDiskHangIsReportedWhileLoopIsBlocked(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "probe")
-	if err := unix.Mkfifo(path, 0o600); err != nil { // that nobody reads: a write to it does not return
+	if err := unix.Mkfifo(path, 0o600); err != nil { // without a reader, a write to it blocks
 		t.Fatal(err)
 	}
 	m := &Manager{hub: server.NewHub(&wire.Snapshot{State: wire.State_STATE_RUNNING}), volume: volume.New(path)}
@@ -40,7 +40,7 @@ func TestAStalledDiskIsToldWhileTheLoopWaits(t *testing.T) {
 		<-changed
 		s, _ := m.hub.Latest()
 		if h := s.GetHang(); h.GetKind() != wire.HangKind_HANG_KIND_DISK || h.GetMilliseconds() <= lasted || s.GetState() != wire.State_STATE_RUNNING {
-			t.Errorf("it tells %v, after a hang of %d ms", s, lasted)
+			t.Errorf("snapshot %v, want a disk hang longer than %d ms", s, lasted)
 		}
 		lasted = s.GetHang().GetMilliseconds()
 	}
@@ -50,12 +50,12 @@ func TestAStalledDiskIsToldWhileTheLoopWaits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = reader.Close() // the write that was left behind ends
+	_ = reader.Close() // releases the abandoned write
 }
 
-// A server froze after it had told its status. The rest of the pass asked it one thing after the other, and its silence was counted from the next pass
-// on: it was told after ten seconds, as one of four. A socket at which nobody accepts stands for the server.
-func TestAServerThatFreezesInThePassIsSilentSinceThen(t *testing.T) {
+// If mysqld freezes after the status was read, the remaining tasks must not each wait for it, and the downtime must
+// count from the first unanswered query. A socket that accepts no connections simulates the frozen server.
+func TestFreezeDuringPassCountsFromFirstQuery(t *testing.T) {
 	socket := filepath.Join(t.TempDir(), "s")
 	frozen, err := new(net.ListenConfig).Listen(t.Context(), "unix", socket)
 	if err != nil {
@@ -71,10 +71,10 @@ func TestAServerThatFreezesInThePassIsSilentSinceThen(t *testing.T) {
 	var asked time.Time
 	m.runWhileAnswering(t.Context(),
 		func() {},
-		func() { asked = time.Now(); _, _ = db.BinlogFile(t.Context()) }, // as a chore that has no use for the error
-		func() { t.Error("a server that is silent is asked something else") },
+		func() { asked = time.Now(); _, _ = db.BinlogFile(t.Context()) }, // a task that ignores the error
+		func() { t.Error("a task ran although the server is unresponsive") },
 	)
 	if m.answering || m.downSince.IsZero() || m.downSince.After(asked) {
-		t.Errorf("asked in vain at %s; it answers: %t, is down since %s", asked, m.answering, m.downSince)
+		t.Errorf("query at %s: answering = %t, downSince = %s", asked, m.answering, m.downSince)
 	}
 }

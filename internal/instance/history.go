@@ -10,14 +10,15 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// gtidHistory is what a primary's server had executed when it was looked at last.
+// gtidHistory holds the primary's status from the previous pass.
 type gtidHistory struct {
 	server *mysqld.Server
 	last   mysql.Status
 }
 
-// rewritten says what a person has done to the GTIDs of a primary since; empty: nothing. Loading a dump does it: the transactions that the dump
-// names are nowhere in a binlog, and so no replica gets them. Nothing said so until a replica restarted, and writes hung.
+// rewritten describes how a user has changed the primary's GTID sets since the last call, or returns "". Importing a
+// logical dump does this: its GTIDs are in no binlog, so no replica receives them. Without this check the problem would
+// only appear when a replica restarts and writes hang.
 func (h *gtidHistory) rewritten(server *mysqld.Server, role wire.Role, now mysql.Status) string {
 	before := h.last
 	same := h.server == server && role == wire.Role_ROLE_PRIMARY
@@ -26,11 +27,11 @@ func (h *gtidHistory) rewritten(server *mysqld.Server, role wire.Role, now mysql
 	case !same:
 		return ""
 	case !now.Executed.Contains(before.Executed):
-		return "somebody has run RESET BINARY LOGS AND GTIDS here: the instance does not know any more what it has, and another one leads if there is one"
+		return "RESET BINARY LOGS AND GTIDS was run on the primary: its GTID set no longer describes its data, and another instance takes over if there is one"
 	}
-	// It may have executed and purged some of its own since; others come to a primary in no other way.
+	// The primary may have executed and purged its own GTIDs meanwhile. Those of other servers can only have been set.
 	if set := now.Purged.Subtract(before.Executed).Without(now.ServerUUID); !set.IsEmpty() {
-		return fmt.Sprintf("somebody has set GTID_PURGED here, as a dump does: no replica will get %s, and each is cloned anew", set)
+		return fmt.Sprintf("GTID_PURGED was set on the primary, for example by importing a dump: no replica will receive %s, so all replicas will be re-cloned", set)
 	}
 	return ""
 }

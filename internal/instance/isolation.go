@@ -11,25 +11,26 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// isolation is what a primary knows of whether it is cut off. One that hears no operator and misses a member of its list may
-// have been replaced: it can acknowledge nothing then, but would let clients read what is out of date.
+// isolation tracks whether the primary is partitioned. A primary that can reach neither the operator nor one of its
+// members may have been replaced. It cannot acknowledge writes then, but it would serve stale reads.
 type isolation struct {
 	peers poll.Async[peerView]
-	// since is since when it has been so; zero: it is not.
+	// since is when the partition was first seen, or zero if there is none.
 	since time.Time
-	// closed says why it lets no client in until somebody tells that it still is the primary; empty when it does.
+	// closed explains why the primary stays closed until its role is confirmed. It is empty while it is not closed.
 	closed string
 }
 
-// peerView is what a primary without an operator hears.
+// peerView is what a primary learns from its peers while no operator is connected.
 type peerView struct {
 	members replies
-	// otherPrimaryWitness names an instance that knows another primary of a later epoch; empty when none does.
+	// otherPrimaryWitness names an instance that knows of another primary in a later epoch, if any.
 	otherPrimaryWitness string
 }
 
-// watchIsolation looks whether the primary is cut off. One that is alone on its list misses nobody, and is not; but its node may have stood still for an hour
-// in which a person took it for dead, and it went on beside the next one.
+// watchIsolation closes a partitioned primary. A primary that is its only member cannot miss another one, but it still
+// asks the other instances: its node may have been frozen while an administrator forced a promotion, which would
+// otherwise cause a split brain.
 func (m *Manager) watchIsolation(ctx context.Context, rec marker.Record) {
 	i := &m.isolation
 	if m.operatorConnected() {
@@ -45,10 +46,10 @@ func (m *Manager) watchIsolation(ctx context.Context, rec marker.Record) {
 	missing := found.members.missing(rec)
 	switch {
 	case found.otherPrimaryWitness != "":
-		m.closeIsolated("no operator is connected, and " + found.otherPrimaryWitness + " has heard of another primary")
+		m.closeIsolated("no operator is connected, and " + found.otherPrimaryWitness + " reports another primary")
 	case i.closed != "":
 		if found.members.unconfirmed(rec) == "" {
-			m.log.Info("Letting clients in again: every member confirmed the role")
+			m.log.Info("Reopening to clients: every member confirmed the primary role")
 			*i = isolation{}
 		}
 	case missing == "":
@@ -60,7 +61,7 @@ func (m *Manager) watchIsolation(ctx context.Context, rec marker.Record) {
 	}
 }
 
-// operatorConnected tells that an operator listens, and once the primary has closed, that it has said who leads.
+// operatorConnected reports whether an operator is connected or, once the primary has closed, has confirmed its role.
 func (m *Manager) operatorConnected() bool {
 	if m.isolation.closed != "" {
 		return m.isConfirmed()
@@ -68,7 +69,8 @@ func (m *Manager) operatorConnected() bool {
 	return m.hub.Watched()
 }
 
-// closeIsolated keeps clients out until somebody tells that this still is the primary. Once it has closed, a word that has just come must stand.
+// closeIsolated closes the primary until its role is confirmed. If it is already closed, it does nothing, so that a
+// confirmation that has just arrived is kept.
 func (m *Manager) closeIsolated(why string) {
 	if m.isolation.closed != "" {
 		return

@@ -17,13 +17,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// job fills the instance on another goroutine. An order leaves it in the inbox; the loop starts it.
+// job provisions the instance, by initialization or clone, on another goroutine. An order queues it; the loop starts
+// it.
 type job struct {
 	phase    wire.State
 	donor    string
 	work     work
 	cancel   context.CancelFunc // nil until it is started
-	prepared *preparation       // what was made ready before the order came, or nil
+	prepared *preparation       // the scratch datadir that was prepared before the order, or nil
 	progress atomic.Pointer[mysql.CloneProgress]
 	finished chan struct{}
 	// Valid once finished is closed.
@@ -31,7 +32,7 @@ type job struct {
 	err    error
 }
 
-// work makes the datadir complete, and may return the server that runs on it.
+// work completes the datadir, and may return a server that is running on it.
 type work func(ctx context.Context, j *job) (*mysqld.Server, error)
 
 func (m *Manager) startJob(ctx context.Context, j *job) {
@@ -39,7 +40,7 @@ func (m *Manager) startJob(ctx context.Context, j *job) {
 	m.inbox.mu.Lock()
 	j.cancel = cancel
 	if m.inbox.stop {
-		cancel() // the request came between the order and its start, and found nothing to cancel
+		cancel() // the stop request arrived before the job started, and found nothing to cancel
 	}
 	m.inbox.mu.Unlock()
 	go func() {
@@ -50,7 +51,7 @@ func (m *Manager) startJob(ctx context.Context, j *job) {
 	}()
 }
 
-// jobStep looks after a job; true while it is the job that has the instance.
+// jobStep starts or finishes the queued job. It returns true while a job owns the instance.
 func (m *Manager) jobStep(ctx context.Context) bool {
 	m.inbox.mu.Lock()
 	j, started := m.inbox.job, m.inbox.job != nil && m.inbox.job.cancel != nil
@@ -75,7 +76,7 @@ func (m *Manager) jobStep(ctx context.Context) bool {
 	}
 }
 
-// discardServer ends the server whose data an order has replaced.
+// discardServer kills the server whose data an order replaces, and resets the state that describes that data.
 func (m *Manager) discardServer() {
 	m.fence, m.offline, m.lastComparison, m.rewindCheck = "", nil, nil, rewindCheck{}
 	m.failed, m.skipCheck, m.errantCheck = gtid.Set{}, nil, nil
@@ -83,7 +84,7 @@ func (m *Manager) discardServer() {
 		return
 	}
 	if err := m.server.Kill(); err != nil {
-		m.log.Error(err, "Killing mysqld")
+		m.log.Error(err, "Failed to kill mysqld")
 	}
 	m.releaseServer()
 }
@@ -100,13 +101,13 @@ func (m *Manager) finishJob(j *job) {
 		return
 	}
 	m.why = j.err.Error()
-	m.log.Error(j.err, "Filling the instance")
+	m.log.Error(j.err, "Failed to provision the instance")
 	if err := m.removeLeftovers(); err != nil {
-		m.log.Error(err, "Removing leftovers")
+		m.log.Error(err, "Failed to remove leftover files")
 	}
 }
 
-// initialize makes the first datadir. Its base set is empty: it was made without a binlog (I9).
+// initialize creates the initial datadir. Its base set is empty, because it is created without a binlog (invariant I9).
 func (m *Manager) initialize(order *wire.InitializeOrder) work {
 	return func(ctx context.Context, j *job) (*mysqld.Server, error) {
 		j.prepared.drop()
@@ -120,7 +121,7 @@ func (m *Manager) initialize(order *wire.InitializeOrder) work {
 	}
 }
 
-// markInitialized says that the datadir is complete: from here on it is never removed without an order that names it.
+// markInitialized records that the datadir is complete. From then on, only an order that names it can remove it.
 func (m *Manager) markInitialized(base string) error {
 	return m.store.Update(func(r marker.Record) (marker.Record, error) {
 		r.Initialized, r.Base, r.BootID, r.Clean = true, &base, m.cfg.BootID, false
@@ -129,7 +130,7 @@ func (m *Manager) markInitialized(base string) error {
 	})
 }
 
-// clone receives the donor's data, starts it closed and makes it this instance's own.
+// clone receives the donor's data and starts mysqld on it, closed and with this instance's identity.
 func (m *Manager) clone(order *wire.CloneOrder, id mysqld.Identity) work {
 	return func(ctx context.Context, j *job) (*mysqld.Server, error) {
 		scratch, err := m.startScratch(ctx, j)
@@ -150,7 +151,7 @@ func (m *Manager) clone(order *wire.CloneOrder, id mysqld.Identity) work {
 	}
 }
 
-// startScratch starts the throw-away server, on the datadir that was made ready or on one that is made now.
+// startScratch starts the scratch server, on the prepared datadir if there is one.
 func (m *Manager) startScratch(ctx context.Context, j *job) (*mysqld.Server, error) {
 	if err := m.removeData(); err != nil {
 		return nil, err
@@ -163,7 +164,7 @@ func (m *Manager) startScratch(ctx context.Context, j *job) (*mysqld.Server, err
 	return bootstrap.StartScratch(ctx, m.launcher)
 }
 
-// receiveClone borrows the donor for as long as the clone takes. A donor that gives up ends it.
+// receiveClone holds a donor lease for the duration of the clone. The clone is aborted if the donor ends the lease.
 func (m *Manager) receiveClone(ctx context.Context, j *job, scratch *mysqld.Server, order *wire.CloneOrder) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -186,8 +187,8 @@ func (m *Manager) receiveClone(ctx context.Context, j *job, scratch *mysqld.Serv
 	})
 }
 
-// finishClone removes what the copy inherited of the donor's role, and notes the set that only InnoDB's table knows:
-// a clone has no binlog of its past (F12).
+// finishClone removes the replication channel inherited from the donor and stores the base set. A clone has no binlogs,
+// so only the mysql.gtid_executed table knows its history (HA rule F12).
 func (m *Manager) finishClone(ctx context.Context, s *mysqld.Server) error {
 	if err := s.Await(ctx); err != nil {
 		return fmt.Errorf("start the cloned datadir: %w", err)

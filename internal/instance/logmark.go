@@ -10,18 +10,18 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 )
 
-// logMarkInterval is how often it is looked whether the binlog was rotated. A mark that is late only makes a scan longer.
+// logMarkInterval is how often the loop checks for a binlog rotation. A late mark only makes a scan longer.
 const logMarkInterval = 10 * time.Second
 
-// logRotation is a rotation that is not marked yet.
+// logRotation is a binlog rotation that has not been marked yet.
 type logRotation struct {
 	at         time.Time
 	file       string   // the current binlog file
-	incomplete gtid.Set // what was not complete when file was first seen as the current one
+	incomplete gtid.Set // transactions in flight when file was first seen
 }
 
-// markLogs moves the point from which a scan must read, once everything in the files before the current one is
-// complete. A commit may wait for its acknowledgement over rotations, and only what was complete is remembered.
+// markLogs advances the point where an offline scan starts, once all transactions in the earlier binlog files are
+// complete. A commit can wait for its acknowledgement across rotations, and only complete ones may be recorded.
 func (m *Manager) markLogs(ctx context.Context) {
 	if time.Since(m.logs.at) < logMarkInterval {
 		return
@@ -31,7 +31,7 @@ func (m *Manager) markLogs(ctx context.Context) {
 	if err != nil || file == "" {
 		return
 	}
-	// Read after the name: what is in earlier files is executed or owned by now.
+	// Read the status after the file name, so that everything in earlier files is either executed or owned.
 	st, err := m.server.DB.Status(ctx)
 	if err != nil {
 		return
@@ -39,7 +39,7 @@ func (m *Manager) markLogs(ctx context.Context) {
 	if file != m.logs.file {
 		m.logs.file, m.logs.incomplete = file, st.Owned
 	}
-	// What is neither owned nor executed any more was rolled back, and will never come (M3).
+	// A transaction that is neither owned nor executed was rolled back and will never complete (HA rule M3).
 	m.logs.incomplete = m.logs.incomplete.Intersect(st.Owned)
 	rec, _ := m.store.Get()
 	if !m.logs.incomplete.IsEmpty() || rec.Logs != nil && rec.Logs.File == file {
@@ -54,14 +54,15 @@ func (m *Manager) markLogs(ctx context.Context) {
 		return r, nil
 	})
 	if err != nil {
-		m.log.Error(err, "Marking binlogs")
+		m.log.Error(err, "Failed to store the binlog mark")
 	}
 }
 
-// maxMarkSize leaves room in the marker for orders. With a set of thousands of servers the marks filled it, and the order that was to make the instance primary did not fit.
+// maxMarkSize leaves room in the marker for orders. A GTID set with thousands of server UUIDs could otherwise fill it,
+// and the order to promote the instance would not fit.
 const maxMarkSize = 64 << 10
 
-// beyondBase writes what is not in the base set, which is stored already and cannot be forgotten.
+// beyondBase formats the executed set without the base set, which is already stored.
 func beyondBase(rec marker.Record, executed gtid.Set) string {
 	if rec.Base == nil {
 		return executed.String()

@@ -38,26 +38,27 @@ import (
 )
 
 const (
-	// passInterval is how often the loop goes round when nothing wakes it: mysqld tells of no changes by itself.
+	// passInterval is how often the loop runs when nothing wakes it. mysqld must be polled for changes.
 	passInterval = 200 * time.Millisecond
-	// fastPassInterval is the same shortly after an order. Clients may be waiting for it, and it takes several instances, each of
-	// which waits for something that it sees of the others.
+	// fastPassInterval replaces passInterval shortly after an order. Clients may be waiting for a role change, which takes
+	// several instances that each wait for the others.
 	fastPassInterval = 20 * time.Millisecond
-	// fastPassDuration is how long that lasts.
+	// fastPassDuration is how long fastPassInterval applies.
 	fastPassDuration = 2 * time.Second
 )
 
-// versionTimeout bounds the question for mysqld's version, which may have to be read from a slow disk first. It is
-// well below the time after which the liveness probe takes the loop for wedged.
+// versionTimeout bounds mysqld --version, which may have to be loaded from a slow disk. It is well below the timeout of
+// the liveness probe.
 const versionTimeout = 5 * time.Second
 
-// Manager runs one instance.
+// Manager runs one instance. It holds the high-availability logic only, and an archtest caps its size; other features
+// belong in a component.
 type Manager struct {
 	cfg           Config
 	log           logr.Logger
 	id            string
-	lock          *os.File // kept open: nobody else uses the volume
-	syncErr       error    // why something that mysqld had written is not on the disk, and never will be
+	lock          *os.File // held open for exclusive use of the volume
+	syncErr       error    // set once a sync has failed: some writes of mysqld are lost
 	store         *marker.Store
 	launcher      *mysqld.Launcher
 	certs         *certs.Loader
@@ -69,14 +70,16 @@ type Manager struct {
 	volume        *volume.Watch
 	wake          chan struct{}
 	lastPass      atomic.Int64
-	noOpsInFlight atomic.Int32 // for commits that wait
-	evictionNoOps atomic.Int32 // for what a replica that was left out has open; that one may never be acknowledged, and the other must go out then
+	noOpsInFlight atomic.Int32 // no-op transactions that release stalled commits
+	// evictionNoOps counts the no-op transactions that make an evicted replica's dump thread exit. They are counted
+	// separately, because one may never be acknowledged and must not block the other kind.
+	evictionNoOps atomic.Int32
 	injecting     atomic.Bool
 	tasks         sync.WaitGroup // joined before Run returns
 
-	// quarantine says why nothing may be touched; set once, by New.
+	// quarantine explains why the volume must not be touched. Only New sets it.
 	quarantine string
-	// unusable says why mysqld cannot be run; nil once it has told its version.
+	// unusable explains why mysqld cannot be run. It is nil once mysqld has reported a usable version.
 	unusable atomic.Pointer[string]
 
 	inbox     inbox
@@ -84,25 +87,25 @@ type Manager struct {
 	state     // owned by the loop
 }
 
-// inbox is what other goroutines leave for the loop.
+// inbox holds what other goroutines pass to the loop.
 type inbox struct {
 	mu sync.Mutex
-	// passwords are those of the last role order, which are stored nowhere.
+	// passwords come from the last role order. They are never written to disk.
 	passwords passwords
-	// confirmed tells that the operator ordered the role of primary since mysqld was last gone.
+	// confirmed is true if the operator has ordered the primary role since mysqld last exited.
 	confirmed bool
-	// fenced tells that an order to be fenced came that could not be stored.
+	// fenced is true if a fence order arrived but could not be stored.
 	fenced bool
-	// ordered is when the last role was ordered.
+	// ordered is when the last role order arrived.
 	ordered time.Time
 	job     *job
 	lease   *donorLease
 	stop    bool
-	// noOpGTIDs are GTIDs that a replica has used up for nothing.
+	// noOpGTIDs are the GTIDs of no-op errant transactions that replicas have reported.
 	noOpGTIDs gtid.Set
-	// started tells that mysqld runs, or is about to.
+	// started is true while mysqld is running or about to start.
 	started bool
-	// db is the server that answers; nil while none does.
+	// db is the responding server, or nil.
 	db *mysqld.Server
 }
 
@@ -111,58 +114,58 @@ type passwords struct {
 	source  string
 }
 
-// state belongs to the loop.
+// state is accessed only by the loop.
 type state struct {
-	passwords     passwords      // of the order that this pass goes by
-	server        *mysqld.Server // started, and not known to have ended
+	passwords     passwords      // from the order that this pass applies
+	server        *mysqld.Server // started, and not known to have exited
 	answering     bool
-	served        bool // it has answered once
-	measuresWaits bool // it measures how long commits wait
+	served        bool // server has responded at least once
+	measuresWaits bool // commit wait instrumentation is enabled
 	status        mysql.Status
 	memory        *role.Memory
 	history       gtidHistory
 	phase         wire.State
 	why           string
-	loggedWhy     string        // the why that was logged last
-	applied       *marker.Order // what is in effect in this process
-	catchUpTarget *gtid.Set     // what the source had when the receiver connected, while not intact
-	// receiverLost is since when the receiver has not been connected; zero while it is.
+	loggedWhy     string        // the last why that was logged
+	applied       *marker.Order // the order in effect in this mysqld process
+	catchUpTarget *gtid.Set     // the source's set at connect time, while the relay log is suspect
+	// receiverLost is when the receiver disconnected, or zero while it is connected.
 	receiverLost time.Time
-	connecting   connectAttempt // to the source that it is to have; zero while it does not try
-	attached     bool           // was attached once in the life of this manager
+	connecting   connectAttempt // zero unless the receiver is connecting to the ordered source
+	attached     bool           // the receiver has connected at least once since the manager started
 	fence        string
 	backoff      supervisor.Backoff
-	// versionRetryAt is when mysqld is asked for its version again, while it has not told it.
+	// versionRetryAt is when a failed version check is retried.
 	versionRetryAt time.Time
 	versionBackoff supervisor.Backoff
 	notBefore      time.Time
 	offline        *offlineScan
 	lastComparison *role.Comparison
 	rewindCheck    rewindCheck
-	errantCheck    *noOpCheck // of what the source lacks
+	errantCheck    *noOpCheck // of the transactions that the source lacks
 	noOpReport     poll.Async[error]
-	// failed is where the applier stopped, until it is known how it got beyond that.
+	// failed holds the transactions at which the applier stopped, until it is known whether they were applied or skipped.
 	failed               gtid.Set
 	skipCheck            *noOpCheck
 	rewinding            *rewinding
-	truncateFailingSince time.Time // since when each cut has failed; zero: the last one did not
-	// downSince is since when no server answers; zero while one does.
+	truncateFailingSince time.Time // zero unless the last truncation failed
+	// downSince is when mysqld stopped responding, or zero while it responds.
 	downSince time.Time
-	// upSince is since when the server answers.
+	// upSince is when mysqld began to respond.
 	upSince time.Time
-	// mustClone tells that the server lacks what its binlog holds.
+	// mustClone is true if the server lacks transactions that its binlog holds.
 	mustClone bool
 	recovery  *recovery
 	stopping  *stopping
 	restarts  int
-	// outOfMemoryAt is when mysqld was last killed for want of memory; zero when it never was.
+	// outOfMemoryAt is when mysqld was last OOM-killed, or zero.
 	outOfMemoryAt time.Time
-	// whyDown says why no server runs, until the next attempt to start one.
+	// whyDown explains why mysqld is not running, until the next start attempt.
 	whyDown string
 	commits commitWait
-	// lastDumpThread is the newest connection of a replica when commits were looked after last.
+	// lastDumpThread is the newest binlog dump thread seen by releaseStalledCommits.
 	lastDumpThread uint64
-	// gapProbesLeft are yet to be sent; the last was at echoed.
+	// gapProbesLeft counts the scheduled gap probes. The next is due gapProbeInterval after lastGapProbe.
 	gapProbesLeft int
 	lastGapProbe  time.Time
 	isolation     isolation
@@ -172,7 +175,7 @@ type state struct {
 	warmed        time.Time
 }
 
-// New opens the marker and decides whether anything may be touched.
+// New locks the volume, opens the marker and decides whether the volume must be quarantined.
 func New(ctx context.Context, cfg Config, sup *supervisor.Supervisor) (*Manager, error) {
 	m := &Manager{
 		cfg: cfg, log: cfg.Log, id: rand.Text(), wake: make(chan struct{}, 1),
@@ -189,14 +192,14 @@ func New(ctx context.Context, cfg Config, sup *supervisor.Supervisor) (*Manager,
 	m.downSince, m.volume = time.Now(), volume.New(cfg.Paths.Probe())
 	var err error
 	if m.hosts, err = hosts.Open(cfg.Paths.Hosts(), func(peer string) string { return naming.InstanceHost(cfg.Namespace, cfg.Cluster, peer) }); err != nil {
-		cfg.Log.Error(err, "mysqld asks DNS for the other instances")
+		cfg.Log.Error(err, "Cannot use the hosts file; mysqld will resolve the other instances through DNS")
 	}
 	m.peers = &peers.Client{Self: cfg.Instance, Address: cfg.PeerAddress, TLS: m.certs.ClientTLS, Hosts: m.hosts}
 	m.heartbeat()
 	if _, err := m.certs.Load(); err != nil {
 		return nil, err
 	}
-	if m.lock, err = marker.Lock(ctx, cfg.Paths.Lock(), func() { cfg.Log.Info("Waiting until nobody else uses the volume") }); err != nil {
+	if m.lock, err = marker.Lock(ctx, cfg.Paths.Lock(), func() { cfg.Log.Info("Waiting for another process to release the volume") }); err != nil {
 		return nil, err
 	}
 	if err := m.openMarker(); err != nil {
@@ -204,21 +207,21 @@ func New(ctx context.Context, cfg Config, sup *supervisor.Supervisor) (*Manager,
 	}
 	m.findVersion(ctx)
 	if ctx.Err() != nil {
-		return nil, fmt.Errorf("ask mysqld for its version: %w", ctx.Err())
+		return nil, fmt.Errorf("get the mysqld version: %w", ctx.Err())
 	}
 	m.hub = server.NewHub(&wire.Snapshot{Instance: cfg.Instance, ManagerId: m.id, BootId: cfg.BootID, ManagerVersion: cfg.Version})
 	return m, nil
 }
 
-// findVersion asks mysqld for its version, and notes why when there is none. That is served rather than a process that
-// ends again and again, so that the reason is to be read in the cluster's status; and it is asked again: a fork that
-// failed once for want of memory would else bar a primary until somebody deletes its pod.
+// findVersion gets the version of mysqld, or records why it is unusable. The manager keeps running and reports the
+// reason, so that it appears in the cluster's status instead of a crash loop. The check is retried: otherwise one fork
+// that fails for lack of memory would quarantine a primary until its pod is deleted.
 func (m *Manager) findVersion(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
 	defer cancel()
 	begun := time.Now()
 	v, err := mysqld.FindVersion(ctx, m.launcher.Supervisor, m.cfg.Paths.Mysqld)
-	m.launcher.Version = v // told also where it cannot be used
+	m.launcher.Version = v // reported even if it is unusable
 	if err == nil {
 		err = m.checkSeries(v)
 	}
@@ -231,8 +234,8 @@ func (m *Manager) findVersion(ctx context.Context) {
 	m.unusable.Store(nil)
 }
 
-// checkSeries refuses a mysqld of another series than the data's. An image may hold any: 9.7 converts a datadir of 8.4
-// when it starts, there is no way back, and the other instances can neither follow it nor clone from it.
+// checkSeries rejects a mysqld of a different series than the data. MySQL 9.7 irreversibly upgrades an 8.4 datadir at
+// startup, after which the other instances could neither replicate nor clone from it.
 func (m *Manager) checkSeries(v version.MySQL) error {
 	if m.store == nil {
 		return nil
@@ -241,10 +244,10 @@ func (m *Manager) checkSeries(v version.MySQL) error {
 	if !rec.Initialized || rec.Series == "" || rec.Series == v.Series() {
 		return nil
 	}
-	return fmt.Errorf("the data is of MySQL %s and the image holds %s: %s to that series", rec.Series, v, naming.AdviceSeriesBack)
+	return fmt.Errorf("the data belongs to MySQL %s, but the image contains %s: %s to that series", rec.Series, v, naming.AdviceSeriesBack)
 }
 
-// quarantineReason says why no order can be for this instance; empty when one can.
+// quarantineReason explains why the instance accepts no orders, or returns "".
 func (m *Manager) quarantineReason() string {
 	if m.quarantine != "" {
 		return m.quarantine
@@ -255,12 +258,12 @@ func (m *Manager) quarantineReason() string {
 	return ""
 }
 
-// openMarker opens the marker. A datadir that no readable marker speaks of is not touched, whatever is in it (I6).
+// openMarker opens the marker. A datadir without a readable marker is never touched (invariant I6).
 func (m *Manager) openMarker() error {
 	hasData := layout.Exists(m.cfg.Paths.Datadir())
 	store, err := marker.Open(m.cfg.Paths.Marker())
 	if errors.Is(err, marker.ErrDamaged) {
-		m.quarantine = "the marker file is damaged: what this volume holds cannot be told"
+		m.quarantine = "the marker file is damaged, so the contents of the volume are unknown"
 		return nil
 	}
 	if err != nil {
@@ -268,7 +271,7 @@ func (m *Manager) openMarker() error {
 	}
 	m.store = store
 	rec, found := store.Get()
-	if !found { // the official image fills the root of a volume
+	if !found { // the official MySQL image keeps its data in the root of the volume
 		hasData = hasData || layout.Exists(filepath.Join(m.cfg.Paths.Data, "ibdata1"))
 	}
 	if m.quarantine = datadirMismatch(found, rec.Initialized, hasData); m.quarantine != "" {
@@ -277,20 +280,20 @@ func (m *Manager) openMarker() error {
 	return m.removeLeftovers()
 }
 
-const noDatadir = "the marker speaks of a datadir that is not there"
+const noDatadir = "the marker file refers to a data directory that does not exist"
 
-// datadirMismatch tells why marker and datadir do not belong together; empty when they do.
+// datadirMismatch explains why the marker and the datadir do not match, or returns "".
 func datadirMismatch(found, initialized, hasData bool) string {
 	switch {
 	case !found && hasData:
-		return "the volume holds a datadir and no marker: it is not known whose it is"
+		return "the volume has a data directory but no marker file, so its origin is unknown"
 	case initialized && !hasData:
 		return noDatadir
 	}
 	return ""
 }
 
-// Run runs the instance until ctx ends, which means: stop in order. It returns when mysqld is stopped.
+// Run runs the instance. Canceling ctx requests a graceful stop, and Run returns once mysqld has stopped.
 func (m *Manager) Run(ctx context.Context) error {
 	services, stopServices := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopServices()
@@ -298,9 +301,9 @@ func (m *Manager) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = m.peers.Close() }() // nothing is asked any more
+	defer func() { _ = m.peers.Close() }() // no calls are in flight
 	defer m.tasks.Wait()
-	defer stopServices() // ends the tasks, which are joined after it
+	defer stopServices() // cancels the tasks before they are joined
 	m.log.Info("Starting instance manager", naming.LogInstance, m.cfg.Instance, "mysqld", m.launcher.Version.String(),
 		"manager", m.cfg.Version)
 	m.tasks.Go(func() { m.volume.Run(services) })
@@ -330,7 +333,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	}
 }
 
-// untilNext is how long to wait for the next pass.
+// untilNext returns how long to wait for the next pass.
 func (m *Manager) untilNext() time.Duration {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
@@ -349,10 +352,11 @@ func (m *Manager) closeStore() error {
 
 func (m *Manager) heartbeat() { m.lastPass.Store(time.Now().UnixNano()) }
 
-// LastPass returns when the loop last went round.
+// LastPass returns when the loop last reported progress.
 func (m *Manager) LastPass() time.Time { return time.Unix(0, m.lastPass.Load()) }
 
-// serverExited is closed when mysqld has ended: the loop wakes at once, since others decide by it.
+// serverExited returns a channel that is closed when mysqld exits. The loop wakes at once, because failover depends on
+// that report.
 func (m *Manager) serverExited() <-chan struct{} {
 	if m.server == nil {
 		return nil
@@ -377,7 +381,7 @@ func (m *Manager) requestStop() {
 	}
 }
 
-// killServer kills mysqld: the manager cannot go on, and a mysqld without it must not.
+// killServer kills mysqld when the manager must exit. mysqld must not run without a manager that can fence it.
 func (m *Manager) killServer() error {
 	if m.server == nil {
 		return nil

@@ -16,13 +16,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// peerPollInterval is how often the same is asked of the peers again.
+// peerPollInterval is how often a request to the peers is repeated.
 const peerPollInterval = poll.Interval
 
-// replies are what the others on a list answered, nil for one that did not.
+// replies maps each member to its reply, or to nil if it did not respond.
 type replies map[marker.Member]*wire.AskReply
 
-// askAll asks all of them but this instance.
+// askAll asks all members except this instance, concurrently.
 func (m *Manager) askAll(ctx context.Context, members []marker.Member) replies {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -45,27 +45,29 @@ func (m *Manager) askAll(ctx context.Context, members []marker.Member) replies {
 	return all
 }
 
-// laterEpochWitness names an instance that has heard of a later epoch, in the stored list or not; empty when none that answers has. A primary that was alone in its
-// list came back after a person had made another one the primary, accepting the loss of it; there was nobody to ask, and it opened beside that one.
+// laterEpochWitness names a reachable instance that knows of a later epoch, whether or not it is a member, or returns
+// "". A primary that is its only member has no member to ask. If an administrator forced a promotion while it was down,
+// it would otherwise reopen beside the new primary.
 func (m *Manager) laterEpochWitness(ctx context.Context, rec marker.Record) string {
 	return m.findWitness(ctx, rec, func(*wire.Marker) bool { return true })
 }
 
-// otherPrimaryWitness names an instance that knows another primary of a later epoch. An epoch that has only begun may end with this one.
+// otherPrimaryWitness names an instance that knows of another primary in a later epoch. An epoch without a primary does
+// not count, because its election may still choose this instance.
 func (m *Manager) otherPrimaryWitness(ctx context.Context, rec marker.Record) string {
 	return m.findWitness(ctx, rec, func(theirs *wire.Marker) bool {
 		return theirs.GetPrimary() != "" && theirs.GetPrimary() != m.cfg.Instance
 	})
 }
 
-// findWitness names an instance that has heard of a later epoch, and of something in it.
+// findWitness names an instance whose marker has a later epoch and satisfies the predicate.
 func (m *Manager) findWitness(ctx context.Context, rec marker.Record, of func(*wire.Marker) bool) string {
 	all := make([]marker.Member, naming.MaxInstances)
 	for ordinal := range all {
 		all[ordinal].Name = naming.Instance(m.cfg.Cluster, ordinal)
 	}
 	snapshot := m.askAll(ctx, all)
-	for _, other := range all { // in this order: the status must not change from one look to the next
+	for _, other := range all { // in a fixed order, so that the reported status is stable
 		if theirs := snapshot[other].GetMarker(); theirs.GetClusterUid() == rec.ClusterUID && theirs.GetEpoch() > rec.Order.Epoch && of(theirs) {
 			return other.Name
 		}
@@ -73,11 +75,11 @@ func (m *Manager) findWitness(ctx context.Context, rec marker.Record, of func(*w
 	return ""
 }
 
-// objections returns what speaks against each member; empty when nothing does.
+// objections joins the objections against all members, or returns "" if there are none.
 func (r replies) objections(against func(marker.Member, *wire.AskReply) string) string {
 	var out []string
 	for member, reply := range r {
-		why := "does not answer"
+		why := "is not responding"
 		if reply != nil {
 			why = against(member, reply)
 		}
@@ -89,28 +91,28 @@ func (r replies) objections(against func(marker.Member, *wire.AskReply) string) 
 	return strings.Join(out, "; ")
 }
 
-// unconfirmed says who does not confirm that this instance is still the primary; empty when all do.
+// unconfirmed lists the members that do not confirm this instance as primary, or returns "".
 func (r replies) unconfirmed(rec marker.Record) string {
 	return r.objections(func(member marker.Member, reply *wire.AskReply) string {
 		return whyUnconfirmed(rec, member, reply.GetMarker())
 	})
 }
 
-// missing says who is out of reach, has other data, or has heard of another epoch. A newer order of this epoch is no reason:
-// the operator cannot reach this instance then, and all the others go on with it.
+// missing lists the members that are unreachable, have different data or know of a later epoch. A newer order in the
+// same epoch does not count: the operator cannot reach this instance then, but the members still replicate from it.
 func (r replies) missing(rec marker.Record) string {
 	return r.objections(func(member marker.Member, reply *wire.AskReply) string {
 		switch {
 		case reply.GetMarker().GetIncarnation() != member.Incarnation:
-			return "is another incarnation"
+			return "has a different incarnation"
 		case reply.GetMarker().GetEpoch() > rec.Order.Epoch:
-			return "has heard of another epoch"
+			return "reports a later epoch"
 		}
 		return ""
 	})
 }
 
-// lacking names those who did not answer, or do not hold all of the set.
+// lacking returns the members that did not respond or do not hold the whole set.
 func (r replies) lacking(set gtid.Set) []string {
 	var out []string
 	for member, reply := range r {
@@ -122,7 +124,7 @@ func (r replies) lacking(set gtid.Set) []string {
 	return out
 }
 
-// allHold tells that every member of the stored list but this instance answered, and holds all of the set.
+// allHold reports whether every other member of the stored list responded and holds the whole set.
 func (r replies) allHold(rec marker.Record, self string, set gtid.Set) bool {
 	all := !slices.ContainsFunc(rec.Order.Members, func(m marker.Member) bool {
 		_, asked := r[m]
@@ -131,18 +133,18 @@ func (r replies) allHold(rec marker.Record, self string, set gtid.Set) bool {
 	return all && r.missing(rec) == "" && len(r.lacking(set)) == 0
 }
 
-// whyUnconfirmed tells why what a peer has stored does not confirm that this instance is still the primary; empty when it
-// does. An instance that has stored nothing confirms nothing.
+// whyUnconfirmed explains why a peer's marker does not confirm this instance as primary, or returns "". A peer without
+// a stored order confirms nothing.
 func whyUnconfirmed(rec marker.Record, member marker.Member, peer *wire.Marker) string {
 	switch {
 	case peer == nil || peer.GetEpoch() == 0:
-		return "has stored no order"
+		return "has no stored command"
 	case peer.GetClusterUid() != rec.ClusterUID:
 		return "belongs to another cluster"
 	case peer.GetIncarnation() != member.Incarnation || !peer.GetInitialized():
-		return "is another incarnation"
+		return "has a different incarnation"
 	case marker.Compare(peer.GetEpoch(), peer.GetRevision(), rec.Order.Epoch, rec.Order.Revision) > 0:
-		return "has stored a newer order"
+		return "has a newer command"
 	}
 	return ""
 }

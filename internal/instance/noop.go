@@ -14,11 +14,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// noOps tells whether none of the transactions that the source lacks has changed data. mysqld gives a GTID to FLUSH PRIVILEGES and its like
-// also under super_read_only: a job that ran them on a replica each night cost it its data each night. The source is told of such GTIDs.
+// areNoOps reports whether none of the errant transactions changed data, and if so reports their GTIDs to the source.
+// mysqld assigns a GTID to statements such as FLUSH PRIVILEGES even under super_read_only. Without this check, a
+// nightly job that runs them on a replica would cause a re-clone every night.
 func (m *Manager) areNoOps(ctx context.Context, rec marker.Record, errant gtid.Set) (noOps, known bool) {
 	if m.server == nil || errant.Count() > maxEmptyTransactions {
-		return false, true // they can be cut off, or are more than the source would take
+		return false, true // a rewind can remove them, or the source would reject that many
 	}
 	if m.awaitsDonor(rec, errant) {
 		return false, false
@@ -32,24 +33,25 @@ func (m *Manager) areNoOps(ctx context.Context, rec marker.Record, errant gtid.S
 	return m.errantCheck.noOps, true
 }
 
-// reportNoOps asks the source to commit empty transactions under these GTIDs: as the next primary this instance could not send them any more
-// once its binlog is purged.
+// reportNoOps asks the source to commit empty transactions with these GTIDs. Otherwise, if this instance became primary
+// after purging its binlog, it could not send them to its replicas.
 func (m *Manager) reportNoOps(ctx context.Context, rec marker.Record, noOps gtid.Set) {
 	m.noOpReport.Poll(&m.tasks, func() error {
-		m.log.Info("Telling the source of transactions that changed no data", "source", rec.Order.Source, "gtid", noOps.String())
+		m.log.Info("Reporting no-op errant transactions to the source", "source", rec.Order.Source, "gtid", noOps.String())
 		err := m.peers.CommitEmpty(ctx, rec.Order.Source, rec.ClusterUID, noOps)
 		if err != nil {
-			m.log.V(1).Info("The source does not take them now", "err", err.Error())
+			m.log.V(1).Info("The source did not accept the no-op transactions", "err", err.Error())
 		}
 		return err
 	})
 }
 
-// donorNoOpTimeout is how long a clone waits for its donor to tell the source of a FLUSH. That looks every ten seconds for what the source
-// lacks, and may have to ask twice.
+// donorNoOpTimeout is how long a fresh clone waits for its donor to report a no-op errant transaction to the source.
+// The donor checks about every ten seconds and may need two attempts.
 const donorNoOpTimeout = 30 * time.Second
 
-// awaitsDonor tells that the source lacks what came with the clone, and may have it soon: the binlog here does not tell what it was.
+// awaitsDonor reports whether errant transactions came with the clone and the donor may still report them. The local
+// binlog does not contain them, so they cannot be checked here.
 func (m *Manager) awaitsDonor(rec marker.Record, errant gtid.Set) bool {
 	if rec.Base == nil || time.Since(m.upSince) > donorNoOpTimeout {
 		return false
@@ -58,11 +60,12 @@ func (m *Manager) awaitsDonor(rec marker.Record, errant gtid.Set) bool {
 	return err == nil && !base.Intersect(errant).IsEmpty()
 }
 
-// CommitEmpty leaves GTIDs that a replica has used up to the loop. The replica asks again until they are here.
+// CommitEmpty queues the GTIDs of a replica's no-op errant transactions for the loop. The replica repeats the request
+// until the primary has them.
 func (m *Manager) CommitEmpty(_ context.Context, req *wire.CommitEmptyRequest) error {
 	noOps, err := gtid.Parse(req.GetGtid())
 	if err != nil || noOps.Count() > maxEmptyTransactions {
-		return status.Errorf(codes.InvalidArgument, "this is no set of at most %d GTIDs", maxEmptyTransactions)
+		return status.Errorf(codes.InvalidArgument, "the request must contain a valid set of at most %d GTIDs", maxEmptyTransactions)
 	}
 	snapshot, _ := m.hub.Latest()
 	if !snapshot.GetServer().GetOpen() || snapshot.GetMarker().GetClusterUid() != req.GetClusterUid() {
@@ -75,8 +78,9 @@ func (m *Manager) CommitEmpty(_ context.Context, req *wire.CommitEmptyRequest) e
 	return nil
 }
 
-// injectNoOps commits empty transactions in place of what replicas have told of, beside the loop: each waits for its acknowledgements.
-// A replica that had connected with such a GTID is not sent it, and never acknowledges it (seen on MySQL 9.7.4); unstick frees the commit.
+// injectNoOps commits empty transactions for the queued GTIDs. It runs in the background, because each commit waits for
+// acknowledgements. On MySQL 9.7.4 a replica that connected with such a GTID is not sent it and never acknowledges it;
+// releaseStalledCommits releases that commit.
 func (m *Manager) injectNoOps(ctx context.Context) {
 	if !m.memory.MayCommit(m.status) {
 		return
@@ -89,13 +93,13 @@ func (m *Manager) injectNoOps(ctx context.Context) {
 	if len(missing) == 0 || !m.injecting.CompareAndSwap(false, true) {
 		return
 	}
-	m.log.Info("Committing empty transactions for what changed no data on a replica", "gtid", noOps.String())
+	m.log.Info("Committing empty transactions for a replica's no-op errant transactions", "gtid", noOps.String())
 	db := m.server.DB
 	m.tasks.Go(func() {
 		defer m.injecting.Store(false)
 		for _, one := range missing {
 			if err := db.CommitEmpty(ctx, one); err != nil {
-				m.log.Error(err, "Committing an empty transaction")
+				m.log.Error(err, "Failed to commit an empty transaction")
 				return
 			}
 		}

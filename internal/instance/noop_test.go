@@ -11,9 +11,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 )
 
-// Somebody ran FLUSH on the donor at the end of a clone. It is not in the binlog of the clone, which was given up for it before the donor had
-// told the source.
-func TestACloneWaitsUntilItsDonorHasToldOfAFlush(t *testing.T) {
+// A FLUSH on the donor at the end of a clone is not in the clone's binlog. The clone must not be discarded for it
+// before the donor has reported it to the source.
+func TestCloneWaitsForDonorToReportNoOp(t *testing.T) {
 	const uuid = "00000000-0000-0000-0000-000000000001"
 	base := uuid + ":1-8"
 	for name, c := range map[string]struct {
@@ -21,9 +21,9 @@ func TestACloneWaitsUntilItsDonorHasToldOfAFlush(t *testing.T) {
 		runs   time.Duration
 		known  bool
 	}{
-		"it came with the clone just now": {uuid + ":8", 0, false},
-		"the donor has had its time":      {uuid + ":8", time.Minute, true},
-		"it did not come with the clone":  {uuid + ":9", 0, true},
+		"part of a fresh clone":  {uuid + ":8", 0, false},
+		"the donor's time is up": {uuid + ":8", time.Minute, true},
+		"not part of the clone":  {uuid + ":9", 0, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := &Manager{wake: make(chan struct{}, 1)}
@@ -33,9 +33,9 @@ func TestACloneWaitsUntilItsDonorHasToldOfAFlush(t *testing.T) {
 				return m.areNoOps(t.Context(), marker.Record{Base: &base}, gtid.MustParse(c.errant))
 			}
 			ask()
-			m.tasks.Wait() // it has read the binlog
+			m.tasks.Wait() // for the binlog check
 			if noOps, known := ask(); noOps || known != c.known {
-				t.Errorf("harmless() = %t, %t, want known: %t", noOps, known, c.known)
+				t.Errorf("areNoOps() = %t, %t, want known: %t", noOps, known, c.known)
 			}
 		})
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 )
 
-// errantCheck finds out from the binlog whether transactions have changed data.
+// noOpCheck reads the binlog to determine whether transactions changed data.
 type noOpCheck struct {
 	gtids    gtid.Set
 	try      int // counts from 1
@@ -20,16 +20,16 @@ type noOpCheck struct {
 	err   error
 }
 
-// noOpCheckAttempts is how often a binlog is read that cannot be read. A disk may recover; a damaged file does not, and then whoever asks must go on without
-// an answer.
+// noOpCheckAttempts limits the attempts to read the binlog. A disk may recover, but a damaged file does not, and the
+// caller must then continue without a result.
 const noOpCheckAttempts = 3
 
-// known tells that there is an answer, or that there will be none: then err is set.
+// known reports whether the check has a result or has failed permanently, in which case err is set.
 func (r *noOpCheck) known() bool {
 	return r.finished.done() && (r.err == nil || r.try >= noOpCheckAttempts)
 }
 
-// ping tells that a review which is done says it of other transactions too.
+// covers reports whether the result of a finished check also applies to another set.
 func (r *noOpCheck) covers(other gtid.Set) bool {
 	if r.noOps {
 		return r.gtids.Contains(other)
@@ -37,7 +37,7 @@ func (r *noOpCheck) covers(other gtid.Set) bool {
 	return other.Contains(r.gtids)
 }
 
-// next returns which try is due for these transactions; 0 when none is.
+// next returns the number of the attempt that is due for these transactions, or 0 if none is.
 func (r *noOpCheck) next(of gtid.Set, now time.Time) (try int) {
 	switch {
 	case r == nil || r.known() && !r.covers(of):
@@ -48,7 +48,8 @@ func (r *noOpCheck) next(of gtid.Set, now time.Time) (try int) {
 	return 0
 }
 
-// ensureNoOpCheck returns last, or a new review where one is due. It reads the binlog on another goroutine: it may be on a slow disk.
+// ensureNoOpCheck returns last, or starts a new check if one is due. The check runs in the background, because the disk
+// may be slow.
 func (m *Manager) ensureNoOpCheck(last *noOpCheck, of gtid.Set) *noOpCheck {
 	try := last.next(of, time.Now())
 	if try == 0 {
@@ -57,7 +58,7 @@ func (m *Manager) ensureNoOpCheck(last *noOpCheck, of gtid.Set) *noOpCheck {
 	r := &noOpCheck{gtids: of, try: try, finished: make(chan struct{})}
 	m.tasks.Go(func() {
 		if r.noOps, r.err = binlog.AreNoOps(m.cfg.Paths.BinlogIndex(), of); r.err != nil {
-			m.log.Error(r.err, "Looking whether transactions have changed data", "gtid", of.String(), "try", try)
+			m.log.Error(r.err, "Failed to check whether transactions changed data", "gtid", of.String(), "try", try)
 		}
 		r.ended = time.Now()
 		close(r.finished)

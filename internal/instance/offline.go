@@ -20,24 +20,23 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// offlineScan is what the files of a stopped server hold.
+// offlineScan holds the GTIDs found in the logs of a stopped server.
 type offlineScan struct {
 	finished  doneChan
 	started   time.Time
-	published bool // the loop has published it once
-	// failingSince is when the first of the scans ended that ended with errors, one after the other up to this one; zero:
-	// this is the first.
+	published bool // the loop has published the result
+	// failingSince is when the first of the preceding consecutive failed scans finished, or zero if there was none.
 	failingSince time.Time
 	// Valid once finished is closed.
 	ended       time.Time
-	binlog      gtid.Set  // all that the binlogs speak of
-	substantial gtid.Set  // of these, what a restart must not lose
-	set         *gtid.Set // base ∪ binlog ∪ relay log; nil while it cannot be told (F12)
-	received    gtid.Set  // of these, what only the relay log holds
+	binlog      gtid.Set  // all GTIDs in the binlogs
+	substantial gtid.Set  // the subset that a restart must not lose
+	set         *gtid.Set // base ∪ binlog ∪ relay log; nil if unknown (HA rule F12)
+	received    gtid.Set  // the subset that is only in the relay log
 	err         error
 }
 
-// startScan reads the files on another goroutine: gigabytes take seconds, and orders are answered meanwhile.
+// startScan reads the logs in the background. Gigabytes take seconds, and orders must be answered meanwhile.
 func startScan(p layout.Paths, rec marker.Record, finished func()) *offlineScan {
 	s := &offlineScan{finished: make(chan struct{}), started: time.Now()}
 	go func() {
@@ -49,10 +48,10 @@ func startScan(p layout.Paths, rec marker.Record, finished func()) *offlineScan 
 	return s
 }
 
-// rescanInterval is how often a scan that ended with an error is made again: the volume may come back.
+// rescanInterval is how often a failed scan is retried, because the volume may recover.
 const rescanInterval = 10 * time.Second
 
-// scan keeps the scan of a server that does not run.
+// scan starts a scan of the stopped server's logs if there is none yet or a retry is due.
 func (m *Manager) scan(rec marker.Record) {
 	before := m.offline
 	if before != nil && !before.retryDue(time.Now()) {
@@ -67,29 +66,30 @@ func (m *Manager) scan(rec marker.Record) {
 	}
 }
 
-// retryDue tells that a scan ended with an error, and the pause after it is over. The pause counts from its end: counted from its
-// start, a scan that took longer than that was made again before anybody had read its result, and the instance never started.
+// retryDue reports whether the scan failed and the retry delay has passed. The delay counts from the end of the scan.
+// Counted from its start, a slow scan would be restarted before its result is read, and the instance would never start.
 func (s *offlineScan) retryDue(now time.Time) bool {
 	return s.finished.done() && s.err != nil && now.Sub(s.ended) >= rescanInterval
 }
 
-// damaged tells that the files cannot be read to their end. mysqld may cut there what others count on, and nobody would notice.
+// damaged reports whether the logs cannot be read to their end. mysqld may then silently truncate acknowledged
+// transactions.
 func (s *offlineScan) damaged() bool {
 	return s != nil && s.finished.done() && s.err != nil && !errors.Is(s.err, binlog.ErrEncrypted)
 }
 
-// unreadableLogsTimeout is how long logs may not be readable before mysqld is started all the same: it may not need the file that has a
-// bad block, and nobody else gets the instance back.
+// unreadableLogsTimeout is how long the logs may be unreadable before mysqld is started anyway. It may not need the
+// file with the bad block, and nothing else would bring the instance back.
 const unreadableLogsTimeout = time.Minute
 
-// failedPermanently tells that a finished scan ended with an error that waiting does not help against: mysqld must see for itself.
+// failedPermanently reports whether a finished scan failed in a way that waiting cannot fix.
 func (s *offlineScan) failedPermanently() bool {
 	lasting := errors.Is(s.err, binlog.ErrEncrypted) || errors.Is(s.err, binlog.ErrDamaged)
 	return lasting || s.err != nil && !s.failingSince.IsZero() && s.ended.Sub(s.failingSince) >= unreadableLogsTimeout
 }
 
-// awaitsVolume keeps an instance offline whose logs cannot be read now: the volume may come back. One that started at once had
-// promised nothing, and counted without what mysqld cut.
+// awaitsVolume keeps the instance offline while its logs are temporarily unreadable. Starting at once would record no
+// relay log GTIDs, so the instance would count as intact even if mysqld truncated the log.
 func (m *Manager) awaitsVolume() bool {
 	if m.offline.err == nil || m.offline.failedPermanently() {
 		return false
@@ -98,17 +98,17 @@ func (m *Manager) awaitsVolume() bool {
 	return true
 }
 
-// readLogs keeps the scan, and tells whether it is done.
+// readLogs starts the scan if necessary and reports whether it has finished.
 func (m *Manager) readLogs(rec marker.Record) bool {
 	m.scan(rec)
 	if !m.offline.finished.done() {
-		m.setPhase(wire.State_STATE_OFFLINE, "reading what the logs hold")
+		m.setPhase(wire.State_STATE_OFFLINE, "scanning the binlogs and relay logs")
 		return false
 	}
 	return true
 }
 
-// why says what keeps the set from being told; empty when it is known, or being found out.
+// why explains why the GTID set is unknown. It returns "" if the set is known or the scan is still running.
 func (s *offlineScan) why() string {
 	switch {
 	case !s.finished.done() || s.set != nil:
@@ -116,19 +116,19 @@ func (s *offlineScan) why() string {
 	case s.err != nil:
 		return s.err.Error()
 	}
-	return "what the instance held before its binlogs is not known"
+	return "the GTID set that precedes the binlogs is unknown"
 }
 
-// addRelayGTIDs adds what others may have been told of the relay logs to what they were told before.
+// addRelayGTIDs adds the relay-log-only GTIDs that this scan may have reported to those reported earlier.
 func (s *offlineScan) addRelayGTIDs(before string) string {
 	if s == nil || !s.finished.done() {
 		return before
 	}
-	reported, _ := gtid.Parse(before) // it was written here
+	reported, _ := gtid.Parse(before) // written by this package, so it is valid
 	return reported.Union(s.received).String()
 }
 
-// doneChan is closed when what goes on beside the loop has ended.
+// doneChan is closed when a background task has finished.
 type doneChan chan struct{}
 
 func (e doneChan) done() bool {
@@ -145,7 +145,8 @@ func (s *offlineScan) read(p layout.Paths, rec marker.Record) {
 		return
 	}
 	relay, err := binlog.ScanRelay(p.RelayIndex())
-	if err != nil && (!rec.WasPrimary || !errors.Is(err, os.ErrNotExist)) { // a new primary was killed while it removed them: it needs none of them
+	// A new primary may have been killed while it removed its relay logs. It does not need them.
+	if err != nil && (!rec.WasPrimary || !errors.Is(err, os.ErrNotExist)) {
 		s.err = err
 		return
 	}
@@ -179,22 +180,22 @@ func (s *offlineScan) readBinlogs(p layout.Paths, rec marker.Record) error {
 	return nil
 }
 
-// recovery is what must be true of a primary's server after an unclean stop, before it takes its role (A2).
+// recovery is what must be verified after an unclean stop of a primary, before it takes its role (HA rule A2).
 type recovery struct {
 	// binlog and substantial are as in offlineScan.
 	binlog, substantial gtid.Set
-	// inject are GTIDs that the server has forgotten; it runs with a new server_uuid already.
+	// inject lists the GTIDs that the server has lost. When it is set, the server already has a new server_uuid.
 	inject []string
 }
 
-// maxEmptyTransactions bounds the empty transactions; more than that is no tail but a damage.
+// maxEmptyTransactions limits the injected empty transactions. A larger gap indicates corruption, not a lost tail.
 const maxEmptyTransactions = 10000
 
-// recoverStep checks that the server knows every GTID its binlogs hold, and repairs it where that is possible. It
-// returns true once the server may take its role.
+// recoverStep checks that gtid_executed contains every GTID in the binlogs, and repairs it where possible. It returns
+// true once the server may take its role.
 //
-// A statement without an InnoDB transaction (ANALYZE TABLE) can be in the binlog, and on a replica, and after a crash
-// not in gtid_executed: its number would be given out again, and the replica would skip what is written under it.
+// A statement without an InnoDB transaction, such as ANALYZE TABLE, can be in the binlog and on a replica but missing
+// from gtid_executed after a crash. Its GTID would be reused, and the replica would skip the new transaction.
 func (m *Manager) recoverStep(ctx context.Context) bool {
 	missing := m.recovery.binlog.Subtract(m.status.Executed)
 	switch {
@@ -206,45 +207,47 @@ func (m *Manager) recoverStep(ctx context.Context) bool {
 		return false
 	}
 	if lost := missing.Intersect(m.recovery.substantial); !lost.IsEmpty() {
-		m.requireClone(fmt.Sprintf("after a crash the server lacks transactions that its binlog holds: %s; it must be cloned", lost))
+		m.requireClone(fmt.Sprintf("after a crash, mysqld lacks transactions that are in its binlog: %s; the instance must be re-cloned", lost))
 		return false
 	}
 	one, ok := enumerate(missing, maxEmptyTransactions)
 	if !ok {
-		m.requireClone(fmt.Sprintf("after a crash the server lacks %d transactions that its binlog holds; it must be cloned", missing.Count()))
+		m.requireClone(fmt.Sprintf("after a crash, mysqld lacks %d transactions that are in its binlog; the instance must be re-cloned", missing.Count()))
 		return false
 	}
 	m.restartWithNewUUID(ctx, one)
 	return false
 }
 
-// verifyRelayGTIDs compares what the server has with what was told of its files before it started, stores doubt where
-// something is missing, and forgets the promise. The instance may have been elected for it: mysqld cuts what it takes
-// for damaged off its relay logs, and 9.7 does so where an XA identifier is committed a second time. It returns true
-// when nothing is missing. Otherwise the instance is like one whose node was reset: it does not open, and counts again
-// once it has heard a source out.
+// verifyRelayGTIDs checks that the server holds the relay log GTIDs that were reported before it started, and clears
+// that record. The instance may have been elected because of them, but mysqld truncates relay logs that it considers
+// damaged, and 9.7 does so where an XA identifier is committed a second time.
+//
+// It returns true if nothing is missing. Otherwise it marks the relay log as suspect, as after a node reset: the
+// instance does not open, and is intact again only after it has caught up with a source.
 func (m *Manager) verifyRelayGTIDs(rec marker.Record) bool {
 	if rec.ReportedRelayGTIDs == "" {
 		return true
 	}
-	reported, _ := gtid.Parse(rec.ReportedRelayGTIDs) // it was written here
+	reported, _ := gtid.Parse(rec.ReportedRelayGTIDs) // written by this package, so it is valid
 	lost := reported.Subtract(m.status.Held().Union(m.status.Owned))
 	if !lost.IsEmpty() {
-		m.log.Info("mysqld lacks transactions that its logs held before it started", "gtid", lost.String())
+		m.log.Info("mysqld lacks transactions that were in its logs before it started", "gtid", lost.String())
 	}
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
-		// One that is alone has nobody to hear out, and would never open again.
+		// A sole member has no source to catch up with, and would never reopen.
 		r.RelayLogSuspect, r.ReportedRelayGTIDs = r.RelayLogSuspect || !lost.IsEmpty() && !r.IsSoleMember(), ""
 		return r, nil
 	})
 	if err != nil {
-		m.log.Error(err, "Storing whether transactions are missing")
+		m.log.Error(err, "Failed to store the result of the relay log check")
 		return false
 	}
 	return lost.IsEmpty()
 }
 
-// requireClone keeps a primary fenced. A replica runs on, closed and attached to nobody, and says that it needs a clone.
+// requireClone fences a primary. A replica keeps running, closed and without a source, and reports that it needs a
+// clone.
 func (m *Manager) requireClone(why string) {
 	if rec, _ := m.store.Get(); rec.Order.Role == wire.Role_ROLE_PRIMARY {
 		m.fence = why
@@ -253,18 +256,18 @@ func (m *Manager) requireClone(why string) {
 	m.mustClone, m.why = true, why
 }
 
-// restartWithNewUUID starts the server again under a new server_uuid, before the missing numbers are filled: replicas that hold
-// what they stood for must never see other transactions under the same UUID (A1).
+// restartWithNewUUID restarts mysqld with a new server_uuid before the missing GTIDs are injected. Replicas that hold
+// the original transactions must never see different ones under the same UUID (HA rule A1).
 func (m *Manager) restartWithNewUUID(ctx context.Context, missing []string) {
-	m.log.Info("Taking a new server_uuid: the binlog holds transactions that the server forgot", "gtid", strings.Join(missing, ","))
+	m.log.Info("Assigning a new server_uuid: the binlog holds transactions that are missing from gtid_executed", "gtid", strings.Join(missing, ","))
 	if err := m.stopServer(ctx); err != nil {
-		m.log.Error(err, "Stopping mysqld")
+		m.log.Error(err, "Failed to stop mysqld")
 		return
 	}
 	next := *m.recovery
 	m.releaseServer()
 	m.inbox.mu.Lock()
-	m.inbox.confirmed = true // it was, and the process ended by our own hand
+	m.inbox.confirmed = true // the role was confirmed, and this restart is deliberate
 	m.inbox.mu.Unlock()
 	var rec marker.Record
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
@@ -283,39 +286,39 @@ func (m *Manager) restartWithNewUUID(ctx context.Context, missing []string) {
 	m.recovery = &next
 }
 
-// uuidGap is by how much the counter of a replica is raised that was restored from an older copy. Each crash since then
-// may have taken one.
+// uuidGap is added to the UUID counter of a replica that was restored from an older copy. Each crash since that copy
+// may have used one value.
 const uuidGap = 1000
 
-// assignNewUUID has a replica's server started again under a server_uuid that its datadir has never had.
+// assignNewUUID restarts a replica's mysqld with a server_uuid that its datadir has never had.
 func (m *Manager) assignNewUUID(newest string) {
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
 		r.UUIDs = max(r.UUIDs, mysqld.UUIDCounter(newest)) + uuidGap
 		return r, nil
 	})
 	if err != nil {
-		m.log.Error(err, "Storing a new server_uuid")
+		m.log.Error(err, "Failed to store a new server_uuid")
 		return
 	}
-	m.log.Info("Killing mysqld: its volume was restored from an older copy, and it needs a new server_uuid", "newest", newest)
+	m.log.Info("Killing mysqld: its volume was restored from an older copy and needs a new server_uuid", "newest", newest)
 	if err := m.server.Kill(); err != nil {
-		m.log.Error(err, "Killing mysqld")
+		m.log.Error(err, "Failed to kill mysqld")
 	}
 }
 
 func (m *Manager) injectMissing(ctx context.Context) {
-	// Each call fills for a while only: those that are there already are left out, or it would not get beyond them.
+	// Each call has a time limit, so it must skip the GTIDs that are already injected to make progress.
 	left := slices.DeleteFunc(slices.Clone(m.recovery.inject), func(one string) bool {
 		set, err := gtid.Parse(one)
 		return err == nil && m.status.Executed.Contains(set)
 	})
 	if err := m.server.DB.InjectEmpty(ctx, left); err != nil {
 		m.why = err.Error()
-		m.log.Error(err, "Filling forgotten transactions")
+		m.log.Error(err, "Failed to inject empty transactions")
 	}
 }
 
-// enumerate writes a set as single GTIDs; ok is false when there are more than limit.
+// enumerate lists the individual GTIDs of a set. ok is false if there are more than limit.
 func enumerate(set gtid.Set, limit int64) (out []string, ok bool) {
 	if set.Count() > limit {
 		return nil, false
@@ -332,7 +335,7 @@ func enumerate(set gtid.Set, limit int64) (out []string, ok bool) {
 			}
 			last := first
 			if isRange {
-				last, _ = strconv.ParseInt(high, 10, 64) // canonical text
+				last, _ = strconv.ParseInt(high, 10, 64) // the text is canonical
 			}
 			for n := first; n <= last; n++ {
 				out = append(out, prefix+":"+strconv.FormatInt(n, 10))

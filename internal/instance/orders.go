@@ -22,7 +22,7 @@ var _ server.Orders = (*Manager)(nil)
 
 func refuse(message string) error { return status.Error(codes.FailedPrecondition, message) }
 
-// refusal turns a refusal of the marker into a gRPC status; anything else is a failure to store.
+// refusal converts a marker error to a gRPC status. An unrecognized error is a failure to store the order.
 func refusal(err error) error {
 	switch {
 	case err == nil:
@@ -40,7 +40,7 @@ func refusal(err error) error {
 	return status.Error(codes.Internal, err.Error())
 }
 
-// usable refuses what no order can be for.
+// usable returns an error if the instance is quarantined or stopping. The caller holds the inbox lock.
 func (m *Manager) usable() error {
 	if why := m.quarantineReason(); why != "" {
 		return refuse(why)
@@ -51,7 +51,7 @@ func (m *Manager) usable() error {
 	return nil
 }
 
-// Initialize stores the order and begins. A repeated order for the work that is under way is accepted.
+// Initialize stores the order and queues the job. A repeated order for a running job is accepted.
 func (m *Manager) Initialize(_ context.Context, order *wire.InitializeOrder) error {
 	return m.publishIfAccepted(m.acceptInitialize(order))
 }
@@ -66,11 +66,11 @@ func (m *Manager) acceptInitialize(order *wire.InitializeOrder) error {
 		if j.phase == wire.State_STATE_INITIALIZING {
 			return nil
 		}
-		return refuse("the instance is being filled by a clone")
+		return refuse("the instance is being cloned")
 	}
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
 		if r.Initialized {
-			return r, refuse("the instance has data: it is never initialised again")
+			return r, refuse("the instance already has data and cannot be initialized again")
 		}
 		if err := marker.Accept(r, order.GetOrder()); err != nil {
 			return r, err
@@ -84,17 +84,18 @@ func (m *Manager) acceptInitialize(order *wire.InitializeOrder) error {
 	return nil
 }
 
-// donorAskTimeout bounds the question to a donor: the operator waits for the answer to its order.
+// donorAskTimeout bounds the donor check, during which the operator waits for the reply to its order.
 const donorAskTimeout = time.Second
 
-// Clone stores the order and begins. Data is replaced only where the order names its incarnation (F5), and while the donor
-// answers: it may have died since it was chosen, and what is here may be all that is left. The operator may give the order up before: it sends it again.
+// Clone stores the order and queues the job. Existing data is replaced only if the order names its incarnation (HA rule
+// F5) and the donor responds: the donor may have failed since it was chosen, and this data may be the last copy. If the
+// operator's call times out first, the operator sends the order again.
 func (m *Manager) Clone(ctx context.Context, order *wire.CloneOrder) error {
 	if order.GetDonor() == "" || order.GetDonor() == m.cfg.Instance || order.GetDonorHost() == "" || order.GetDonorPort() < 1 {
-		return status.Error(codes.InvalidArgument, "a clone needs another instance as donor, its host and port")
+		return status.Error(codes.InvalidArgument, "a clone needs another instance as donor, with its host and port")
 	}
 	if _, err := gtid.Parse(order.GetDiscarded()); err != nil {
-		return status.Error(codes.InvalidArgument, "what is discarded is no set of GTIDs")
+		return status.Error(codes.InvalidArgument, "the discarded set is not a valid GTID set")
 	}
 	if why := m.quarantineReason(); why != "" {
 		return refuse(why)
@@ -104,16 +105,16 @@ func (m *Manager) Clone(ctx context.Context, order *wire.CloneOrder) error {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), donorAskTimeout)
 		defer cancel()
 		if donor, err := m.peers.Ask(ctx, order.GetDonor()); err != nil || !donor.Known {
-			return refuse("the donor " + order.GetDonor() + " does not answer, or cannot tell what it has")
+			return refuse("the donor " + order.GetDonor() + " is not responding or cannot report its GTID set")
 		}
 	}
 	snapshot, _ := m.hub.Latest()
 	return m.publishIfAccepted(m.acceptClone(order, lostByClone(snapshot, order)))
 }
 
-// lostByClone tells what a clone takes from an instance that has said this, and may be nowhere else. One that was started after the operator
-// had decided has not compared itself with its source yet, and saved nothing; then it is what the cluster has given up, which was stored
-// before the order.
+// lostByClone returns the transactions that a clone removes and that may exist nowhere else. An instance that restarted
+// after the operator's decision has not compared itself with its source yet. It uses the set that the cluster recorded
+// as discarded before the order was sent.
 func lostByClone(snapshot *wire.Snapshot, order *wire.CloneOrder) string {
 	if snapshot == nil || snapshot.Errant == nil {
 		return order.GetDiscarded()
@@ -131,7 +132,7 @@ func (m *Manager) acceptClone(order *wire.CloneOrder, lost string) error {
 		if j.phase == wire.State_STATE_CLONING && j.donor == order.GetDonor() {
 			return nil
 		}
-		return refuse("the instance is being filled already")
+		return refuse("the instance is already being initialized or cloned")
 	}
 	id := mysqld.Identity{Incarnation: mysqld.NewIncarnation()}
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
@@ -150,25 +151,25 @@ func (m *Manager) acceptClone(order *wire.CloneOrder, lost string) error {
 	return nil
 }
 
-// queueJob leaves the job for the loop. The inbox is locked.
+// queueJob hands the job to the loop. The caller holds the inbox lock.
 func (m *Manager) queueJob(j *job) {
 	j.finished = make(chan struct{})
 	m.inbox.job = j
 }
 
-// replaceable tells whether the order may fill the instance.
+// replaceable returns an error unless the order may replace the instance's data.
 func replaceable(r marker.Record, order *wire.CloneOrder, self string) error {
 	switch {
 	case !r.Initialized:
 		return nil
 	case r.Rewind != nil:
-		return refuse("the end of the binlog is being cut")
+		return refuse("a rewind is in progress")
 	case order.GetReprovision() == "":
-		return refuse("the instance has data: a clone must name the incarnation that it replaces")
+		return refuse("the instance has data; a clone must name the incarnation that it replaces")
 	case order.GetReprovision() != r.Incarnation:
-		return refuse("the order replaces another incarnation")
+		return refuse("the command replaces a different incarnation")
 	case order.GetOrder().GetPrimary() == self:
-		return refuse("the primary of the epoch is not replaced")
+		return refuse("the primary of the current epoch cannot be re-cloned")
 	}
 	return nil
 }
@@ -189,7 +190,7 @@ func (m *Manager) acceptRole(order *wire.RoleOrder) error {
 		return refuse(why)
 	}
 	if m.inbox.job != nil {
-		return refuse("the instance is being filled")
+		return refuse("the instance is being initialized or cloned")
 	}
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
 		if !r.Initialized {
@@ -201,7 +202,7 @@ func (m *Manager) acceptRole(order *wire.RoleOrder) error {
 		return r.WithRole(order), nil
 	})
 	if errors.Is(err, marker.ErrNotStored) && order.GetRole() == wire.Role_ROLE_FENCED {
-		// The sender hears that it will not outlive this process; to be closed meanwhile harms nobody (A7).
+		// The error tells the sender that the fence is not durable. Applying it meanwhile is safe (HA rule A7).
 		m.inbox.fenced = true
 		m.wakeLoop()
 	}
@@ -212,9 +213,9 @@ func (m *Manager) acceptRole(order *wire.RoleOrder) error {
 	return nil
 }
 
-// cacheOrder keeps what only this process may know of an order that is stored. The inbox is locked.
+// cacheOrder keeps the parts of a stored order that exist only in memory. The caller holds the inbox lock.
 func (m *Manager) cacheOrder(order *wire.RoleOrder) {
-	m.inbox.fenced = false // what is stored counts again
+	m.inbox.fenced = false // the stored order applies again
 	m.inbox.ordered = time.Now()
 	if order.GetRole() == wire.Role_ROLE_PRIMARY {
 		m.inbox.confirmed = true
@@ -235,7 +236,8 @@ func (m *Manager) cacheOrder(order *wire.RoleOrder) {
 	m.inbox.passwords = p
 }
 
-// learnAddresses notes where the other instances are, before anybody is to be asked or followed. An operator that was deposed may know old addresses only.
+// learnAddresses records the addresses of the other instances before any of them is contacted. It ignores an outdated
+// order, because a former leader of the operator may know only old addresses.
 func (m *Manager) learnAddresses(order *wire.Order) {
 	if m.quarantineReason() != "" { // there may be no marker
 		return
@@ -244,22 +246,23 @@ func (m *Manager) learnAddresses(order *wire.Order) {
 		return
 	}
 	if err := m.hosts.Update(order.GetAddresses()); err != nil {
-		m.log.Error(err, "Noting the addresses of the other instances")
+		m.log.Error(err, "Failed to record the addresses of the other instances")
 	}
 }
 
-// sourceAddressTimeout is how long a receiver may connect in vain until DNS is asked for its source: the pod may have been made anew while no operator was there.
+// sourceAddressTimeout is how long the receiver tries an address before it falls back to DNS. The source's pod may have
+// been recreated while no operator was running.
 const sourceAddressTimeout = 2 * time.Second
 
-// connectAttempt is a receiver's to connect to its source at an address that the operator named. Each has its own time to answer, also where the source is the
-// one of before, and its pod was made anew.
+// connectAttempt is the receiver's attempt to reach its source at an address from the operator. Each address gets the
+// full timeout, including the new address of a recreated pod of the same source.
 type connectAttempt struct {
 	address string
 	since   time.Time
 }
 
-// forgetSourceAddress drops the address of a source that does not answer. Only a receiver that connects to it proves that: one that is off, or still asks for the
-// source before, says nothing about an address that has just come with an order.
+// forgetSourceAddress drops the address of an unreachable source. Only a receiver that is connecting to that source
+// proves it unreachable. One that is stopped or still points at the previous source says nothing about a new address.
 func (m *Manager) forgetSourceAddress(rec marker.Record) {
 	c := m.status.Channel
 	if rec.Order.Role != wire.Role_ROLE_REPLICA || c.Receiver != mysql.ReceiverConnecting || c.SourceHost != rec.Order.SourceHost {
@@ -273,11 +276,11 @@ func (m *Manager) forgetSourceAddress(rec marker.Record) {
 		return
 	}
 	if err := m.hosts.Forget(rec.Order.Source, m.connecting.address); err != nil {
-		m.log.Error(err, "Forgetting the address of the source", "source", rec.Order.Source)
+		m.log.Error(err, "Failed to drop the address of the source", "source", rec.Order.Source)
 	}
 }
 
-// publishIfAccepted publishes what was stored before the order is answered, and wakes the loop.
+// publishIfAccepted publishes an accepted order before the reply is sent, and wakes the loop.
 func (m *Manager) publishIfAccepted(err error) error {
 	if err == nil {
 		m.republish()

@@ -18,14 +18,14 @@ import (
 )
 
 const (
-	// pingTimeout bounds the question whether a starting mysqld answers.
+	// pingTimeout bounds a ping of a starting or unresponsive mysqld.
 	pingTimeout = time.Second
-	// warmInterval is how often lost standing connections are made anew.
+	// warmInterval is how often lost pool connections are reopened.
 	warmInterval = 5 * time.Second
 )
 
-// pass goes round once: it looks at what is there, goes a step towards what is stored, and tells. done means that the
-// manager may end.
+// pass runs the loop once: it observes the instance, takes a step toward the stored order and publishes the result.
+// done means that the manager may exit.
 func (m *Manager) pass(ctx context.Context) (done bool) {
 	before := m.phase
 	done = m.step(ctx)
@@ -42,7 +42,9 @@ func (m *Manager) step(ctx context.Context) (done bool) {
 	if m.unusable.Load() != nil && !stop && time.Now().After(m.versionRetryAt) {
 		m.findVersion(ctx)
 	}
-	m.runChecked(ctx, func() { m.certs.Refresh(ctx, m.answeringServer()) }) // also where a person must do something, which may take months: nobody else says what
+	// Also refresh while quarantined. That can last for months, and with an expired certificate the instance could not
+	// report why.
+	m.runChecked(ctx, func() { m.certs.Refresh(ctx, m.answeringServer()) })
 	if why := m.quarantineReason(); why != "" {
 		m.setPhase(wire.State_STATE_QUARANTINED, why)
 		if stop {
@@ -90,7 +92,7 @@ func (m *Manager) stopRequested() bool {
 	return m.inbox.stop
 }
 
-// becomeEmpty keeps why: it says how the last attempt to fill the instance ended.
+// becomeEmpty sets the phase to EMPTY. It keeps why if that explains a failed initialization or clone.
 func (m *Manager) becomeEmpty() {
 	if m.phase != wire.State_STATE_EMPTY && m.phase != wire.State_STATE_CLONING && m.phase != wire.State_STATE_INITIALIZING {
 		m.why = ""
@@ -98,7 +100,7 @@ func (m *Manager) becomeEmpty() {
 	m.phase = wire.State_STATE_EMPTY
 }
 
-// runStep is a pass of an instance that has data and was not asked to stop.
+// runStep runs one pass for an instance that has data and was not asked to stop.
 func (m *Manager) runStep(ctx context.Context, rec marker.Record) {
 	if why := m.fenced(rec); why != "" {
 		m.setPhase(wire.State_STATE_FENCED, why)
@@ -120,7 +122,7 @@ func (m *Manager) runStep(ctx context.Context, rec marker.Record) {
 	m.reconcileServer(ctx, rec)
 }
 
-// reconcileServer is what a pass does with a server that has just answered, for as long as it does.
+// reconcileServer runs the tasks of one pass on a server that has just responded, for as long as it responds.
 func (m *Manager) reconcileServer(ctx context.Context, rec marker.Record) {
 	settled := false
 	m.runWhileAnswering(ctx,
@@ -139,7 +141,7 @@ func (m *Manager) reconcileServer(ctx context.Context, rec marker.Record) {
 	)
 }
 
-// runWhileAnswering does the chores in their order, but none after the server has fallen silent.
+// runWhileAnswering runs the tasks in order, and skips the rest once mysqld stops responding.
 func (m *Manager) runWhileAnswering(ctx context.Context, tasks ...func()) {
 	for _, task := range tasks {
 		if m.answering {
@@ -148,8 +150,9 @@ func (m *Manager) runWhileAnswering(ctx context.Context, tasks ...func()) {
 	}
 }
 
-// runChecked does a chore that may ask the server. Where it took long the easy question follows. A server that froze in the middle of a pass was asked one
-// thing after the other, for three seconds each, before anybody was told. It gets all the time of a call for it: the chore may have waited for something else.
+// runChecked runs a task that may query mysqld, and pings mysqld if the task took at least mysql.CallTimeout. Without
+// the ping, each remaining task would wait 3 s for a frozen server before the hang is reported. The ping gets a full
+// CallTimeout, because the task may have been blocked on something other than mysqld.
 func (m *Manager) runChecked(ctx context.Context, task func()) {
 	asked := time.Now()
 	task()
@@ -157,21 +160,21 @@ func (m *Manager) runChecked(ctx context.Context, task func()) {
 		return
 	}
 	if err := m.server.DB.Ping(ctx); err != nil {
-		m.log.Error(err, "Asking mysqld after a long wait")
+		m.log.Error(err, "Failed to ping mysqld after a slow task")
 		m.markUnresponsive()
 		m.wentDown(asked)
 	}
 }
 
-// markUnresponsive keeps everybody from the server until it answers the easy question.
+// markUnresponsive stops all queries to mysqld until it responds to a ping.
 func (m *Manager) markUnresponsive() {
 	m.setDB(nil)
 	m.answering = false
 }
 
-// readStatus asks the server how it is; ok is false when it does not say. An answer may take long on a busy machine, so that a second,
-// easy question decides whether it is silent; if so it is since the first. It counted from the end of the first, and a frozen
-// primary was replaced three seconds late.
+// readStatus reads the server status and reports whether it succeeded. The query can be slow on a busy machine, so
+// after a failure a ping decides whether mysqld is unresponsive. The downtime then counts from the start of the status
+// query; counted from its end, a frozen primary would be replaced three seconds late.
 func (m *Manager) readStatus(ctx context.Context, rec marker.Record) (ok bool) {
 	asked := time.Now()
 	status, err := m.server.DB.Status(ctx)
@@ -184,9 +187,10 @@ func (m *Manager) readStatus(ctx context.Context, rec marker.Record) (ok bool) {
 		}
 		return true
 	}
-	m.log.Error(err, "Gathering status")
+	m.log.Error(err, "Failed to read the server status")
 	if mysql.IsLocked(err) {
-		// The server is well. The last that was known of it passed for the present, and no order took effect, until that session ended.
+		// mysqld is healthy, but a session has locked the grant tables. Until that session is killed, the status would be
+		// stale and no order would take effect.
 		if err := m.memory.KillLockHolders(ctx, m.server.DB, m.log, role.AdviceBackUpReplica); err != nil {
 			m.recordResult(ctx, rec, err)
 		}
@@ -200,9 +204,10 @@ func (m *Manager) readStatus(ctx context.Context, rec marker.Record) (ok bool) {
 	return false
 }
 
-// handleUnresponsive is a pass in which mysqld does not answer. One that starts may take as long as it likes (I8). Whether one that
-// hangs is dead is for others to decide; but what was received is needed now by an election, and by a former primary's new
-// source, and can be told without a server (M5).
+// handleUnresponsive runs a pass in which mysqld does not respond. A starting server has unlimited time (invariant I8),
+// and the operator decides whether a hung one has failed. The exception is a replica whose GTID set is needed now, by
+// an election or by a former primary's new source. It is killed, because an offline scan can provide the set (HA rule
+// M5).
 func (m *Manager) handleUnresponsive(rec marker.Record) {
 	if !m.served {
 		m.setPhase(wire.State_STATE_STARTING, "")
@@ -213,30 +218,31 @@ func (m *Manager) handleUnresponsive(rec marker.Record) {
 	if !needed && !m.hangTimedOut() {
 		return
 	}
-	m.log.Info("Killing mysqld: it does not answer", "others wait for what it has", needed)
+	m.log.Info("Killing mysqld: it is not responding", "gtidSetNeeded", needed)
 	if err := m.server.Kill(); err != nil {
-		m.log.Error(err, "Killing mysqld")
+		m.log.Error(err, "Failed to kill mysqld")
 	}
 }
 
-// hangTimedOut tells that mysqld has not answered for so long that only a new start helps: a replica, or a primary that nobody can
-// replace, would hang until a person looks. While the disk does, its end would not come.
+// hangTimedOut reports whether mysqld has been unresponsive for so long that it must be restarted. A replica, or a
+// primary that cannot be replaced, would otherwise hang until an administrator intervenes. While the disk hangs, the
+// process could not exit.
 func (m *Manager) hangTimedOut() bool {
 	return time.Since(m.downSince) >= m.cfg.Timeouts.Hang && m.diskHang() == nil
 }
 
-// ping asks a starting server.
+// ping reports whether a starting or unresponsive mysqld responds, and if so resumes queries to it.
 func (m *Manager) ping(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	if err := m.server.DB.Ping(ctx); err != nil {
-		m.log.V(2).Info("Asking mysqld", "err", err.Error())
+		m.log.V(2).Info("Failed to ping mysqld", "err", err.Error())
 		m.tryNewPassword(err)
 		return false
 	}
 	if !m.served {
 		if err := m.setStarting(false); err != nil {
-			m.log.Error(err, "Storing that mysqld answers")
+			m.log.Error(err, "Failed to store that mysqld has started")
 			return false
 		}
 	}
@@ -246,7 +252,8 @@ func (m *Manager) ping(ctx context.Context) bool {
 	return true
 }
 
-// setStarting notes whether a server may be committing what the last binlog file ends in. One that answers has begun a new file.
+// setStarting records whether mysqld may be committing the tail of its last binlog file. A server that responds has
+// already opened a new file.
 func (m *Manager) setStarting(has bool) error {
 	return m.store.Update(func(r marker.Record) (marker.Record, error) {
 		r.Starting = has
@@ -254,8 +261,8 @@ func (m *Manager) setStarting(has bool) error {
 	})
 }
 
-// tryNewPassword logs in with what the Secret says now where the password before it is refused: the statement that
-// changed it may have taken effect although its answer was lost.
+// tryNewPassword switches to the password in the mounted Secret if the previous one is rejected. The statement that
+// changed it may have succeeded although its reply was lost.
 func (m *Manager) tryNewPassword(err error) {
 	if !errors.Is(err, mysql.ErrAccessDenied) {
 		return
@@ -265,7 +272,7 @@ func (m *Manager) tryNewPassword(err error) {
 	}
 }
 
-// warm makes a server that answers ready for what may come.
+// warm periodically reopens lost pool connections, and enables commit wait instrumentation once per mysqld process.
 func (m *Manager) warm(ctx context.Context) {
 	if time.Since(m.warmed) < warmInterval {
 		return
@@ -274,18 +281,18 @@ func (m *Manager) warm(ctx context.Context) {
 	if !m.measuresWaits {
 		err := m.server.DB.MeasureWaits(ctx)
 		if err != nil {
-			m.log.Error(err, "Measuring how long commits wait")
+			m.log.Error(err, "Failed to enable commit wait instrumentation")
 		}
 		m.measuresWaits = err == nil
 	}
 	if err := m.server.DB.WarmPool(ctx); err != nil {
-		m.log.V(1).Info("Opening standing connections", "err", err.Error())
+		m.log.V(1).Info("Failed to open pool connections", "err", err.Error())
 	}
 }
 
-// converge goes towards the stored role.
+// converge moves mysqld toward the stored role.
 func (m *Manager) converge(ctx context.Context, rec marker.Record) {
-	allInBinlog := func() { // what is in doubt stays so
+	allInBinlog := func() { // a suspect relay log stays suspect
 		if !rec.RelayLogSuspect {
 			m.clearRelayLogSuspect(rec)
 		}
@@ -295,14 +302,16 @@ func (m *Manager) converge(ctx context.Context, rec marker.Record) {
 		Incarnation: rec.Incarnation, Memory: m.memory, LoginTimeout: m.cfg.Timeouts.Login, Compared: m.comparison(rec), Log: m.log,
 	}
 	var err error
-	switch rec.Order.Role { //nolint:exhaustive // fenced does not run
+	switch rec.Order.Role { //nolint:exhaustive // a fenced instance does not run mysqld
 	case wire.Role_ROLE_PRIMARY:
 		m.watchIsolation(ctx, rec)
 		m.why = cmp.Or(m.isolation.closed, m.memory.Notice())
 		closed := m.memory.Closed()
 		m.status, err = engine.Primary(ctx, m.status, m.wantPrimary(rec))
 		if m.memory.Closed() && !closed {
-			m.wakeLoop() // the replicas leave as soon as others hear of it, and what is left to do then takes a second once they have left
+			// Continue at once. The replicas disconnect as soon as the operator sees this, and the remaining steps take a second
+			// longer without them.
+			m.wakeLoop()
 		}
 		if inEffect(err) {
 			allInBinlog()
@@ -313,12 +322,12 @@ func (m *Manager) converge(ctx context.Context, rec marker.Record) {
 	case wire.Role_ROLE_REPLICA:
 		err = m.convergeReplica(ctx, rec, engine)
 	default:
-		err = role.WaitingError{For: "no role was ordered yet"}
+		err = role.WaitingError{For: "no role has been assigned yet"}
 	}
 	m.recordResult(ctx, rec, err)
 }
 
-// convergeReplica goes towards the role of a replica.
+// convergeReplica moves mysqld toward the replica role.
 func (m *Manager) convergeReplica(ctx context.Context, rec marker.Record, engine *role.Engine) (err error) {
 	if rec.Order.Source == "" {
 		m.status, err = engine.Replica(ctx, m.status, m.wantReplica(rec))
@@ -336,13 +345,13 @@ func (m *Manager) convergeReplica(ctx context.Context, rec marker.Record, engine
 	return err
 }
 
-// inEffect tells from how a role ended whether it is in effect, open or not.
+// inEffect reports whether the result of the role engine means that the role is in effect, open or not.
 func inEffect(err error) bool {
 	var pending role.PendingError
 	return err == nil || errors.As(err, &pending)
 }
 
-// recordResult notes how far the role came.
+// recordResult records the result of the role engine, and restarts mysqld if the result requires it.
 func (m *Manager) recordResult(ctx context.Context, rec marker.Record, err error) {
 	var waiting role.WaitingError
 	var pending role.PendingError
@@ -362,12 +371,12 @@ func (m *Manager) recordResult(ctx context.Context, rec marker.Record, err error
 		m.why = err.Error()
 		m.log.Error(err, "Killing mysqld")
 		if err := m.server.Kill(); err != nil {
-			m.log.Error(err, "Killing mysqld")
+			m.log.Error(err, "Failed to kill mysqld")
 		}
 	case ctx.Err() == nil:
 		m.why = err.Error()
 		if m.why != m.loggedWhy {
-			m.log.Error(err, "Taking the role", "role", rec.Order.Role.String())
+			m.log.Error(err, "Failed to apply the role", "role", rec.Order.Role.String())
 		}
 	}
 }

@@ -10,20 +10,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// preparation makes the throw-away server's datadir while the instance is empty.
+// preparation creates the scratch server's datadir while the instance is empty.
 type preparation struct {
 	cancel   context.CancelFunc
 	finished chan struct{}
 	err      error // valid once finished is closed
 }
 
-// prepare begins it. Instance 0 is usually initialised, and would only lose time.
+// prepare starts the preparation. It skips instance 0, which is usually initialized instead of cloned.
 func (m *Manager) prepare(ctx context.Context) {
 	if ordinal, _ := naming.Ordinal(m.cfg.Cluster, m.cfg.Instance); m.prepared != nil || ordinal == 0 {
 		return
 	}
 	if rec, _ := m.store.Get(); rec.Lost != (marker.Lost{}) {
-		return // the old datadir is still there, and what is to be saved of it needs the room
+		return // the old datadir still exists, and saving its errant transactions needs the space
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	p := &preparation{cancel: cancel, finished: make(chan struct{})}
@@ -33,12 +33,12 @@ func (m *Manager) prepare(ctx context.Context) {
 		defer cancel()
 		p.err = bootstrap.Prepare(ctx, m.launcher)
 		if p.err != nil && ctx.Err() == nil {
-			m.log.Error(p.err, "Making ready for a clone")
+			m.log.Error(p.err, "Failed to prepare for a clone")
 		}
 	})
 }
 
-// ready waits for it, and tells whether it can be used.
+// ready waits for the preparation and reports whether it succeeded.
 func (p *preparation) ready(ctx context.Context) bool {
 	if p == nil {
 		return false
@@ -52,7 +52,7 @@ func (p *preparation) ready(ctx context.Context) bool {
 	}
 }
 
-// drop ends it and waits for its end. What it made is a leftover.
+// drop cancels the preparation and waits for it. Its files are removed as leftovers.
 func (p *preparation) drop() {
 	if p == nil {
 		return

@@ -19,7 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-func TestConfirms(t *testing.T) {
+func TestWhyUnconfirmed(t *testing.T) {
 	rec := marker.Record{ClusterUID: "u", Order: marker.Order{Epoch: 5, Revision: 7, Primary: "db-0"}}
 	member := marker.Member{Name: "db-1", Incarnation: "i"}
 	good := func() *wire.Marker {
@@ -42,7 +42,7 @@ func TestConfirms(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			if why := whyUnconfirmed(rec, member, c.change(good())); (why == "") != c.want {
-				t.Errorf("confirms() = %q, want it to confirm: %v", why, c.want)
+				t.Errorf("whyUnconfirmed() = %q, want confirmed: %v", why, c.want)
 			}
 		})
 	}
@@ -56,16 +56,16 @@ func TestReplaceable(t *testing.T) {
 		want   bool
 	}{
 		"an empty instance":                 {marker.Record{}, &wire.CloneOrder{}, true},
-		"half a datadir":                    {marker.Record{Incarnation: "i"}, &wire.CloneOrder{}, true},
+		"an incomplete datadir":             {marker.Record{Incarnation: "i"}, &wire.CloneOrder{}, true},
 		"data that the order does not name": {full, &wire.CloneOrder{}, false},
-		"data of which the end is being cut": {
+		"data with a rewind in progress": {
 			marker.Record{Initialized: true, Incarnation: "i", Rewind: &marker.Rewind{}}, &wire.CloneOrder{Reprovision: "i"}, false,
 		},
-		"data of another incarnation":           {full, &wire.CloneOrder{Reprovision: "j"}, false},
-		"data that the order names":             {full, &wire.CloneOrder{Reprovision: "i"}, true},
-		"data of the primary of that epoch":     {full, &wire.CloneOrder{Reprovision: "i", Order: &wire.Order{Primary: "db-0"}}, false},
-		"data, while another is primary (F5)":   {full, &wire.CloneOrder{Reprovision: "i", Order: &wire.Order{Primary: "db-1"}}, true},
-		"an empty one, although it was primary": {marker.Record{}, &wire.CloneOrder{Order: &wire.Order{Primary: "db-0"}}, true},
+		"data of another incarnation":                 {full, &wire.CloneOrder{Reprovision: "j"}, false},
+		"data that the order names":                   {full, &wire.CloneOrder{Reprovision: "i"}, true},
+		"data of the primary of that epoch":           {full, &wire.CloneOrder{Reprovision: "i", Order: &wire.Order{Primary: "db-0"}}, false},
+		"data, while another is primary (HA rule F5)": {full, &wire.CloneOrder{Reprovision: "i", Order: &wire.Order{Primary: "db-1"}}, true},
+		"an empty one, although it was primary":       {marker.Record{}, &wire.CloneOrder{Order: &wire.Order{Primary: "db-0"}}, true},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -99,12 +99,12 @@ func TestReady(t *testing.T) {
 		"a replica that was attached":          {attached, record(wire.Role_ROLE_REPLICA), true},
 		"a replica whose disk is full":         {full, record(wire.Role_ROLE_REPLICA), false},
 		"a replica whose disk is busy":         {busy, record(wire.Role_ROLE_REPLICA), true},
-		"a primary whose disk is full":         {full, record(wire.Role_ROLE_PRIMARY), true}, // others decide who does better
-		"a replica that lets nobody in":        {offline, record(wire.Role_ROLE_REPLICA), false},
+		"a primary whose disk is full":         {full, record(wire.Role_ROLE_PRIMARY), true}, // the operator decides whether to fail over
+		"a replica in offline mode":            {offline, record(wire.Role_ROLE_REPLICA), false},
 		"a replica that was never attached":    {open, record(wire.Role_ROLE_REPLICA), false},
 		"complete data without a role":         {attached, record(wire.Role_ROLE_UNSPECIFIED), false},
-		"a datadir that is not complete (I3)":  {attached, marker.Record{Order: marker.Order{Role: wire.Role_ROLE_REPLICA}}, false},
-		"a server that does not answer at all": {view{phase: wire.State_STATE_RUNNING, attached: true}, record(wire.Role_ROLE_REPLICA), false},
+		"an incomplete datadir (invariant I3)": {attached, marker.Record{Order: marker.Order{Role: wire.Role_ROLE_REPLICA}}, false},
+		"an unresponsive server":               {view{phase: wire.State_STATE_RUNNING, attached: true}, record(wire.Role_ROLE_REPLICA), false},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -128,39 +128,39 @@ func TestEnumerate(t *testing.T) {
 	}
 }
 
-func TestDoubts(t *testing.T) {
+func TestDatadirMismatch(t *testing.T) {
 	for name, c := range map[string]struct {
 		found, initialized, hasData, want bool
 	}{
-		"nothing at all":                   {},
-		"a marker and its data":            {found: true, initialized: true, hasData: true},
-		"a marker and half a datadir":      {found: true, hasData: true},
-		"a marker and no data yet":         {found: true},
-		"data and no marker":               {hasData: true, want: true},
-		"a marker whose data has vanished": {found: true, initialized: true, want: true},
+		"nothing at all":                     {},
+		"a marker and its data":              {found: true, initialized: true, hasData: true},
+		"a marker and an incomplete datadir": {found: true, hasData: true},
+		"a marker and no data yet":           {found: true},
+		"data and no marker":                 {hasData: true, want: true},
+		"a marker whose data has vanished":   {found: true, initialized: true, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if why := datadirMismatch(c.found, c.initialized, c.hasData); (why != "") != c.want {
-				t.Errorf("doubts() = %q, want any: %v", why, c.want)
+				t.Errorf("datadirMismatch() = %q, want a mismatch: %v", why, c.want)
 			}
 		})
 	}
 }
 
-// TestDataOfAnotherServerIsNotTakenForAnEmptyVolume: the official image keeps its data in the root of the volume. The cluster's were made beside them, and
-// all of it passed for the cluster's, to be deleted with it.
-func TestDataOfAnotherServerIsNotTakenForAnEmptyVolume(t *testing.T) {
+// The official MySQL image keeps its data in the root of the volume. If that volume counted as empty, the foreign data
+// would be treated as the cluster's and deleted with it.
+func TestOpenMarkerQuarantinesForeignData(t *testing.T) {
 	m := &Manager{cfg: Config{Paths: layout.Paths{Data: t.TempDir()}}}
 	if err := os.WriteFile(filepath.Join(m.cfg.Paths.Data, "ibdata1"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := m.openMarker(); err != nil || m.quarantine == "" {
-		t.Errorf("openMarker() = %v, and the volume may be used", err)
+		t.Errorf("openMarker() = %v, want the volume quarantined", err)
 	}
 }
 
-// An order to rewind that was decided from an older report must not cut what the source has by now.
-func TestUnfit(t *testing.T) {
+// A rewind order based on an older report must not truncate transactions that the source now has.
+func TestWhyNotRewindable(t *testing.T) {
 	const uuid = "00000000-0000-0000-0000-000000000001"
 	good := func() *wire.Snapshot {
 		return &wire.Snapshot{State: wire.State_STATE_OFFLINE, Errant: new(uuid + ":7-8")}
@@ -169,56 +169,58 @@ func TestUnfit(t *testing.T) {
 		change func(*wire.Snapshot)
 		want   bool
 	}{
-		"all that is errant":            {func(*wire.Snapshot) {}, true},
-		"less is errant by now":         {func(s *wire.Snapshot) { s.Errant = new(uuid + ":8") }, false},
-		"nothing is errant":             {func(s *wire.Snapshot) { s.Errant = new("") }, false},
-		"the source was not asked":      {func(s *wire.Snapshot) { s.Errant = nil }, false},
-		"mysqld runs":                   {func(s *wire.Snapshot) { s.State = wire.State_STATE_RUNNING }, false},
-		"it is known that it cannot be": {func(s *wire.Snapshot) { s.CannotRewind = "it is not the end" }, false},
+		"exactly the errant set":    {func(*wire.Snapshot) {}, true},
+		"the errant set has shrunk": {func(s *wire.Snapshot) { s.Errant = new(uuid + ":8") }, false},
+		"nothing is errant":         {func(s *wire.Snapshot) { s.Errant = new("") }, false},
+		"the source was not asked":  {func(s *wire.Snapshot) { s.Errant = nil }, false},
+		"mysqld runs":               {func(s *wire.Snapshot) { s.State = wire.State_STATE_RUNNING }, false},
+		"a rewind is impossible":    {func(s *wire.Snapshot) { s.CannotRewind = "it is not the end" }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := good()
 			c.change(s)
 			if why := whyNotRewindable(s, gtid.MustParse(uuid+":7-8")); (why == "") != c.want {
-				t.Errorf("unfit() = %q, want it to be fit: %v", why, c.want)
+				t.Errorf("whyNotRewindable() = %q, want rewindable: %v", why, c.want)
 			}
 		})
 	}
 }
 
-// A replica that is written to has more each time it is looked at. It would be reviewed for ever, and never said to be errant.
-func TestAReplicaThatIsWrittenToIsNotReviewedForEver(t *testing.T) {
+// The errant set of a replica that receives direct writes keeps growing. If each change restarted the check, the
+// replica would never be reported as errant.
+func TestNoOpCheckCoversRelatedSets(t *testing.T) {
 	const uuid = "00000000-0000-0000-0000-000000000001"
 	for name, c := range map[string]struct {
 		harmless bool
 		errant   string
 		want     bool
 	}{
-		"FLUSH, of which the source has some by now": {true, ":2", true},
-		"FLUSH, and something since":                 {true, ":1-3", false},
-		"a change, and something since":              {false, ":1-3", true},
-		"a part of what had a change in it":          {false, ":2", false},
+		"subset of no-ops":     {true, ":2", true},
+		"superset of no-ops":   {true, ":1-3", false},
+		"superset of a change": {false, ":1-3", true},
+		"subset of a change":   {false, ":2", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := noOpCheck{gtids: gtid.MustParse(uuid + ":1-2"), noOps: c.harmless}
 			if got := r.covers(gtid.MustParse(uuid + c.errant)); got != c.want {
-				t.Errorf("answers(%s) = %v", c.errant, got)
+				t.Errorf("covers(%s) = %v", c.errant, got)
 			}
 		})
 	}
 }
 
-// An instance that was cloned has its whole past in the base set. Stored a second time with each mark it left no room for the order that was to make it primary.
-func TestAMarkDoesNotRepeatTheBaseSet(t *testing.T) {
+// A cloned instance has its whole history in the base set. Repeating it in the log mark could leave no room in the
+// marker for an order.
+func TestLogMarkOmitsBaseSet(t *testing.T) {
 	const uuid = "00000000-0000-0000-0000-00000000000"
 	rec := marker.Record{Base: new(uuid + "1:1-100," + uuid + "2:1-5")}
 	if got := beyondBase(rec, gtid.MustParse(uuid+"1:1-100,"+uuid+"2:1-7")); got != uuid+"2:6-7" {
-		t.Errorf("the mark says %s", got)
+		t.Errorf("beyondBase() = %s", got)
 	}
 }
 
-// A volume that was lost for a while is mounted anew for the next pod, without what was not synced (ADR 0032).
-func TestAnotherPodCountsLikeAnotherBoot(t *testing.T) {
+// A volume that was unreachable is remounted for the next pod without its unsynced writes (ADR 0032).
+func TestBootIDChangesWithPod(t *testing.T) {
 	ids := map[string]bool{}
 	for _, pod := range []string{"a", "a", "b"} {
 		id, err := ReadBootID(pod)
@@ -232,8 +234,9 @@ func TestAnotherPodCountsLikeAnotherBoot(t *testing.T) {
 	}
 }
 
-// With too little memory not even the version of mysqld could be found out. The pod was replaced to mend that, and the new one was in doubt.
-func TestAPodThatNeverRanMysqldSyncsItsVolumeToo(t *testing.T) {
+// With too little memory, even the version check of mysqld fails. Replacing the pod to fix that must not make the relay
+// log suspect.
+func TestQuarantinedManagerSyncsVolumeOnStop(t *testing.T) {
 	store, err := marker.Open(filepath.Join(t.TempDir(), "marker"))
 	if err != nil {
 		t.Fatal(err)
@@ -242,7 +245,7 @@ func TestAPodThatNeverRanMysqldSyncsItsVolumeToo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = errors.Join(store.Close(), lock.Close()) }() // both go with their folders
+	defer func() { _ = errors.Join(store.Close(), lock.Close()) }() // both are temporary
 	err = store.Update(func(marker.Record) (marker.Record, error) {
 		return marker.Record{ClusterUID: "u", Incarnation: "i", Initialized: true, BootID: "a"}, nil
 	})
@@ -255,24 +258,24 @@ func TestAPodThatNeverRanMysqldSyncsItsVolumeToo(t *testing.T) {
 	m.inbox.stop = true
 	done := m.step(t.Context())
 	if rec, _ := store.Get(); !done || rec.IsRelayLogSuspect("b") {
-		t.Errorf("it ended: %t; the next pod is in doubt: %t", done, rec.IsRelayLogSuspect("b"))
+		t.Errorf("done = %t, relay log suspect in the next pod: %t", done, rec.IsRelayLogSuspect("b"))
 	}
 }
 
-// A primary lent its data, and was then a replica. Its applier stood still for the clone, so that it could follow no other source: a new primary waited for it
-// until the clone had ended.
-func TestAPrimaryThatLendsMayBecomeAReplica(t *testing.T) {
+// A donor that is demoted has its applier stopped for the clone, so it cannot change its source. A new primary would
+// wait for it until the clone finishes.
+func TestDonorLeaseTracksDemotion(t *testing.T) {
 	follow := func(source string) *wire.RoleOrder {
 		return &wire.RoleOrder{Role: wire.Role_ROLE_REPLICA, Source: source}
 	}
 	lends := &donorLease{}
 	for _, order := range []*wire.RoleOrder{{Role: wire.Role_ROLE_PRIMARY}, follow(""), follow("db-1")} {
 		if lends.conflictsWith(order) {
-			t.Errorf("the clone ends for %v", order)
+			t.Errorf("the lease conflicts with %v", order)
 		}
 		lends.trackRole(order)
 	}
 	if lends.conflictsWith(follow("db-1")) || !lends.conflictsWith(follow("db-2")) || !lends.conflictsWith(&wire.RoleOrder{Role: wire.Role_ROLE_PRIMARY}) {
-		t.Error("the clone of a replica ends for another source or the role of primary, and for nothing else")
+		t.Error("want a replica's lease to conflict with exactly a new source and a promotion")
 	}
 }

@@ -14,14 +14,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// Why transactions cannot be cut off the binlog: they would stay in the tables.
+// Reasons why a rewind is impossible: the transactions would remain in the tables.
 const (
 	engineCommitted = "mysqld has committed them"
-	mayBeCommitted  = "mysqld was killed while it started, and may have committed them"
+	mayBeCommitted  = "mysqld was killed during startup and may have committed them"
 )
 
-// comparison returns what is known of the source of the stored order. What was found out about another source, or the same
-// one in another epoch, says nothing.
+// comparison returns the comparison with the source of the stored order. It starts a new one when the source or the
+// epoch has changed.
 func (m *Manager) comparison(rec marker.Record) *role.Comparison {
 	if c := m.lastComparison; c == nil || c.Epoch != rec.Order.Epoch || c.Source != rec.Order.Source {
 		m.lastComparison = &role.Comparison{
@@ -33,28 +33,28 @@ func (m *Manager) comparison(rec marker.Record) *role.Comparison {
 	return m.lastComparison
 }
 
-// stayOffline leaves mysqld stopped where it is, while the instance is to follow nobody: somebody is being elected, and what
-// each member has can be told without a server. It returns false where it cannot.
+// stayOffline keeps a stopped mysqld stopped while the instance has no source. An election is in progress then, and an
+// offline scan can provide the GTID set. It returns false if mysqld must start to provide it.
 func (m *Manager) stayOffline(rec marker.Record) bool {
 	if !m.readLogs(rec) {
 		return true
 	}
 	if m.offline.set == nil && !rec.MayHaveTail {
-		return false // a replica that starts commits only what it had received
+		return false // a starting replica commits only what it had received
 	}
 	m.setPhase(wire.State_STATE_OFFLINE, m.offline.why())
 	m.setApplied(rec)
 	return true
 }
 
-// mayRejoin tells whether mysqld of a former primary may start. It would commit what clients were waiting for when it
-// ended; so the source is asked first whether it has that, and until it does the instance stays as it is.
+// mayRejoin reports whether the mysqld of a former primary may start. At startup it would commit its unacknowledged
+// binlog tail, so the instance stays offline until the source is known to have those transactions.
 func (m *Manager) mayRejoin(ctx context.Context, rec marker.Record) bool {
 	switch {
 	case !m.readLogs(rec), m.awaitsVolume():
 		return false
 	case m.offline.err != nil:
-		return true // only the server can tell what is there, and nothing can be cut
+		return true // only mysqld can determine the GTID set, and no rewind is possible
 	case m.offline.set == nil:
 		m.setPhase(wire.State_STATE_OFFLINE, m.offline.why())
 		return false
@@ -72,17 +72,17 @@ func (m *Manager) mayRejoin(ctx context.Context, rec marker.Record) bool {
 		return true
 	}
 	m.checkRewind(rec, errant)
-	m.setPhase(wire.State_STATE_OFFLINE, "not following "+c.Source+": this instance has transactions that it lacks")
+	m.setPhase(wire.State_STATE_OFFLINE, "not replicating from "+c.Source+": this instance has errant transactions")
 	return false
 }
 
-// rewindCheck is why transactions cannot be cut off the binlog; an empty text: they can.
+// rewindCheck caches whether a set of errant transactions can be truncated. blocker is empty if it can.
 type rewindCheck struct {
 	errant  gtid.Set
 	blocker string
 }
 
-// checkRewind finds out whether the errant transactions can be cut.
+// checkRewind determines whether the errant transactions can be truncated from the binlog.
 func (m *Manager) checkRewind(rec marker.Record, errant gtid.Set) {
 	switch {
 	case m.rewindCheck.errant.Equal(errant):
@@ -101,8 +101,8 @@ func (m *Manager) checkRewind(rec marker.Record, errant gtid.Set) {
 	}
 }
 
-// keepHeartbeat says that the manager goes on, until it is ended: a binlog of gigabytes on a slow disk takes longer to read than the kubelet waits, and it would
-// begin anew in each new container.
+// keepHeartbeat keeps the liveness probe passing until end is called. Reading a large binlog on a slow disk can take
+// longer than the kubelet waits, and each new container would start over.
 func (m *Manager) keepHeartbeat() (end func()) {
 	over := make(chan struct{})
 	m.tasks.Go(func() {
@@ -120,8 +120,8 @@ func (m *Manager) keepHeartbeat() (end func()) {
 	return func() { close(over) }
 }
 
-// beginReceiving notes, before the receiver may start, that what comes from now on is not on the disk when it is
-// acknowledged.
+// beginReceiving clears WasPrimary before the receiver may start. From then on, transactions are acknowledged before
+// they are on disk.
 func (m *Manager) beginReceiving(rec marker.Record) error {
 	if !rec.WasPrimary {
 		return nil
@@ -132,17 +132,17 @@ func (m *Manager) beginReceiving(rec marker.Record) error {
 	})
 }
 
-// clearTail notes that the source has all that is here: from now on mysqld may start without asking.
+// clearTail records that the source has every local transaction, so mysqld may start without asking it first.
 func (m *Manager) clearTail(rec marker.Record) {
 	errant, known := m.comparison(rec).Errant()
 	if !rec.MayHaveTail || !known || !errant.IsEmpty() || m.status.Channel.Receiver != mysql.ReceiverConnected {
 		return
 	}
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
-		r.MayHaveTail = r.Order.Role == wire.Role_ROLE_PRIMARY // it may have been ordered meanwhile
+		r.MayHaveTail = r.Order.Role == wire.Role_ROLE_PRIMARY // the instance may have been promoted meanwhile
 		return r, nil
 	})
 	if err != nil {
-		m.log.Error(err, "Storing that the source has everything")
+		m.log.Error(err, "Failed to store that the source has all transactions")
 	}
 }

@@ -32,14 +32,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// all is what the relay logs of an instance held, and left what is there after they lost their end.
+// all is the original content of the relay logs, and left is what remains after they are truncated.
 const (
 	all  = "00000000-0000-0000-0000-000000000001:1-7"
 	left = "00000000-0000-0000-0000-000000000001:1-5"
 )
 
-// newStoppedManager returns the manager of an instance whose mysqld does not run, and ends at once when it is started. Made again in the same folder it is that of the next
-// container.
+// newStoppedManager returns a manager whose mysqld is not running and exits immediately when started. A second call
+// with the same directory simulates the next container.
 func newStoppedManager(t *testing.T, dir string) *Manager {
 	t.Helper()
 	paths := testPaths(dir)
@@ -71,7 +71,7 @@ func newStoppedManager(t *testing.T, dir string) *Manager {
 	}
 }
 
-// storeRecord changes what the marker says of an instance with data.
+// storeRecord stores a marker for an initialized instance, modified by change.
 func (m *Manager) storeRecord(t *testing.T, change func(*marker.Record)) {
 	t.Helper()
 	err := m.store.Update(func(marker.Record) (marker.Record, error) {
@@ -105,7 +105,7 @@ func mountCertificates(t *testing.T, paths layout.Paths, ca pki.CA, name string)
 	return id
 }
 
-// connect lets the replica ask the source.
+// connect lets the replica call the source.
 func connect(t *testing.T, replica, source *Manager) {
 	t.Helper()
 	ca, err := pki.NewCA(time.Now())
@@ -129,9 +129,9 @@ func connect(t *testing.T, replica, source *Manager) {
 	t.Cleanup(func() { _ = replica.peers.Close(); service.Stop(); wg.Wait() })
 }
 
-// Two replicas lost the same end of their relay logs when their nodes were reset. Each had all that the other one had, so both counted again, and one led without
-// the writes that they had acknowledged last.
-func TestTwoThatLostTheSameEndDoNotConfirmEachOther(t *testing.T) {
+// Two replicas can lose the same transactions when their nodes are reset. If catching up with each other made them
+// intact, one could be promoted without acknowledged writes.
+func TestReceivedAllRejectsSuspectSource(t *testing.T) {
 	for name, c := range map[string]struct {
 		source func(*marker.Record)
 		want   bool
@@ -139,7 +139,7 @@ func TestTwoThatLostTheSameEndDoNotConfirmEachOther(t *testing.T) {
 		"the source lost nothing":                      {func(*marker.Record) {}, true},
 		"its node was reset":                           {func(r *marker.Record) { r.RelayLogSuspect = true }, false},
 		"its node was reset, and mysqld is not up yet": {func(r *marker.Record) { r.BootID = "before" }, false},
-		"its node was reset while it led":              {func(r *marker.Record) { r.BootID, r.WasPrimary = "before", true }, true},
+		"its node was reset while it was primary":      {func(r *marker.Record) { r.BootID, r.WasPrimary = "before", true }, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			replica, source := newStoppedManager(t, t.TempDir()), newStoppedManager(t, t.TempDir())
@@ -153,49 +153,49 @@ func TestTwoThatLostTheSameEndDoNotConfirmEachOther(t *testing.T) {
 	}
 }
 
-// setOfflineSet lets an instance whose mysqld does not run tell that it has this.
+// setOfflineSet sets the GTID set that a stopped instance reports.
 func (m *Manager) setOfflineSet(text string) {
 	set := gtid.MustParse(text)
 	rec, _ := m.store.Get()
 	m.published.view = view{offline: &set, incarnation: rec.Incarnation}
 }
 
-// caughtUp tells whether a replica that has this and is connected to its source has heard it out.
+// caughtUp reports whether a connected replica with this executed set has caught up with its source.
 func (m *Manager) caughtUp(t *testing.T, text string) bool {
 	t.Helper()
 	m.status = mysql.Status{Executed: gtid.MustParse(text), Channel: mysql.Channel{Configured: true, Receiver: mysql.ReceiverConnected}}
 	return m.receivedAll(t.Context(), marker.Record{Order: marker.Order{Source: "db-0"}})
 }
 
-// A replica had heard its source out. Hours later mysqld ended, and cut what it had acknowledged since. The receiver was connected again before anybody looked, and
-// the replica was held against what the source had in the morning: it counted, and could be elected without the rest.
-func TestWhatWasHeardEndsOneDoubtOnly(t *testing.T) {
+// After a restart that truncates the relay log, the receiver may reconnect before the next pass. Compared with the
+// catch-up target from before the restart, the replica could be elected without acknowledged writes.
+func TestCatchUpTargetIsResetByRestart(t *testing.T) {
 	replica, source := newStoppedManager(t, t.TempDir()), newStoppedManager(t, t.TempDir())
 	connect(t, replica, source)
 	replica.storeRecord(t, func(r *marker.Record) { r.RelayLogSuspect = true })
 	source.storeRecord(t, func(*marker.Record) {})
 	source.setOfflineSet(left)
 	if !replica.caughtUp(t, left) {
-		t.Fatal("the first doubt does not end")
+		t.Fatal("not caught up before the restart")
 	}
 	source.setOfflineSet(all)
 	replica.startAndExit(t, gtid.MustParse(all))
 	if replica.caughtUp(t, left) {
-		t.Error("it counts again, and lacks what it had acknowledged")
+		t.Error("caught up although it lacks acknowledged transactions")
 	}
 	if !replica.caughtUp(t, all) {
-		t.Error("the second doubt does not end")
+		t.Error("not caught up after receiving everything")
 	}
 }
 
-// A replica could not start with too little memory. Its pod was replaced to heal that, and the next one was in doubt, which had lost nothing.
-func TestAPodThatEndsAsItIsToldLeavesNoDoubt(t *testing.T) {
+// Replacing the pod of a replica that cannot start loses no writes, so it must not make the relay log suspect.
+func TestGracefulPodStopKeepsRelayLogTrusted(t *testing.T) {
 	for name, c := range map[string]struct {
 		boot string
 		want bool
 	}{
-		"mysqld did not run":                         {"now", false},
-		"nor since the node was reset or pod killed": {"before", true},
+		"mysqld did not run":                    {"now", false},
+		"mysqld has not run since a node reset": {"before", true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newStoppedManager(t, t.TempDir())
@@ -203,17 +203,17 @@ func TestAPodThatEndsAsItIsToldLeavesNoDoubt(t *testing.T) {
 			m.storeRecord(t, func(r *marker.Record) { r.BootID = c.boot })
 			rec, _ := m.store.Get()
 			if !m.stopStep(t.Context(), rec) {
-				t.Fatal("it does not end")
+				t.Fatal("the stop did not finish")
 			}
 			if rec, _ := m.store.Get(); rec.IsRelayLogSuspect("next") != c.want {
-				t.Errorf("the next pod is in doubt: %t", !c.want)
+				t.Errorf("relay log suspect in the next pod: %t", !c.want)
 			}
 		})
 	}
 }
 
-// A relay log could not be written, and the first attempt to sync the volume said so. The second had nothing left to write, and passed for success.
-func TestAVolumeThatLostAWriteLeavesADoubt(t *testing.T) {
+// Only the first sync reports a failed write. A second sync has nothing to write and must not count as a success.
+func TestFailedSyncMakesRelayLogSuspect(t *testing.T) {
 	m := newStoppedManager(t, t.TempDir())
 	m.hub = server.NewHub(&wire.Snapshot{})
 	m.storeRecord(t, func(*marker.Record) {})
@@ -226,22 +226,22 @@ func TestAVolumeThatLostAWriteLeavesADoubt(t *testing.T) {
 		rec, _ := m.store.Get()
 		m.stopStep(t.Context(), rec)
 		if rec, _ := m.store.Get(); !rec.IsRelayLogSuspect("next") {
-			t.Error("the next pod counts as whole")
+			t.Error("the relay log is trusted in the next pod")
 		}
 	}
 }
 
-// The node of a primary that was alone on its list stood still for an hour. A person took it for dead and made another one the primary, accepting the loss of it;
-// then it went on, and both acknowledged writes.
-func TestAPrimaryThatWasReplacedWhileItStoodStillCloses(t *testing.T) {
+// While the node of a sole-member primary is frozen, an administrator may force a promotion. When the node resumes,
+// both primaries would acknowledge writes.
+func TestReplacedSoleMemberPrimaryCloses(t *testing.T) {
 	for name, c := range map[string]struct {
 		theirs marker.Order
 		want   bool
 	}{
-		"another is the primary":          {marker.Order{Epoch: 6, Primary: "db-0"}, true},
-		"an election has only begun":      {marker.Order{Epoch: 6}, false},
-		"it was elected again":            {marker.Order{Epoch: 6, Primary: "db-1"}, false},
-		"the other one has not heard yet": {marker.Order{Epoch: 4, Primary: "db-0"}, false},
+		"another is the primary":        {marker.Order{Epoch: 6, Primary: "db-0"}, true},
+		"an election has only begun":    {marker.Order{Epoch: 6}, false},
+		"it was elected again":          {marker.Order{Epoch: 6, Primary: "db-1"}, false},
+		"the peer is in an older epoch": {marker.Order{Epoch: 4, Primary: "db-0"}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m, other := newStoppedManager(t, t.TempDir()), newStoppedManager(t, t.TempDir())
@@ -256,28 +256,28 @@ func TestAPrimaryThatWasReplacedWhileItStoodStillCloses(t *testing.T) {
 			m.tasks.Wait()
 			m.watchIsolation(t.Context(), rec)
 			if closed := m.isolation.closed != ""; closed != c.want {
-				t.Errorf("it closes: %t, %s", closed, m.isolation.closed)
+				t.Errorf("closed = %t, %s", closed, m.isolation.closed)
 			}
-			m.inbox.confirmed = true // by an operator, just now
-			m.closeIsolated("the answer of before")
+			m.inbox.confirmed = true // the operator has just confirmed the role
+			m.closeIsolated("a stale reply")
 			if c.want && !m.isConfirmed() {
-				t.Error("the operator's word was forgotten")
+				t.Error("the operator's confirmation was lost")
 			}
 		})
 	}
 }
 
-// The volume was full for a moment, or a write failed: all data were cloned anew instead of one transaction cut off.
-func TestACutIsTriedAgain(t *testing.T) {
+// A briefly full volume or one failed write must not turn a rewind into a re-clone.
+func TestRewindRetriesTransientErrors(t *testing.T) {
 	for name, c := range map[string]struct {
 		err    error
 		failed time.Duration
 		want   bool
 	}{
-		"the volume is full":         {syscall.ENOSPC, 0, true},
-		"it has been for long":       {syscall.ENOSPC, truncateTimeout, false},
-		"they cannot be cut at all":  {binlog.ErrNoTail, 0, false},
-		"what is there is not whole": {binlog.ErrDamaged, 0, false},
+		"the volume is full":                {syscall.ENOSPC, 0, true},
+		"the volume stays full":             {syscall.ENOSPC, truncateTimeout, false},
+		"the transactions are not the tail": {binlog.ErrNoTail, 0, false},
+		"the binlog is damaged":             {binlog.ErrDamaged, 0, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newStoppedManager(t, t.TempDir())
@@ -291,28 +291,29 @@ func TestACutIsTriedAgain(t *testing.T) {
 			rec, _ := m.store.Get()
 			m.rewindStep(rec)
 			if rec, _ := m.store.Get(); (rec.Rewind != nil) != c.want || (m.rewindCheck.blocker == "") != c.want {
-				t.Errorf("it is to be cut: %+v, it cannot be: %q", rec.Rewind, m.rewindCheck.blocker)
+				t.Errorf("pending rewind %+v, blocker %q", rec.Rewind, m.rewindCheck.blocker)
 			}
 		})
 	}
 }
 
-// A session on the source had taken a number with gtid_next, and went away without a commit. The replica that had just asked what there was never counted again.
-func TestWhatTheSourceGaveUpIsNotWaitedFor(t *testing.T) {
+// A session on the source can claim a GTID with gtid_next and disconnect without committing. A replica must not wait
+// for it forever.
+func TestReceivedAllIgnoresRolledBackGTID(t *testing.T) {
 	replica, source := newStoppedManager(t, t.TempDir()), newStoppedManager(t, t.TempDir())
 	connect(t, replica, source)
 	source.storeRecord(t, func(*marker.Record) {})
 	source.setOfflineSet(all)
 	if replica.caughtUp(t, left) {
-		t.Fatal("it counts, and lacks what the source has")
+		t.Fatal("caught up although it lacks transactions of the source")
 	}
 	source.setOfflineSet(left)
 	if !replica.caughtUp(t, left) {
-		t.Error("it goes on waiting for what was never committed")
+		t.Error("still waiting for a GTID that was never committed")
 	}
 }
 
-// startAndExit starts mysqld on relay logs that hold this, and takes in that it has ended.
+// startAndExit starts mysqld on relay logs with the given content and processes its exit.
 func (m *Manager) startAndExit(t *testing.T, received gtid.Set) {
 	t.Helper()
 	m.offline = &offlineScan{finished: make(chan struct{}), set: &received, received: received}
@@ -325,12 +326,12 @@ func (m *Manager) startAndExit(t *testing.T, received gtid.Set) {
 	m.handleExit()
 }
 
-// An instance was elected for what its relay logs held. mysqld cut them, and ended before anybody had looked what it has. The next one had all that the files held by
-// then, and the instance led without the rest.
-func TestWhatItWasElectedForOutlivesAServerThatEndsTooSoon(t *testing.T) {
+// mysqld can truncate the relay logs and exit before they are verified. The next process must be checked against the
+// original content, for which the instance may have been elected.
+func TestReportedRelayGTIDsSurviveEarlyExit(t *testing.T) {
 	for name, next := range map[string]func(*Manager) *Manager{
-		"mysqld alone":       func(m *Manager) *Manager { return m },
-		"with its container": func(m *Manager) *Manager { return newStoppedManager(t, m.cfg.Paths.Data) },
+		"mysqld restarts":        func(m *Manager) *Manager { return m },
+		"the container restarts": func(m *Manager) *Manager { return newStoppedManager(t, m.cfg.Paths.Data) },
 	} {
 		for has, lacks := range map[string]bool{all: false, left: true} {
 			t.Run(name+", and the next has "+has, func(t *testing.T) {
@@ -342,18 +343,19 @@ func TestWhatItWasElectedForOutlivesAServerThatEndsTooSoon(t *testing.T) {
 				m.status = mysql.Status{Executed: gtid.MustParse(has)}
 				rec, _ := m.store.Get()
 				if goesOn := m.verifyRelayGTIDs(rec); goesOn == lacks {
-					t.Errorf("settlePromise() = %t", goesOn)
+					t.Errorf("verifyRelayGTIDs() = %t", goesOn)
 				}
 				if rec, _ = m.store.Get(); rec.RelayLogSuspect != lacks || rec.ReportedRelayGTIDs != "" {
-					t.Errorf("it is in doubt: %t, and still to be compared with %q", rec.RelayLogSuspect, rec.ReportedRelayGTIDs)
+					t.Errorf("RelayLogSuspect = %t, ReportedRelayGTIDs = %q", rec.RelayLogSuspect, rec.ReportedRelayGTIDs)
 				}
 			})
 		}
 	}
 }
 
-// mysqld may cut damaged logs. Whoever lets it does not count until it has heard its source out, also one that was elected once and never led.
-func TestAReplicaWithDamagedLogsIsInDoubt(t *testing.T) {
+// mysqld may truncate damaged logs. The instance is then not intact until it has caught up with its source, even if it
+// was elected but never became primary.
+func TestDamagedLogsMakeRelayLogSuspect(t *testing.T) {
 	replica, primary := marker.Order{Role: wire.Role_ROLE_REPLICA, Source: "db-0"}, marker.Order{Role: wire.Role_ROLE_PRIMARY}
 	alone := primary
 	alone.InSync = []marker.Member{{Incarnation: "0123456789abcdef01234567"}}
@@ -361,14 +363,14 @@ func TestAReplicaWithDamagedLogsIsInDoubt(t *testing.T) {
 		stored marker.Record
 		want   bool
 	}{
-		"a replica":                             {marker.Record{Order: replica}, true},
-		"it was elected and did not lead":       {marker.Record{Order: replica, MayHaveTail: true}, true},
-		"it led until it crashed":               {marker.Record{Order: replica, MayHaveTail: true, WasPrimary: true}, true},
-		"it led, and all is in its tables":      {marker.Record{Order: replica, MayHaveTail: true, WasPrimary: true, Clean: true}, false},
-		"a primary that was stopped":            {marker.Record{Order: primary, MayHaveTail: true, WasPrimary: true, Clean: true}, false},
-		"it was stopped before it led":          {marker.Record{Order: primary, MayHaveTail: true, Clean: true}, true},
-		"nobody else counts, or it never opens": {marker.Record{Order: alone, MayHaveTail: true, Clean: true}, false},
-		"nobody else counts, and it crashed":    {marker.Record{Order: alone, MayHaveTail: true, WasPrimary: true}, false},
+		"a replica":                                {marker.Record{Order: replica}, true},
+		"elected but never primary":                {marker.Record{Order: replica, MayHaveTail: true}, true},
+		"a former primary that crashed":            {marker.Record{Order: replica, MayHaveTail: true, WasPrimary: true}, true},
+		"a former primary that stopped cleanly":    {marker.Record{Order: replica, MayHaveTail: true, WasPrimary: true, Clean: true}, false},
+		"a primary that was stopped":               {marker.Record{Order: primary, MayHaveTail: true, WasPrimary: true, Clean: true}, false},
+		"stopped before the promotion took effect": {marker.Record{Order: primary, MayHaveTail: true, Clean: true}, true},
+		"the sole member, stopped":                 {marker.Record{Order: alone, MayHaveTail: true, Clean: true}, false},
+		"the sole member, crashed":                 {marker.Record{Order: alone, MayHaveTail: true, WasPrimary: true}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newStoppedManager(t, t.TempDir())
@@ -380,60 +382,60 @@ func TestAReplicaWithDamagedLogsIsInDoubt(t *testing.T) {
 			rec, _ := m.store.Get()
 			m.offline = &offlineScan{finished: make(chan struct{}), published: true, ended: time.Now(), err: binlog.ErrDamaged}
 			if (!rec.WasPrimary || !rec.Clean) && m.mayStart(t.Context(), rec) {
-				t.Fatal("it starts before its logs are read")
+				t.Fatal("may start before the logs are scanned")
 			}
 			close(m.offline.finished)
 			if !m.mayStart(t.Context(), rec) {
-				t.Fatal("it never starts")
+				t.Fatal("may not start")
 			}
 			if err := m.start(rec); err != nil {
 				t.Fatal(err)
 			}
 			if rec, _ := m.store.Get(); rec.RelayLogSuspect != c.want {
-				t.Errorf("it is in doubt: %t", rec.RelayLogSuspect)
+				t.Errorf("RelayLogSuspect = %t", rec.RelayLogSuspect)
 			}
 			if rec, _ := m.store.Get(); rec.UUIDs != 0 != (c.stored.MayHaveTail && !c.stored.Clean) {
-				t.Errorf("it has had %d new server_uuids: where it may have written, it may give a number out again", rec.UUIDs)
+				t.Errorf("UUIDs = %d, want a new server_uuid exactly if GTIDs could be reused", rec.UUIDs)
 			}
 		})
 	}
 }
 
-// A volume did not let the logs be read for a moment. The replica started with nothing promised, and counted without what mysqld cut then. But a bad block in a log that
-// mysqld does not need must not keep it offline for ever.
-func TestAReplicaWaitsUntilItsLogsCanBeRead(t *testing.T) {
+// A replica that starts while its logs are briefly unreadable would not notice what mysqld truncates. But a bad block
+// in a log that mysqld does not need must not keep it offline forever.
+func TestReplicaWaitsForUnreadableLogsUntilTimeout(t *testing.T) {
 	for name, former := range map[string]bool{"a replica": false, "a former primary": true} {
 		t.Run(name, func(t *testing.T) {
 			m := newStoppedManager(t, t.TempDir())
 			m.storeRecord(t, func(r *marker.Record) {
 				r.Order, r.MayHaveTail = marker.Order{Role: wire.Role_ROLE_REPLICA, Source: "db-0"}, former
 			})
-			if err := os.WriteFile(m.cfg.Paths.RelayIndex(), []byte("./relay.000001\n"), 0o600); err != nil { // whose only file is gone
+			if err := os.WriteFile(m.cfg.Paths.RelayIndex(), []byte("./relay.000001\n"), 0o600); err != nil { // lists a missing file
 				t.Fatal(err)
 			}
 			rec, _ := m.store.Get()
 			if m.mayStartAfterScan(t, rec) || m.phase != wire.State_STATE_OFFLINE || m.why == "" {
-				t.Errorf("it starts, or does not say why not: %s, %q", m.phase, m.why)
+				t.Errorf("may start, or gives no reason: %s, %q", m.phase, m.why)
 			}
 			m.offline.ended = m.offline.ended.Add(-rescanInterval)
 			if m.mayStartAfterScan(t, rec) {
-				t.Error("it starts after the second attempt")
+				t.Error("may start after the second attempt")
 			}
 			m.offline.ended, m.offline.failingSince = m.offline.ended.Add(-rescanInterval), m.offline.failingSince.Add(-unreadableLogsTimeout)
 			if !m.mayStartAfterScan(t, rec) {
-				t.Fatal("it never starts")
+				t.Fatal("may not start")
 			}
 			if err := m.start(rec); err != nil {
 				t.Fatal(err)
 			}
 			if rec, _ := m.store.Get(); !rec.RelayLogSuspect {
-				t.Error("nobody has read what it had, and it counts")
+				t.Error("the relay log is trusted although it was never read")
 			}
 		})
 	}
 }
 
-// mayStartAfterScan tells whether mysqld may start once the logs are read.
+// mayStartAfterScan reports whether mysqld may start once the scan has finished.
 func (m *Manager) mayStartAfterScan(t *testing.T, rec marker.Record) bool {
 	t.Helper()
 	m.scan(rec)
@@ -441,11 +443,11 @@ func (m *Manager) mayStartAfterScan(t *testing.T, rec marker.Record) bool {
 	return m.mayStart(t.Context(), rec)
 }
 
-// mysqld makes the files that are not there, and goes on after one that is empty.
-func TestAReplicaStartsWithoutLogs(t *testing.T) {
+// mysqld creates missing log files and tolerates empty ones.
+func TestReplicaStartsWithoutLogs(t *testing.T) {
 	for name, files := range map[string]map[string]string{
 		"a new datadir": {},
-		"empty lists":   {mycnf.RelayIndex: "", mycnf.BinlogIndex: ""},
+		"empty indexes": {mycnf.RelayIndex: "", mycnf.BinlogIndex: ""},
 		"empty files":   {mycnf.RelayIndex: "./relay.000001\n", mycnf.BinlogIndex: "./binlog.000001\n", "relay.000001": "", "binlog.000001": ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -458,14 +460,14 @@ func TestAReplicaStartsWithoutLogs(t *testing.T) {
 			}
 			rec, _ := m.store.Get()
 			if !m.mayStartAfterScan(t, rec) || m.offline.err != nil {
-				t.Errorf("it does not start: %s, %v", m.why, m.offline.err)
+				t.Errorf("may not start: %s, %v", m.why, m.offline.err)
 			}
 		})
 	}
 }
 
-// A new primary was killed while it removed its relay logs, and their list was still there. It needs none of them, and stayed offline.
-func TestANewPrimaryNeedsNoRelayLogs(t *testing.T) {
+// A new primary that is killed while it removes its relay logs leaves their index behind. It needs none of them.
+func TestNewPrimaryStartsWithoutRelayLogs(t *testing.T) {
 	m := newStoppedManager(t, t.TempDir())
 	m.storeRecord(t, func(r *marker.Record) { r.Order, r.WasPrimary = marker.Order{Role: wire.Role_ROLE_PRIMARY}, true })
 	if err := os.WriteFile(m.cfg.Paths.RelayIndex(), []byte("./relay.000001\n"), 0o600); err != nil {
@@ -475,12 +477,12 @@ func TestANewPrimaryNeedsNoRelayLogs(t *testing.T) {
 	m.scan(rec)
 	<-m.offline.finished
 	if m.offline.err != nil {
-		t.Errorf("it stays offline: %v", m.offline.err)
+		t.Errorf("the scan failed: %v", m.offline.err)
 	}
 }
 
-// To its peers an instance said that it may lack something, and to the operator that it does not, until its mysqld was up.
-func TestAnInstanceSaysTheSameToEverybody(t *testing.T) {
+// The peers and the operator must get the same answer, also before mysqld has started.
+func TestSnapshotAndAskAgreeAfterNodeReset(t *testing.T) {
 	m := newStoppedManager(t, t.TempDir())
 	m.storeRecord(t, func(r *marker.Record) { r.BootID = "before" })
 	asked, err := m.Ask(t.Context(), nil)
@@ -488,12 +490,12 @@ func TestAnInstanceSaysTheSameToEverybody(t *testing.T) {
 		t.Fatal(err)
 	}
 	if snapshot := m.snapshot(view{}).GetMarker(); !snapshot.GetDoubt() || !asked.GetMarker().GetDoubt() {
-		t.Errorf("its node was reset. It says by itself: %t, and when asked: %t", snapshot.GetDoubt(), asked.GetMarker().GetDoubt())
+		t.Errorf("suspect in the snapshot: %t, in the reply to Ask: %t; want both", snapshot.GetDoubt(), asked.GetMarker().GetDoubt())
 	}
 }
 
-// What a rewind cuts off on purpose is no broken promise. The rest was forgotten with it, and mysqld could cut that unnoticed.
-func TestARewindForgetsWhatItCutsAlone(t *testing.T) {
+// Transactions that a rewind removes are not lost by accident, but the remaining ones must still be verified.
+func TestRewindKeepsRemainingRelayGTIDs(t *testing.T) {
 	m := newStoppedManager(t, t.TempDir())
 	m.hub = server.NewHub(&wire.Snapshot{})
 	m.storeRecord(t, func(r *marker.Record) {
@@ -504,19 +506,19 @@ func TestARewindForgetsWhatItCutsAlone(t *testing.T) {
 	rec, _ := m.store.Get()
 	m.rewindStep(rec)
 	if rec, _ = m.store.Get(); rec.ReportedRelayGTIDs != left || rec.Rewind != nil {
-		t.Errorf("still to be compared is %q; the rewind is %v", rec.ReportedRelayGTIDs, rec.Rewind)
+		t.Errorf("ReportedRelayGTIDs = %q, Rewind = %v", rec.ReportedRelayGTIDs, rec.Rewind)
 	}
 }
 
-// A scan that took longer than the pause between two of them, and ended with an error, was made again and again before anybody looked at it: the instance never started.
-func TestAScanThatTookLongIsLookedAt(t *testing.T) {
+// If a slow, failed scan were restarted before its result is read, the instance would never start.
+func TestScanRetryDelayCountsFromEnd(t *testing.T) {
 	now := time.Now()
 	s := &offlineScan{finished: make(chan struct{}), started: now.Add(-time.Hour), ended: now, err: binlog.ErrDamaged}
 	close(s.finished)
 	if s.retryDue(now) {
-		t.Error("it is made again at once")
+		t.Error("the retry is due immediately")
 	}
 	if !s.retryDue(now.Add(rescanInterval)) {
-		t.Error("it is never made again")
+		t.Error("the retry is not due after the delay")
 	}
 }

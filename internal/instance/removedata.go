@@ -10,7 +10,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 )
 
-// removeLeftovers removes what an interrupted job left behind. A datadir with something that is not saved yet stays for the next job.
+// removeLeftovers removes the files of an interrupted job. A datadir with unsaved errant transactions is kept for the
+// next job.
 func (m *Manager) removeLeftovers() error {
 	err := bootstrap.RemoveLeftovers(m.cfg.Paths)
 	if rec, _ := m.store.Get(); !rec.Initialized && rec.Lost == (marker.Lost{}) {
@@ -19,8 +20,8 @@ func (m *Manager) removeLeftovers() error {
 	return err
 }
 
-// removeData removes a datadir that is given up, once what only this instance has is saved. It may be interrupted anywhere and begun
-// again.
+// removeData removes a discarded datadir after saving its errant transactions. It can be interrupted at any point and
+// repeated.
 func (m *Manager) removeData() error {
 	rec, _ := m.store.Get()
 	if rec.Lost == (marker.Lost{}) {

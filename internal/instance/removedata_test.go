@@ -12,8 +12,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// The manager may end between the order to take a clone and the first step of that, and the order may come again.
-func TestWhatOnlyThisInstanceHasIsSavedBeforeItIsRemoved(t *testing.T) {
+// The manager may exit between storing a clone order and starting the job, and the order may be repeated.
+func TestRemoveDataSavesErrantTransactionsFirst(t *testing.T) {
 	const errant, written = "00000000-0000-0000-0000-000000000001:5", "no server can read this"
 	m := &Manager{cfg: Config{Paths: layout.Paths{Data: t.TempDir()}}}
 	p := m.cfg.Paths
@@ -37,36 +37,36 @@ func TestWhatOnlyThisInstanceHasIsSavedBeforeItIsRemoved(t *testing.T) {
 
 	must(m.removeLeftovers())
 	if !layout.Exists(p.Datadir()) {
-		t.Error("a start removed what was not saved")
+		t.Error("removeLeftovers deleted unsaved data")
 	}
 	must(m.removeData())
 	if !layout.Gone(p.Datadir()) {
 		t.Error("the datadir is still there")
 	}
 	if got, err := os.ReadFile(filepath.Join(p.LostAndFound(), "7-i-binlog.000001")); string(got) != written {
-		t.Errorf("saved was %q: %v", got, err)
+		t.Errorf("the saved file contains %q: %v", got, err)
 	}
 	if r, _ := store.Get(); r.Lost != (marker.Lost{}) {
-		t.Errorf("it is to be saved again: %+v", r.Lost)
+		t.Errorf("Lost = %+v, want it cleared", r.Lost)
 	}
 }
 
-// The manager was restarted between the operator's decision and its order, and has not compared itself with its source since.
-func TestACloneRightAfterARestartSavesWhatWasGivenUp(t *testing.T) {
+// The manager can restart between the operator's decision and its order, before it compares itself with its source.
+func TestLostByCloneFallsBackToDiscardedSet(t *testing.T) {
 	const own, given = "00000000-0000-0000-0000-000000000001:5", "00000000-0000-0000-0000-000000000001:5-6"
 	order := &wire.CloneOrder{Discarded: given}
 	for name, c := range map[string]struct {
 		said *wire.Snapshot
 		want string
 	}{
-		"it has said nothing yet":      {nil, given},
-		"it has not compared itself":   {&wire.Snapshot{}, given},
-		"it knows what only it has":    {&wire.Snapshot{Errant: new(own)}, own},
-		"it knows that it has nothing": {&wire.Snapshot{Errant: new("")}, ""},
+		"no snapshot yet":           {nil, given},
+		"no comparison yet":         {&wire.Snapshot{}, given},
+		"errant transactions known": {&wire.Snapshot{Errant: new(own)}, own},
+		"no errant transactions":    {&wire.Snapshot{Errant: new("")}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := lostByClone(c.said, order); got != c.want {
-				t.Errorf("losing() = %q, want %q", got, c.want)
+				t.Errorf("lostByClone() = %q, want %q", got, c.want)
 			}
 		})
 	}

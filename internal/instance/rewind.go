@@ -19,15 +19,15 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// errStarted tells that mysqld was about to start when the order to rewind came.
-var errStarted = errors.New("a rewind was ordered meanwhile")
+// errStarted aborts a start of mysqld that raced with a rewind order.
+var errStarted = errors.New("a rewind was requested in the meantime")
 
-// Rewind stores the order to cut transactions off the end of the binlog, and wakes the loop. They must be what the instance
-// itself has found to be errant: an order that was decided from an older report could cut what the source has by now.
+// Rewind stores an order to truncate transactions from the binlog, and wakes the loop. They must be exactly those that
+// the instance reports as errant: an order based on an older report could remove transactions that the source now has.
 func (m *Manager) Rewind(_ context.Context, order *wire.RewindOrder) error {
 	discard, err := gtid.Parse(order.GetDiscard())
 	if err != nil || discard.IsEmpty() {
-		return status.Error(codes.InvalidArgument, "a rewind needs the set that is discarded")
+		return status.Error(codes.InvalidArgument, "a rewind needs a valid, non-empty GTID set to discard")
 	}
 	snapshot, _ := m.hub.Latest()
 	return m.publishIfAccepted(m.acceptRewind(order, discard, snapshot))
@@ -40,7 +40,7 @@ func (m *Manager) acceptRewind(order *wire.RewindOrder, discard gtid.Set, snapsh
 		return err
 	}
 	if m.inbox.started || m.inbox.job != nil {
-		return refuse("mysqld runs, or the instance is being filled")
+		return refuse("mysqld is running, or the instance is being initialized or cloned")
 	}
 	return refusal(m.store.Update(func(r marker.Record) (marker.Record, error) {
 		if err := marker.Accept(r, order.GetOrder()); err != nil {
@@ -57,29 +57,29 @@ func (m *Manager) acceptRewind(order *wire.RewindOrder, discard gtid.Set, snapsh
 	}))
 }
 
-// whyNotRewindable tells why an instance that has said this does not cut these transactions; empty when it does.
+// whyNotRewindable explains why an instance with this snapshot must not truncate these transactions, or returns "".
 func whyNotRewindable(snapshot *wire.Snapshot, discard gtid.Set) string {
 	errant, err := gtid.Parse(snapshot.GetErrant())
 	switch {
 	case snapshot.GetState() != wire.State_STATE_OFFLINE || snapshot.Errant == nil || err != nil:
-		return "the instance has not compared itself with its source, or mysqld runs"
+		return "the instance has not compared itself with its source, or mysqld is running"
 	case snapshot.GetCannotRewind() != "":
 		return snapshot.GetCannotRewind()
 	case !errant.Equal(discard):
-		return fmt.Sprintf("the source lacks %q, and the order discards %q", errant, discard)
+		return fmt.Sprintf("the errant set is %q, but the command discards %q", errant, discard)
 	}
 	return ""
 }
 
-// rewinding cuts on another goroutine: a large transaction takes its time to be saved.
+// rewinding is a rewind that runs in the background, because saving a large transaction takes time.
 type rewinding struct {
 	finished chan struct{}
 	err      error // valid once finished is closed
 }
 
-// rewindStep looks after a cut that was ordered. mysqld does not start before it is done.
+// rewindStep starts or finishes the ordered rewind. mysqld does not start before it is done.
 func (m *Manager) rewindStep(rec marker.Record) {
-	m.setPhase(wire.State_STATE_OFFLINE, "cutting off transactions that nobody was told are committed")
+	m.setPhase(wire.State_STATE_OFFLINE, "truncating unacknowledged transactions from the binlog")
 	if m.rewinding == nil {
 		r := &rewinding{finished: make(chan struct{})}
 		m.rewinding = r
@@ -95,35 +95,36 @@ func (m *Manager) rewindStep(rec marker.Record) {
 		return
 	}
 	err := m.rewinding.err
-	m.rewinding, m.offline = nil, nil // the files are not what they were
+	m.rewinding, m.offline = nil, nil // the scan is outdated
 	if m.retryTruncation(err) {
 		return
 	}
 	if err == nil {
 		m.lastComparison = nil
 	} else {
-		m.log.Error(err, "Cutting the binlog")
-		m.rewindCheck = rewindCheck{errant: gtid.MustParse(rec.Rewind.Discard), blocker: err.Error()} // only a clone helps
+		m.log.Error(err, "Failed to truncate the binlog")
+		m.rewindCheck = rewindCheck{errant: gtid.MustParse(rec.Rewind.Discard), blocker: err.Error()} // a clone is required
 	}
-	m.publish() // from here on a repeated order is refused
+	m.publish() // from now on, a repeated order is rejected
 	err = m.store.Update(func(r marker.Record) (marker.Record, error) {
-		reported, _ := gtid.Parse(r.ReportedRelayGTIDs) // it was written here
+		reported, _ := gtid.Parse(r.ReportedRelayGTIDs) // written by this package, so it is valid
 		r.Rewind, r.ReportedRelayGTIDs = nil, reported.Subtract(gtid.MustParse(rec.Rewind.Discard)).String()
 		return r, nil
 	})
 	if err != nil {
-		m.log.Error(err, "Storing that the binlog is cut") // it is cut again, which changes nothing
+		m.log.Error(err, "Failed to store that the rewind has finished") // the rewind is repeated, which is idempotent
 	}
 }
 
 const (
-	// truncateRetryInterval is between two attempts to cut.
+	// truncateRetryInterval is the delay between truncation attempts.
 	truncateRetryInterval = time.Second
-	// truncateTimeout is for how long they may fail. An election that began meanwhile waits to hear what is here.
+	// truncateTimeout is how long attempts may fail. An election that starts meanwhile waits for this instance.
 	truncateTimeout = 10 * time.Second
 )
 
-// retryTruncation tells that a cut failed for a reason that may go away, and is tried again. A volume that was full for a moment cost a clone of everything.
+// retryTruncation schedules a retry if the truncation failed for a possibly transient reason, and reports whether it
+// did. Without retries, a briefly full volume would cause a re-clone.
 func (m *Manager) retryTruncation(err error) bool {
 	for _, final := range []error{nil, binlog.ErrNoTail, binlog.ErrDamaged, binlog.ErrEncrypted} {
 		if errors.Is(err, final) {
@@ -138,14 +139,14 @@ func (m *Manager) retryTruncation(err error) bool {
 		m.truncateFailingSince = time.Time{}
 		return false
 	}
-	m.log.Error(err, "Cutting the binlog; trying again")
-	m.notBefore, m.whyDown = time.Now().Add(truncateRetryInterval), "transactions that nobody was told are committed cannot be cut off yet: "+err.Error()
+	m.log.Error(err, "Failed to truncate the binlog; retrying")
+	m.notBefore, m.whyDown = time.Now().Add(truncateRetryInterval), "unacknowledged transactions cannot be truncated from the binlog yet: "+err.Error()
 	return true
 }
 
-// rewind goes from what is stored to the end, in an order in which it can be interrupted anywhere and begun again (C12):
-// what is cut is saved; then the place and a new server_uuid are stored together, since the numbers that are cut must never
-// be given out again (A1); then the file is cut. The loop forgets the intent.
+// rewind truncates the binlog in steps that can be interrupted at any point and repeated (HA rule C12). It first saves
+// the tail. It then stores the position together with a new server_uuid, because the truncated GTIDs must never be
+// reused (HA rule A1). Finally it truncates the file. The loop clears the stored intent afterward.
 func (m *Manager) rewind(rec marker.Record) error {
 	intent := *rec.Rewind
 	if intent.File == "" {
@@ -165,15 +166,15 @@ func (m *Manager) rewind(rec marker.Record) error {
 	if err := binlog.Cut(filepath.Join(m.cfg.Paths.Datadir(), intent.File), intent.Offset); err != nil {
 		return err
 	}
-	m.log.Info("Cut transactions that nobody was told are committed", "gtid", intent.Discard, "file", intent.File, "offset", intent.Offset)
+	m.log.Info("Truncated unacknowledged transactions from the binlog", "gtid", intent.Discard, "file", intent.File, "offset", intent.Offset)
 	return nil
 }
 
-// saveTail copies what is going to be cut to a folder outside the datadir.
+// saveTail copies the transactions to be truncated to a directory outside the datadir.
 func (m *Manager) saveTail(rec marker.Record) (binlog.Tail, error) {
 	discard, err := gtid.Parse(rec.Rewind.Discard)
 	if err != nil {
-		return binlog.Tail{}, fmt.Errorf("read what is discarded: %w", err)
+		return binlog.Tail{}, fmt.Errorf("parse the discarded GTID set: %w", err)
 	}
 	tail, err := binlog.FindTail(m.cfg.Paths.BinlogIndex(), discard)
 	if err != nil {

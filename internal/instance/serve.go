@@ -15,13 +15,13 @@ import (
 
 const headerTimeout = 5 * time.Second
 
-// serve opens the three ports and serves until ctx ends; the channel tells of one that failed.
+// serve serves gRPC, probes and metrics until ctx is canceled. The channel receives the error of a server that fails.
 func (m *Manager) serve(ctx context.Context) (<-chan error, error) {
 	failed := make(chan error, 3)
 	var lc net.ListenConfig
 	rpc, err := lc.Listen(ctx, "tcp", m.cfg.ManagerAddress)
 	if err != nil {
-		return nil, fmt.Errorf("listen for orders: %w", err)
+		return nil, fmt.Errorf("listen for gRPC: %w", err)
 	}
 	s := server.New(server.Config{
 		Namespace: m.cfg.Namespace, Cluster: m.cfg.Cluster, TLS: m.certs.ServerTLS(), Hub: m.hub, Orders: m,

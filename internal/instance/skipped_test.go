@@ -23,7 +23,7 @@ func withDamagedBinlog(t *testing.T) *Manager {
 		t.Fatal(err)
 	}
 	file := filepath.Join(filepath.Dir(index), "binlog.000001")
-	for path, text := range map[string]string{index: file + "\n", file: "no binlog begins so"} {
+	for path, text := range map[string]string{index: file + "\n", file: "not a binlog header"} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -36,14 +36,14 @@ func withDamagedBinlog(t *testing.T) *Manager {
 	return m
 }
 
-// expireRetryDelay has a review read the binlog to its end, and lets the pause after it pass.
+// expireRetryDelay waits for the check to finish and makes its retry due.
 func expireRetryDelay(m *Manager, r *noOpCheck) {
 	m.tasks.Wait()
 	r.ended = r.ended.Add(-rescanInterval)
 }
 
-// A binlog that could not be read for a moment was taken for one that holds changes, and the replica was cloned for a FLUSH.
-func TestABinlogThatCannotBeReadIsReadAgain(t *testing.T) {
+// If a briefly unreadable binlog counted as a data change, a replica would be re-cloned for a FLUSH.
+func TestNoOpCheckRetriesUnreadableBinlog(t *testing.T) {
 	m := withDamagedBinlog(t)
 	m.server = &mysqld.Server{}
 	ask := func() (known bool) {
@@ -54,47 +54,47 @@ func TestABinlogThatCannotBeReadIsReadAgain(t *testing.T) {
 	for try := 1; try < noOpCheckAttempts; try++ {
 		m.tasks.Wait()
 		if ask() || m.errantCheck.try != try {
-			t.Fatal("it is taken for an answer, or read again at once")
+			t.Fatal("a failed attempt counted as a result, or was retried at once")
 		}
 		expireRetryDelay(m, m.errantCheck)
 		ask()
 	}
 	m.tasks.Wait()
 	if !ask() {
-		t.Error("it is read for ever")
+		t.Error("the check is retried without limit")
 	}
 }
 
-// An applier had stopped at two transactions. The binlog that was to tell how it got beyond the first was damaged: that was read, and logged, each second
-// for ever, the second transaction was never looked at, and the instance might have led without the rows of both.
-func TestWhatTheBinlogCannotTellCountsAsSkipped(t *testing.T) {
+// If the binlog stays unreadable, the check must not repeat forever. Later failed transactions would never be checked,
+// and the instance could be promoted without their rows.
+func TestUnverifiableTransactionCountsAsSkipped(t *testing.T) {
 	m := withDamagedBinlog(t)
 	failed := gtid.MustParse("00000000-0000-0000-0000-000000000001:8")
 	m.failed = failed
 	for try := 1; try < noOpCheckAttempts; try++ {
 		m.checkFailed(failed)
 		if rec, _ := m.store.Get(); rec.SkipReason != "" {
-			t.Fatalf("it gave up after %d tries: %s", try, rec.SkipReason)
+			t.Fatalf("marked as skipped after %d attempts: %s", try, rec.SkipReason)
 		}
 		expireRetryDelay(m, m.skipCheck)
 	}
-	m.checkFailed(failed) // the last try may be over before this returns
+	m.checkFailed(failed) // the last attempt may finish before this returns
 	m.tasks.Wait()
 	m.checkFailed(failed)
 	if rec, _ := m.store.Get(); rec.SkipReason == "" || !m.failed.IsEmpty() {
-		t.Errorf("it is hollow because of %q, and still asks for %q", rec.SkipReason, m.failed)
+		t.Errorf("SkipReason = %q, still to check: %q", rec.SkipReason, m.failed)
 	}
 }
 
-// The disk refused a write when it was found out that a transaction had been skipped. Nobody looked again, and the instance might have led without its rows.
-func TestASkipIsNotForgottenWhenItCannotBeStored(t *testing.T) {
+// If the marker write fails, the skip must be detected again, or the instance could be promoted without the rows.
+func TestSkipIsDetectedAgainAfterStoreFailure(t *testing.T) {
 	m := withDamagedBinlog(t)
 	m.failed = gtid.MustParse("00000000-0000-0000-0000-000000000001:8")
 	m.status.Executed = m.failed
 	m.skipCheck = &noOpCheck{gtids: m.failed, try: 1, noOps: true, finished: make(chan struct{})}
 	close(m.skipCheck.finished)
 	replica := marker.Record{Order: marker.Order{Role: wire.Role_ROLE_REPLICA}}
-	if err := m.store.Close(); err != nil { // nothing can be stored
+	if err := m.store.Close(); err != nil { // makes the next write fail
 		t.Fatal(err)
 	}
 	m.watchSkips(t.Context(), replica)
@@ -104,13 +104,13 @@ func TestASkipIsNotForgottenWhenItCannotBeStored(t *testing.T) {
 	}
 	m.watchSkips(t.Context(), replica)
 	if rec, _ := m.store.Get(); rec.SkipReason == "" || !m.failed.IsEmpty() {
-		t.Errorf("it is hollow because of %q, and still asks for %q", rec.SkipReason, m.failed)
+		t.Errorf("SkipReason = %q, still to check: %q", rec.SkipReason, m.failed)
 	}
 }
 
-// An applier had stopped for a moment, and its instance was elected. It led for a week, and then followed: the binlog with that transaction was purged
-// by then, and a healthy replica was cloned.
-func TestWhatANewPrimaryAppliesDoesNotCountAsSkipped(t *testing.T) {
+// A replica can be promoted right after a transient applier error. If the transaction were only checked once it is a
+// replica again, the binlog could be purged by then, and a healthy instance would be re-cloned.
+func TestTransactionAppliedByNewPrimaryIsNotSkipped(t *testing.T) {
 	m := withDamagedBinlog(t)
 	m.failed = gtid.MustParse("00000000-0000-0000-0000-000000000001:8")
 	m.status.Executed = m.failed
@@ -120,6 +120,6 @@ func TestWhatANewPrimaryAppliesDoesNotCountAsSkipped(t *testing.T) {
 	m.status.Purged = m.status.Executed
 	m.watchSkips(t.Context(), marker.Record{Order: marker.Order{Role: wire.Role_ROLE_REPLICA}})
 	if rec, _ := m.store.Get(); rec.SkipReason != "" {
-		t.Errorf("it counts as hollow: %s", rec.SkipReason)
+		t.Errorf("SkipReason = %s, want none", rec.SkipReason)
 	}
 }

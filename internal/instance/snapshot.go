@@ -19,8 +19,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// published is what the snapshots are made from: what the loop saw last. Publishing is serialised by it, so that a
-// snapshot never tells of an older order than one before it.
+// published holds the loop's last observation, from which snapshots are built. Its lock serializes publishing, so that
+// a snapshot never reports an older order than its predecessor.
 type published struct {
 	mu   sync.Mutex
 	view view
@@ -35,27 +35,28 @@ type view struct {
 	version     string
 	applied     *marker.Order
 	barrier     *gtid.Set
-	relayed     *wire.Hearsay // not changed any more
+	relayed     *wire.Hearsay // immutable
 	opened      bool
 	attached    bool
 	offline     *gtid.Set
-	incarnation string // of offline
+	incarnation string // that offline belongs to
 	restarts    int
-	// outOfMemoryAt is in Unix seconds; 0 for never.
+	// outOfMemoryAt is in Unix seconds, or 0 for never.
 	outOfMemoryAt int64
-	// receiverDown is how long the receiver has not been connected.
+	// receiverDown is how long the receiver has been disconnected.
 	receiverDown time.Duration
 	up, down     time.Duration
-	hang         *wire.Hang // not changed any more
-	// waits is for how long commits have waited and none has ended. The server's own measure is lost when somebody resets performance_schema.
+	hang         *wire.Hang // immutable
+	// waits is how long commits have waited without progress. mysqld's own measurement is lost when a user resets
+	// performance_schema.
 	waits        time.Duration
 	closed       bool
 	mustClone    bool
-	compared     role.Comparison // of no order when its source is empty
+	compared     role.Comparison // unset if its Source is empty
 	cannotRewind string
 }
 
-// publish tells what the loop saw.
+// publish publishes the loop's current observation.
 func (m *Manager) publish() {
 	v := view{
 		phase: m.phase, why: m.why, answering: m.answering, attached: m.attached,
@@ -75,7 +76,7 @@ func (m *Manager) publish() {
 		v.compared, v.cannotRewind = *m.lastComparison, m.rewindCheck.blocker
 	}
 	if m.server == nil {
-		v.applied = m.applied // to be fenced, or to follow nobody, takes no server
+		v.applied = m.applied // being fenced or having no source needs no running server
 	}
 	if m.server != nil && m.answering {
 		m.viewServer(&v)
@@ -91,11 +92,10 @@ func (m *Manager) publish() {
 	m.hub.Publish(m.snapshot(v))
 }
 
-// maxReportedUptime is the most that is told of how long a server has answered: a number that rises for ever would make every snapshot
-// a new one.
+// maxReportedUptime caps the reported uptime. A value that keeps rising would make every snapshot a new one.
 const maxReportedUptime = 10 * time.Second
 
-// viewServer adds what a server says that answers.
+// viewServer adds the state of a responding server.
 func (m *Manager) viewServer(v *view) {
 	if m.commitsWait() && !m.commits.since.IsZero() {
 		v.waits = time.Since(m.commits.since)
@@ -109,8 +109,8 @@ func (m *Manager) viewServer(v *view) {
 	}
 }
 
-// receiverDown is how long the receiver of this server has not been connected; 0 while it is, and without a source.
-// With it the operator, the other witness, tells a member that is cut off from one that connects again.
+// receiverDown returns how long the receiver has been disconnected, or 0 if it is connected or has no source. The
+// operator uses it to distinguish a partitioned member from one that is reconnecting.
 func (m *Manager) receiverDown() time.Duration {
 	c := m.status.Channel
 	if !c.Configured || c.Receiver == mysql.ReceiverConnected {
@@ -123,14 +123,14 @@ func (m *Manager) receiverDown() time.Duration {
 	return max(time.Millisecond, time.Since(m.receiverLost))
 }
 
-// republish tells of an order that was stored just now.
+// republish publishes an order that has just been stored.
 func (m *Manager) republish() {
 	m.published.mu.Lock()
 	defer m.published.mu.Unlock()
 	m.hub.Publish(m.snapshot(m.published.view))
 }
 
-// snapshot builds the message. board is locked.
+// snapshot builds the message. The caller holds the lock of m.published.
 func (m *Manager) snapshot(v view) *wire.Snapshot {
 	s := &wire.Snapshot{
 		Instance: m.cfg.Instance, State: v.phase, Why: v.why, ManagerId: m.id, BootId: m.cfg.BootID,
@@ -161,14 +161,14 @@ func (m *Manager) snapshot(v view) *wire.Snapshot {
 	return s
 }
 
-// inEffect tells whether an order is: one that was replaced meanwhile is not. Nor is a primary's without its barrier: that would pass for an empty one, which everybody
-// holds.
+// inEffect reports whether the order is in effect. A primary's order is not until its barrier is known, because a
+// missing barrier would read as the empty set, which every member holds.
 func (v view) inEffect(order marker.Order) bool {
 	known := v.barrier != nil || !v.answering || order.Role != wire.Role_ROLE_PRIMARY
 	return known && v.applied != nil && reflect.DeepEqual(*v.applied, order)
 }
 
-// fillSets tells what the instance holds, from its server or from the files of one that does not run.
+// fillSets adds the GTID sets, from the running server or from the offline scan.
 func fillSets(s *wire.Snapshot, v view, rec marker.Record) {
 	switch {
 	case v.answering:
@@ -178,7 +178,7 @@ func fillSets(s *wire.Snapshot, v view, rec marker.Record) {
 	}
 }
 
-// fillComparison tells what was found out about the source of the order that is stored now.
+// fillComparison adds the comparison with the source, if it belongs to the stored order.
 func fillComparison(s *wire.Snapshot, v view, rec marker.Record) {
 	errant, known := v.compared.Errant()
 	if !known || rec.Order.Role != wire.Role_ROLE_REPLICA || v.compared.Source != rec.Order.Source || v.compared.Epoch != rec.Order.Epoch {
@@ -186,7 +186,7 @@ func fillComparison(s *wire.Snapshot, v view, rec marker.Record) {
 	}
 	if missed := v.compared.Missed(); s.Server != nil && !missed.IsEmpty() {
 		s.Server.NeedsClone = true
-		s.Server.ReceiverError = fmt.Sprintf("%s has passed over %s, and will never send it", rec.Order.Source, missed)
+		s.Server.ReceiverError = fmt.Sprintf("%s did not send %s and never will", rec.Order.Source, missed)
 	}
 	s.Errant = new(errant.String())
 	switch {
@@ -198,14 +198,14 @@ func fillComparison(s *wire.Snapshot, v view, rec marker.Record) {
 	}
 }
 
-// fillSkipped tells that changes are missing for good on a replica.
+// fillSkipped reports that a replica with skipped transactions needs a clone.
 func fillSkipped(s *wire.Snapshot, rec marker.Record) {
 	if s.Server != nil && rec.SkipReason != "" && rec.Order.Role == wire.Role_ROLE_REPLICA {
-		s.Server.NeedsClone, s.Server.ReceiverError = true, rec.SkipReason+", and changes are missing here"
+		s.Server.NeedsClone, s.Server.ReceiverError = true, rec.SkipReason+", so this instance is missing changes"
 	}
 }
 
-// wireVolume rounds up, to a hundredth of the volume.
+// wireVolume rounds the usage up to 1% of the volume.
 func wireVolume(w *volume.Watch) *wire.Volume {
 	room := w.Space()
 	if room.Size == 0 {
@@ -232,11 +232,11 @@ func (m *Manager) fillInbox(s *wire.Snapshot) {
 	}
 }
 
-// diskStallTimeout is how long the disk of a replica may take no writes until it is not Ready: one that is busy does so for a moment.
+// diskStallTimeout is how long a replica's disk may stall before the replica is not Ready. A busy disk stalls briefly.
 const diskStallTimeout = 10 * time.Second
 
-// ready is what the readiness probe answers (I3): an open primary, or a replica with complete data that was attached
-// once, on a disk that takes writes. How far it lags does not matter.
+// ready is the result of the readiness probe (invariant I3). It is true for an open primary, and for a replica that has
+// complete data, has connected to its source once and has a writable disk. Replication lag does not matter.
 func ready(v view, rec marker.Record) bool {
 	if !v.answering || !rec.Initialized || v.phase != wire.State_STATE_RUNNING {
 		return false
@@ -271,7 +271,7 @@ func wireServer(v view) *wire.Server {
 	}
 }
 
-// milliseconds rounds up: what lasts is not 0.
+// milliseconds rounds up, so that a positive duration is never 0.
 func milliseconds(d time.Duration) int64 { return (d + time.Millisecond - 1).Milliseconds() }
 
 func count(n int) int32 { return int32(min(n, 1<<30)) } //nolint:gosec // bounded
@@ -295,7 +295,8 @@ func receiver(c mysql.Channel) wire.ReceiverState {
 	return wire.ReceiverState_RECEIVER_STATE_CONNECTING
 }
 
-// lag is 0 when all that was received is applied, whatever the clocks say.
+// lag returns the replication lag in milliseconds. It is 0 when everything received is applied, whatever the clocks
+// say.
 func lag(st mysql.Status) int64 {
 	switch {
 	case !st.Channel.Configured, st.Executed.Contains(st.Channel.Received):
@@ -306,13 +307,13 @@ func lag(st mysql.Status) int64 {
 	return st.Channel.LagSeconds * 1000
 }
 
-// usage is what the metrics tell beside the snapshot.
+// usage returns the metric values that are not part of the snapshot.
 func (m *Manager) usage() server.Usage {
 	m.published.mu.Lock()
 	u := server.Usage{Restarts: m.published.view.restarts, DiskWrite: m.volume.Took()}
 	m.published.mu.Unlock()
 	u.Watched = m.hub.Watched()
-	room, _ := volume.Stat(m.cfg.Paths.Data) // without an answer there is no metric
+	room, _ := volume.Stat(m.cfg.Paths.Data) // on error the metrics are omitted
 	u.DiskSize, u.DiskFree = room.Size, room.Free
 	return u
 }

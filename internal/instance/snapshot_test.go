@@ -15,9 +15,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// A field that is never written reads as "nothing is wrong": a member whose receiver was cut off was never left out of
-// the set, because nobody told for how long.
-func TestEveryFieldOfTheServerIsTold(t *testing.T) {
+// A field that is never set reads as healthy. Without the receiver's downtime, for example, a partitioned member would
+// never be removed from the in-sync set.
+func TestWireServerSetsEveryField(t *testing.T) {
 	lost := mysql.Channel{
 		Configured: true, SourceHost: "c-0", Receiver: mysql.ReceiverConnecting, Applier: true, ReceiverErrno: 1236, LagSeconds: 3,
 		ReceiverError: "purged", ApplierError: "broken", Received: gtid.MustParse("00000000-0000-0000-0000-000000000001:1"),
@@ -32,7 +32,7 @@ func TestEveryFieldOfTheServerIsTold(t *testing.T) {
 	closed := v
 	closed.closed = true
 	closed.status.ReadOnly, closed.status.SuperReadOnly, closed.status.Offline = true, true, true
-	told := map[protoreflect.Name]bool{"barrier": true, "hearsay": true} // told by snapshot, since they belong to an order
+	told := map[protoreflect.Name]bool{"barrier": true, "hearsay": true} // set by snapshot, because they belong to an order
 	for _, v := range []view{v, closed} {
 		wireServer(v).ProtoReflect().Range(func(f protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
 			told[f.Name()] = true
@@ -42,20 +42,20 @@ func TestEveryFieldOfTheServerIsTold(t *testing.T) {
 	fields := wireServer(v).ProtoReflect().Descriptor().Fields()
 	for i := range fields.Len() {
 		if name := fields.Get(i).Name(); !told[name] {
-			t.Errorf("%s is never told", name)
+			t.Errorf("%s is never set", name)
 		}
 	}
 }
 
-func TestTheReceiverIsDownSinceItWasConnectedLast(t *testing.T) {
+func TestReceiverDownCountsFromDisconnect(t *testing.T) {
 	m := &Manager{}
 	m.status.Channel = mysql.Channel{Configured: true, Receiver: mysql.ReceiverConnecting}
 	if m.receiverDown() <= 0 {
-		t.Error("a receiver that connects is not down")
+		t.Error("a connecting receiver is not reported as down")
 	}
 	since := m.receiverLost
 	if m.receiverDown(); m.receiverLost != since {
-		t.Error("the time it was lost moved on")
+		t.Error("the disconnect time changed")
 	}
 	m.status.Channel.Receiver = mysql.ReceiverConnected
 	if m.receiverDown() != 0 {
@@ -63,9 +63,9 @@ func TestTheReceiverIsDownSinceItWasConnectedLast(t *testing.T) {
 	}
 }
 
-// An order to leave a replica out was in force, and a look at its sessions failed afterwards. The barrier was told as an empty one, which everybody holds, and the operator
-// let commits wait for fewer: one that only the replica had acknowledged was released.
-func TestABarrierThatIsNotKnownIsNoEmptyOne(t *testing.T) {
+// An unknown barrier must not be reported as the empty set, which every member holds. The operator would lower the
+// count and release a commit that only the removed replica had acknowledged.
+func TestOrderIsNotAppliedWithoutBarrier(t *testing.T) {
 	m := withDamagedBinlog(t)
 	m.volume = volume.New(m.cfg.Paths.Probe())
 	order := marker.Order{Epoch: 3, Revision: 7, Role: wire.Role_ROLE_PRIMARY}
@@ -74,10 +74,10 @@ func TestABarrierThatIsNotKnownIsNoEmptyOne(t *testing.T) {
 	}
 	v := view{answering: true, applied: &order}
 	if s := m.snapshot(v); s.GetAppliedRevision() != 0 {
-		t.Errorf("the order counts as in force, with the barrier %q", s.GetServer().GetBarrier())
+		t.Errorf("the order is reported as applied, with barrier %q", s.GetServer().GetBarrier())
 	}
 	v.barrier = new(gtid.MustParse("00000000-0000-0000-0000-000000000001:8"))
 	if s := m.snapshot(v); s.GetAppliedRevision() != 7 || s.GetServer().GetBarrier() == "" {
-		t.Errorf("the order does not count as in force although the barrier is known: %v", s)
+		t.Errorf("the order is not reported as applied although the barrier is known: %v", s)
 	}
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// A replica had tried for long to reach a primary whose node was lost, and was sent to the next one. Its address, which had just come with the order, was
-// dropped at the first look, and the replica asked DNS, half of which was on the lost node.
-func TestTheNextSourceHasItsOwnTimeToAnswer(t *testing.T) {
+// After a long attempt to reach a failed primary, the address of the next one must get the full timeout. Dropped at
+// once, it would leave the replica dependent on DNS, which may have failed with the same node.
+func TestEachSourceAddressGetsFullTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		book, err := hosts.Open(filepath.Join(t.TempDir(), "hosts"), func(peer string) string { return peer + ".svc" })
 		if err != nil {
@@ -35,10 +35,10 @@ func TestTheNextSourceHasItsOwnTimeToAnswer(t *testing.T) {
 		connects("db-0")
 		time.Sleep(sourceAddressTimeout)
 		if address := connects("db-0"); address != "" {
-			t.Errorf("a source that does not answer is still looked for at %s", address)
+			t.Errorf("the unreachable source still has address %s", address)
 		}
 		if connects("db-1") == "" {
-			t.Error("the address of the next source was dropped before it could answer")
+			t.Error("the address of the next source was dropped before its timeout")
 		}
 		time.Sleep(sourceAddressTimeout - time.Second)
 		if err := book.Update(map[string]string{"db-1": "10.0.0.3"}); err != nil {
@@ -47,11 +47,11 @@ func TestTheNextSourceHasItsOwnTimeToAnswer(t *testing.T) {
 		connects("db-1")
 		time.Sleep(time.Second)
 		if connects("db-1") == "" {
-			t.Error("its pod was made anew, and the new address was dropped before it could answer")
+			t.Error("the address of the recreated pod was dropped before its timeout")
 		}
 		time.Sleep(sourceAddressTimeout)
 		if address := connects("db-1"); address != "" {
-			t.Errorf("the next source does not answer either, and is still looked for at %s", address)
+			t.Errorf("the next source is unreachable too, but still has address %s", address)
 		}
 	})
 }

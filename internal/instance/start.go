@@ -17,20 +17,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// startStep starts mysqld when it may.
+// startStep starts mysqld if it may start.
 func (m *Manager) startStep(ctx context.Context, rec marker.Record) {
 	nobody := rec.Order.Role == wire.Role_ROLE_REPLICA && rec.Order.Source == ""
 	if nobody && rec.Rewind == nil && m.stayOffline(rec) {
 		return
 	}
 	m.volume.Resume()
-	if m.rewinding != nil { // its end is taken in also when it has filled the volume
+	if m.rewinding != nil { // finish the rewind even if it has filled the volume
 		m.rewindStep(rec)
 		return
 	}
 	if why := m.volume.WriteFailure(); why != "" {
-		// mysqld would end again and again with errors that say nothing of the cause. And as it cannot create its test file, it
-		// takes the file system for one that ignores case.
+		// mysqld would crash repeatedly with errors that hide the cause. Unable to create its test file, it would also treat
+		// the file system as case-insensitive.
 		m.setPhase(wire.State_STATE_DOWN, why)
 		return
 	}
@@ -48,15 +48,15 @@ func (m *Manager) startStep(ctx context.Context, rec marker.Record) {
 	if err := m.start(rec); err != nil {
 		m.whyDown = "mysqld cannot be started: " + err.Error()
 		m.setPhase(wire.State_STATE_DOWN, m.whyDown)
-		m.log.Error(err, "Starting mysqld")
+		m.log.Error(err, "Failed to start mysqld")
 		m.notBefore = time.Now().Add(m.backoff.After(0))
 	}
 }
 
-// mayStart tells whether the role lets mysqld start now. A primary starts when the operator or all the peers confirm
-// the role; one that was primary, when its new source has all that it has. A replica comes up closed and follows only
-// whom it is told to. It waits until its logs are read, however many gigabytes they hold: mysqld may cut them (see
-// verifyRelayGTIDs), and nobody would know what is missing.
+// mayStart reports whether the role allows mysqld to start now. A primary starts when the operator or all peers confirm
+// its role, and a former primary when its new source has all its transactions. A replica starts closed and replicates
+// only as ordered, but it waits for the log scan however long that takes: mysqld may truncate the logs (see
+// verifyRelayGTIDs), and the loss would go unnoticed.
 func (m *Manager) mayStart(ctx context.Context, rec marker.Record) bool {
 	switch {
 	case rec.Order.Role == wire.Role_ROLE_PRIMARY:
@@ -67,8 +67,8 @@ func (m *Manager) mayStart(ctx context.Context, rec marker.Record) bool {
 	return m.readLogs(rec) && !m.awaitsVolume()
 }
 
-// mayResume tells whether a primary's mysqld may start now. One that was stopped before it led has its relay logs read
-// first, like a replica.
+// mayResume reports whether a primary's mysqld may start now. If it was stopped before its promotion took effect, its
+// relay logs are scanned first, like a replica's.
 func (m *Manager) mayResume(ctx context.Context, rec marker.Record) bool {
 	known := m.readLogs(rec)
 	if rec.Clean && rec.WasPrimary && m.isConfirmed() {
@@ -78,7 +78,7 @@ func (m *Manager) mayResume(ctx context.Context, rec marker.Record) bool {
 		return false
 	}
 	if !m.offline.published {
-		// Everybody hears the set before anything is done with it: asking the peers may take seconds.
+		// Publish the set first, because asking the peers may take seconds.
 		m.offline.published = true
 		m.setPhase(wire.State_STATE_OFFLINE, "")
 		m.wakeLoop()
@@ -87,8 +87,9 @@ func (m *Manager) mayResume(ctx context.Context, rec marker.Record) bool {
 	return m.isConfirmed() || m.peersConfirm(ctx, rec)
 }
 
-// needsLogs keeps a primary offline whose logs cannot be read. After a crash mysqld may have lost what others have, and only its logs tell. Where no
-// other counts they are waited for no longer than those of a replica: a single instance was down for ever.
+// needsLogs keeps a primary offline while its logs are unreadable. After a crash mysqld may have lost transactions that
+// the replicas have, and only the logs show that. A sole member waits no longer than a replica does, or a
+// single-instance cluster would stay down forever.
 func (m *Manager) needsLogs(rec marker.Record) bool {
 	if rec.Clean || rec.IsSoleMember() {
 		return m.awaitsVolume()
@@ -100,10 +101,10 @@ func (m *Manager) needsLogs(rec marker.Record) bool {
 	return true
 }
 
-// peersConfirm asks the peers whether the instance still is the primary, when no operator says so.
+// peersConfirm asks the peers to confirm the primary role when the operator has not.
 func (m *Manager) peersConfirm(ctx context.Context, rec marker.Record) bool {
 	if m.hub.Watched() && time.Since(m.offline.started) < m.cfg.Timeouts.Operator {
-		m.setPhase(wire.State_STATE_OFFLINE, "waiting for the operator's word")
+		m.setPhase(wire.State_STATE_OFFLINE, "waiting for the operator to confirm the primary role")
 		return false
 	}
 	if time.Since(m.peersAskedAt) < peerPollInterval {
@@ -111,14 +112,14 @@ func (m *Manager) peersConfirm(ctx context.Context, rec marker.Record) bool {
 	}
 	m.peersAskedAt = time.Now()
 	if why := m.askAll(ctx, rec.Order.Members).unconfirmed(rec); why != "" {
-		m.setPhase(wire.State_STATE_OFFLINE, "waiting for the operator, or for every member to confirm the role: "+why)
+		m.setPhase(wire.State_STATE_OFFLINE, "waiting for the operator or all members to confirm the primary role: "+why)
 		return false
 	}
 	if by := m.laterEpochWitness(ctx, rec); by != "" {
-		m.setPhase(wire.State_STATE_OFFLINE, "waiting for the operator: "+by+" has heard of a later epoch")
+		m.setPhase(wire.State_STATE_OFFLINE, "waiting for the operator: "+by+" reports a later epoch")
 		return false
 	}
-	m.log.Info("Resuming as primary: every member confirmed it")
+	m.log.Info("Resuming as primary: every member confirmed the role")
 	return true
 }
 
@@ -128,9 +129,8 @@ func (m *Manager) isConfirmed() bool {
 	return m.inbox.confirmed
 }
 
-// startsWithSuspectRelayLog tells whether mysqld, when it starts now, may lack the end of what others count on. It may cut damaged
-// files, which costs nothing where all is in the tables: the role of primary took effect, and mysqld was stopped
-// cleanly.
+// startsWithSuspectRelayLog reports whether mysqld, if started now, may lack acknowledged transactions. It may truncate
+// damaged logs, which is safe only if everything is in the tables: the instance was primary and stopped cleanly.
 func (m *Manager) startsWithSuspectRelayLog(rec marker.Record) bool {
 	return rec.IsRelayLogSuspect(m.cfg.BootID) || m.offline.damaged() && (!rec.WasPrimary || !rec.Clean) && !rec.IsSoleMember()
 }
@@ -139,7 +139,7 @@ func (m *Manager) startsWithSuspectRelayLog(rec marker.Record) bool {
 func (m *Manager) start(rec marker.Record) error {
 	elected := rec.MayHaveTail || rec.Order.Role == wire.Role_ROLE_PRIMARY
 	reset := rec.BootID != m.cfg.BootID
-	// What was begun for an earlier server is not for this one; and it begins only when there is one.
+	// Drop the recovery state of an earlier process. The new one is set only after mysqld has started.
 	m.recovery = nil
 	var check *recovery
 	if elected && !rec.Clean {
@@ -151,10 +151,11 @@ func (m *Manager) start(rec marker.Record) error {
 		if r.Rewind != nil {
 			return r, errStarted
 		}
-		r.RelayLogSuspect = m.startsWithSuspectRelayLog(r) // of the newest order: it may have ended the doubt just now
+		r.RelayLogSuspect = m.startsWithSuspectRelayLog(r) // from the latest record: a new order may have cleared it
 		r.Clean, r.Synced, r.Starting, r.BootID = false, false, true, m.cfg.BootID
-		r.ReportedRelayGTIDs = m.offline.addRelayGTIDs(r.ReportedRelayGTIDs) // one that ended before it was compared may have cut its logs already
-		// After a node reset nothing is known of what this server handed out last (A1), nor where its logs cannot be read.
+		// Keep the earlier GTIDs: a process that exited before the check may already have truncated the logs.
+		r.ReportedRelayGTIDs = m.offline.addRelayGTIDs(r.ReportedRelayGTIDs)
+		// After a node reset or with unreadable logs, the last GTIDs that this server assigned are unknown (HA rule A1).
 		if elected && !rec.Clean && (reset || m.offline.err != nil) {
 			r.UUIDs++
 		}
@@ -183,8 +184,8 @@ func (m *Manager) launch(rec marker.Record) error {
 	return nil
 }
 
-// adoptServer makes s the server of this instance. What a source was heard to have counts for the one before: doubt begins
-// with a new server, which may have cut what was acknowledged since.
+// adoptServer makes s the server of this instance. It resets the catch-up target, because the new process may have
+// truncated transactions that were acknowledged after that target was read.
 func (m *Manager) adoptServer(s *mysqld.Server) {
 	m.server, m.answering, m.served, m.memory, m.applied = s, false, false, &role.Memory{}, nil
 	m.offline, m.logs, m.status, m.mustClone = nil, logRotation{}, mysql.Status{}, false
@@ -193,17 +194,17 @@ func (m *Manager) adoptServer(s *mysqld.Server) {
 	m.volume.Resume()
 }
 
-// handleExit takes in that mysqld has ended. Whoever confirmed a primary did so for a server that was there.
+// handleExit processes an exit of mysqld. A confirmation of the primary role does not outlive the process.
 func (m *Manager) handleExit() {
 	if m.server == nil || m.server.Running() {
 		return
 	}
 	ran := time.Since(m.server.Started)
-	m.log.Info("mysqld ended", "how", fmt.Sprint(m.server.Err()), "after", ran.String())
-	m.whyDown = "mysqld ended and is started again"
+	m.log.Info("mysqld exited", "how", fmt.Sprint(m.server.Err()), "after", ran.String())
+	m.whyDown = "mysqld exited and will be restarted"
 	if m.server.OutOfMemory() {
 		m.outOfMemoryAt = time.Now()
-		m.whyDown = "mysqld was killed, since the container had used up its memory, and is started again"
+		m.whyDown = "mysqld was killed because the container ran out of memory, and will be restarted"
 	}
 	if text := m.server.LastError(); text != "" {
 		m.whyDown += "; its last error was: " + text
@@ -213,28 +214,28 @@ func (m *Manager) handleExit() {
 	m.restarts++
 }
 
-// lostData tells that the data are gone, and ends a mysqld that runs on them: a pod that is deleted by force gives its volume
-// free at once. mysqld asks for its redo log again and again then, as fast as it can, and does not stop when it is told.
+// lostData reports whether the datadir has disappeared, and kills a mysqld that is still running on it. A force-deleted
+// pod releases its volume immediately; mysqld then retries its redo log in a tight loop and ignores SIGTERM.
 func (m *Manager) lostData() bool {
 	if !layout.Gone(m.cfg.Paths.Datadir()) {
 		return false
 	}
 	if m.server != nil {
-		m.log.Info("Killing mysqld: its data are gone")
+		m.log.Info("Killing mysqld: its data directory has disappeared")
 		if err := m.server.Kill(); err != nil {
-			m.log.Error(err, "Killing mysqld")
+			m.log.Error(err, "Failed to kill mysqld")
 		}
 		m.releaseServer()
 	}
 	return true
 }
 
-// releaseServer drops what belongs to a process that has ended.
+// releaseServer drops the state of a mysqld process that has exited.
 func (m *Manager) releaseServer() {
 	m.setDB(nil)
 	m.volume.Pause()
 	m.memory.DropBackupLock()
-	_ = m.server.DB.Close() // its server is gone
+	_ = m.server.DB.Close() // the server has exited
 	m.server, m.answering, m.memory, m.applied, m.recovery = nil, false, nil, nil, nil
 	m.wentDown(time.Now())
 	m.inbox.mu.Lock()
@@ -249,7 +250,7 @@ func (m *Manager) setStarted(is bool) {
 	m.inbox.started = is
 }
 
-// wentDown notes since when no server answers.
+// wentDown records when mysqld stopped responding.
 func (m *Manager) wentDown(at time.Time) {
 	if m.downSince.IsZero() {
 		m.downSince = at
@@ -262,9 +263,9 @@ func (m *Manager) setDB(s *mysqld.Server) {
 	m.inbox.db = s
 }
 
-// removeInitFile removes the passwords that mysqld has read.
+// removeInitFile removes the init file, which contains passwords, once mysqld has read it.
 func (m *Manager) removeInitFile() {
 	if err := os.Remove(m.cfg.Paths.InitFile()); err != nil && !errors.Is(err, os.ErrNotExist) {
-		m.log.Error(err, "Removing init file")
+		m.log.Error(err, "Failed to remove the init file")
 	}
 }

@@ -15,22 +15,22 @@ import (
 )
 
 const (
-	// leaveTimeout is how long a stopping replica waits to be dropped from the member list, so that no commit waits
-	// for it.
+	// leaveTimeout is how long a stopping replica waits to be removed from the member list, so that no commit waits for
+	// it.
 	leaveTimeout = 10 * time.Second
-	// shutdownTimeout bounds a clean shutdown. With switchoverTimeout, or leaveTimeout, before it and half a minute to spare it
-	// fits into the grace period of the pod.
+	// shutdownTimeout bounds a clean shutdown. Together with switchoverTimeout or leaveTimeout, it fits into the pod's
+	// grace period with half a minute to spare.
 	shutdownTimeout = 4 * time.Minute
-	// heartbeatInterval is how often a long stop says that the manager goes on.
+	// heartbeatInterval is how often a long step reports progress to the liveness probe.
 	heartbeatInterval = time.Second
 )
 
-// stopping is the progress of an ordered end.
+// stopping tracks a graceful stop.
 type stopping struct {
 	since time.Time
 }
 
-// stopStep goes towards the end; done means that mysqld is stopped.
+// stopStep advances a graceful stop. done means that mysqld has stopped.
 func (m *Manager) stopStep(ctx context.Context, rec marker.Record) (done bool) {
 	if m.stopping == nil {
 		m.stopping = &stopping{since: time.Now()}
@@ -38,7 +38,7 @@ func (m *Manager) stopStep(ctx context.Context, rec marker.Record) (done bool) {
 	if m.awaitsSwitchover(rec) {
 		m.runStep(ctx, rec)
 		if m.why == "" {
-			m.why = "must stop, and waits for another instance to take over"
+			m.why = "terminating; waiting for a switchover to another instance"
 		}
 		return false
 	}
@@ -48,40 +48,41 @@ func (m *Manager) stopStep(ctx context.Context, rec marker.Record) (done bool) {
 		return true
 	}
 	if m.mustLeave(ctx, rec) {
-		m.why = "waiting to be dropped from the list of those who acknowledge"
+		m.why = "waiting to be removed from the semi-sync member list"
 		return false
 	}
 	m.publish()
 	if err := m.stopInRole(ctx, rec); err != nil {
-		m.log.Error(err, "Stopping mysqld")
+		m.log.Error(err, "Failed to stop mysqld")
 	}
 	m.releaseServer()
 	m.syncUnclean()
 	return true
 }
 
-// syncUnclean makes durable what a mysqld had written that was not stopped cleanly. One that could not start, say with too little memory, left an instance in
-// doubt whose pod was replaced to heal it, and nobody could lead when the other one was lost.
+// syncUnclean syncs the writes of a mysqld that did not stop cleanly. Otherwise, replacing the pod of an instance that
+// cannot start, for example with too little memory, would make its relay log suspect, and it could not be promoted.
 func (m *Manager) syncUnclean() {
 	rec, _ := m.store.Get()
-	if !rec.Initialized || rec.Clean || rec.BootID != m.cfg.BootID { // what an earlier pod had written may be gone already
+	if !rec.Initialized || rec.Clean || rec.BootID != m.cfg.BootID { // an earlier pod's writes may already be lost
 		return
 	}
 	if err := m.syncAll(func(r *marker.Record) { r.Synced = true }); err != nil {
-		m.log.Error(err, "Syncing the volume")
+		m.log.Error(err, "Failed to sync the volume")
 	}
 }
 
-// syncQuarantined is syncUnclean for a manager that could not start mysqld: with too little memory not even its version could be found out. A volume that nobody may touch
-// stays as it is.
+// syncQuarantined runs syncUnclean for a manager whose mysqld is unusable; with too little memory even the version
+// check fails. A volume that is quarantined for its contents is left untouched.
 func (m *Manager) syncQuarantined() {
 	if m.quarantine == "" && m.server == nil {
 		m.syncUnclean()
 	}
 }
 
-// syncAll makes everything on the volume durable, and stores that. Where a write had failed, a replica may lack what it had acknowledged: that is told only once, and
-// a second attempt, which found nothing to write, passed for success.
+// syncAll syncs the volume and records the result. After a failed write a replica may lack acknowledged transactions.
+// The kernel reports that failure only once, so it is remembered: a second sync would find nothing to write and
+// succeed.
 func (m *Manager) syncAll(done func(*marker.Record)) error {
 	if m.syncErr == nil {
 		m.syncErr = mysqld.Sync(m.lock)
@@ -96,15 +97,16 @@ func (m *Manager) syncAll(done func(*marker.Record)) error {
 	}))
 }
 
-// awaitsSwitchover tells whether a primary goes on serving although it must stop: while somebody may make another one primary,
-// which takes a moment where nobody has to find out first that the old one has ended. It is over when nobody follows it any
-// more. An operator that is not connected may be about to come back: the drain of a node often ends both.
+// awaitsSwitchover reports whether a terminating primary should keep serving. A switchover is faster than a failover,
+// which must first detect the failure. The wait is over when no replica is connected any more. A disconnected operator
+// gets time to return, because a node drain often evicts both pods.
 func (m *Manager) awaitsSwitchover(rec marker.Record) bool {
 	return rec.Order.Role == wire.Role_ROLE_PRIMARY && m.server != nil && m.answering && m.status.Clients > 0 &&
 		m.hub.Unwatched() < m.cfg.Timeouts.Switchover && time.Since(m.stopping.since) < m.cfg.Timeouts.Switchover
 }
 
-// mustLeave tells whether commits of the primary may still wait for this replica, and takes in an order that drops it.
+// mustLeave reports whether commits on the primary may still wait for this replica. It keeps applying orders, so that
+// the one that removes the replica takes effect.
 func (m *Manager) mustLeave(ctx context.Context, rec marker.Record) bool {
 	if rec.Order.Role != wire.Role_ROLE_REPLICA || !m.answering || time.Since(m.stopping.since) > leaveTimeout {
 		return false
@@ -117,27 +119,27 @@ func (m *Manager) mustLeave(ctx context.Context, rec marker.Record) bool {
 	return rec.Order.Acking
 }
 
-// stopInRole stops mysqld as its role demands.
+// stopInRole stops mysqld in the way that is safe for its role.
 func (m *Manager) stopInRole(ctx context.Context, rec marker.Record) error {
 	if !m.mayHaveWaitingCommits(rec) {
 		m.stopReplicating(ctx)
 		return m.stopCleanly(ctx)
 	}
 	if !m.answering {
-		// What it waits for cannot be told: SIGTERM might acknowledge it.
+		// It is unknown whether commits are waiting, and SIGTERM might report them as successful.
 		return m.server.Kill()
 	}
-	// SIGTERM while a commit waits would engine-commit it, and spoil a rewind (B6).
+	// SIGTERM would commit a waiting transaction in the storage engine, which prevents a rewind (HA rule B6).
 	if err := m.server.DB.SetOffline(ctx, true); err != nil {
 		return errors.Join(err, m.server.Kill())
 	}
-	// Clients that wanted to change accounts have gone. What follows would wait for it.
+	// Clients that were waiting to change accounts are disconnected now, and the next steps would wait for the lock.
 	m.memory.DropBackupLock()
 	if err := m.server.DB.SetReadOnly(ctx); err != nil {
 		m.log.Info("Killing mysqld: a commit waits for an acknowledgement")
 		return errors.Join(err, m.server.Kill())
 	}
-	// A statement that is no transaction does not keep the server from closing, and may wait all the same.
+	// A non-transactional statement does not block super_read_only, but may still wait for an acknowledgement.
 	if st, err := m.server.DB.Status(ctx); err != nil || st.WaitSessions > 0 {
 		m.log.Info("Killing mysqld: a statement waits for an acknowledgement")
 		return errors.Join(err, m.server.Kill())
@@ -149,8 +151,9 @@ func (m *Manager) stopInRole(ctx context.Context, rec marker.Record) error {
 	return m.stopCleanly(ctx)
 }
 
-// disconnectAll ends the sessions of clients and replicas; mysqld would wait ten seconds for its dump threads to end by themselves. While accounts are locked for
-// that the server is not super_read_only. Whoever may do everything came through then, and was told that a write is kept which only this server had.
+// disconnectAll kills the sessions of clients and replicas; mysqld would otherwise wait ten seconds for its binlog dump
+// threads. Locking the replication accounts lifts super_read_only briefly, so client writes are blocked first.
+// Otherwise a privileged client could commit a write that only this server has.
 func (m *Manager) disconnectAll(ctx context.Context) error {
 	if err := m.server.DB.BlockClientWrites(ctx); err != nil {
 		return err
@@ -158,31 +161,32 @@ func (m *Manager) disconnectAll(ctx context.Context) error {
 	return m.server.DB.DisconnectReplicas(ctx)
 }
 
-// receiverStopTimeout bounds the stop of a receiver whose server ends next.
+// receiverStopTimeout bounds stopping the receiver before a shutdown.
 const receiverStopTimeout = time.Second
 
-// stopReplicating ends receiver and applier of a replica before its server is told to end. That would end the receiver at once, maybe in
-// the middle of a transaction, and the applier would wait for the rest of it for a minute. It would as well if it were told first.
+// stopReplicating stops the receiver and then the applier before a shutdown. The shutdown could stop the receiver in
+// the middle of a transaction, and the applier would wait a minute for the remainder. It would also wait if it were
+// stopped first.
 func (m *Manager) stopReplicating(ctx context.Context) {
 	if !m.answering || !m.status.Channel.Applier {
 		return
 	}
 	if err := m.server.StopReceiver(ctx, receiverStopTimeout); err != nil {
-		m.log.Error(err, "Stopping the receiver")
+		m.log.Error(err, "Failed to stop the receiver")
 	}
 	if err := m.server.DB.StopApplier(ctx); err != nil {
-		m.log.Error(err, "Stopping the applier")
+		m.log.Error(err, "Failed to stop the applier")
 	}
 }
 
-// mayHaveWaitingCommits tells whether clients may have commits in this process that wait. The process counts too: an order that
-// makes a primary something else may be stored and not yet in effect.
+// mayHaveWaitingCommits reports whether client commits may be waiting for an acknowledgement. It also checks the
+// process state, because a demotion may be stored but not yet in effect.
 func (m *Manager) mayHaveWaitingCommits(rec marker.Record) bool {
 	return rec.Order.Role == wire.Role_ROLE_PRIMARY || m.memory.Opened() || m.status.SourceEnabled
 }
 
-// stopCleanly stops mysqld and notes that it was clean, after everything is on the disk: the next start then needs no
-// scan, and another boot id means nothing (M4).
+// stopCleanly stops mysqld, syncs the volume and records a clean stop. The next start then needs no scan, and a changed
+// boot ID does not matter (HA rule M4).
 func (m *Manager) stopCleanly(ctx context.Context) error {
 	if m.recovery != nil || !m.answering {
 		return m.stopServer(ctx)
@@ -194,7 +198,7 @@ func (m *Manager) stopCleanly(ctx context.Context) error {
 	return m.syncAll(func(r *marker.Record) { r.Clean = true })
 }
 
-// stopServer stops mysqld without noting anything.
+// stopServer stops mysqld without recording a clean stop.
 func (m *Manager) stopServer(ctx context.Context) error {
 	_, err := m.stopProcess(ctx)
 	return err
@@ -204,8 +208,8 @@ func (m *Manager) stopProcess(ctx context.Context) (clean bool, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
 	defer cancel()
 	m.setDB(nil)
-	// mysqld waits two seconds for sessions to end by themselves.
-	_ = m.server.DB.Close() // nothing is asked any more
+	// Close the pool first: mysqld waits two seconds for open sessions.
+	_ = m.server.DB.Close() // no more queries follow
 	tick := time.NewTicker(heartbeatInterval)
 	defer tick.Stop()
 	if err := m.server.Signal(syscall.SIGTERM); err != nil {
@@ -220,13 +224,13 @@ func (m *Manager) stopProcess(ctx context.Context) (clean bool, err error) {
 		case <-tick.C:
 			m.heartbeat()
 			if layout.Gone(m.cfg.Paths.Datadir()) {
-				return false, m.server.Kill() // it would not end by itself: see lostData
+				return false, m.server.Kill() // it would never exit; see lostData
 			}
 		}
 	}
 }
 
-// fenced tells why mysqld must not run; empty when it may.
+// fenced explains why mysqld must not run, or returns "".
 func (m *Manager) fenced(rec marker.Record) string {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
@@ -234,17 +238,17 @@ func (m *Manager) fenced(rec marker.Record) string {
 	case m.fence != "" && rec.Order.Role == wire.Role_ROLE_PRIMARY:
 		return m.fence
 	case m.inbox.fenced:
-		return "fenced by an order that could not be stored"
+		return "fenced by a command that could not be stored"
 	case rec.Order.Role == wire.Role_ROLE_FENCED:
-		return "fenced by order"
+		return "fenced by the operator"
 	}
 	return ""
 }
 
-// fenceStep keeps mysqld stopped. A former primary is stopped in its own order.
+// fenceStep keeps mysqld stopped. A former primary is stopped as stopInRole requires.
 func (m *Manager) fenceStep(ctx context.Context, rec marker.Record) {
 	if m.server == nil {
-		m.scan(rec) // what it holds is told: others decide by it whether it is needed
+		m.scan(rec) // the operator decides from the GTID set whether this instance is needed
 		if rec.Order.Role == wire.Role_ROLE_FENCED {
 			m.setApplied(rec)
 		}
@@ -258,7 +262,7 @@ func (m *Manager) fenceStep(ctx context.Context, rec marker.Record) {
 	}
 }
 
-// fenceServer ends mysqld, at once where a clean stop could commit what clients wait for, or take long.
+// fenceServer stops mysqld. It kills it if a clean stop could commit waiting transactions or take long.
 func (m *Manager) fenceServer(ctx context.Context, rec marker.Record) error {
 	if !m.answering || m.recovery != nil {
 		return m.server.Kill()

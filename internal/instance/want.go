@@ -13,9 +13,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// readOrder reads what this pass goes by: the stored order and the passwords that came with it. Read one after the other they
-// could be of two orders; a receiver that came with the account of the one and the password of the other was refused, while
-// commits waited for it.
+// readOrder reads the stored order and its passwords under one lock. Read separately, they could come from two orders.
+// The receiver would then log in with the wrong password while commits wait for it.
 func (m *Manager) readOrder() marker.Record {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
@@ -24,9 +23,9 @@ func (m *Manager) readOrder() marker.Record {
 	return rec
 }
 
-// wantPrimary translates the stored order. A name that is no instance of the cluster has no account to admit.
+// wantPrimary converts the stored order. It skips names that are not instances of the cluster, which have no account.
 func (m *Manager) wantPrimary(rec marker.Record) role.Primary {
-	// Elected, and then reset with its node before it had applied what it received: another member may have more.
+	// If the node was reset after the election, before the relay log was applied, another member may have more.
 	open := rec.Order.Open && !rec.RelayLogSuspect && m.isolation.closed == ""
 	want := role.Primary{WaitFor: int(rec.Order.WaitFor), Open: open, Drain: rec.Order.Drain}
 	for _, member := range rec.Order.Members {
@@ -50,7 +49,7 @@ func (m *Manager) wantReplica(rec marker.Record) role.Replica {
 		CA: m.cfg.Paths.CA(), Cert: m.cfg.Paths.Cert(), Key: m.cfg.Paths.Key(),
 	}
 	if o.Acking {
-		ordinal, _ := naming.Ordinal(m.cfg.Cluster, m.cfg.Instance) // checked when the process started
+		ordinal, _ := naming.Ordinal(m.cfg.Cluster, m.cfg.Instance) // validated at startup
 		want.Account = naming.AccountReplication(ordinal)
 		return want
 	}
@@ -62,26 +61,27 @@ func (m *Manager) wantReplica(rec marker.Record) role.Replica {
 	return want
 }
 
-// clearRelayLogSuspect notes that nothing received is missing: the source was heard out, or the role of primary took effect, whose
-// binlog is synced before anybody hears of a transaction (A5b).
+// clearRelayLogSuspect records that no received transaction is missing. Either the replica has caught up with its
+// source, or the primary role took effect, and a primary syncs its binlog before it sends a transaction (HA rule A5b).
 func (m *Manager) clearRelayLogSuspect(rec marker.Record) {
 	led := rec.Order.Role == wire.Role_ROLE_PRIMARY
 	if !rec.RelayLogSuspect && rec.WasPrimary == led {
 		return
 	}
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
-		// Another order may have come since rec was read.
+		// Another order may have arrived since rec was read.
 		same := r.Order.Role == rec.Order.Role && r.Order.Epoch == rec.Order.Epoch
 		r.RelayLogSuspect, r.WasPrimary = r.RelayLogSuspect && !same, led && same
 		return r, nil
 	})
 	if err != nil {
-		m.log.Error(err, "Storing that nothing is missing")
+		m.log.Error(err, "Failed to store that the relay log is complete")
 	}
 }
 
-// receivedAll tells whether this instance holds what its source had when the receiver was first seen connected to it. What the source has given up
-// since does not count: a session had set gtid_next and went away, and the replica waited for ever for what was never committed.
+// receivedAll reports whether this instance holds everything that its source had when the receiver was first seen
+// connected. GTIDs that the source has dropped since do not count: a session can set gtid_next and disconnect without
+// committing, and the replica would wait for that GTID forever.
 func (m *Manager) receivedAll(ctx context.Context, rec marker.Record) bool {
 	if m.status.Channel.Receiver != mysql.ReceiverConnected {
 		m.catchUpTarget = nil
@@ -90,7 +90,7 @@ func (m *Manager) receivedAll(ctx context.Context, rec marker.Record) bool {
 	if m.catchUpTarget == nil || !m.status.Held().Contains(*m.catchUpTarget) {
 		a, err := m.peers.Ask(ctx, rec.Order.Source)
 		if err != nil || !a.Known || a.RelayLogSuspect {
-			return false // two that had lost the same end confirmed each other, and led without it
+			return false // two instances that lost the same transactions must not vouch for each other
 		}
 		had := a.Held
 		if m.catchUpTarget != nil {

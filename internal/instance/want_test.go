@@ -10,9 +10,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// A replica was let into the in-sync set while a pass was under way that had read the order before. It logged in with the account
-// of that order and the password of the new one, was refused, and commits waited for the attempt after it.
-func TestAnOrderGoesWithItsOwnPassword(t *testing.T) {
+// An order can arrive while a pass is applying the previous one. With the old account and the new password, the login
+// would fail while commits wait for the replica.
+func TestReadOrderPairsOrderWithItsPassword(t *testing.T) {
 	store, err := marker.Open(filepath.Join(t.TempDir(), "marker"))
 	if err != nil {
 		t.Fatal(err)
@@ -35,13 +35,13 @@ func TestAnOrderGoesWithItsOwnPassword(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	order(false, "of the account for catching up")
+	order(false, "catch-up password")
 	rec := m.readOrder()
-	order(true, "of the member's account")
-	if got := m.wantReplica(rec); got.Password != "of the account for catching up" {
+	order(true, "member password")
+	if got := m.wantReplica(rec); got.Password != "catch-up password" {
 		t.Errorf("wantReplica() = account %s with the password %s", got.Account, got.Password)
 	}
-	if got := m.wantReplica(m.readOrder()); got.Password != "of the member's account" {
+	if got := m.wantReplica(m.readOrder()); got.Password != "member password" {
 		t.Errorf("in the next pass: account %s with the password %s", got.Account, got.Password)
 	}
 }

@@ -13,8 +13,8 @@ const (
 	uuid1 = "0b0b0b0b-0b0b-0b0b-0b0b-0b0b00000001"
 )
 
-// examples are the messages of a small cluster, by name. A name stays with its message for good: the files of earlier
-// releases are read by it.
+// examples returns the messages of a small cluster, by name. Never change a name: the golden files of earlier releases
+// are looked up by it.
 func examples() map[string]proto.Message {
 	return map[string]proto.Message{
 		"initialize": &wire.InitializeOrder{Order: order(0, ""), Database: "app", Owner: "app"},

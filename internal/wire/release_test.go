@@ -22,13 +22,13 @@ import (
 )
 
 const (
-	folder  = "testdata"
-	asText  = ".golden.json"
-	asBytes = ".golden.hex"
+	goldenDir = "testdata"
+	asText    = ".golden.json"
+	asBytes   = ".golden.hex"
 )
 
-// release returns the version that is being made. Its messages may still change; those of the versions before it are
-// spoken by what people run, and are never written again.
+// release returns the version under development. Its messages may still change; those of earlier versions are deployed
+// and are never rewritten.
 func release(t *testing.T) string {
 	t.Helper()
 	text, err := os.ReadFile("../../Makefile")
@@ -43,7 +43,7 @@ func release(t *testing.T) string {
 }
 
 func TestMessagesOfThisRelease(t *testing.T) {
-	dir := filepath.Join(folder, release(t))
+	dir := filepath.Join(goldenDir, release(t))
 	wanted := map[string]bool{}
 	for name, m := range examples() {
 		file := filepath.Join(dir, name)
@@ -54,10 +54,10 @@ func TestMessagesOfThisRelease(t *testing.T) {
 	golden.NoOrphans(t, dir, wanted)
 }
 
-// Two versions talk to each other during every upgrade. What an earlier one sends must mean the same today, and what
-// is sent today must reach it as it would have said it itself.
+// Two releases talk to each other during every upgrade. A message of an earlier release must still decode to the same
+// content, and encode to the same bytes.
 func TestMessagesOfEveryReleaseAreUnderstood(t *testing.T) {
-	files, err := filepath.Glob(filepath.Join(folder, "*", "*"+asBytes))
+	files, err := filepath.Glob(filepath.Join(goldenDir, "*", "*"+asBytes))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,27 +69,27 @@ func TestMessagesOfEveryReleaseAreUnderstood(t *testing.T) {
 			raw := golden.Hex(t, file)
 			example, known := examples()[strings.TrimSuffix(filepath.Base(file), asBytes)]
 			if !known {
-				t.Fatal("nothing says which message it is: keep its example")
+				t.Fatal("the message has no example; keep the examples of earlier releases")
 			}
 			m := example.ProtoReflect().New().Interface()
 			if err := proto.Unmarshal(raw, m); err != nil {
 				t.Fatal(err)
 			}
-			want, err := os.ReadFile(strings.TrimSuffix(file, asBytes) + asText) // never written again, not with -update either
+			want, err := os.ReadFile(strings.TrimSuffix(file, asBytes) + asText) // never rewritten, even with -update
 			if err != nil {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(string(want), string(text(t, m))); diff != "" {
-				t.Errorf("it means something else today (-then +now):\n%s", diff)
+				t.Errorf("the decoded message changed (-then +now):\n%s", diff)
 			}
 			if again := marshal(t, m); !bytes.Equal(again, raw) {
-				t.Errorf("today it is sent as\n%swant\n%s", lines(again), lines(raw))
+				t.Errorf("the message is now encoded as\n%swant\n%s", lines(again), lines(raw))
 			}
 		})
 	}
 }
 
-// A field that is in no example could be renumbered unseen.
+// A field that is in no example could be renumbered unnoticed.
 func TestExamplesHaveEveryField(t *testing.T) {
 	seen := map[protoreflect.FullName]bool{}
 	for _, m := range examples() {
@@ -131,11 +131,11 @@ func marshal(t *testing.T, m proto.Message) []byte {
 	return raw
 }
 
-// text returns the message for people. The library varies its spaces on purpose; these are ours.
+// text formats the message as JSON. It normalizes the whitespace, which the library varies on purpose.
 func text(t *testing.T, m proto.Message) []byte {
 	t.Helper()
 	if len(m.ProtoReflect().GetUnknown()) > 0 {
-		t.Error("it has fields that are not known any more")
+		t.Error("the message has unknown fields")
 	}
 	raw, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(m)
 	if err != nil {

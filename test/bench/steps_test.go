@@ -34,15 +34,15 @@ var switchoverSteps = []step{
 
 // shrinkSteps are the steps by which a primary continues without a replica whose mysqld has exited.
 var shrinkSteps = []step{
-	{"mysqld has exited", "mysqld ended", ""},
+	{"mysqld has exited", "mysqld exited", ""},
 	{"the smaller in-sync set is stored", "Stored decision", "ReplicaLost"},
-	{"the replica is locked out, the other has the barrier, and commits wait for fewer replicas", "Commits wait for fewer", ""},
+	{"the replica is locked out, the other has the barrier, and commits wait for fewer replicas", "Lowered the acknowledgement count", ""},
 }
 
 // rewindSteps are the steps of a rewind.
 var rewindSteps = []step{
-	{"mysqld has exited", "mysqld ended", ""},
-	{"transactions are truncated", "Cut transactions", ""},
+	{"mysqld has exited", "mysqld exited", ""},
+	{"transactions are truncated", "Truncated unacknowledged transactions", ""},
 	{"mysqld is started again", "Starting mysqld", ""},
 }
 

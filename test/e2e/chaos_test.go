@@ -162,7 +162,8 @@ const closesWithin = 30 * time.Second
 func selfClosedAt(log []byte) (at time.Time, closed bool) {
 	for line := range bytes.Lines(log) {
 		var logged struct{ Time time.Time }
-		if json.Unmarshal(line, &logged) == nil && bytes.Contains(line, []byte("Closing to clients")) && !bytes.Contains(line, []byte("has heard of another")) {
+		fromPeer := bytes.Contains(line, []byte("reports another primary")) || bytes.Contains(line, []byte("reports a later epoch"))
+		if json.Unmarshal(line, &logged) == nil && bytes.Contains(line, []byte("Closing to clients")) && !fromPeer {
 			return logged.Time, true
 		}
 	}

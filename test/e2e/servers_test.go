@@ -381,7 +381,7 @@ func stalledEngine(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	replaced(t, c)
 	took(t, "the primary was replaced", begin, 70*time.Second) // mysqld warns after four minutes and aborts after ten
 	for _, reported := range []string{fmt.Sprint(now.Status.Conditions), fmt.Sprint(read(t, c).Status.Decisions)} {
-		if !strings.Contains(reported, "the storage engine waits") {
+		if !strings.Contains(reported, "waiting for a semaphore") {
 			t.Errorf("the status does not name the cause: %s", reported)
 		}
 	}

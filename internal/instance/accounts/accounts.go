@@ -71,8 +71,8 @@ func (s *Syncer) SyncInternal(ctx context.Context, server *mysqld.Server, store 
 
 // SyncOwner sets the application's password when its Secret has changed. Only the primary does this, with a replicated
 // statement: if each instance applied the Secret at startup, a password changed through SQL would revert there, and the
-// application would be locked out after a failover. The statement runs in the background, because it waits for semi-sync
-// acknowledgements.
+// application would be locked out after a failover. The statement runs in the background, because it waits for
+// semi-sync acknowledgements.
 //
 // A new primary applies a Secret at once only if it reached the pod after the last password change. Otherwise it waits
 // for MountDelay, because a stale Secret would restore the previous password on all instances.

@@ -22,7 +22,7 @@ func RemoveLeftovers(p layout.Paths) error {
 	return removeAll(p.Incoming(), p.Scratch())
 }
 
-// RemoveData removes the datadir: only after the marker says that it is not complete.
+// RemoveData removes the datadir. Call it only after the marker records that the datadir is incomplete.
 func RemoveData(p layout.Paths) error {
 	return removeAll(p.Datadir())
 }
@@ -36,7 +36,8 @@ func removeAll(paths ...string) error {
 	return nil
 }
 
-// Initialize makes the cluster's first datadir with its accounts, and the database and its owner if they are named.
+// Initialize creates the cluster's initial datadir with the operator's accounts and, if named, the database and its
+// owner.
 func Initialize(ctx context.Context, l *mysqld.Launcher, database, owner string) error {
 	if err := errors.Join(RemoveLeftovers(l.Paths), RemoveData(l.Paths)); err != nil {
 		return err
@@ -49,7 +50,7 @@ func Initialize(ctx context.Context, l *mysqld.Launcher, database, owner string)
 		return err
 	}
 	if owner != "" && owner != credentials.Owner {
-		return fmt.Errorf("the order names owner %q, the mounted Secret %q: wait for the kubelet to bring the new one", owner, credentials.Owner)
+		return fmt.Errorf("the command names owner %q, but the mounted Secret names %q; wait for the kubelet to update the Secret", owner, credentials.Owner)
 	}
 	first := mysql.InitialData{Accounts: mysqld.Accounts(credentials), Database: database}
 	first.Owner = owner
@@ -59,13 +60,13 @@ func Initialize(ctx context.Context, l *mysqld.Launcher, database, owner string)
 	return adopt(l.Paths)
 }
 
-// adopt makes the complete incoming folder the datadir.
+// adopt renames the complete incoming directory to the datadir.
 func adopt(p layout.Paths) error {
 	if err := mysqld.SyncVolume(p.Incoming()); err != nil {
 		return err
 	}
 	if err := os.Rename(p.Incoming(), p.Datadir()); err != nil {
-		return fmt.Errorf("name datadir: %w", err)
+		return fmt.Errorf("rename datadir: %w", err)
 	}
 	return marker.SyncDir(p.Data)
 }
@@ -74,11 +75,11 @@ func adopt(p layout.Paths) error {
 type Source struct {
 	Host     string
 	Port     int
-	Settings map[string]string // its variables that the recipient must share
+	Settings map[string]string // donor variables that must match on the recipient
 }
 
-// Prepare makes the datadir of the throw-away server that will receive a clone. It needs no donor, and is half of the
-// time that a small clone takes, so an instance does it while it waits to be told what to become.
+// Prepare creates the datadir of the scratch server that receives a clone. This needs no donor and takes half the time
+// of a small clone, so an empty instance does it while it waits for an order.
 func Prepare(ctx context.Context, l *mysqld.Launcher) error {
 	if err := RemoveLeftovers(l.Paths); err != nil {
 		return err
@@ -86,7 +87,7 @@ func Prepare(ctx context.Context, l *mysqld.Launcher) error {
 	return l.Initialize(ctx, l.Paths.Scratch(), "")
 }
 
-// StartScratch starts the throw-away server.
+// StartScratch starts the scratch server and waits until it responds.
 func StartScratch(ctx context.Context, l *mysqld.Launcher) (*mysqld.Server, error) {
 	scratch, err := l.StartScratch()
 	if err != nil {
@@ -98,7 +99,7 @@ func StartScratch(ctx context.Context, l *mysqld.Launcher) (*mysqld.Server, erro
 	return scratch, nil
 }
 
-// Clone receives the donor's data through the throw-away server and makes it the datadir. progress is told now and then.
+// Clone copies the donor's data through the scratch server and makes it the datadir. It calls progress periodically.
 func Clone(ctx context.Context, l *mysqld.Launcher, scratch *mysqld.Server, s Source, progress func(mysql.CloneProgress)) error {
 	credentials, err := l.Paths.ReadCredentials()
 	if err != nil {
@@ -122,11 +123,11 @@ func Clone(ctx context.Context, l *mysqld.Launcher, scratch *mysqld.Server, s So
 // progressInterval is how often the progress of a clone is read.
 const progressInterval = 500 * time.Millisecond
 
-// stallTimeout is how long no byte may come at least: the donor keeps its applier stopped, and a clone that meets DDL there can
-// wait for ever.
+// stallTimeout is the minimum time without progress after which a clone is aborted. The donor's applier is stopped
+// during the clone, and a clone that meets DDL there can wait forever.
 const stallTimeout = 30 * time.Second
 
-// stall watches the copying stages; the others (writing to the disk, removing) move no bytes.
+// stall detects a stalled clone. It watches only the copy stages, because the others transfer no data.
 type stall struct {
 	began time.Time
 	last  mysql.CloneProgress
@@ -143,8 +144,9 @@ func (s *stall) stalled(p mysql.CloneProgress, now time.Time) bool {
 	return now.Sub(s.since) >= s.timeout(now)
 }
 
-// timeout grows with the clone. After the files the donor gathers which pages have changed meanwhile, and sends nothing: after nine hours that took over half a
-// minute, the clone was given up, and each one after it.
+// timeout grows with the duration of the clone. After the file copy the donor collects the pages that changed meanwhile
+// and sends nothing. That can exceed stallTimeout after a copy of several hours, so with a fixed timeout a large clone
+// would never finish.
 func (s *stall) timeout(now time.Time) time.Duration { return max(stallTimeout, now.Sub(s.began)/20) }
 
 func watch(ctx context.Context, scratch *mysqld.Server, done <-chan error, progress func(mysql.CloneProgress)) error {
@@ -156,12 +158,12 @@ func watch(ctx context.Context, scratch *mysqld.Server, done <-chan error, progr
 		case err := <-done:
 			return err
 		case <-scratch.Exited():
-			return errors.Join(errors.New("scratch server ended during the clone"), scratch.Err(), <-done)
+			return errors.Join(errors.New("the scratch server exited during the clone"), scratch.Err(), <-done)
 		case <-tick.C:
 			if p, err := scratch.DB.CloneProgress(ctx); err == nil {
 				progress(p)
 				if s.stalled(p, time.Now()) {
-					// Its connections end with it, and the donor, which is given back, ends its own side.
+					// The caller kills the scratch server and releases the donor, which closes both ends of the connection.
 					return fmt.Errorf("the clone made no progress for %s", s.timeout(time.Now()).Round(time.Second))
 				}
 			}
@@ -169,9 +171,9 @@ func watch(ctx context.Context, scratch *mysqld.Server, done <-chan error, progr
 	}
 }
 
-// Discard ends the throw-away server at once: its own data is worth nothing, and what it wrote of the clone is with
-// the kernel.
+// Discard kills the scratch server. Its own data is not needed, and the kernel already has the cloned data that it
+// wrote.
 func Discard(scratch *mysqld.Server) error {
-	_ = scratch.DB.Close() // the server goes away
+	_ = scratch.DB.Close() // the server is killed next
 	return scratch.Kill()
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package bootstrap fills an empty instance: by making the cluster's first datadir, or by a clone from a donor.
+// Package bootstrap provisions an empty instance, by creating the cluster's initial datadir or by cloning a donor.
 //
 //	Initialize:  mysqld --initialize ──▶ incoming/ ───────────────────────────▶ rename to data/
 //	Clone:       scratch/ server ── CLONE INSTANCE … DATA DIRECTORY ──▶ incoming/ ──▶ rename to data/
 //
-// Whatever lies in incoming/ or scratch/ is a leftover and removed at every start. A datadir counts only when the
-// marker says that it is complete, which is stored last (I3). No local GTID is made (I9).
+// The contents of incoming/ and scratch/ are leftovers and are removed at every start. A datadir is valid only once the
+// marker records it as complete, which is the last step (invariant I3). No local GTID is generated (invariant I9).
 package bootstrap

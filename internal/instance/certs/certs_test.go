@@ -9,8 +9,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 )
 
-// Half a key took the place of a good one when there was no room for all of it.
-func TestAKeyThatCannotBeWrittenLeavesTheOneBefore(t *testing.T) {
+// On a full disk, a partly written key must not replace a valid one.
+func TestCopyKeepsPreviousKeyOnWriteError(t *testing.T) {
 	c := &Loader{paths: layout.Paths{Run: t.TempDir()}}
 	if err := c.copyForMysqld([3][]byte{[]byte("ca"), []byte("cert"), []byte("key")}); err != nil {
 		t.Fatal(err)
@@ -23,10 +23,10 @@ func TestAKeyThatCannotBeWrittenLeavesTheOneBefore(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := c.copyForMysqld([3][]byte{[]byte("ca"), []byte("cert"), []byte("another key")}); err == nil {
-		t.Error("a key was written where there is no room")
+		t.Error("the copy succeeded on a full device")
 	}
-	// It is not read: /dev/full, in its place, has no end.
+	// Compare without reading: if /dev/full had replaced the key, the read would never finish.
 	if after, err := os.Lstat(c.paths.Key()); err != nil || !os.SameFile(before, after) {
-		t.Errorf("another file took its place (%v)", err)
+		t.Errorf("the key file was replaced (%v)", err)
 	}
 }

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package hosts keeps the addresses of a cluster's instances where mysqld looks before it asks DNS.
+// Package hosts maintains the addresses of a cluster's instances in /etc/hosts, which mysqld consults before DNS.
 package hosts

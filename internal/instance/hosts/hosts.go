@@ -14,27 +14,29 @@ import (
 	"sync"
 )
 
-// sectionHeader is the line after which everything is ours.
+// sectionHeader starts the part of the file that the manager owns.
 const sectionHeader = "# The other instances, as the operator named their addresses.\n"
 
-// Book is what is known of the other instances' addresses, and the file /etc/hosts of the container. When a node is lost, a DNS server may be lost with it.
-// Kubernetes leads to that one for most of a minute more, and lookups hang: no replica could follow a new primary as fast as it is chosen.
+// Book holds the addresses of the other instances and mirrors them to the container's /etc/hosts. A failed node may
+// take a DNS server with it. Kubernetes keeps routing to that server for most of a minute and lookups hang, so replicas
+// could not connect to a new primary as quickly as it is elected.
 //
-// An address is used until it does not work; then DNS is asked, which has the one of a pod that was made anew without an operator. A Book is safe for
-// concurrent use, and a nil one knows nothing.
+// An address is used until it fails. DNS is then used, which also knows a pod that was recreated while no operator was
+// running. A Book is safe for concurrent use. A nil Book has no addresses.
 type Book struct {
 	path string
 	host func(instance string) string
 
 	mu        sync.Mutex
-	own       []byte // what the kubelet wrote
+	own       []byte // the kubelet's part of the file
 	addresses map[string]netip.Addr
-	dropped   map[string]netip.Addr // the last one that did not work
-	unwritten bool                  // the file lacks what is known here
+	dropped   map[string]netip.Addr // the last address that failed
+	unwritten bool                  // the file is out of date
 }
 
-// Open reads the file at path, and takes out what was noted before: it may be old. Without one that can be written, as in a pod of a release before this
-// one, only this process knows the addresses; the Book works also when there is an error. host returns the name by which mysqld is told of an instance.
+// Open reads the file at path and removes earlier entries, which may be stale. If the file is missing or not writable,
+// as in a pod created by an earlier release, only this process knows the addresses. The Book is usable even if Open
+// returns an error. host returns the host name that mysqld uses for an instance.
 func Open(path string, host func(instance string) string) (*Book, error) {
 	b := &Book{host: host, addresses: map[string]netip.Addr{}, dropped: map[string]netip.Addr{}}
 	text, err := os.ReadFile(path) //nolint:gosec // the pod's own layout
@@ -54,7 +56,7 @@ func Open(path string, host func(instance string) string) (*Book, error) {
 	return b, nil
 }
 
-// Update notes the address of each instance that is named. What is no address is left out.
+// Update records the given addresses, ignoring those that are not IP addresses.
 func (b *Book) Update(addresses map[string]string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -68,8 +70,9 @@ func (b *Book) Update(addresses map[string]string) error {
 	return b.write()
 }
 
-// Forget drops an address that does not work, unless the instance has been given another one meanwhile. An empty address is what DNS says: if that does not
-// work either, the one that was dropped is used again. A network had been broken for a moment while DNS was down, and nobody ever followed the primary again.
+// Forget drops a failed address, unless the instance has been given another one meanwhile. An empty address means that
+// DNS failed too, and restores the dropped address. Otherwise a brief network failure during a DNS outage would keep
+// the replicas from reconnecting to the primary.
 func (b *Book) Forget(instance, address string) error {
 	if b == nil {
 		return nil
@@ -85,7 +88,7 @@ func (b *Book) Forget(instance, address string) error {
 	return b.write()
 }
 
-// Address returns the address of an instance; empty when DNS is to be asked.
+// Address returns the address of an instance, or "" if DNS must be used.
 func (b *Book) Address(instance string) string {
 	if b == nil {
 		return ""
@@ -98,9 +101,9 @@ func (b *Book) Address(instance string) string {
 	return ""
 }
 
-// write writes over what is there, in one piece: the container has this very file mounted, so that it cannot be replaced, and mysqld may be reading it.
-// What is left over is made of empty lines. What could not be written is the next time, whatever that is about: mysqld would go on with an address that
-// does not work, and ask no DNS. b is locked, or nobody else has it yet.
+// write overwrites the file in place with a single write, padded with empty lines. The file is bind-mounted, so it
+// cannot be replaced, and mysqld may be reading it. A failed write is retried at the next call; otherwise mysqld would
+// keep using a dead address instead of DNS. The caller holds b.mu or has not shared b yet.
 func (b *Book) write() error {
 	if b.path == "" || !b.unwritten {
 		return nil
@@ -111,7 +114,7 @@ func (b *Book) write() error {
 	}
 	file, err := os.OpenFile(b.path, os.O_WRONLY, 0)
 	if err != nil {
-		return fmt.Errorf("note addresses: %w", err)
+		return fmt.Errorf("write addresses: %w", err)
 	}
 	info, err := file.Stat()
 	if err == nil {
@@ -119,7 +122,7 @@ func (b *Book) write() error {
 		_, err = file.WriteAt(text, 0)
 	}
 	if err := errors.Join(err, file.Close()); err != nil {
-		return fmt.Errorf("note addresses: %w", err)
+		return fmt.Errorf("write addresses: %w", err)
 	}
 	b.unwritten = false
 	return nil

@@ -25,7 +25,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// lines returns what a program finds in the file.
+// lines returns the entries of the file, without comments and empty lines.
 func lines(t *testing.T, path string) []string {
 	t.Helper()
 	text, err := os.ReadFile(path)
@@ -39,7 +39,7 @@ func lines(t *testing.T, path string) []string {
 	return out
 }
 
-func TestAddressesAreWrittenOverTheMountedFile(t *testing.T) {
+func TestBookOverwritesMountedFileInPlace(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "hosts")
 	must(t, os.WriteFile(path, []byte(kubelets), 0o644))
 	mounted, err := os.Stat(path)
@@ -53,33 +53,34 @@ func TestAddressesAreWrittenOverTheMountedFile(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", what, diff)
 		}
 	}
-	wants("before anything is known")
+	wants("no addresses yet")
 	must(t, b.Update(map[string]string{"c-1": "10.0.0.2", "c-2": "fd00::3", "c-3": "", "c-4": "nowhere\n10.0.0.9 c-0"}))
-	wants("what is no address is left out", "10.0.0.2\tc-1.c-instances.ns.svc", "fd00::3\tc-2.c-instances.ns.svc")
+	wants("invalid addresses are ignored", "10.0.0.2\tc-1.c-instances.ns.svc", "fd00::3\tc-2.c-instances.ns.svc")
 	must(t, b.Update(map[string]string{"c-1": "10.0.0.7"}))
-	must(t, b.Forget("c-1", "10.0.0.2")) // that was the one of before
+	must(t, b.Forget("c-1", "10.0.0.2")) // an outdated address
 	must(t, b.Forget("c-2", "fd00::3"))
-	wants("a shorter text leaves nothing of the longer one", "10.0.0.7\tc-1.c-instances.ns.svc")
+	wants("shorter content leaves no remainder", "10.0.0.7\tc-1.c-instances.ns.svc")
 	if b.Address("c-1") != "10.0.0.7" || b.Address("c-2") != "" {
 		t.Errorf("c-1 is at %q and c-2 at %q", b.Address("c-1"), b.Address("c-2"))
 	}
-	must(t, b.Forget("c-2", "")) // nor does DNS answer
-	wants("what worked once is tried again", "10.0.0.7\tc-1.c-instances.ns.svc", "fd00::3\tc-2.c-instances.ns.svc")
+	must(t, b.Forget("c-2", "")) // DNS fails too
+	wants("the dropped address is restored", "10.0.0.7\tc-1.c-instances.ns.svc", "fd00::3\tc-2.c-instances.ns.svc")
 	if now, err := os.Stat(path); err != nil || !os.SameFile(mounted, now) {
-		t.Errorf("the container still has the file of before mounted: %v", err)
+		t.Errorf("the file was replaced, so the container's mount is stale: %v", err)
 	}
 	if _, err := hosts.Open(path, host); err != nil {
 		t.Fatal(err)
 	}
-	wants("the next manager forgets what may be old")
+	wants("a new manager drops the old entries")
 }
 
-// A pod may lack the file, or its containers may run as different users. Neither may keep an instance from starting.
-func TestWithoutAFileOnlyTheManagerKnows(t *testing.T) {
-	for name, path := range map[string]string{"there is none": filepath.Join(t.TempDir(), "hosts"), "it cannot be read": t.TempDir(), "it cannot be written": "/proc/version"} {
+// The file may be missing, or the pod's containers may run as different users. Neither may prevent the instance from
+// starting.
+func TestBookWorksWithoutUsableFile(t *testing.T) {
+	for name, path := range map[string]string{"missing": filepath.Join(t.TempDir(), "hosts"), "unreadable": t.TempDir(), "read-only": "/proc/version"} {
 		b, err := hosts.Open(path, host)
-		if (err == nil) != (name == "there is none") {
-			t.Errorf("%s: Open() gave the error %v", name, err)
+		if (err == nil) != (name == "missing") {
+			t.Errorf("%s: Open() = %v", name, err)
 		}
 		must(t, b.Update(map[string]string{"c-1": "10.0.0.2"}))
 		if b.Address("c-1") != "10.0.0.2" {

@@ -12,9 +12,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// A setting that no server knows was waiting for a restart when all nodes lost their power. No instance started any more, and taking the setting back helped
-// none of them.
-func TestAPodKeepsItsSettingsWhenItsNodeReboots(t *testing.T) {
+// If all nodes reboot while an invalid setting is pending, no instance may pick it up. None would start, and reverting
+// the setting would not help.
+func TestRunKeepsSettingsAcrossNodeReboot(t *testing.T) {
 	config, disk, binary := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "binary")
 	begins := func(settings string) string {
 		t.Helper()
@@ -33,25 +33,25 @@ func TestAPodKeepsItsSettingsWhenItsNodeReboots(t *testing.T) {
 		}
 		return string(got)
 	}
-	if first, second := begins("as it was made"), begins("changed since"); first != "as it was made" || second != first {
-		t.Errorf("it begins with %q, and after a reboot with %q", first, second)
+	if first, second := begins("original"), begins("changed"); first != "original" || second != first {
+		t.Errorf("settings are %q at first and %q after a reboot", first, second)
 	}
 }
 
-// A write that failed left what there was of the file, and that was taken for the settings from then on.
-func TestSettingsThatCannotBeWrittenAreNotKept(t *testing.T) {
+// A partly written file must not be mistaken for the pod's original settings.
+func TestCopyOnceLeavesNoPartialFile(t *testing.T) {
 	config, disk := t.TempDir(), t.TempDir()
 	from, to := filepath.Join(config, naming.SettingsKey), filepath.Join(disk, naming.SettingsKey)
-	if err := errors.Join(os.WriteFile(from, []byte("as it was made"), 0o600), os.Mkdir(to+".new", 0o700)); err != nil {
+	if err := errors.Join(os.WriteFile(from, []byte("original"), 0o600), os.Mkdir(to+".new", 0o700)); err != nil {
 		t.Fatal(err)
 	}
 	if err := copyOnce(from, to); err == nil {
-		t.Error("a file was written where a folder is")
+		t.Error("the copy succeeded although its temporary file is a directory")
 	}
 	if err := errors.Join(os.RemoveAll(to+".new"), copyOnce(from, to)); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := os.ReadFile(to); err != nil || string(got) != "as it was made" {
-		t.Errorf("it kept %q (%v)", got, err)
+	if got, err := os.ReadFile(to); err != nil || string(got) != "original" {
+		t.Errorf("the copy contains %q (%v)", got, err)
 	}
 }

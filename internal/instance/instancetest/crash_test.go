@@ -163,7 +163,7 @@ func blockedLogins(w *world) {
 	w.await("db-0", "it is open again", func(s *wire.Snapshot) bool {
 		return s.GetServer().GetOpen() && s.GetServer().GetStartId() != start
 	})
-	if !w.instances["db-0"].logged("since nobody can") {
+	if !w.instances["db-0"].logged("all logins are blocked") {
 		w.t.Error("it was not killed for the blocked logins")
 	}
 	w.equal()
@@ -178,7 +178,7 @@ func blockedLoginsOfAnAbsentMember(w *world) {
 	start := w.snapshot("db-0").GetServer().GetStartId()
 	n.kill()
 	s := w.await("db-0", "it says what is missing", func(s *wire.Snapshot) bool {
-		return strings.Contains(s.GetWhy(), "nobody can log in") && strings.Contains(s.GetWhy(), "db-2 does not answer")
+		return strings.Contains(s.GetWhy(), "logins are blocked") && strings.Contains(s.GetWhy(), "db-2 is not responding")
 	})
 	if s.GetServer().GetStartId() != start {
 		w.t.Error("it was killed although the member could not come back")
@@ -306,7 +306,7 @@ func accountsChangeWhileAMemberJoins(w *world) {
 		again := w.snapshot("db-0").GetServer().GetStartId() != start
 		w.await("db-0", "it is open", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
 		w.equal()
-		if w.instances["db-0"].logged("Letting a member in while accounts may change") {
+		if w.instances["db-0"].logged("Admitting a member without blocking account-management statements") {
 			continue
 		}
 		if again || err != nil {
@@ -348,7 +348,7 @@ func membersChangeDuringABackup(w *world) {
 	write := w.waiting("INSERT INTO ledger VALUES (4000001)")
 	w.shrink("db-1")
 	w.must(<-write)
-	s := w.await("db-0", "it tells what it has ended", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "as backups do") })
+	s := w.await("db-0", "it tells what it has ended", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "locked the instance for a backup") })
 	if s.GetServer().GetStartId() != start {
 		w.t.Error("the primary was started again")
 	}
@@ -470,7 +470,7 @@ func TestAPrimaryThatWasAloneAsksWhoeverIsThere(t *testing.T) {
 	w.sendReplica("db-1")
 	w.instances["db-0"].start()
 	w.await("db-0", "it says who knows better", func(s *wire.Snapshot) bool {
-		return s.GetState() == wire.State_STATE_OFFLINE && strings.Contains(s.GetWhy(), "db-1 has heard of a later epoch")
+		return s.GetState() == wire.State_STATE_OFFLINE && strings.Contains(s.GetWhy(), "db-1 reports a later epoch")
 	})
 }
 
@@ -482,11 +482,11 @@ func TestPrimaryStaysOfflineWhenAPeerKnowsBetter(t *testing.T) {
 	w.sendReplica("db-1") // of the same primary, in the next epoch
 	w.instances["db-0"].start()
 	w.await("db-0", "it says who knows better", func(s *wire.Snapshot) bool {
-		return s.GetState() == wire.State_STATE_OFFLINE && strings.Contains(s.GetWhy(), "db-1 has stored a newer order")
+		return s.GetState() == wire.State_STATE_OFFLINE && strings.Contains(s.GetWhy(), "db-1 has a newer command")
 	})
 	w.instances["db-1"].kill()
 	w.await("db-0", "it misses db-1", func(s *wire.Snapshot) bool {
-		return s.GetState() == wire.State_STATE_OFFLINE && strings.Contains(s.GetWhy(), "db-1 does not answer")
+		return s.GetState() == wire.State_STATE_OFFLINE && strings.Contains(s.GetWhy(), "db-1 is not responding")
 	})
 	w.sendPrimary()
 	w.await("db-0", "the operator's word starts it", func(s *wire.Snapshot) bool { return s.GetState() == wire.State_STATE_RUNNING })

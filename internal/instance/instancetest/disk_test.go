@@ -162,7 +162,7 @@ func TestServerIsNotStartedOnAFullVolume(t *testing.T) {
 	w.await("db-0", "it tells that its volume is full", hangs(wire.HangKind_HANG_KIND_DISK, "no space left"))
 	n.killMysqld()
 	full := func(s *wire.Snapshot) bool {
-		return s.GetState() == wire.State_STATE_DOWN && s.GetWhy() == "the volume takes no writes: no space left on device"
+		return s.GetState() == wire.State_STATE_DOWN && s.GetWhy() == "writes to the volume fail: no space left on device"
 	}
 	w.await("db-0", "it says that the volume is full", full)
 	w.steady("db-0", "it says that the volume is full", full)

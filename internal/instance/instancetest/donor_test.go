@@ -122,7 +122,7 @@ func donorKeepsWhatItReceived(w *world) {
 	w.sendReplica("db-2")      // it is not to acknowledge any more, and has another account for that
 	lost := func(s *wire.Snapshot) bool { return s.GetServer() != nil && !held(s).Contains(all) }
 	s := w.await("db-2", "it has taken in the order", func(s *wire.Snapshot) bool {
-		return lost(s) || strings.Contains(s.GetWhy(), "not re-pointed while received transactions are not applied")
+		return lost(s) || strings.Contains(s.GetWhy(), "the source cannot be changed while the applier is stopped")
 	})
 	if lost(s) {
 		w.t.Fatalf("it had %s and has %s", all, held(s))

@@ -28,7 +28,7 @@ func TestAPrimaryThatLostRowsStaysFenced(t *testing.T) {
 	<-result
 	resume()
 	fenced := func(s *wire.Snapshot) bool {
-		return s.GetState() == wire.State_STATE_FENCED && strings.Contains(s.GetWhy(), number) && strings.Contains(s.GetWhy(), "must be cloned")
+		return s.GetState() == wire.State_STATE_FENCED && strings.Contains(s.GetWhy(), number) && strings.Contains(s.GetWhy(), "must be re-cloned")
 	}
 	w.await("db-0", "it is fenced and says why", fenced)
 	w.cas(func(*ha) {})

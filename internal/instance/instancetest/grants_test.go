@@ -61,7 +61,7 @@ func grantTablesAreLocked(w *world) {
 	write := w.waiting("INSERT INTO ledger VALUES (4100001)")
 	w.shrink("db-1")
 	w.must(<-write)
-	s := w.await("db-0", "it tells what it has ended", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "was ended") })
+	s := w.await("db-0", "it tells what it has ended", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "was killed") })
 	if s.GetServer().GetStartId() != start {
 		w.t.Error("the primary was started again")
 	}

@@ -33,7 +33,7 @@ func blockedLoginsAreTold(w *world) {
 	w.cas(func(*ha) {})
 	w.sendMember("db-1")
 	w.instances["db-2"].killMysqld()
-	w.await("db-0", "it tells that nobody can log in", hangs(wire.HangKind_HANG_KIND_COMMIT, "nobody can log in"))
+	w.await("db-0", "it tells that nobody can log in", hangs(wire.HangKind_HANG_KIND_COMMIT, "logins are blocked"))
 	w.sendPrimary()
 	if err := <-result; err == nil {
 		w.t.Error("a statement without an acknowledgement was reported as done")
@@ -49,7 +49,7 @@ func blockedLoginsAreTold(w *world) {
 func frozenServerIsSilentSinceTheFirstQuestion(w *world) {
 	begin := time.Now()
 	resume := w.instances["db-0"].pause()
-	s := w.await("db-0", "it tells that mysqld does not answer", hangs(wire.HangKind_HANG_KIND_PROBE, "does not answer"))
+	s := w.await("db-0", "it tells that mysqld does not answer", hangs(wire.HangKind_HANG_KIND_PROBE, "is not responding"))
 	lasts, since := time.Duration(s.GetHang().GetMilliseconds())*time.Millisecond, time.Since(begin)
 	if lasts < since/2 {
 		w.t.Errorf("%s after mysqld was frozen it is said to hang for %s", since, lasts)
@@ -62,7 +62,7 @@ func frozenServerIsSilentSinceTheFirstQuestion(w *world) {
 func stalledDiskIsTold(w *world) {
 	probe := w.instances["db-1"].setup.Paths.Probe()
 	w.eventually("the pipe is in the place of the file", func() bool { return unix.Mkfifo(probe, 0o600) == nil })
-	s := w.await("db-1", "it tells that writes do not return", hangs(wire.HangKind_HANG_KIND_DISK, "do not return"))
+	s := w.await("db-1", "it tells that writes do not return", hangs(wire.HangKind_HANG_KIND_DISK, "are stalled"))
 	if s.GetServer() == nil || s.GetState() != wire.State_STATE_RUNNING {
 		w.t.Errorf("its server does not answer: %v", s)
 	}
@@ -94,7 +94,7 @@ func standingEngineIsTold(w *world) {
 	w.await("db-1", "it tells of the storage engine", engine)
 	w.steady("db-1", "it tells of a moment", func(s *wire.Snapshot) bool { return slowDisk(s) || engine(s) && s.GetHang().GetMilliseconds() == 0 })
 	n.says(line)
-	w.await("db-1", "it tells that the storage engine hangs", hangs(wire.HangKind_HANG_KIND_ENGINE, "waits for a semaphore"))
+	w.await("db-1", "it tells that the storage engine hangs", hangs(wire.HangKind_HANG_KIND_ENGINE, "waiting for a semaphore"))
 	w.crash("db-1")()
 	w.await("db-1", "what another process has logged does not count", goesOn)
 	w.equal()

@@ -305,7 +305,7 @@ func (w *world) showLogs() {
 			continue
 		}
 		all := slices.DeleteFunc(strings.Split(strings.TrimSpace(string(raw)), "\n"), func(line string) bool {
-			return strings.Contains(line, "Asking mysqld") || strings.Contains(line, `"logger":"mysqld"`)
+			return strings.Contains(line, "Failed to ping mysqld") || strings.Contains(line, `"logger":"mysqld"`)
 		})
 		fmt.Fprintf(os.Stderr, "==== %s\n%s\n", name, strings.Join(all[max(0, len(all)-lines):], "\n"))
 	}

@@ -79,7 +79,7 @@ func TestProbesLetItBe(t *testing.T) {
 	w.instances["db-0"].kill()
 	w.instances["db-1"].killMysqld()
 	w.await("db-1", "it misses its primary", func(s *wire.Snapshot) bool {
-		return strings.Contains(s.GetWhy(), "db-0 does not answer")
+		return strings.Contains(s.GetWhy(), "db-0 is not responding")
 	})
 	w.lives("db-1", "its primary is absent", wire.State_STATE_RUNNING)
 

@@ -35,7 +35,7 @@ func TestAnImageOfAnotherSeriesDoesNotTouchTheData(t *testing.T) {
 	n.setup.Paths.Mysqld = other
 	n.start()
 	s := w.await("db-0", "it refuses", inState(wire.State_STATE_QUARANTINED))
-	if !strings.Contains(s.GetWhy(), "the data is of MySQL "+series) || s.GetMarker().GetSeries() != series ||
+	if !strings.Contains(s.GetWhy(), "the data belongs to MySQL "+series) || s.GetMarker().GetSeries() != series ||
 		strings.HasPrefix(s.GetMysqlVersion(), series) || s.GetMysqlVersion() == "" {
 		t.Errorf("it says %q, data of %q and mysqld %q", s.GetWhy(), s.GetMarker().GetSeries(), s.GetMysqlVersion())
 	}

@@ -100,7 +100,7 @@ func TestRewrittenGTIDsAreTold(t *testing.T) {
 	admin := w.admin("db-0")
 	admin.exec("SET GLOBAL GTID_PURGED = '+99999999-0000-0000-0000-000000000001:1-5'")
 	w.await("db-0", "it tells of the dump", func(s *wire.Snapshot) bool {
-		return strings.Contains(s.GetWhy(), "no replica will get 99999999-0000-0000-0000-000000000001:1-5")
+		return strings.Contains(s.GetWhy(), "no replica will receive 99999999-0000-0000-0000-000000000001:1-5")
 	})
 	admin.exec("RESET BINARY LOGS AND GTIDS")
 	w.await("db-0", "it tells of the reset", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "RESET BINARY LOGS AND GTIDS") })
@@ -112,10 +112,10 @@ func TestWhoClosesThePrimaryIsTold(t *testing.T) {
 	w.build(1)
 	admin := w.admin("db-0")
 	for _, c := range []struct{ statement, told string }{
-		{"SET GLOBAL super_read_only = ON", "somebody had set super_read_only"},
-		{"SET GLOBAL offline_mode = ON", "somebody had set offline_mode"},
-		{"SET GLOBAL read_only = ON", "somebody had set read_only"},
-		{"CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'old.example'", "somebody had told the primary to follow old.example"},
+		{"SET GLOBAL super_read_only = ON", "a user set super_read_only"},
+		{"SET GLOBAL offline_mode = ON", "a user set offline_mode"},
+		{"SET GLOBAL read_only = ON", "a user set read_only"},
+		{"CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'old.example'", "a user made the primary replicate from old.example"},
 	} {
 		admin.exec(c.statement)
 		w.await("db-0", "it is open, and tells of "+c.statement, func(s *wire.Snapshot) bool {
@@ -269,7 +269,7 @@ func strangerAcknowledges(w *world) {
 	w.followAsStranger("dr")
 	// Its session stays for a while after it was killed, and is looked at again and again.
 	w.await("db-0", "only members acknowledge, and it tells why", func(s *wire.Snapshot) bool {
-		return int(s.GetServer().GetClients()) == len(w.others()) && strings.Contains(s.GetWhy(), "its account dr has lost REPLICATION SLAVE")
+		return int(s.GetServer().GetClients()) == len(w.others()) && strings.Contains(s.GetWhy(), "its account dr lost the REPLICATION SLAVE privilege")
 	})
 	if locked := w.admin("db-0").query("SELECT account_locked FROM mysql.user WHERE User = 'dr'"); locked != "N" {
 		w.t.Error("the account was locked, which may be the application's too")
@@ -288,7 +288,7 @@ func strangerWithRole(w *world) {
 	w.admin("db-0").exec("CREATE USER dr_role@'%' IDENTIFIED BY 'dr' DEFAULT ROLE replicator")
 	stranger := w.followAsStranger("dr_role")
 	w.await("db-0", "it tells of the other replica", func(s *wire.Snapshot) bool {
-		return strings.Contains(s.GetWhy(), "its account dr_role is locked on this instance")
+		return strings.Contains(s.GetWhy(), "its account dr_role was locked on this instance")
 	})
 	w.eventually("it is not let in any more", func() bool {
 		const erAccountHasBeenLocked = "3118"

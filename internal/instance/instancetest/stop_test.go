@@ -176,7 +176,7 @@ func TestAnUnusableImageIsTold(t *testing.T) {
 	n.setup.Paths.Mysqld = "/bin/false"
 	n.start()
 	s := w.await("db-0", "it is quarantined", inState(wire.State_STATE_QUARANTINED))
-	if !strings.Contains(s.GetWhy(), "ask mysqld for its version") {
+	if !strings.Contains(s.GetWhy(), "get the mysqld version") {
 		t.Errorf("the reason is %q", s.GetWhy())
 	}
 	n.terminate()

@@ -13,23 +13,24 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// Credentials are what the mounted Secrets say now. A Secret that was lost and made anew heals at the next start of
-// mysqld, which takes the passwords from here.
+// Credentials are the current contents of the mounted Secrets. If a Secret is lost and recreated, mysqld takes the new
+// passwords from here at its next start.
 type Credentials struct {
 	Manager, Clone, Catchup string
-	Owner, OwnerPassword    string // both empty while the application's Secret has none
+	Owner, OwnerPassword    string // empty if missing from the application's Secret
 }
 
-// CheckOwner refuses a password of the owner that nobody could log in with. Somebody had put a whole file there, and one primary after the other
-// ended: what is stored of a password takes the square of its length to work out.
+// CheckOwner rejects an owner password that is too long to log in with. Hashing cost is quadratic in the length, so a
+// file pasted into the Secret by mistake would crash one primary after another.
 func (c Credentials) CheckOwner() error {
 	if n := len(c.OwnerPassword); n > naming.MaxPassword {
-		return fmt.Errorf("the password of the application has %d bytes, and MySQL takes up to %d", n, naming.MaxPassword)
+		return fmt.Errorf("the application's password has %d bytes, but MySQL accepts at most %d", n, naming.MaxPassword)
 	}
 	return nil
 }
 
-// AppMounted returns when the kubelet brought the application's Secret to this pod, as it is there now; long ago where it cannot be told.
+// AppMounted returns when the kubelet delivered the current application Secret to this pod, or the Unix epoch if that
+// is unknown.
 func (p Paths) AppMounted() time.Time {
 	file, err := os.Stat(filepath.Join(p.App, naming.KeyAppPassword))
 	if err != nil {
@@ -38,7 +39,7 @@ func (p Paths) AppMounted() time.Time {
 	return file.ModTime()
 }
 
-// ReadCredentials reads them.
+// ReadCredentials reads the mounted Secrets.
 func (p Paths) ReadCredentials() (Credentials, error) {
 	var c Credentials
 	for _, f := range []struct {

@@ -9,8 +9,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// A file that somebody took for a password made one primary after the other run out of memory.
-func TestAPasswordThatNobodyCanUseIsRefused(t *testing.T) {
+// A file pasted in as the password would make one primary after another run out of memory.
+func TestCheckOwnerRejectsOverlongPassword(t *testing.T) {
 	for length, want := range map[int]bool{naming.MaxPassword: true, naming.MaxPassword + 1: false} {
 		if err := (Credentials{OwnerPassword: strings.Repeat("x", length)}).CheckOwner(); (err == nil) != want {
 			t.Errorf("%d bytes: %v", length, err)

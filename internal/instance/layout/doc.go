@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package layout knows where things are in an instance pod, and lets a test put them elsewhere.
+// Package layout defines the file locations in an instance pod. Tests can relocate them.
 package layout

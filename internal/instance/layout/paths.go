@@ -12,16 +12,16 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// Paths are the roots of an instance: volumes, and the programs of the image.
+// Paths are the mount points of an instance and the path of mysqld.
 type Paths struct {
 	Data     string // the PVC
-	Run      string // memory: socket, rendered files, copies of certificates
+	Run      string // in memory: socket, rendered files, copies of certificates
 	Tmp      string // mysqld's tmpdir
-	Config   string // settings.json as the ConfigMap has it
+	Config   string // settings.json from the ConfigMap
 	Internal string // Secret with the operator's own passwords
 	App      string // Secret of the application's owner
 	TLS      string // Secret with the certificates of all instances
-	Mysqld   string // the program
+	Mysqld   string // the executable
 }
 
 // Pod returns the paths in a pod.
@@ -35,43 +35,43 @@ func Pod() Paths {
 // Datadir returns mysqld's datadir.
 func (p Paths) Datadir() string { return filepath.Join(p.Data, naming.DirDatadir) }
 
-// Incoming returns the folder of a datadir that is not complete yet.
+// Incoming returns the directory of a datadir that is not complete yet.
 func (p Paths) Incoming() string { return filepath.Join(p.Data, naming.DirIncoming) }
 
-// Scratch returns the datadir of the throw-away server that receives a clone.
+// Scratch returns the datadir of the scratch server that receives a clone.
 func (p Paths) Scratch() string { return filepath.Join(p.Data, naming.DirScratch) }
 
 // Marker returns the marker file.
 func (p Paths) Marker() string { return filepath.Join(p.Data, naming.DirManager, naming.FileMarker) }
 
-// Lock returns the file that is locked by whoever uses the volume.
+// Lock returns the file whose lock grants exclusive use of the volume.
 func (p Paths) Lock() string { return filepath.Join(p.Data, naming.DirManager, "lock") }
 
-// Probe returns the file that is written to see whether the volume takes writes.
+// Probe returns the file that is written to check that the volume is writable.
 func (p Paths) Probe() string { return filepath.Join(p.Data, naming.DirManager, "probe") }
 
-// LostAndFound returns the folder of what was cut off binlogs or cloned over.
+// LostAndFound returns the directory for transactions that a rewind or a re-clone discarded.
 func (p Paths) LostAndFound() string { return filepath.Join(p.Data, naming.DirManager, naming.DirLost) }
 
 // Socket returns mysqld's socket.
 func (p Paths) Socket() string { return filepath.Join(p.Run, naming.FileSocket) }
 
-// ScratchSocket returns the socket of the throw-away server.
+// ScratchSocket returns the socket of the scratch server.
 func (p Paths) ScratchSocket() string { return filepath.Join(p.Run, "scratch.sock") }
 
 // MyCnf returns the rendered my.cnf.
 func (p Paths) MyCnf() string { return filepath.Join(p.Run, naming.FileConfig) }
 
-// Hosts returns what the container has as /etc/hosts.
+// Hosts returns the file that is mounted as the container's /etc/hosts.
 func (p Paths) Hosts() string { return filepath.Join(p.Run, naming.FileHosts) }
 
-// InitFile returns the statements of the next start of mysqld.
+// InitFile returns the file of statements that mysqld runs at its next start.
 func (p Paths) InitFile() string { return filepath.Join(p.Run, "init.sql") }
 
 // PIDFile returns mysqld's pid file.
 func (p Paths) PIDFile() string { return filepath.Join(p.Run, "mysqld.pid") }
 
-// Settings returns the snapshot of the settings that the init container made.
+// Settings returns the init container's copy of the settings.
 func (p Paths) Settings() string { return filepath.Join(p.Run, naming.SettingsKey) }
 
 // CA returns the copy of the cluster's CA certificates.
@@ -89,13 +89,13 @@ func (p Paths) BinlogIndex() string { return filepath.Join(p.Datadir(), mycnf.Bi
 // RelayIndex returns the index of the relay-log files.
 func (p Paths) RelayIndex() string { return filepath.Join(p.Datadir(), mycnf.RelayIndex) }
 
-// Exists tells whether there is something at path.
+// Exists reports whether path exists.
 func Exists(path string) bool {
 	_, err := os.Lstat(path)
 	return err == nil
 }
 
-// Gone tells that nothing is there. A disk that gives an error proves nothing.
+// Gone reports whether path definitely does not exist. It is false after an I/O error.
 func Gone(path string) bool {
 	_, err := os.Lstat(path)
 	return errors.Is(err, fs.ErrNotExist)

@@ -14,8 +14,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 )
 
-// Each failover may leave a copy of the transaction that was under way.
-func TestWhatWasCutDoesNotFillTheVolume(t *testing.T) {
+// Each failover may leave a copy of the transaction that was in flight.
+func TestExpiredLimitsAgeAndSize(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	days := func(epoch, size int64, ago int) savedTail {
 		return savedTail{epoch: epoch, size: size, at: now.AddDate(0, 0, -ago)}
@@ -24,11 +24,11 @@ func TestWhatWasCutDoesNotFillTheVolume(t *testing.T) {
 		all  []savedTail
 		want []int64
 	}{
-		"all are young and small":                       {[]savedTail{days(1, 10, 20), days(2, 10, 10)}, nil},
-		"a person has had a month to look":              {[]savedTail{days(1, 10, 40), days(2, 10, 35), days(3, 10, 1)}, []int64{2, 1}},
-		"the newest stays, however old":                 {[]savedTail{days(1, 10, 400), days(2, 10, 300)}, []int64{1}},
-		"together they take too much: the oldest go":    {[]savedTail{days(1, 40, 3), days(2, 40, 2), days(3, 40, 1)}, []int64{1}},
-		"the newest stays, however large, and no other": {[]savedTail{days(1, 1, 2), days(2, 1000, 1)}, []int64{1}},
+		"all recent and small":                            {[]savedTail{days(1, 10, 20), days(2, 10, 10)}, nil},
+		"older than the retention":                        {[]savedTail{days(1, 10, 40), days(2, 10, 35), days(3, 10, 1)}, []int64{2, 1}},
+		"the newest is kept at any age":                   {[]savedTail{days(1, 10, 400), days(2, 10, 300)}, []int64{1}},
+		"the oldest is over the size limit":               {[]savedTail{days(1, 40, 3), days(2, 40, 2), days(3, 40, 1)}, []int64{1}},
+		"only the newest is kept if it exceeds the limit": {[]savedTail{days(1, 1, 2), days(2, 1000, 1)}, []int64{1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []int64
@@ -42,8 +42,8 @@ func TestWhatWasCutDoesNotFillTheVolume(t *testing.T) {
 	}
 }
 
-// What a clone replaced may be what somebody wrote and was told is committed. It exists nowhere else.
-func TestOnlyAPersonDeletesWhatSomebodyWrote(t *testing.T) {
+// The files saved before a re-clone may hold the only copy of acknowledged writes.
+func TestPruneDeletesOnlyRewindTails(t *testing.T) {
 	dir := layout.Paths{Data: t.TempDir()}.LostAndFound()
 	if err := os.MkdirAll(dir, dirMode); err != nil {
 		t.Fatal(err)
@@ -64,6 +64,6 @@ func TestOnlyAPersonDeletesWhatSomebodyWrote(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(left) != 5 || layout.Exists(filepath.Join(dir, "3.binlog")) {
-		t.Errorf("left are %q, want all but 3.binlog", left)
+		t.Errorf("remaining files are %q, want all but 3.binlog", left)
 	}
 }

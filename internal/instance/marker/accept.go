@@ -11,40 +11,42 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// Refusals of an order.
+// Reasons to reject an order.
 var (
-	// ErrOlder tells that something newer is stored. The sender's view is out of date.
-	ErrOlder = errors.New("order is older than the stored one")
-	// ErrOtherPrimary tells that the same epoch has another primary. Two leaders decided, and the other one came first (A7).
-	ErrOtherPrimary = errors.New("order names another primary in the same epoch")
-	// ErrOtherCluster tells that the volume belongs to another cluster (B7).
-	ErrOtherCluster = errors.New("order comes from another cluster")
-	// ErrReplaced tells that what the order was decided from is not what is stored any more.
-	ErrReplaced = errors.New("order was decided from another one than the stored")
-	// ErrMalformed tells that the order cannot be meant.
-	ErrMalformed = errors.New("order is malformed")
+	// ErrOlder means that a newer order is stored, so the sender's view is out of date.
+	ErrOlder = errors.New("command is older than the stored one")
+	// ErrOtherPrimary means that the epoch already has another primary: two operators decided, and the other one was first
+	// (HA rule A7).
+	ErrOtherPrimary = errors.New("command names another primary in the same epoch")
+	// ErrOtherCluster means that the volume belongs to another cluster (HA rule B7).
+	ErrOtherCluster = errors.New("command comes from another cluster")
+	// ErrReplaced means that the order is based on a state that is no longer the stored one.
+	ErrReplaced = errors.New("command is based on an outdated state")
+	// ErrMalformed means that the order is invalid in itself.
+	ErrMalformed = errors.New("command is malformed")
 )
 
-// Accept tells whether an order with that header may be followed by an instance that has stored r (I4). An order
-// with the stored numbers is accepted again: orders are repeated, and the steps of a shrink share a revision.
+// Accept returns an error unless an instance that has stored r may apply an order with this header (invariant I4). An
+// order with the stored epoch and revision is accepted again, because orders are repeated and the steps of a shrink
+// share a revision.
 func Accept(r Record, o *wire.Order) error {
 	r = r.unlessLeftover(o)
 	switch {
 	case o.GetClusterUid() == "" || o.GetEpoch() < 1 || o.GetRevision() < 0:
 		return fmt.Errorf("%w: cluster UID %q, epoch %d, revision %d", ErrMalformed, o.GetClusterUid(), o.GetEpoch(), o.GetRevision())
 	case r.ClusterUID != "" && r.ClusterUID != o.GetClusterUid():
-		return fmt.Errorf("%w: stored %s, order %s", ErrOtherCluster, r.ClusterUID, o.GetClusterUid())
+		return fmt.Errorf("%w: stored %s, received %s", ErrOtherCluster, r.ClusterUID, o.GetClusterUid())
 	case Compare(r.Order.Epoch, r.Order.Revision, o.GetEpoch(), o.GetRevision()) > 0:
-		return fmt.Errorf("%w: stored epoch %d revision %d, order %d %d", ErrOlder,
+		return fmt.Errorf("%w: stored epoch %d revision %d, received epoch %d revision %d", ErrOlder,
 			r.Order.Epoch, r.Order.Revision, o.GetEpoch(), o.GetRevision())
 	case r.Order.Epoch == o.GetEpoch() && r.Order.Primary != "" && o.GetPrimary() != "" && r.Order.Primary != o.GetPrimary():
-		return fmt.Errorf("%w: epoch %d has %s, order %s", ErrOtherPrimary, o.GetEpoch(), r.Order.Primary, o.GetPrimary())
+		return fmt.Errorf("%w: epoch %d has %s, received %s", ErrOtherPrimary, o.GetEpoch(), r.Order.Primary, o.GetPrimary())
 	}
 	return nil
 }
 
-// unlessLeftover returns an empty record where no data is kept: what an older cluster of the same name left behind must
-// not block a new one.
+// unlessLeftover returns an empty record if r has no data and belongs to another cluster. Leftovers of an earlier
+// cluster with the same name must not block a new one.
 func (r Record) unlessLeftover(o *wire.Order) Record {
 	if !r.Initialized && r.ClusterUID != o.GetClusterUid() {
 		return Record{}
@@ -52,9 +54,8 @@ func (r Record) unlessLeftover(o *wire.Order) Record {
 	return r
 }
 
-// AcceptRole is Accept for a role order. Within one epoch and revision the steps of a shrink follow each other, so that a
-// delayed step would bring back a shorter list or a smaller count: it must have been decided from what is stored, or
-// repeat it.
+// AcceptRole is Accept for a role order. The steps of a shrink share one epoch and revision, so a delayed step could
+// restore a shorter list or a smaller count. A step must therefore be based on the stored order, or repeat it.
 func AcceptRole(r Record, o *wire.RoleOrder) error {
 	if err := Accept(r, o.GetOrder()); err != nil {
 		return err
@@ -67,10 +68,10 @@ func AcceptRole(r Record, o *wire.RoleOrder) error {
 	if stored.has(o.GetMembers(), o.GetWaitFor()) || stored.has(o.GetReplaces(), o.GetReplacesWaitFor()) {
 		return nil
 	}
-	return fmt.Errorf("%w: it replaces another list or count than the stored one", ErrReplaced)
+	return fmt.Errorf("%w: the member list or count that it replaces is not the stored one", ErrReplaced)
 }
 
-// has tells whether the order lists these members, in whatever order, and waits for so many.
+// has reports whether the order has these members, in any sequence, and this count.
 func (o Order) has(list []*wire.Member, waitFor int32) bool {
 	return o.WaitFor == waitFor && slices.Equal(sorted(o.Members), sorted(members(list)))
 }
@@ -89,14 +90,14 @@ func Compare(epochA, revisionA, epochB, revisionB int64) int {
 	return cmp.Compare(revisionA, revisionB)
 }
 
-// CheckRole tells whether a role order makes sense by itself for the instance of that name.
+// CheckRole returns an error if a role order is invalid for the named instance, regardless of the stored state.
 func CheckRole(o *wire.RoleOrder, instance string) error {
 	switch o.GetRole() {
 	case wire.Role_ROLE_PRIMARY:
 		return checkPrimary(o, instance)
 	case wire.Role_ROLE_REPLICA:
 		if o.GetSource() == instance {
-			return fmt.Errorf("%w: %s cannot follow itself", ErrMalformed, instance)
+			return fmt.Errorf("%w: %s cannot replicate from itself", ErrMalformed, instance)
 		}
 		if o.GetSource() != "" && (o.GetSourceHost() == "" || o.GetSourcePort() < 1) {
 			return fmt.Errorf("%w: a replica needs its source's host and port", ErrMalformed)
@@ -111,7 +112,7 @@ func CheckRole(o *wire.RoleOrder, instance string) error {
 
 func checkPrimary(o *wire.RoleOrder, instance string) error {
 	if o.GetOrder().GetPrimary() != instance {
-		return fmt.Errorf("%w: role primary for %s, primary of the epoch is %q", ErrMalformed, instance, o.GetOrder().GetPrimary())
+		return fmt.Errorf("%w: role primary for %s, but the primary of the epoch is %q", ErrMalformed, instance, o.GetOrder().GetPrimary())
 	}
 	listed := false
 	for _, m := range o.GetMembers() {
@@ -123,7 +124,7 @@ func checkPrimary(o *wire.RoleOrder, instance string) error {
 	if o.GetOpen() && o.GetDrain() {
 		return fmt.Errorf("%w: a primary cannot be open and drained", ErrMalformed)
 	}
-	// wait_for larger than the list is a shrink in progress: commits wait, which is what is wanted (A3).
+	// A wait_for larger than the list is a shrink in progress, during which commits are meant to wait (HA rule A3).
 	if o.GetWaitFor() < 0 || int(o.GetWaitFor()) < len(o.GetMembers())-1 {
 		return fmt.Errorf("%w: %d members but wait_for %d: a commit could be acknowledged without a member", ErrMalformed,
 			len(o.GetMembers()), o.GetWaitFor())

@@ -31,10 +31,10 @@ func TestAccept(t *testing.T) {
 		"an order without a primary keeps the epoch's":     {stored, header("u", 5, 8, ""), nil},
 		"a stored order without a primary may learn it":    {Record{ClusterUID: "u", Order: Order{Epoch: 5}}, header("u", 5, 1, "db-0"), nil},
 		"another cluster is refused":                       {stored, header("v", 9, 9, "db-1"), ErrOtherCluster},
-		"a leftover of another cluster blocks nobody": {
+		"a leftover of another cluster is ignored": {
 			Record{ClusterUID: "u", Order: Order{Epoch: 5, Revision: 7}}, header("v", 1, 0, ""), nil,
 		},
-		"a leftover of the same cluster remembers": {
+		"a leftover of the same cluster still applies": {
 			Record{ClusterUID: "u", Order: Order{Epoch: 5, Revision: 7}}, header("u", 1, 0, ""), ErrOlder,
 		},
 		"an order without a cluster is refused": {stored, header("", 9, 9, "db-1"), ErrMalformed},
@@ -49,7 +49,7 @@ func TestAccept(t *testing.T) {
 	}
 }
 
-func TestAcceptRoleWhileAListShrinks(t *testing.T) {
+func TestAcceptRoleRejectsDelayedShrinkStep(t *testing.T) {
 	one, two := []*wire.Member{{Name: "db-0"}}, []*wire.Member{{Name: "db-0"}, {Name: "db-1", Incarnation: "i"}}
 	turned := []*wire.Member{two[1], two[0]}
 	stored := Record{ClusterUID: "u", Initialized: true}.WithRole(&wire.RoleOrder{
@@ -65,14 +65,14 @@ func TestAcceptRoleWhileAListShrinks(t *testing.T) {
 		order *wire.RoleOrder
 		want  error
 	}{
-		"a step decided from what is stored":           {primary(7, one, turned, 1), nil},
-		"the stored order again":                       {primary(7, two, one, 0), nil},
-		"a delayed step decided from another list":     {primary(7, one, one, 1), ErrReplaced},
-		"a delayed step decided from another count":    {primary(7, one, two, 2), ErrReplaced},
-		"a step that does not say what it replaces":    {primary(7, one, nil, 0), ErrReplaced},
-		"the next revision is a decision of its own":   {primary(8, one, one, 0), nil},
-		"another role in the same revision":            {&wire.RoleOrder{Order: header("u", 5, 7, "db-0"), Role: wire.Role_ROLE_FENCED}, nil},
-		"an older revision, whatever it says of lists": {primary(6, one, two, 1), ErrOlder},
+		"a step decided from what is stored":         {primary(7, one, turned, 1), nil},
+		"the stored order again":                     {primary(7, two, one, 0), nil},
+		"a delayed step decided from another list":   {primary(7, one, one, 1), ErrReplaced},
+		"a delayed step decided from another count":  {primary(7, one, two, 2), ErrReplaced},
+		"a step that does not say what it replaces":  {primary(7, one, nil, 0), ErrReplaced},
+		"the next revision is a decision of its own": {primary(8, one, one, 0), nil},
+		"another role in the same revision":          {&wire.RoleOrder{Order: header("u", 5, 7, "db-0"), Role: wire.Role_ROLE_FENCED}, nil},
+		"an older revision with matching lists":      {primary(6, one, two, 1), ErrOlder},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -83,7 +83,7 @@ func TestAcceptRoleWhileAListShrinks(t *testing.T) {
 	}
 }
 
-func TestNewDataKeepsOnlyTheNumbersOfAnOrder(t *testing.T) {
+func TestWithNewDataKeepsOnlyOrderHeader(t *testing.T) {
 	old := Record{Initialized: true, Order: Order{Epoch: 5, Revision: 7, Role: wire.Role_ROLE_REPLICA, InSync: []Member{{Name: "db-9"}}, MinInSync: 2}}
 	got := old.WithNewData(header("u", 5, 9, "db-1"), "i").Order
 	if got.Epoch != 5 || got.Revision != 9 || got.Primary != "db-1" || got.InSync != nil || got.MinInSync != 0 || got.Role != 0 {
@@ -118,8 +118,8 @@ func TestCheckRole(t *testing.T) {
 		"a replica of itself": {
 			&wire.RoleOrder{Role: wire.Role_ROLE_REPLICA, Order: header("u", 1, 1, "db-0"), Source: "db-0", SourceHost: "h", SourcePort: 1}, false,
 		},
-		"a replica of nobody": {&wire.RoleOrder{Role: wire.Role_ROLE_REPLICA, Order: header("u", 1, 1, "db-1")}, true},
-		"a replica of somebody whose place is not told": {
+		"a replica without a source": {&wire.RoleOrder{Role: wire.Role_ROLE_REPLICA, Order: header("u", 1, 1, "db-1")}, true},
+		"a replica without its source's address": {
 			&wire.RoleOrder{Role: wire.Role_ROLE_REPLICA, Order: header("u", 1, 1, "db-1"), Source: "db-1"}, false,
 		},
 		"a primary that is open and drained": {

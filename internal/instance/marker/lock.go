@@ -13,15 +13,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// lockPollInterval is how often it is looked whether the lock is free.
+// lockPollInterval is how often the lock is retried.
 const lockPollInterval = 100 * time.Millisecond
 
-// Lock waits until nobody else uses a volume, of which path is the lock file, and keeps it until the file is closed here and in every
-// process that was started since. A pod that is deleted by force is replaced at once, on the same node and volume, while its mysqld
-// runs: the new manager would read logs that still grow, and cut transactions that the old server is about to commit.
+// Lock waits for exclusive use of the volume whose lock file is path. The lock is held until the file is closed in this
+// process and in every child started since. A force-deleted pod is replaced at once, on the same node and volume, while
+// its mysqld is still running. Without the lock, the new manager would scan logs that are still growing and truncate
+// transactions that the old server is about to commit.
 func Lock(ctx context.Context, path string, onWait func()) (*os.File, error) {
 	if err := os.MkdirAll(filepath.Dir(path), dirMode); err != nil {
-		return nil, fmt.Errorf("make folder of lock: %w", err)
+		return nil, fmt.Errorf("create lock directory: %w", err)
 	}
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, fileMode) //nolint:gosec // the pod's own layout
 	if err != nil {
@@ -43,7 +44,7 @@ func acquire(ctx context.Context, f *os.File, onWait func()) error {
 	for {
 		err := unix.Flock(fd, unix.LOCK_EX|unix.LOCK_NB)
 		if err == nil {
-			_, err = unix.FcntlInt(uintptr(fd), unix.F_SETFD, 0) // mysqld inherits it, and keeps it should it outlive the manager
+			_, err = unix.FcntlInt(uintptr(fd), unix.F_SETFD, 0) // mysqld inherits the lock, in case it outlives the manager
 			return err
 		}
 		if !errors.Is(err, unix.EWOULDBLOCK) {

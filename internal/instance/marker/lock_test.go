@@ -9,16 +9,16 @@ import (
 	"testing"
 )
 
-// TestAVolumeIsUsedByOneAtATime: a pod that is deleted by force is replaced while its mysqld runs.
-func TestAVolumeIsUsedByOneAtATime(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "folder", "lock")
-	first, err := Lock(t.Context(), path, func() { t.Error("a free volume is waited for") })
+// A force-deleted pod is replaced while its mysqld is still running.
+func TestLockIsExclusive(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "dir", "lock")
+	first, err := Lock(t.Context(), path, func() { t.Error("waited for a free lock") })
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	if _, err := Lock(ctx, path, cancel); !errors.Is(err, context.Canceled) {
-		t.Fatalf("the second lock gave %v, want to wait", err)
+		t.Fatalf("second Lock() = %v, want it to wait", err)
 	}
 	second, err := Lock(t.Context(), path, func() { _ = first.Close() })
 	if err != nil {

@@ -15,7 +15,7 @@ type Member struct {
 	Incarnation string `json:"incarnation"`
 }
 
-// Order is what the instance was last told to be. It holds no password: those live in mysqld and in memory only.
+// Order is the last accepted desired state. It holds no passwords; those exist only in mysqld and in memory.
 type Order struct {
 	Epoch    int64  `json:"epoch"`
 	Revision int64  `json:"revision"`
@@ -36,75 +36,83 @@ type Order struct {
 	Acking     bool   `json:"acking,omitempty"`
 }
 
-// LogMark says that every transaction in the binlog files before File was complete, and in Executed, which was read
-// afterwards. A scan then begins with File: after a crash nothing before it can have been forgotten unnoticed (A2), and
-// a week of binlogs is not read before a primary may start.
+// LogMark records that every transaction in the binlog files before File was complete and is in Executed, which was
+// read afterward. An offline scan starts at File. A crash cannot silently lose anything before it (HA rule A2), and a
+// primary does not have to scan a week of binlogs before it starts.
 type LogMark struct {
 	File string `json:"file"`
-	// Executed is without what is in Record.Base.
+	// Executed excludes Record.Base.
 	Executed string `json:"executed"`
 }
 
-// Rewind is the intent to cut transactions off the end of the binlog. Once File is set the end is saved elsewhere, and
-// mysqld must not start before File is cut at Offset (ha-rules C12).
+// Rewind is the intent to truncate transactions from the binlog. Once File is set, the tail has been saved, and mysqld
+// must not start before File is truncated at Offset (HA rule C12).
 type Rewind struct {
 	Discard string `json:"discard"`
 	File    string `json:"file,omitempty"`
 	Offset  int64  `json:"offset,omitempty"`
 }
 
-// Lost is what a datadir that is given up has and its source lacks. It is saved before anything of that datadir is removed.
+// Lost identifies the errant transactions of a discarded datadir. They are saved before any of it is removed.
 type Lost struct {
 	GTID string `json:"gtid"`
-	Name string `json:"name"` // how the names of the files begin that it is saved in
+	Name string `json:"name"` // the prefix of the saved files' names
 }
 
-// Record is the whole content of the marker.
+// Record is the content of the marker.
+//
+// The JSON keys are a storage format and must never change: a renamed key would read as its zero value on existing
+// volumes and silently disable a safety check.
 type Record struct {
 	ClusterUID string `json:"clusterUID,omitempty"`
-	// Incarnation is made whenever a datadir is created or cloned. It is set from the moment the work begins.
+	// Incarnation identifies one initialized or cloned datadir. It is set when that work begins.
 	Incarnation string `json:"incarnation,omitempty"`
-	// Initialized is true once the datadir is complete; until then everything in it is a leftover (I3).
+	// Initialized is true once the datadir is complete. Until then its contents are leftovers (invariant I3).
 	Initialized bool `json:"initialized,omitempty"`
 	// Order is the last accepted order.
 	Order Order `json:"order"`
 
-	// Series is that of the MySQL which the datadir belongs to: a mysqld of another one would convert it for good, or fail.
+	// Series is the MySQL series of the datadir. A mysqld of another series would upgrade it irreversibly, or fail.
 	Series string `json:"series,omitempty"`
 
-	// Base is gtid_executed less what the binlogs say, taken at the end of the first start of a datadir: after a
-	// clone the whole past is in InnoDB's table only (F12). Absent: the set cannot be told without a server.
+	// Base is the part of gtid_executed that is not in the binlogs, read at the first start of a datadir. After a clone,
+	// the whole history is only in the mysql.gtid_executed table (HA rule F12). If Base is nil, the GTID set cannot be
+	// determined offline.
 	Base *string `json:"base,omitempty"`
-	// Logs is a point up to which the binlogs need not be read (see LogMark); absent: they are read from the beginning.
+	// Logs is where a binlog scan starts (see LogMark). If it is nil, all binlogs are scanned.
 	Logs *LogMark `json:"logs,omitempty"`
-	// UUIDs counts the server_uuids of this incarnation (A1, F6): the last eight hexadecimal digits of the current.
+	// UUIDs counts the server_uuid changes of this incarnation (HA rules A1, F6). It forms the last eight hexadecimal
+	// digits of the current UUID.
 	UUIDs uint32 `json:"uuids,omitempty"`
-	// BootID is instance.Config's at the last start of mysqld.
+	// BootID is instance.Config.BootID at the last start of mysqld.
 	BootID string `json:"bootID,omitempty"`
-	// RelayLogSuspect tells that the end of what was received may be missing: the node was reset, or the pod killed, and an acknowledgement comes before
-	// the relay log is on the disk (A5b); or mysqld has cut its relay logs, or was started on files that nobody could read.
-	// It ends when a source was heard out, or when nobody else counts (Alone). No stop ends it, however clean.
+	// RelayLogSuspect is true if the last received transactions may be missing. A replica acknowledges before its relay
+	// log is on disk, so this is set after a node reset or a killed pod (HA rule A5b). It is also set if mysqld truncated
+	// its relay logs or was started on unreadable ones. It is cleared when the instance has caught up with a source or
+	// becomes the sole member, but never by a stop, however clean.
 	RelayLogSuspect bool `json:"doubt,omitempty"`
-	// WasPrimary tells that the role of primary took effect, and no receiver was started since: all is in the binlog, which is on
-	// the disk before anybody hears of a transaction.
+	// WasPrimary is true if the primary role took effect and no receiver has been started since. Everything is then in the
+	// binlog, which is synced before a transaction is sent or acknowledged.
 	WasPrimary bool `json:"led,omitempty"`
-	// MayHaveTail tells that the instance was ordered to be primary since a source was last seen to have all that it has. Its
-	// binlog may end in transactions that nobody was told are committed, and mysqld would commit them when it starts.
+	// MayHaveTail is true if the instance was ordered to be primary since a source was last seen to have all its
+	// transactions. Its binlog may end in unacknowledged transactions, which mysqld would commit at startup.
 	MayHaveTail bool `json:"tail,omitempty"`
-	// Starting tells that mysqld was started and has not answered since: it may have committed what its binlog ended in
-	// (see Tail), and not begun the next file.
+	// Starting is true if mysqld was started and has not responded since. It may have committed its binlog tail (see
+	// MayHaveTail) without opening the next file.
 	Starting bool `json:"begun,omitempty"`
-	// ReportedRelayGTIDs is what others were told that the relay logs hold and no binlog does, until it is known that mysqld has it.
+	// ReportedRelayGTIDs holds the GTIDs that an offline scan found only in the relay logs, until the running mysqld is
+	// known to have them.
 	ReportedRelayGTIDs string `json:"promised,omitempty"`
-	// SkipReason says why changes are missing although their GTIDs are there; empty when none are.
+	// SkipReason explains why changes are missing although their GTIDs are present. It is empty if none are.
 	SkipReason string `json:"hollow,omitempty"`
-	// Rewind is a cut that was ordered and is not finished.
+	// Rewind is an ordered rewind that has not finished.
 	Rewind *Rewind `json:"rewind,omitempty"`
-	// Lost is set from the order that replaces such a datadir until that is removed.
+	// Lost is set from the order that replaces a datadir with errant transactions until that datadir is removed.
 	Lost Lost `json:"lost,omitzero"`
-	// Clean is true between a clean stop of mysqld (with a sync of the volume) and its next start (M4).
+	// Clean is true from a clean stop of mysqld, followed by a volume sync, until its next start (HA rule M4).
 	Clean bool `json:"clean,omitempty"`
-	// Synced tells that all that mysqld had written was on the disk when the pod ended as it was told, although mysqld was not stopped cleanly. Until its next start.
+	// Synced is true if mysqld did not stop cleanly, but all its writes were synced when the pod terminated gracefully. It
+	// is cleared at the next start.
 	Synced bool `json:"synced,omitempty"`
 }
 
@@ -127,14 +135,15 @@ func (r Record) Clone() Record {
 	return r
 }
 
-// IsRelayLogSuspect tells whether the end of what was received may be missing: that is stored, or the node was reset or the pod killed since mysqld
-// was started last. One that is alone would never open again.
+// IsRelayLogSuspect reports whether the last received transactions may be missing, either because that is stored or
+// because the node was reset or the pod killed since mysqld last started. It is false for a sole member, which could
+// otherwise never reopen.
 func (r Record) IsRelayLogSuspect(bootID string) bool {
 	return !r.IsSoleMember() && (r.RelayLogSuspect || r.BootID != bootID && !r.Clean && !r.Synced && !r.WasPrimary)
 }
 
-// Wire returns what others are told of the record, on a node that was booted so. A reset is told of at once, and stored
-// only when mysqld starts.
+// Wire converts the record for the protocol, given the current boot ID. A node reset is reported at once, although it
+// is stored only when mysqld starts.
 func (r Record) Wire(bootID string) *wire.Marker {
 	o := r.Order
 	return &wire.Marker{
@@ -169,13 +178,14 @@ func (r Record) WithRole(o *wire.RoleOrder) Record {
 	return r
 }
 
-// IsSoleMember tells that this is the primary and nobody else counts, so that nothing which counts can be missing here.
+// IsSoleMember reports whether this is the primary and the only member of the in-sync set. By definition, it then has
+// every transaction that counts.
 func (r Record) IsSoleMember() bool {
 	set := r.Order.InSync
 	return r.Order.Role == wire.Role_ROLE_PRIMARY && len(set) == 1 && set[0].Incarnation == r.Incarnation
 }
 
-// WithLost returns the record of a datadir that is going to be given up, with what it has and its source lacks.
+// WithLost returns the record of a datadir that is about to be discarded, with its errant GTID set.
 func (r Record) WithLost(gtid string) Record {
 	if r.Initialized && gtid != "" {
 		r.Lost = Lost{GTID: gtid, Name: fmt.Sprintf("%d-%s", r.Order.Epoch, r.Incarnation)}
@@ -183,11 +193,11 @@ func (r Record) WithLost(gtid string) Record {
 	return r
 }
 
-// WithNewData returns the record at the beginning of Initialize or Clone: what was there is given up, and nothing
-// is complete yet.
+// WithNewData returns the record at the start of Initialize or Clone: the old data is discarded, and the new data is
+// not complete yet.
 func (r Record) WithNewData(o *wire.Order, incarnation string) Record {
 	r = r.withHeader(o)
-	// Of the order only the numbers: an in-sync list from before, under the newest revision, would pass for the newest.
+	// Keep only the header. An old in-sync set stored under the newest revision would be mistaken for the newest set.
 	r.Order = Order{Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary}
 	r.Series = ""
 	r.Incarnation, r.Initialized, r.Base, r.Logs, r.UUIDs, r.BootID, r.Clean, r.Synced = incarnation, false, nil, nil, 0, "", false, false

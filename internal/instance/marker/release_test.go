@@ -14,9 +14,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// During an upgrade the operator and the instances are of different releases: an order of each release that there ever
-// was must be accepted, and stored as it was meant.
-func TestOrdersOfEveryReleaseAreStoredAsMeant(t *testing.T) {
+// During an upgrade, the operator and the instances run different releases. The orders of every release must be
+// accepted and stored with the same meaning.
+func TestOrdersOfEveryReleaseAreStoredUnchanged(t *testing.T) {
 	releases, err := filepath.Glob("../../wire/testdata/*")
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +42,7 @@ func TestOrdersOfEveryReleaseAreStoredAsMeant(t *testing.T) {
 					t.Error(err)
 				}
 				if diff := cmp.Diff(snapshot.GetMarker(), stored.WithRole(&order).Wire(""), protocmp.Transform()); diff != "" {
-					t.Errorf("it is stored otherwise (-then +now):\n%s", diff)
+					t.Errorf("the stored marker changed (-then +now):\n%s", diff)
 				}
 			})
 		}

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// slotSize leaves room for a base set of some 5,000 UUIDs (41 bytes each): each crash of a primary may add one (F13).
+	// slotSize allows a base set of about 5,000 UUIDs (41 bytes each). Each crash of a primary may add one (HA rule F13).
 	slotSize   = 256 << 10
 	slots      = 2
 	headerSize = 24
@@ -27,10 +27,10 @@ const (
 	fileMode   = 0o640
 )
 
-// ErrDamaged tells that the file is there, and neither slot can be read. Nothing may be concluded from it.
+// ErrDamaged means that the file exists but neither slot is readable, so nothing is known about the volume.
 var ErrDamaged = errors.New("marker is damaged")
 
-// ErrNotStored tells that the disk did not take a change.
+// ErrNotStored means that a change could not be written to disk.
 var ErrNotStored = errors.New("marker cannot be written")
 
 // Store is the marker file of one instance. It is safe for concurrent use.
@@ -43,8 +43,8 @@ type Store struct {
 	slot   int // the slot that holds record
 }
 
-// Open opens the marker file at path, and makes an empty one at its full size if there is none.
-// The error wraps ErrDamaged if what is stored cannot be read.
+// Open opens the marker file at path, and creates an empty one at its full size if there is none. The error wraps
+// ErrDamaged if the stored record is unreadable.
 func Open(path string) (*Store, error) {
 	if err := ensureFile(path); err != nil {
 		return nil, err
@@ -60,16 +60,16 @@ func Open(path string) (*Store, error) {
 	return s, nil
 }
 
-// Get returns what is stored; found is false while nothing ever was.
+// Get returns the stored record. found is false if none has ever been stored.
 func (s *Store) Get() (r Record, found bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.record.Clone(), s.found
 }
 
-// Update changes the record and returns once the change is on the disk. change gets a copy of what is stored and
-// returns what is to be stored, or an error, which is returned as it is. If writing fails (ErrNotStored) nothing is
-// changed for the readers of this process, but the change may be found at the next start.
+// Update changes the record and returns once the change is on disk. change receives a copy of the record and returns
+// the new one, or an error that Update returns unchanged. If the write fails (ErrNotStored), this process keeps the old
+// record, but the next one may read the new record.
 func (s *Store) Update(change func(Record) (Record, error)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -111,7 +111,7 @@ func (s *Store) write(r Record) error {
 	return nil
 }
 
-// checksum covers all but itself.
+// checksum covers the slot except for the checksum field.
 func checksum(slot []byte) uint32 {
 	castagnoli := crc32.MakeTable(crc32.Castagnoli)
 	return crc32.Update(crc32.Checksum(slot[:20], castagnoli), castagnoli, slot[headerSize:])
@@ -130,8 +130,8 @@ func (s *Store) load() error {
 			s.record, s.found, s.seq, s.slot = r, true, seq, slot
 		}
 	}
-	// The first write ever goes to slot 0. If that alone is there and torn, nothing was ever stored, and its writer
-	// never heard that it was. In every other case the slot before the torn one is good, or the file is damaged.
+	// The very first write goes to slot 0. If only that slot was written and it is torn, no write has ever succeeded. In
+	// every other case, either the slot before the torn one is valid or the file is damaged.
 	if !s.found && written[1] {
 		return ErrDamaged
 	}
@@ -156,8 +156,8 @@ func decode(buf []byte) (seq uint64, r Record, ok bool) {
 	return binary.LittleEndian.Uint64(buf[8:]), r, true
 }
 
-// ensureFile makes the file under another name and renames it, so that a file of the right name is complete.
-// It is filled with written zeros: unwritten extents would need new metadata blocks at the first overwrite.
+// ensureFile creates the file under a temporary name and renames it, so that it is either complete or absent. It writes
+// real zeros, because unwritten extents would need new metadata blocks at the first overwrite.
 func ensureFile(path string) error {
 	if _, err := os.Stat(path); err == nil {
 		return nil
@@ -165,15 +165,15 @@ func ensureFile(path string) error {
 		return fmt.Errorf("find marker: %w", err)
 	}
 	if err := os.MkdirAll(filepath.Dir(path), dirMode); err != nil {
-		return fmt.Errorf("make marker folder: %w", err)
+		return fmt.Errorf("create marker directory: %w", err)
 	}
 	if err := ReplaceSynced(path, make([]byte, slots*slotSize)); err != nil {
-		return fmt.Errorf("make marker: %w", err)
+		return fmt.Errorf("create marker: %w", err)
 	}
 	return SyncDir(filepath.Dir(filepath.Dir(path)))
 }
 
-// ReplaceSynced writes a file and returns once it is durable under its name. At any moment before, a power cut leaves the one that was there, or all of this.
+// ReplaceSynced replaces a file atomically and durably. A power failure leaves either the old or the new content.
 func ReplaceSynced(path string, data []byte) error {
 	if err := WriteSynced(path+tempName, data); err != nil {
 		return err
@@ -196,14 +196,14 @@ func WriteSynced(path string, data []byte) error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// SyncDir makes names in the folder durable.
+// SyncDir makes the directory's entries durable.
 func SyncDir(dir string) error {
 	f, err := os.Open(dir) //nolint:gosec // the path is the pod's own layout
 	if err != nil {
-		return fmt.Errorf("open folder to sync: %w", err)
+		return fmt.Errorf("open directory to sync: %w", err)
 	}
 	if err := errors.Join(f.Sync(), f.Close()); err != nil {
-		return fmt.Errorf("sync folder %s: %w", dir, err)
+		return fmt.Errorf("sync directory %s: %w", dir, err)
 	}
 	return nil
 }

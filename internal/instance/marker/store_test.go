@@ -64,7 +64,7 @@ func TestStoreKeepsTheLastRecord(t *testing.T) {
 	}
 }
 
-func TestTornWriteLeavesTheRecordBefore(t *testing.T) {
+func TestTornWriteKeepsPreviousRecord(t *testing.T) {
 	for _, writes := range []int64{2, 3, 4} {
 		for _, cut := range []int{1, headerSize, headerSize + 10} {
 			t.Run(fmt.Sprintf("write %d torn at byte %d", writes, cut), func(t *testing.T) {
@@ -83,7 +83,7 @@ func TestTornWriteLeavesTheRecordBefore(t *testing.T) {
 	}
 }
 
-// tear overwrites what follows byte cut of the slot, as if the write had ended there.
+// tear zeroes the slot from byte cut on, as if the write had stopped there.
 func tear(t *testing.T, path string, slot, cut int) {
 	t.Helper()
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
@@ -98,7 +98,7 @@ func tear(t *testing.T, path string, slot, cut int) {
 	}
 }
 
-func TestTornFirstWriteIsNothing(t *testing.T) {
+func TestTornFirstWriteReadsAsEmpty(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "marker")
 	s := open(t, path)
 	put(t, s, 1)
@@ -113,7 +113,7 @@ func TestTornFirstWriteIsNothing(t *testing.T) {
 	}
 }
 
-func TestBothSlotsDamagedIsSaid(t *testing.T) {
+func TestOpenReportsTwoDamagedSlots(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "marker")
 	s := open(t, path)
 	put(t, s, 1)
@@ -125,7 +125,7 @@ func TestBothSlotsDamagedIsSaid(t *testing.T) {
 	}
 }
 
-func TestUpdateOnAFullDisk(t *testing.T) {
+func TestUpdateSucceedsOnFullDisk(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Fatal("this test must run as root: it mounts a small file system that can be filled")
 	}
@@ -143,7 +143,7 @@ func TestUpdateOnAFullDisk(t *testing.T) {
 		_, err = filler.Write(make([]byte, 4096))
 	}
 	if !errors.Is(err, unix.ENOSPC) {
-		t.Fatalf("filling the disk ended with %v", err)
+		t.Fatalf("filling the disk failed with %v, want ENOSPC", err)
 	}
 	for epoch := int64(1); epoch <= 4; epoch++ {
 		put(t, s, epoch)

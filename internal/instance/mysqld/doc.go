@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package mysqld starts mysqld in the three ways an instance needs it: to make a datadir, as the throw-away server that
-// receives a clone, and as the server that holds the data, which always comes up closed. It knows nothing of roles.
+// Package mysqld starts mysqld in three ways: to initialize a datadir, as the scratch server that receives a clone, and
+// as the real server, which always starts closed. It is independent of roles.
 package mysqld

@@ -18,13 +18,13 @@ const (
 	codeShutdown = "MY-013172"
 )
 
-// errorLog is what is remembered of what a server logs. It is read as it is written: a server whose storage engine stands still may not answer
-// who asks for performance_schema.error_log. It is safe for concurrent use.
+// errorLog tracks the notable lines of mysqld's error log as they are written. A server with a stalled storage engine
+// may not answer queries on performance_schema.error_log. It is safe for concurrent use.
 type errorLog struct {
 	mu        sync.Mutex
-	last      string // error
+	last      string // the last error message
 	semaphore recurringWarning
-	// unexpectedShutdown is called when the server begins to end, unless it was asked to: see Server.Signal.
+	// unexpectedShutdown is called when the server begins a shutdown that the manager did not request; see Server.Signal.
 	unexpectedShutdown func()
 }
 
@@ -42,12 +42,12 @@ func (l *errorLog) add(e supervisor.LogLine, now time.Time) {
 		l.unexpectedShutdown()
 	case e.Code == codeSemaphore:
 		l.semaphore.repeat(now)
-	case e.Priority == priorityError && e.Code != codeAborting: // that one only says that the server gives up
+	case e.Priority == priorityError && e.Code != codeAborting: // "Aborting" does not name the cause
 		l.last = e.Message
 	}
 }
 
-// lastError returns the last error; empty when there was none.
+// lastError returns the last logged error, or "".
 func (l *errorLog) lastError() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -60,11 +60,11 @@ func (l *errorLog) semaphoreWait(now time.Time) (lasts time.Duration, is bool) {
 	return l.semaphore.active(now)
 }
 
-// warningRepeatTimeout is how soon a complaint is repeated while its reason stands. Seen on MySQL 9.7.4 over a frozen file system: the
-// storage engine says it first after 240 s, and again each 31 s.
+// warningRepeatTimeout is the time within which a warning is repeated while its cause persists. MySQL 9.7.4 on a frozen
+// file system logs it after 240 s and then every 31 s.
 const warningRepeatTimeout = 45 * time.Second
 
-// recurringWarning is something that the server says again and again while it is so; it does not say when it is over.
+// recurringWarning is a warning that mysqld repeats while a condition lasts. mysqld does not log the end of it.
 type recurringWarning struct{ first, last time.Time }
 
 func (c *recurringWarning) repeat(now time.Time) {
@@ -74,7 +74,8 @@ func (c *recurringWarning) repeat(now time.Time) {
 	c.last = now
 }
 
-// active tells whether the reason is there still, and for how long it has been seen to be: one line proves no more than a moment.
+// active reports whether the condition persists, and the time between its first and last warning. A single warning
+// gives a duration of 0.
 func (c *recurringWarning) active(now time.Time) (lasts time.Duration, is bool) {
 	if c.last.IsZero() || now.Sub(c.last) > warningRepeatTimeout {
 		return 0, false

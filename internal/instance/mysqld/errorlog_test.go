@@ -9,8 +9,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 )
 
-// The storage engine says each half minute that a thread waits for a semaphore, and not that the wait is over.
-func TestASemaphoreWaitStandsWhileItIsRepeated(t *testing.T) {
+// InnoDB logs a long semaphore wait about every 30 seconds, but does not log its end.
+func TestSemaphoreWaitLastsWhileWarningRepeats(t *testing.T) {
 	const line = "2026-12-17T09:00:00.000000Z 0 [Warning] [MY-012985] [InnoDB] A long semaphore wait:"
 	start := time.Now()
 	for name, c := range map[string]struct {
@@ -19,13 +19,13 @@ func TestASemaphoreWaitStandsWhileItIsRepeated(t *testing.T) {
 		lasts time.Duration
 		is    bool
 	}{
-		"never said":                     {nil, time.Minute, 0, false},
-		"said just now":                  {[]time.Duration{0}, time.Second, 0, true},
-		"said once, which proves little": {[]time.Duration{0}, 40 * time.Second, 0, true},
-		"said once, a while ago":         {[]time.Duration{0}, time.Minute, 0, false},
-		"said again":                     {[]time.Duration{0, 31 * time.Second}, 40 * time.Second, 31 * time.Second, true},
-		"over":                           {[]time.Duration{0, 31 * time.Second}, 2 * time.Minute, 0, false},
-		"another one later":              {[]time.Duration{0, 31 * time.Second, time.Hour}, time.Hour + time.Second, 0, true},
+		"never logged":           {nil, time.Minute, 0, false},
+		"logged just now":        {[]time.Duration{0}, time.Second, 0, true},
+		"logged once, recently":  {[]time.Duration{0}, 40 * time.Second, 0, true},
+		"logged once, long ago":  {[]time.Duration{0}, time.Minute, 0, false},
+		"repeated":               {[]time.Duration{0, 31 * time.Second}, 40 * time.Second, 31 * time.Second, true},
+		"over":                   {[]time.Duration{0, 31 * time.Second}, 2 * time.Minute, 0, false},
+		"a separate, later wait": {[]time.Duration{0, 31 * time.Second, time.Hour}, time.Hour + time.Second, 0, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var l errorLog
@@ -39,12 +39,12 @@ func TestASemaphoreWaitStandsWhileItIsRepeated(t *testing.T) {
 	}
 }
 
-// What a server says last is only that it gives up; why is in the error before it.
-func TestTheLastErrorIsTheReason(t *testing.T) {
+// The last error of a failing server is "Aborting"; the cause is in the error before it.
+func TestLastErrorSkipsAborting(t *testing.T) {
 	var l errorLog
 	for _, e := range []supervisor.LogLine{
 		{Priority: "Error", Code: "MY-010326", Message: "no space left"},
-		{Priority: "Warning", Code: "MY-010000", Message: "by the way"},
+		{Priority: "Warning", Code: "MY-010000", Message: "unrelated warning"},
 		{Priority: "Error", Code: codeAborting, Message: "Aborting"},
 	} {
 		l.add(e, time.Now())

@@ -18,39 +18,40 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 )
 
-// Identity is who a server is to others: an incarnation of a datadir, and how often that changed its server_uuid.
+// Identity identifies a server: the incarnation of its datadir, and how often its server_uuid has changed.
 type Identity struct {
 	Incarnation string
 	UUIDs       uint32
 }
 
-// incarnationBytes is 24 hexadecimal digits, what a server_uuid holds beside the counter.
+// incarnationBytes yields 24 hexadecimal digits, which fill a server_uuid except for the counter.
 const incarnationBytes = 12
 
-// NewIncarnation makes the random id of a new datadir.
+// NewIncarnation returns a random ID for a new datadir.
 func NewIncarnation() string {
 	b := make([]byte, incarnationBytes)
 	_, _ = rand.Read(b) // it never fails
 	return hex.EncodeToString(b)
 }
 
-// UUID returns the server_uuid: the incarnation, then the counter, so that the incarnation can be told from a GTID (F6).
+// UUID returns the server_uuid: the incarnation followed by the counter, so that a GTID identifies its incarnation (HA
+// rule F6).
 func (i Identity) UUID() string {
 	s := i.Incarnation + fmt.Sprintf("%08x", i.UUIDs)
 	if len(s) != 2*incarnationBytes+8 {
-		return "" // not one of ours; mysqld refuses it
+		return "" // not a valid incarnation; mysqld rejects the empty UUID
 	}
 	return strings.Join([]string{s[:8], s[8:12], s[12:16], s[16:20], s[20:]}, "-")
 }
 
-// UUIDCounter returns the counter in a server_uuid that UUID has made; 0 for any other.
+// UUIDCounter returns the counter of a server_uuid that Identity.UUID produced, or 0 if it cannot be parsed.
 func UUIDCounter(uuid string) uint32 {
-	n, _ := strconv.ParseUint(uuid[max(0, len(uuid)-8):], 16, 32) // 0 with an error
+	n, _ := strconv.ParseUint(uuid[max(0, len(uuid)-8):], 16, 32) // 0 on error
 	return uint32(n)
 }
 
-// ServerID returns the server_id, which changes together with the UUID: a receiver drops events with its own, and
-// acknowledgements are kept by it (F6, C13).
+// ServerID returns the server_id, which changes with the UUID. A receiver drops events that carry its own server_id,
+// and the source tracks acknowledgements by it (HA rules F6, C13).
 func (i Identity) ServerID() uint32 {
 	if id := crc32.ChecksumIEEE([]byte(i.UUID())); id > 0 {
 		return id
@@ -58,7 +59,7 @@ func (i Identity) ServerID() uint32 {
 	return 1
 }
 
-// WriteAuto gives the datadir that identity before its server starts.
+// WriteAuto writes the identity to the datadir's auto.cnf. Call it before the server starts.
 func WriteAuto(datadir string, id Identity) error {
 	path := filepath.Join(datadir, "auto.cnf")
 	content := "[auto]\nserver-uuid=" + id.UUID() + "\n"
@@ -80,8 +81,8 @@ func SyncVolume(path string) error {
 	return errors.Join(Sync(f), f.Close())
 }
 
-// Sync makes everything on the volume of an open file durable. The kernel tells of a write that failed once for each file, and not for one that was opened
-// after somebody had heard of it.
+// Sync makes everything on the volume of an open file durable. The kernel reports a failed write once per open file,
+// and not at all to files opened after the error was first reported.
 func Sync(f *os.File) error {
 	if err := unix.Syncfs(int(f.Fd())); err != nil {
 		return fmt.Errorf("sync volume: %w", err)

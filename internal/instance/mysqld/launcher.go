@@ -24,7 +24,7 @@ import (
 
 const fileMode = 0o600
 
-// priorityError is that of an error in the log.
+// priorityError is the priority of errors in mysqld's log.
 const priorityError = "Error"
 
 // Launcher starts mysqld.
@@ -37,25 +37,25 @@ type Launcher struct {
 	Port, AdminPort int
 	MemoryLimit     int64
 	Version         version.MySQL
-	// Extra are options for every start: a test run by root needs --user.
+	// Extra options are added to every start. Tests that run as root need --user.
 	Extra []string
 	Log   logr.Logger
 }
 
-// FindVersion asks the binary for its version.
+// FindVersion runs mysqld --version.
 func FindVersion(ctx context.Context, sup *supervisor.Supervisor, path string) (version.MySQL, error) {
 	out, err := sup.Output(ctx, path, "--no-defaults", "--version")
 	if err != nil {
-		return version.MySQL{}, fmt.Errorf("ask mysqld for its version: %w", err)
+		return version.MySQL{}, fmt.Errorf("get the mysqld version: %w", err)
 	}
 	v, err := version.ParseBanner(string(out))
 	if err != nil {
-		return version.MySQL{}, fmt.Errorf("ask mysqld for its version: %w", err)
+		return version.MySQL{}, fmt.Errorf("get the mysqld version: %w", err)
 	}
 	return v, version.Supported(v)
 }
 
-// Settings reads what the user asked of mysqld, as it was when the pod was made.
+// settings reads the user's MySQL settings as of the pod's creation.
 func (l *Launcher) settings() (mycnf.Settings, error) {
 	raw, err := os.ReadFile(l.Paths.Settings())
 	if err != nil {
@@ -68,8 +68,8 @@ func (l *Launcher) settings() (mycnf.Settings, error) {
 	return s, nil
 }
 
-// Start starts the server that holds the data, with the identity of its datadir. It comes up read-only, offline,
-// neither receiving nor acknowledging, with every replication account locked and the operator's passwords of the Secret.
+// Start starts the real server with the identity of its datadir. It starts read-only and offline, neither receiving nor
+// acknowledging, with all replication accounts locked and the operator's passwords set from the Secret.
 func (l *Launcher) Start(id Identity) (*Server, error) {
 	credentials, err := l.Paths.ReadCredentials()
 	if err != nil {
@@ -95,7 +95,7 @@ func (l *Launcher) Start(id Identity) (*Server, error) {
 	return s, nil
 }
 
-// prepare writes what the server reads at its start.
+// prepare writes the files that mysqld reads at startup.
 func (l *Launcher) prepare(c layout.Credentials, id Identity) error {
 	settings, err := l.settings()
 	if err != nil {
@@ -114,7 +114,7 @@ func (l *Launcher) prepare(c layout.Credentials, id Identity) error {
 	return errors.Join(numberBinlogs(l.Paths.Datadir()), WriteAuto(l.Paths.Datadir(), id))
 }
 
-// Accounts returns the accounts of every server with these passwords.
+// Accounts returns the accounts that every server has, with these passwords.
 func Accounts(c layout.Credentials) mysql.Accounts {
 	var members []string
 	for ordinal := range naming.MaxInstances {
@@ -136,7 +136,7 @@ func (l *Launcher) paths(datadir, socket, initFile string) mycnf.Paths {
 	}
 }
 
-// StartScratch starts the throw-away server on its own datadir.
+// StartScratch starts the scratch server on its own datadir.
 func (l *Launcher) StartScratch() (*Server, error) {
 	paths := l.paths(l.Paths.Scratch(), l.Paths.ScratchSocket(), "")
 	paths.PIDFile = l.Paths.ScratchSocket() + ".pid"
@@ -144,8 +144,8 @@ func (l *Launcher) StartScratch() (*Server, error) {
 }
 
 func (l *Launcher) start(args []string, config mysql.Config) (*Server, error) {
-	// A socket that outlived its server would answer nobody. And its lock names a process: a new container counts them from 1 again, so that the number may be
-	// that of another by now, and mysqld would not start beside it for as long as the pod lives.
+	// Remove a stale socket and its lock file. The lock file names a PID, and PIDs restart at 1 in a new container. If
+	// that PID now belongs to another process, mysqld would refuse to start for the life of the pod.
 	for _, left := range []string{config.Socket, config.Socket + ".lock"} {
 		if err := os.Remove(left); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return nil, fmt.Errorf("remove old socket: %w", err)
@@ -163,7 +163,7 @@ func (l *Launcher) start(args []string, config mysql.Config) (*Server, error) {
 	return newServer(process, db, log), nil
 }
 
-// Initialize makes a datadir in folder and executes the statements of first in it. ctx ends it with SIGKILL.
+// Initialize creates a datadir in dir and runs the statements in first. Canceling ctx kills mysqld.
 func (l *Launcher) Initialize(ctx context.Context, dir, first string) error {
 	args := mycnf.InitializeFlags(l.paths(dir, "", ""))
 	if first != "" {
@@ -171,7 +171,7 @@ func (l *Launcher) Initialize(ctx context.Context, dir, first string) error {
 		if err := os.WriteFile(path, []byte(first), fileMode); err != nil {
 			return fmt.Errorf("write init file: %w", err)
 		}
-		defer func() { _ = os.Remove(path) }() // it lies in memory and is overwritten by the next start
+		defer func() { _ = os.Remove(path) }() // the file is in memory, and the next start overwrites it
 		args = append(args, "--init-file="+path)
 	}
 	log := &errorLog{}
@@ -199,7 +199,7 @@ func (l *Launcher) command(args []string, log *errorLog) supervisor.Command {
 	}}
 }
 
-// logLine passes a line on, and remembers what it tells.
+// logLine forwards a line of mysqld's log and records it in seen.
 func (l *Launcher) logLine(line string, seen *errorLog) {
 	if line == "" {
 		return

@@ -17,14 +17,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
-// Server is one process of mysqld, with connections to it.
+// Server is one mysqld process and the manager's connections to it.
 type Server struct {
 	*supervisor.Process
 	DB *mysql.Server
-	// StartID names this process.
+	// StartID identifies this process.
 	StartID string
 	Started time.Time
-	// Credentials are what mysqld was last told; the zero value for the throw-away server.
+	// Credentials are the passwords last applied to mysqld. They are empty for the scratch server.
 	Credentials layout.Credentials
 
 	log *errorLog
@@ -34,7 +34,7 @@ func newServer(p *supervisor.Process, db *mysql.Server, log *errorLog) *Server {
 	return &Server{Process: p, DB: db, StartID: rand.Text(), Started: time.Now(), log: log}
 }
 
-// Signal sends a signal. SIGTERM is how the manager ends the server; see killAtShutdown.
+// Signal sends a signal. SIGTERM marks the shutdown as requested by the manager; see killAtShutdown.
 func (s *Server) Signal(signal os.Signal) error {
 	if signal == unix.SIGTERM {
 		s.log.onShutdown(nil)
@@ -42,17 +42,18 @@ func (s *Server) Signal(signal os.Signal) error {
 	return s.Process.Signal(signal)
 }
 
-// killAtShutdown ends the server at once when somebody else shuts it down. While it ends by itself it tells all who wait for an acknowledgement that their
-// commits are kept, and nobody else may have them (B6). The manager sees to it that nobody waits before it sends SIGTERM. This is a race,
-// which a busy machine can lose: nobody should end mysqld by hand.
+// killAtShutdown kills mysqld as soon as it logs a shutdown that the manager did not request. During a shutdown, mysqld
+// reports waiting commits as successful although no replica may have them (HA rule B6). The manager ensures that none
+// are waiting before it sends SIGTERM. The kill can lose the race on a busy machine, so mysqld should never be stopped
+// manually.
 func (s *Server) killAtShutdown(log logr.Logger) {
 	s.log.onShutdown(func() {
-		_ = s.Process.Signal(unix.SIGKILL) // first, since each moment counts; an error says that it has ended
-		log.Info("Killed mysqld: somebody shut it down, and commits may have waited")
+		_ = s.Process.Signal(unix.SIGKILL) // before logging, to save time; an error means it has exited
+		log.Info("Killed mysqld: it was shut down externally, and commits may have been waiting for an acknowledgement")
 	})
 }
 
-// HasAccounts tells whether the server has the operator's accounts, with these passwords.
+// HasAccounts reports whether the server has the operator's accounts with these passwords.
 func (s *Server) HasAccounts(ctx context.Context, c layout.Credentials) (bool, error) {
 	if c.Manager != s.Credentials.Manager || c.Clone != s.Credentials.Clone || c.Catchup != s.Credentials.Catchup {
 		return false, nil
@@ -60,7 +61,7 @@ func (s *Server) HasAccounts(ctx context.Context, c layout.Credentials) (bool, e
 	return s.DB.HasAccounts(ctx, Accounts(c))
 }
 
-// SetAccounts makes it so.
+// SetAccounts creates or updates the operator's accounts with these passwords.
 func (s *Server) SetAccounts(ctx context.Context, c layout.Credentials) error {
 	if err := s.DB.SetAccounts(ctx, Accounts(c)); err != nil {
 		return err
@@ -70,16 +71,17 @@ func (s *Server) SetAccounts(ctx context.Context, c layout.Credentials) error {
 	return nil
 }
 
-// signalInterval is how often a receiver is told again to stop.
+// signalInterval is how often a stopping receiver is signaled.
 const signalInterval = 50 * time.Millisecond
 
-// StopReceiver stops the receiver and returns once it is off. One that is connecting to a node that has vanished misses the
-// server's signal, which comes again only after two seconds: longer than the rest of a failover. So it is sent meanwhile,
-// as the server would; where it does not handle SIGALRM it ends, which is what happens next to a server that cannot stop
-// its receiver.
+// StopReceiver stops the receiver and waits until it has stopped. A receiver that is connecting to a failed node misses
+// mysqld's own signal, which is repeated only after two seconds, longer than the rest of a failover. The manager
+// therefore sends that signal itself. A mysqld that does not handle SIGALRM exits, which is also the fate of one that
+// cannot stop its receiver.
 //
-// Once within is over, only a receiver that is still connecting counts as stuck. Any other is writing its relay log, or the server its position, and gets
-// flushTimeout: a disk that takes half a second is busy. Replicas that an election needed were killed for it, and recovered for minutes.
+// After within, only a receiver that is still connecting counts as stuck. Otherwise the relay log or the position is
+// being written, which gets flushTimeout. Without that allowance, a busy disk would get a replica killed that an
+// election needs, and its recovery could take minutes.
 func (s *Server) StopReceiver(ctx context.Context, within time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, within+flushTimeout)
 	defer cancel()
@@ -103,28 +105,27 @@ func (s *Server) StopReceiver(ctx context.Context, within time.Duration) error {
 			thread = left
 		case <-tick.C:
 			if thread != 0 {
-				_ = unix.Tgkill(s.PID(), thread, unix.SIGALRM) // it may have ended just now
+				_ = unix.Tgkill(s.PID(), thread, unix.SIGALRM) // the thread may have just exited
 			}
 		}
 	}
 }
 
-// flushTimeout is how long a receiver that was told to stop may write, and the server where it stands.
+// flushTimeout is how long a stopping receiver may take to write its relay log and position.
 const flushTimeout = 5 * time.Second
 
-// LastError returns the last error that the server logged; empty when there was none.
+// LastError returns the last error that the server logged, or "".
 func (s *Server) LastError() string { return s.log.lastError() }
 
-// SemaphoreWait tells whether a thread of the storage engine has been waiting for minutes for one of its semaphores, and how
-// long ago that was first logged.
+// SemaphoreWait reports whether InnoDB is logging a long semaphore wait, and for how long it has been doing so.
 func (s *Server) SemaphoreWait() (lasts time.Duration, is bool) {
 	return s.log.semaphoreWait(time.Now())
 }
 
-// awaitInterval is how often a starting server is asked.
+// awaitInterval is how often a starting server is pinged.
 const awaitInterval = 50 * time.Millisecond
 
-// Await returns once the server answers; the error tells that it ended, or ctx did.
+// Await waits until the server responds. It also returns when the server exits or ctx is canceled.
 func (s *Server) Await(ctx context.Context) error {
 	tick := time.NewTicker(awaitInterval)
 	defer tick.Stop()

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package peers is an instance's side of the questions it asks other instances, over mTLS with its own identity.
+// Package peers is the gRPC client with which an instance calls the other instances, using its own mTLS identity.
 package peers

@@ -25,31 +25,32 @@ import (
 )
 
 const (
-	// askTimeout bounds one question; the one who is asked reads its sets from memory.
+	// askTimeout bounds one call. The peer answers from memory.
 	askTimeout = 2 * time.Second
 	// dialTimeout is short because the address may be that of a pod that was replaced.
 	dialTimeout = time.Second
 	retryMin    = 100 * time.Millisecond
 	retryMax    = time.Second
-	// keepaliveInterval is the least that gRPC allows a client.
+	// keepaliveInterval is the minimum that gRPC allows for a client.
 	keepaliveInterval = 10 * time.Second
 	keepaliveTimeout  = 5 * time.Second
 )
 
-// Client keeps one connection to each peer that was asked.
+// Client keeps one connection to each peer that it has called.
 type Client struct {
 	// Self is this instance's name.
 	Self string
 	// Address returns host:port of a peer's manager.
 	Address func(instance string) string
-	// TLS returns a configuration that shows our identity and accepts only that peer's.
+	// TLS returns a configuration that presents this instance's identity and accepts only that peer's.
 	TLS func(instance string) *tls.Config
-	// Hosts has addresses that are asked before DNS is.
+	// Hosts holds addresses that take precedence over DNS.
 	Hosts *hosts.Book
 
 	mu    sync.Mutex
 	conns map[string]*grpc.ClientConn
-	// dialed is the address from Hosts that was tried last, by instance. It is noted while a connection is made, for which nobody who holds mu may wait.
+	// dialed maps each instance to the address from Hosts that was dialed last. The dialer writes it and must not wait for
+	// mu.
 	dialed sync.Map
 }
 
@@ -74,11 +75,11 @@ func (c *Client) conn(instance string) (*grpc.ClientConn, error) {
 	dialer := &net.Dialer{Timeout: dialTimeout}
 	conn, err := grpc.NewClient("passthrough:///"+c.Address(instance),
 		grpc.WithTransportCredentials(credentials.NewTLS(c.TLS(instance))),
-		// Resolved at each dial: a pod that came back has another address.
+		// Resolve at each dial, because a recreated pod has a new address.
 		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
 			return dialer.DialContext(ctx, "tcp", c.resolve(instance, address))
 		}),
-		// A donor that vanished with its node must not hold a clone for the kernel's two hours.
+		// Without keepalives, a donor whose node failed would block a clone for the kernel's two-hour timeout.
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveInterval, Timeout: keepaliveTimeout}),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: retryMin, Multiplier: 2, Jitter: 0.2, MaxDelay: retryMax},
@@ -94,7 +95,7 @@ func (c *Client) conn(instance string) (*grpc.ClientConn, error) {
 	return conn, nil
 }
 
-// resolve puts the address of a peer in the place of its name, if it is known.
+// resolve replaces a peer's host name with its address, if that is known.
 func (c *Client) resolve(instance, address string) string {
 	known := c.Hosts.Address(instance)
 	c.dialed.Store(instance, known)
@@ -105,21 +106,21 @@ func (c *Client) resolve(instance, address string) string {
 	return net.JoinHostPort(known, port)
 }
 
-// forget drops a connection that did not answer: it may lead to a node that vanished. An address is dropped when nobody could be connected to there, as when
-// the pod was made anew; a peer that was merely slow has it still.
+// forget closes a failed connection, which may lead to a failed node. It also drops the address if connecting failed,
+// as it does after the pod is recreated. A peer that was merely slow keeps its address.
 func (c *Client) forget(instance string, why error) {
 	if tried, ok := c.dialed.Load(instance); ok && status.Code(why) == codes.Unavailable {
-		_ = c.Hosts.Forget(instance, fmt.Sprint(tried)) // only the file may fail, and is written the next time
+		_ = c.Hosts.Forget(instance, fmt.Sprint(tried)) // only the file write can fail, and it is retried
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if conn := c.conns[instance]; conn != nil {
-		_ = conn.Close() // it did not work
+		_ = conn.Close() // the connection has already failed
 		delete(c.conns, instance)
 	}
 }
 
-// AskRaw asks and returns the reply as it is.
+// AskRaw calls Ask on a peer and returns the unparsed reply.
 func (c *Client) AskRaw(ctx context.Context, instance string) (*wire.AskReply, error) {
 	conn, err := c.conn(instance)
 	if err != nil {
@@ -135,7 +136,7 @@ func (c *Client) AskRaw(ctx context.Context, instance string) (*wire.AskReply, e
 	return reply, nil
 }
 
-// Ask asks, for the role engine.
+// Ask implements role.Asker.
 func (c *Client) Ask(ctx context.Context, instance string) (role.Answer, error) {
 	reply, err := c.AskRaw(ctx, instance)
 	if err != nil {
@@ -150,12 +151,12 @@ func (c *Client) Ask(ctx context.Context, instance string) (role.Answer, error) 
 	a.Executed, invalid = gtid.Parse(reply.GetGtid().GetExecuted())
 	a.Held, a.Known, err = Held(reply)
 	if err := errors.Join(invalid, err); err != nil {
-		return role.Answer{}, fmt.Errorf("read sets of %s: %w", instance, err)
+		return role.Answer{}, fmt.Errorf("parse the GTID sets of %s: %w", instance, err)
 	}
 	return a, nil
 }
 
-// Held returns everything the one who replied has, or is about to commit; known is false while it cannot tell.
+// Held returns all transactions that the peer has or is about to commit. known is false if it could not report them.
 func Held(reply *wire.AskReply) (held gtid.Set, known bool, err error) {
 	sets := reply.GetGtid()
 	if sets == nil {
@@ -183,14 +184,14 @@ func (c *Client) CommitEmpty(ctx context.Context, primary, clusterUID string, al
 	return err
 }
 
-// DonorLease is a donor that keeps itself ready for a clone.
+// DonorLease keeps a donor ready for a clone.
 type DonorLease struct {
-	Settings map[string]string // its variables that the recipient must share
-	Lost     <-chan struct{}   // closed when the donor gave up
-	Release  func()            // ends the loan
+	Settings map[string]string // donor variables that must match on the recipient
+	Lost     <-chan struct{}   // closed when the donor ends the lease
+	Release  func()            // ends the lease
 }
 
-// LeaseDonor asks a donor to make itself ready for a clone, and waits until it is.
+// LeaseDonor asks a donor to prepare for a clone and waits until it is ready.
 func (c *Client) LeaseDonor(ctx context.Context, donor string) (DonorLease, error) {
 	conn, err := c.conn(donor)
 	if err != nil {
@@ -204,12 +205,12 @@ func (c *Client) LeaseDonor(ctx context.Context, donor string) (DonorLease, erro
 	}
 	if err != nil {
 		cancel()
-		return DonorLease{}, fmt.Errorf("borrow %s: %w", donor, err)
+		return DonorLease{}, fmt.Errorf("get a donor lease from %s: %w", donor, err)
 	}
 	gone := make(chan struct{})
 	go func() {
 		defer close(gone)
-		_, _ = stream.Recv() // nothing more is sent: it returns at the end
+		_, _ = stream.Recv() // no further message is sent, so this returns when the stream closes
 	}()
 	return DonorLease{Settings: reply.GetSettings(), Lost: gone, Release: func() { cancel(); <-gone }}, nil
 }

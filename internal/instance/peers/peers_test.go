@@ -20,7 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// peer is an instance that answers questions.
+// peer is an instance that implements Ask.
 type peer struct {
 	wire.UnimplementedInstanceServer
 }
@@ -46,9 +46,8 @@ func source(t *testing.T, ca pki.CA, instance string) *pki.Store {
 	return s
 }
 
-// TestNoProxyStandsBetweenInstances: the pod template, or whoever changes pods on their way in, may give a container the proxy of
-// the cluster, which knows no way to a pod.
-func TestNoProxyStandsBetweenInstances(t *testing.T) {
+// The pod template or a mutating webhook may set the cluster's HTTP proxy in a container. That proxy cannot reach pods.
+func TestClientIgnoresProxyEnvironment(t *testing.T) {
 	ca, err := pki.NewCA(time.Now())
 	if err != nil {
 		t.Fatal(err)
@@ -66,7 +65,7 @@ func TestNoProxyStandsBetweenInstances(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	address := net.JoinHostPort("0.0.0.0", port) // loopback too, but Go exempts only what looks like it
+	address := net.JoinHostPort("0.0.0.0", port) // also loopback, but Go does not exempt this form from the proxy
 	t.Setenv("HTTPS_PROXY", "http://127.0.0.1:1")
 	request := &http.Request{URL: &url.URL{Scheme: "https", Host: address}}
 	if proxy, err := http.ProxyFromEnvironment(request); proxy == nil || err != nil {

@@ -14,12 +14,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
-// errLoginsBlocked: while a statement about accounts waits for a replica that has lost its connection nobody can log in, the replica
-// neither, and whatever else is said about accounts waits behind it (B1).
-var errLoginsBlocked = fmt.Errorf("%w: a statement about accounts waits behind a commit, and nobody can log in to acknowledge it", ErrStuck)
+// errLoginsBlocked reports a deadlock. While an account-management statement waits for a disconnected replica, all
+// logins are blocked, including that replica's, and so are all other account-management statements (HA rule B1).
+var errLoginsBlocked = fmt.Errorf("%w: an account-management statement waits for a commit, and no replica can log in to acknowledge it", ErrStuck)
 
-// changeAccounts runs statements about accounts, and says what they waited for in vain. Clients may be waiting for them: so it does not
-// wait until they time out when that is certain to come. inVain tells whether the commits that wait now do so in vain.
+// changeAccounts runs account-management statements and diagnoses a timeout. Because clients may be waiting, it aborts
+// early when a timeout is certain. stalled reports whether the waiting commits cannot be acknowledged.
 func (p *pass) changeAccounts(stalled func(mysql.Status) bool, change func(context.Context) error) error {
 	ctx, abort := context.WithCancelCause(p.ctx)
 	var watch sync.WaitGroup
@@ -38,9 +38,9 @@ func (p *pass) changeAccounts(stalled func(mysql.Status) bool, change func(conte
 	return err
 }
 
-// lockForBackup keeps statements about accounts waiting from before commits wait for one more member until that has logged in. One that had
-// begun in between waited for the member too, and kept it from logging in: the primary had to be killed (B1). It does without where a
-// change of a table does not end.
+// lockForBackup blocks account-management statements from just before the acknowledgement count rises until the new
+// member has logged in. A statement that started in between would wait for that member and block its login, and mysqld
+// would have to be killed (HA rule B1). If long-running DDL prevents the lock, the member is admitted without it.
 func (p *pass) lockForBackup() {
 	m := p.Memory
 	if !m.opened || m.backupLock != nil {
@@ -48,14 +48,14 @@ func (p *pass) lockForBackup() {
 	}
 	lock, err := p.DB.LockForBackup(p.ctx)
 	if err != nil {
-		p.Log.V(1).Info("Letting a member in while accounts may change", "err", err.Error())
+		p.Log.V(1).Info("Admitting a member without blocking account-management statements", "err", err.Error())
 		return
 	}
 	m.backupLock, m.lockedSince = lock, time.Now()
 }
 
-// unlockForBackup lets accounts change again once every member has come, or does not. One in which a statement failed is of no use: each
-// further attempt would fail in it while commits wait.
+// unlockForBackup releases the lock once every member has logged in or the timeout has passed. It also releases a
+// broken lock session, in which every further attempt would fail while commits wait.
 func (p *pass) unlockForBackup(want Primary) {
 	m := p.Memory
 	if m.backupLock == nil || !m.backupLock.Broken() && p.st.Clients < want.WaitFor && time.Since(m.lockedSince) < p.LoginTimeout {
@@ -65,16 +65,17 @@ func (p *pass) unlockForBackup(want Primary) {
 	m.backupLock = nil
 }
 
-// DropBackupLock lets accounts change again on a server that ends, or has ended.
+// DropBackupLock closes the lock session of a server that is stopping or has exited.
 func (m *Memory) DropBackupLock() {
 	m.backupLock.Drop()
 	m.backupLock = nil
 }
 
-// blockerPollInterval is between two looks for such a statement. It must be there at both: one that is done in a moment is there at one.
+// blockerPollInterval is the time between two checks for a statement that blocks logins. The statement must appear in
+// both, so that a short one is ignored.
 const blockerPollInterval = 100 * time.Millisecond
 
-// ackerMissing tells that commits wait for a replica that must log in to acknowledge them.
+// ackerMissing reports whether fewer semi-sync replicas are connected than commits wait for.
 func ackerMissing(st mysql.Status) bool { return st.Clients < st.WaitFor }
 
 func (p *pass) watchLogins(over <-chan struct{}, abort context.CancelCauseFunc, stalled func(mysql.Status) bool) {
@@ -96,7 +97,8 @@ func (p *pass) watchLogins(over <-chan struct{}, abort context.CancelCauseFunc, 
 	}
 }
 
-// loginBlocker returns the session that keeps everybody from logging in while commits wait in vain; 0 when there is none, or nobody can tell.
+// loginBlocker returns the session that blocks all logins while commits are stalled, or 0 if there is none or the query
+// fails.
 func (p *pass) loginBlocker(stalled func(mysql.Status) bool) (session uint64) {
 	st, err := p.DB.Status(p.ctx)
 	if err != nil || st.WaitSessions == 0 || !stalled(st) {
@@ -109,8 +111,9 @@ func (p *pass) loginBlocker(stalled func(mysql.Status) bool) (session uint64) {
 	return session
 }
 
-// diagnoseTimeout says what a statement about accounts waited for until it timed out. Behind a commit that waits for its acknowledgement only the
-// end of the process helps, or that it waits for fewer (B1); otherwise a backup may be in the way, and is ended.
+// diagnoseTimeout determines why an account-management statement timed out. If it is queued behind a commit that waits
+// for an acknowledgement, only killing mysqld or lowering the count helps (HA rule B1). Otherwise a backup may hold a
+// lock, and its session is killed.
 func (p *pass) diagnoseTimeout(err error) error {
 	session, sessionErr := p.DB.AccountStatementSession(p.ctx)
 	st, statusErr := p.DB.Status(p.ctx)
@@ -127,27 +130,29 @@ func (p *pass) killLockHolders(advice string) error {
 	return p.Memory.KillLockHolders(p.ctx, p.DB, p.Log, advice)
 }
 
-// AdviceBackUpReplica is advice for whoever locks an instance that clients wait for.
-const AdviceBackUpReplica = "take backups from a replica that is in sync"
+// AdviceBackUpReplica is the advice for a user whose lock on an instance made clients wait.
+const AdviceBackUpReplica = "take backups from an in-sync replica"
 
-// stuckLockTimeout is for how long a commit may wait while accounts are locked for it. One is waited for again and again while a dump is loaded.
+// stuckLockTimeout is how long a commit may wait while it holds a lock on the grant tables. Short waits are normal
+// while a logical dump is imported.
 const stuckLockTimeout = 3 * time.Second
 
-// KillLockHolders ends the sessions that keep accounts from being read or changed: a backup may hold its lock for hours, while clients wait for a member to be let
-// in or left out, or for a new primary. It is ErrStuck when one waits for its acknowledgement, which may need just that. advice is for the owners of backups.
+// KillLockHolders kills the sessions whose locks prevent reading or changing accounts. A backup may hold its lock for
+// hours while clients wait for a membership change or a new primary. It returns ErrStuck if such a session waits for an
+// acknowledgement, which may depend on that very change. advice is shown to the owners of backups.
 func (m *Memory) KillLockHolders(ctx context.Context, db *mysql.Server, log logr.Logger, advice string) error {
 	found, err := db.KillLockHolders(ctx)
 	for _, one := range found {
-		what, instead := "the instance, as backups do", advice
+		what, instead := "the instance for a backup", advice
 		if one.Accounts {
-			what, instead = "tables of accounts", "use statements like CREATE USER, and load a dump without the database mysql"
+			what, instead = "the grant tables", "use statements such as CREATE USER, and import dumps without the mysql schema"
 		}
 		switch {
 		case one.Waits >= stuckLockTimeout:
-			return fmt.Errorf("%w: a session that has locked %s waits for an acknowledgement, and no member can be let in or left out", ErrStuck, what)
+			return fmt.Errorf("%w: a session that locked %s waits for an acknowledgement, so no member can be added or removed", ErrStuck, what)
 		case one.Waits == 0:
-			log.Info("Ended a session that had locked "+what+": clients waited for it", "account", one.User, "host", one.Host)
-			m.Note(fmt.Sprintf("a session of %s at %s had locked %s, and was ended: clients waited for it; %s", one.User, one.Host, what, instead))
+			log.Info("Killed a session that locked "+what+": it blocked clients", "account", one.User, "host", one.Host)
+			m.Note(fmt.Sprintf("a session of %s at %s locked %s and was killed because it blocked clients; %s", one.User, one.Host, what, instead))
 		}
 	}
 	return err

@@ -10,55 +10,56 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// compareInterval is how often an attached replica compares itself with its source again: somebody may have written to it.
+// compareInterval is how often a connected replica compares itself with its source again, to detect direct writes.
 const compareInterval = 8 * time.Second
 
-// compareTimeout is how long it waits for the answer then: a source that has died gives none, and an election may be waiting.
+// compareTimeout bounds that periodic comparison. A failed source does not respond, and an election may be waiting.
 const compareTimeout = 300 * time.Millisecond
 
-// quickAsker is an Asker that does not wait for long.
+// quickAsker is an Asker with a short timeout.
 type quickAsker struct{ Asker }
 
-// Ask asks another instance.
+// Ask implements Asker.
 func (h quickAsker) Ask(ctx context.Context, instance string) (Answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, compareTimeout)
 	defer cancel()
 	return h.Asker.Ask(ctx, instance)
 }
 
-// Comparison is what an instance knows of the source of one order: whether it has all that is here. The server makes this
-// check for its own UUID only (A1). Its zero value belongs to no order.
+// Comparison records whether the source of one order has every local transaction. mysqld checks this only for the
+// source's own UUID (HA rule A1). The zero value belongs to no order.
 type Comparison struct {
 	Epoch  int64
 	Source string
-	// AreNoOps tells whether none of the transactions that the source lacks has changed data; known is false until that is found out.
-	// They count for nothing then. Nil: whatever the source lacks counts.
+	// AreNoOps reports whether none of the errant transactions changed data, in which case they are ignored. known is
+	// false until that is determined. If AreNoOps is nil, all errant transactions count.
 	AreNoOps func(ctx context.Context, errant gtid.Set) (noOps, known bool)
 
-	tried  time.Time // when the source was asked last
-	asked  time.Time // when it answered last; zero: never
+	tried  time.Time // when the source was last asked
+	asked  time.Time // when it last responded; zero if never
 	errant gtid.Set
-	// missed is what the source will never send.
+	// missed holds the transactions that the source will never send.
 	missed gtid.Set
-	answer Answer // the last one
+	answer Answer // the latest reply
 }
 
-// Tried is when the source was asked last, whether or not it answered.
+// Tried returns when the source was last asked, whether or not it responded.
 func (c *Comparison) Tried() time.Time { return c.tried }
 
-// Errant returns what is here and the source lacks, unless it is harmless; known is false until the source has answered.
+// Errant returns the local transactions that the source lacks, unless they are all no-ops. known is false until the
+// source has responded.
 func (c *Comparison) Errant() (errant gtid.Set, known bool) { return c.errant, !c.asked.IsZero() }
 
-// Missed returns what the source has and will never send to this instance, so that only a clone helps.
+// Missed returns the transactions that the source has but will never send to this instance, which then needs a clone.
 func (c *Comparison) Missed() gtid.Set { return c.missed }
 
-// Update asks the source. held was read before, so that nothing which is on its way is taken for errant. The error tells why
-// the source cannot be compared with, and leaves what was known.
+// Update asks the source. held must be read before the call, so that a transaction in transit is not mistaken for
+// errant. If the comparison is impossible, Update returns the reason and keeps the previous result.
 func (c *Comparison) Update(ctx context.Context, asker Asker, clusterUID string, held gtid.Set) error {
 	c.tried = time.Now()
 	a, err := asker.Ask(ctx, c.Source)
 	if err != nil {
-		return waitf("the source %s does not answer", c.Source)
+		return waitf("the source %s is not responding", c.Source)
 	}
 	switch {
 	case a.ClusterUID != clusterUID:
@@ -66,14 +67,14 @@ func (c *Comparison) Update(ctx context.Context, asker Asker, clusterUID string,
 	case !a.Primary:
 		return waitf("the source %s is not primary yet", c.Source)
 	case !a.Known:
-		return waitf("the source %s cannot tell its set", c.Source)
+		return waitf("the source %s cannot report its GTID set", c.Source)
 	}
 	errant := held.Subtract(a.Held)
 	if !errant.IsEmpty() && c.AreNoOps != nil {
 		noOps, known := c.AreNoOps(ctx, errant)
 		if !known {
-			c.tried = time.Time{} // soon
-			return waitf("looking whether what %s lacks has changed data", c.Source)
+			c.tried = time.Time{} // retry at once
+			return waitf("checking whether the transactions that %s lacks changed data", c.Source)
 		}
 		if noOps {
 			errant = gtid.Set{}
@@ -84,19 +85,23 @@ func (c *Comparison) Update(ctx context.Context, asker Asker, clusterUID string,
 	return nil
 }
 
-// skippedBySource returns what a source had executed when it answered before, and will never send: it sends in the order of its binlog, and something has come that it wrote
-// after that. A commit without an XID (ANALYZE, XA COMMIT) is in no Previous_gtids when the binlog is rotated while it waits for its acknowledgement, and a replica that
-// connects anew just then is sent only what is in the new file. It lacked the rows of an XA transaction for good, and might have led.
+// skippedBySource returns the transactions that the source had executed at its previous reply and will never send. The
+// source sends in binlog order, and a later transaction has already arrived.
+//
+// A commit without an XID (ANALYZE, XA COMMIT) is in no Previous_gtids event if the binlog rotates while it waits for
+// its acknowledgement. A replica that reconnects at that moment is sent only the new file. Undetected, it would
+// permanently lack the rows of an XA transaction and could be promoted.
 func skippedBySource(before, now Answer, held gtid.Set) gtid.Set {
 	later := held.Intersect(now.Held).Subtract(before.Held)
-	if later.WithUUIDPrefix(now.Incarnation).IsEmpty() { // what others have numbered may have come here first, such as a FLUSH on this replica
+	// Only the source's own GTIDs prove the order. Others may have been here first, such as that of a local FLUSH.
+	if later.WithUUIDPrefix(now.Incarnation).IsEmpty() {
 		return gtid.Set{}
 	}
 	return before.Executed.Intersect(now.Executed).Subtract(held)
 }
 
-// refuses tells that the source does not let an account in. A receiver that is refused tries again only after a second, and clients
-// wait for it when the primary was changed.
+// refuses reports whether the account is locked on the source. A rejected receiver retries only after a second, and
+// clients wait for it after a change of primary.
 func (c *Comparison) refuses(account string) bool { return slices.Contains(c.answer.Locked, account) }
 
 func (c *Comparison) due(now time.Time) bool { return now.Sub(c.tried) >= compareInterval }

@@ -21,9 +21,9 @@ func (f fakeAsker) Ask(_ context.Context, instance string) (Answer, error) {
 	return a, nil
 }
 
-// A source that cannot be compared with leaves everything unknown: an instance that took it for one that has nothing would
-// offer all its data to be cut.
-func TestComparisonWithASource(t *testing.T) {
+// If a comparison is impossible, the result must be unknown. Treating the source as empty would make all local data
+// errant.
+func TestComparisonIsUnknownWithoutUsableSource(t *testing.T) {
 	const uuid = "00000000-0000-0000-0000-000000000001"
 	mine, theirs := gtid.MustParse(uuid+":1-8"), gtid.MustParse(uuid+":1-7")
 	good := Answer{ClusterUID: "u", Primary: true, Known: true, Held: theirs}
@@ -32,11 +32,11 @@ func TestComparisonWithASource(t *testing.T) {
 		known  bool
 		errant string
 	}{
-		"it lacks a transaction":      {func(*Answer) {}, true, uuid + ":8"},
-		"it has more":                 {func(a *Answer) { a.Held = gtid.MustParse(uuid + ":1-9") }, true, ""},
-		"it cannot tell its set":      {func(a *Answer) { a.Known, a.Held = false, gtid.Set{} }, false, ""},
-		"it is not primary yet":       {func(a *Answer) { a.Primary = false }, false, ""},
-		"it belongs to another owner": {func(a *Answer) { a.ClusterUID = "v" }, false, ""},
+		"it lacks a transaction":        {func(*Answer) {}, true, uuid + ":8"},
+		"it has more":                   {func(a *Answer) { a.Held = gtid.MustParse(uuid + ":1-9") }, true, ""},
+		"it cannot report its set":      {func(a *Answer) { a.Known, a.Held = false, gtid.Set{} }, false, ""},
+		"it is not primary yet":         {func(a *Answer) { a.Primary = false }, false, ""},
+		"it belongs to another cluster": {func(a *Answer) { a.ClusterUID = "v" }, false, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := good
@@ -54,24 +54,23 @@ func TestComparisonWithASource(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := found.Update(t.Context(), fakeAsker{}, "u", mine); err == nil {
-		t.Fatal("nobody answered, and there is no error")
+		t.Fatal("Update() succeeded without a reply")
 	}
 	if errant, known := found.Errant(); !known || errant.IsEmpty() {
-		t.Error("a source that does not answer any more made it forget what was known")
+		t.Error("a failed update discarded the previous result")
 	}
 	good.Locked = []string{"keelson_repl_1"}
 	if err := found.Update(t.Context(), fakeAsker{"db-0": good}, "u", mine); err != nil || !found.refuses("keelson_repl_1") || found.refuses("keelson_repl_2") {
-		t.Errorf("who is locked out is not told from who may come: %v", err)
+		t.Errorf("refuses() does not match the locked accounts: %v", err)
 	}
 }
 
-// Somebody ran FLUSH on a replica. While it is not known that it was no more than that, nobody may give up the replica for it, and it may
-// not follow.
-func TestWhatChangedNoDataCountsForNothing(t *testing.T) {
+// Until a FLUSH on a replica is known to be a no-op, the replica must be neither re-cloned nor connected to the source.
+func TestComparisonIgnoresNoOpTransactions(t *testing.T) {
 	const uuid = "00000000-0000-0000-0000-000000000001"
 	source := fakeAsker{"db-0": {ClusterUID: "u", Primary: true, Known: true, Held: gtid.MustParse(uuid + ":1-7")}}
 	for name, c := range map[string]struct{ are, found, known, errant bool }{
-		"not found out yet":   {found: false},
+		"not determined yet":  {found: false},
 		"it changed no data":  {found: true, are: true, known: true},
 		"it has changed data": {found: true, known: true, errant: true},
 	} {
@@ -86,17 +85,17 @@ func TestWhatChangedNoDataCountsForNothing(t *testing.T) {
 	}
 }
 
-// A source sends in the order of its binlog. A replica that is merely slow must not be cloned for it, over and over.
-func TestWhoWasPassedOverIsToldFromWhoIsSlow(t *testing.T) {
+// A source sends in binlog order. A replica that is merely slow must not be re-cloned.
+func TestComparisonDistinguishesGapFromLag(t *testing.T) {
 	const uuid = "00000000-0000-0000-0000-000000000001"
-	all := []string{":1-4", ":1-5", ":1-6"} // what the source has at each look
+	all := []string{":1-4", ":1-5", ":1-6"} // the source's set at each update
 	for name, c := range map[string]struct {
-		held   []string // what is here then; 3 never comes
+		held   []string // the local set at each update
 		missed string
 	}{
-		"later ones have come":      {[]string{":1-2:4", ":1-2:4-5", ":1-2:4-6"}, uuid + ":3"},
-		"it comes after all":        {[]string{":1-2:4", ":1-2:4-5", ":1-6"}, ""},
-		"it receives what is older": {[]string{":1", ":1-2", ":1-2"}, ""},
+		"later transactions arrive": {[]string{":1-2:4", ":1-2:4-5", ":1-2:4-6"}, uuid + ":3"},
+		"the gap is filled":         {[]string{":1-2:4", ":1-2:4-5", ":1-6"}, ""},
+		"the replica lags":          {[]string{":1", ":1-2", ":1-2"}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			made := Comparison{Source: "db-0"}
@@ -114,8 +113,9 @@ func TestWhoWasPassedOverIsToldFromWhoIsSlow(t *testing.T) {
 	}
 }
 
-// A job ran FLUSH on a replica that had hours to receive. The source was told of that GTID, and it passed for something later that had come.
-func TestAFlushHereIsNothingThatCame(t *testing.T) {
+// A FLUSH on a lagging replica is reported to the source, which then has that GTID too. It must not count as a later
+// transaction that has arrived.
+func TestComparisonDoesNotMistakeLocalFlushForGap(t *testing.T) {
 	const ours, theirs = "00000000-0000-0000-0000-000000000001", "99999999-0000-0000-0000-000000000001"
 	made := Comparison{Source: "db-0", AreNoOps: func(context.Context, gtid.Set) (noOps, known bool) { return true, true }}
 	for _, has := range []string{theirs + ":1-9", theirs + ":1-9," + ours + ":1"} {
@@ -126,6 +126,6 @@ func TestAFlushHereIsNothingThatCame(t *testing.T) {
 		}
 	}
 	if !made.Missed().IsEmpty() {
-		t.Errorf("it takes %s for missed", made.Missed())
+		t.Errorf("Missed() = %s, want none", made.Missed())
 	}
 }

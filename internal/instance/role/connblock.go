@@ -11,26 +11,30 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
-// block is what must be undone before everybody can connect again.
+// connectionBlock holds what must be restored when connections are unblocked.
 type connectionBlock struct {
 	since          time.Time
-	maxConnections int // who may be connected at a time
+	maxConnections int // the original max_connections
 }
 
-// maxBlockDuration is for how long nobody may be able to connect: a member that must come back could not either.
+// maxBlockDuration limits a connection block, which also keeps a needed member from reconnecting.
 const maxBlockDuration = 2 * time.Second
 
-// removesMember tells that commits wait for more than those on the list: somebody is being left out.
+// removesMember reports whether commits wait for more replicas than are listed, which means that one is being removed.
 func removesMember(want Primary) bool { return want.WaitFor > len(want.Peers) }
 
-// waitsForRemovedMember tells that commits wait for whoever is being left out. One that hangs may seem to be connected for long.
+// waitsForRemovedMember reports whether commits wait for the member being removed. A hung replica can appear connected
+// for a long time.
 func waitsForRemovedMember(st mysql.Status) bool {
 	return ackerMissing(st) || st.OldestWait > loginGrace
 }
 
-// blockConnections is for accounts that cannot be locked now, for the reason given: nobody can connect, and their sessions end. nil means that they are out, as if they were locked.
-// A client's CREATE USER waited for the acknowledgement of just the replica that was lost, and kept its account from being locked; so commits went on waiting for it. mysqld
-// was killed for that, and nobody could write for five seconds. Now the statement ends as soon as commits wait for one less, and then the account is locked.
+// blockConnections evicts accounts that cannot be locked now, for the given reason. It blocks all new connections and
+// kills the accounts' sessions. A nil result means that they are excluded as if they were locked.
+//
+// A client's CREATE USER that waits for a lost replica prevents locking that replica's account, so commits would keep
+// waiting until mysqld is killed, a write outage of about five seconds. With the block, the count can be lowered first.
+// The statement then finishes, and the account is locked.
 func (p *pass) blockConnections(want Primary, reason error) error {
 	m := p.Memory
 	var accounts []string
@@ -42,10 +46,11 @@ func (p *pass) blockConnections(want Primary, reason error) error {
 		if err != nil {
 			return err
 		}
-		p.Log.Info("Letting nobody connect while a member is left out: a statement about accounts waits for it", "accounts", accounts)
+		p.Log.Info("Blocking new connections to remove a member: an account-management statement is waiting for it", "accounts", accounts)
 		m.block = &connectionBlock{since: time.Now(), maxConnections: limit}
 	}
-	if blocked := time.Since(m.block.since); blocked > 2*maxBlockDuration || blocked > maxBlockDuration && !countFalls(p.st, want.WaitFor) { // one that falls now may end it
+	// Allow extra time if the count is about to fall, which may release the statement.
+	if blocked := time.Since(m.block.since); blocked > 2*maxBlockDuration || blocked > maxBlockDuration && !countFalls(p.st, want.WaitFor) {
 		return asStuck(reason)
 	}
 	if err := p.DB.SetMaxConnections(p.ctx, 1); err != nil {
@@ -62,10 +67,10 @@ func asStuck(reason error) error {
 	if errors.Is(reason, ErrStuck) {
 		return reason
 	}
-	return fmt.Errorf("%w: nobody can connect: %w", ErrStuck, reason)
+	return fmt.Errorf("%w: new connections are blocked: %w", ErrStuck, reason)
 }
 
-// unblockConnections lets everybody connect again.
+// unblockConnections restores max_connections.
 func (p *pass) unblockConnections() error {
 	m := p.Memory
 	if m.block == nil {
@@ -74,10 +79,10 @@ func (p *pass) unblockConnections() error {
 	if err := p.DB.SetMaxConnections(p.ctx, m.block.maxConnections); err != nil {
 		return err
 	}
-	m.Note(fmt.Sprintf("nobody could connect for %s: a statement about accounts waited for a member that was left out", time.Since(m.block.since).Round(time.Millisecond)))
+	m.Note(fmt.Sprintf("new connections were blocked for %s: an account-management statement waited for a member that was being removed", time.Since(m.block.since).Round(time.Millisecond)))
 	m.block = nil
 	return nil
 }
 
-// ConnectionsBlocked tells that nobody can connect.
+// ConnectionsBlocked reports whether new connections are blocked.
 func (m *Memory) ConnectionsBlocked() bool { return m.block != nil }

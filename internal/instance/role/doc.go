@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package role makes the local mysqld match the role that is stored, step by step, from what is there. It is called
-// again and again; each call goes as far as it gets and says what it waits for. It knows nothing of processes.
+// Package role moves the local mysqld step by step from its current state to the stored role. It is called repeatedly;
+// each call goes as far as it can and reports what it is waiting for. It does not manage processes.
 //
-//	replica:  (of nobody: receiver off) → closed → source side off → accounts locked → applier → (of a source, asked first:
-//	          it holds all we hold) → receiver → in traffic
-//	primary:  backlog applied, channel gone → count → members admitted, others locked out → barrier → (open: all members
-//	          hold our set and are connected to this process) → writable → online; (drain: read-only → no commit waits →
-//	          clients sent away → source side off)
+//	replica:  (no source: stop receiver) → close → disable semi-sync source → lock accounts → start applier →
+//	          (with a source that has all local transactions: start receiver) → accept reads
+//	primary:  apply backlog, remove channel → set count → admit members, evict others → read barrier →
+//	          (open: all members hold the executed set and are connected → writable → online) or
+//	          (drain: read-only → no commit waits → disconnect clients → disable semi-sync source)
 //
-// The order of the steps is the safety: see ha-rules A1, A5, A6, B3, F2, F7, F8, F9.
+// Safety depends on the order of the steps; see HA rules A1, A5, A6, B3, F2, F7, F8 and F9.
 package role

@@ -2,24 +2,26 @@
 
 package role
 
-// noticeAckCountChange tells when somebody has changed for how many acknowledgements commits wait. It is as it was in a moment, but what was written
-// meanwhile may be lost with this instance, although it was acknowledged.
+// noticeAckCountChange warns when a user has lowered the acknowledgement count or disabled semi-sync. The change is
+// reverted at once, but writes acknowledged meanwhile may be lost if this instance fails.
 func (p *pass) noticeAckCountChange() {
 	if lapsed := !p.st.SourceStatus || p.st.WaitFor < p.Memory.ackCount; lapsed && p.Memory.ackCount > 0 && p.Memory.opened {
 		p.Log.Info("Commits were not waiting for all acknowledgements")
-		p.Memory.Note("somebody had changed for how many acknowledgements commits wait: a write of that moment may be on fewer instances than it should")
+		p.Memory.Note("the semi-sync settings were changed externally: writes from that time may be on fewer instances than required")
 	}
 }
 
-// noticeReverted tells of what somebody had done to the open primary, and would take for done.
+// noticeReverted warns that a user's change to the open primary was reverted, because the user would assume it still
+// applies.
 func (p *pass) noticeReverted(what, instead string) {
-	p.Log.Info("Taking back what somebody has done to the open primary", "what", what)
-	p.Memory.Note("somebody had " + what + ", which was taken back: " + instead)
+	p.Log.Info("Reverting an external change to the open primary", "what", what)
+	p.Memory.Note("a user " + what + ", which was reverted: " + instead)
 }
 
-// noticeClosed tells when somebody has closed the server. Who wanted to freeze it would copy what others go on changing.
+// noticeClosed warns when a user has closed the server. A user who meant to freeze it would otherwise copy data that is
+// still changing.
 func (p *pass) noticeClosed() {
-	const instead = "to stop writes, lock the accounts of applications"
+	const instead = "to stop writes, lock the application accounts"
 	switch {
 	case !p.Memory.serves:
 	case p.st.SuperReadOnly:

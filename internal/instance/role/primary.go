@@ -15,19 +15,21 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// admit brings the list and the count into effect. A count that rises comes before the list, one that falls after it:
-// at no moment may fewer acknowledge than the larger of the old and the new rule asks.
+// admit applies the member list and the acknowledgement count. A count is raised before the list changes and lowered
+// after, so that commits always wait for at least as many replicas as the stricter of the old and new rule requires.
 func (p *pass) admit(want Primary) error {
 	before := p.Memory.ackCount
 	p.noticeAckCountChange()
 	if fellBack := p.st.SourceEnabled && !p.st.SourceStatus; fellBack && want.WaitFor > 0 {
-		// It has given up waiting, and would begin again only when the members have caught up. No commit waits that this could release.
+		// mysqld has fallen back to asynchronous replication, and would resume waiting only after the members catch up. No
+		// commit is waiting, so resetting the count releases none.
 		if err := p.do(p.setCount(0)); err != nil {
 			return err
 		}
 	}
 	if countRises(p.st, want.WaitFor) && !p.drained(want) {
-		// Only for somebody new: where a person had lowered the count, clients were told of writes that had no copy while a long change of a table held it up.
+		// Take the lock only for a new member. If a user lowered the count, long-running DDL could delay the lock, and
+		// clients would get unreplicated writes acknowledged meanwhile.
 		if want.WaitFor > before {
 			p.lockForBackup()
 		}
@@ -41,7 +43,7 @@ func (p *pass) admit(want Primary) error {
 	return p.lowerCount(want)
 }
 
-// lowerCount lets commits wait for fewer, when they are to.
+// lowerCount lowers the acknowledgement count if the order requires it.
 func (p *pass) lowerCount(want Primary) error {
 	if !countFalls(p.st, want.WaitFor) {
 		return nil
@@ -49,7 +51,7 @@ func (p *pass) lowerCount(want Primary) error {
 	if err := p.do(p.setCount(want.WaitFor)); err != nil {
 		return err
 	}
-	p.Log.Info("Commits wait for fewer replicas", "replicas", want.WaitFor)
+	p.Log.Info("Lowered the acknowledgement count", "replicas", want.WaitFor)
 	if !p.Memory.ConnectionsBlocked() {
 		return nil
 	}
@@ -57,9 +59,9 @@ func (p *pass) lowerCount(want Primary) error {
 	return p.admitList(want) // accounts can be locked now
 }
 
-// drained tells that a primary has closed gently and somebody knows: another may have been chosen already. It needs no acknowledgements
-// then, unless something is to be written: statements about accounts take super_read_only away, and a person with the rights of one could
-// commit meanwhile.
+// drained reports whether the primary has closed gracefully and reported it, so that a successor may already be chosen.
+// It then needs no acknowledgements, unless accounts must change: that lifts super_read_only briefly, and a privileged
+// user could commit meanwhile.
 func (p *pass) drained(want Primary) bool {
 	_, _, changed := p.diffAccounts(want)
 	return want.Drain && p.Memory.closed && p.st.SuperReadOnly && !changed
@@ -75,7 +77,7 @@ func countFalls(st mysql.Status, count int) bool {
 
 func (p *pass) setCount(count int) func(context.Context) error {
 	return func(ctx context.Context) error {
-		p.Memory.ackCount = 0 // until it is done
+		p.Memory.ackCount = 0 // unknown until the statement succeeds
 		if err := p.DB.WaitForAcks(ctx, count); err != nil {
 			return err
 		}
@@ -84,8 +86,9 @@ func (p *pass) setCount(count int) func(context.Context) error {
 	}
 }
 
-// admitList unlocks the members' accounts and locks all others, then ends what the others have open. The account for
-// catching up is unlocked on every primary; it never acknowledges. Where accounts cannot be locked, nobody at all can connect meanwhile.
+// admitList unlocks the members' accounts, locks all other replication accounts and kills their sessions. The catch-up
+// account is unlocked on every primary; it never acknowledges. If accounts cannot be locked, all new connections are
+// blocked instead.
 func (p *pass) admitList(want Primary) error {
 	logins, lock, changed := p.diffAccounts(want)
 	if !changed {
@@ -93,7 +96,7 @@ func (p *pass) admitList(want Primary) error {
 	}
 	err := p.updateAccounts(want, logins, lock)
 	if err != nil && (p.Memory.ConnectionsBlocked() || errors.Is(err, errLoginsBlocked) && len(logins) == 0 && removesMember(want)) {
-		return p.blockConnections(want, err) // nil: the list is in force
+		return p.blockConnections(want, err) // nil means that the list is in effect
 	}
 	if err != nil {
 		return err
@@ -105,14 +108,14 @@ func (p *pass) admitList(want Primary) error {
 	return p.refresh()
 }
 
-// updateAccounts has the accounts of members as they must be, and those of all others locked.
+// updateAccounts sets up the members' accounts and locks all others.
 func (p *pass) updateAccounts(want Primary, logins []mysql.Login, lock []string) error {
 	m := p.Memory
 	if out := slices.Concat(lock, m.stale(want)); len(out) > 0 {
 		m.mustEvict(out)
 	}
 	if m.ConnectionsBlocked() && p.loginBlocker(ackerMissing) != 0 {
-		return errLoginsBlocked // each try would cost a connection
+		return errLoginsBlocked // each attempt would break a pool connection
 	}
 	m.barrier = nil
 	if err := p.blockUnreplicatedWrites(want); err != nil {
@@ -127,7 +130,7 @@ func (p *pass) updateAccounts(want Primary, logins []mysql.Login, lock []string)
 	})
 }
 
-// diffAccounts returns what must be told to mysqld; changed is false when it was told already.
+// diffAccounts returns the account changes that mysqld needs. changed is false if there are none.
 func (p *pass) diffAccounts(want Primary) (logins []mysql.Login, lock []string, changed bool) {
 	listed, stored := map[string]bool{naming.AccountCatchup: true}, map[string]mysql.Account{}
 	for _, a := range p.st.Accounts {
@@ -139,7 +142,7 @@ func (p *pass) diffAccounts(want Primary) (logins []mysql.Login, lock []string, 
 			continue
 		}
 		listed[peer.Account] = true
-		// Only what is new is told: commits wait for a shrink, and each statement about an account is a write.
+		// Send only changes: commits wait during a shrink, and each account-management statement is a write.
 		if !p.isAdmitted(peer, stored) {
 			logins = append(logins, mysql.Login{Name: peer.Account, Incarnation: peer.Incarnation, Subject: peer.Subject, Password: peer.Password})
 		}
@@ -153,15 +156,16 @@ func (p *pass) diffAccounts(want Primary) (logins []mysql.Login, lock []string, 
 	return logins, lock, changed || len(logins) > 0 || len(lock) > 0
 }
 
-// hasCredentials tells that a member's account can be let in: its password came with an order to this process, or the account was set for this
-// very incarnation. A container may end between the order and that, and the primary resume without an operator: what is stored is then an
-// account without rights, or the password of the incarnation before, which would acknowledge what it does not keep (F4). It stays locked
-// until an order brings the password.
+// hasCredentials reports whether a member's account can be unlocked: either this process received its password, or the
+// account was set up for this incarnation. The container can exit between storing an order and setting up the account,
+// and then resume without an operator. The account would have no privileges, or the password of the previous
+// incarnation, which could acknowledge writes that it does not keep (HA rule F4). It stays locked until an order
+// provides the password.
 func hasCredentials(peer Peer, stored mysql.Account) bool {
 	return peer.Password != "" || stored.Incarnation != "" && stored.Incarnation == peer.Incarnation
 }
 
-// isAdmitted tells that mysqld has a member's account as it must be now.
+// isAdmitted reports whether a member's account is already unlocked and up to date.
 func (p *pass) isAdmitted(peer Peer, stored map[string]mysql.Account) bool {
 	account, there := stored[peer.Account]
 	return there && !account.Locked && p.Memory.knows(peer)
@@ -173,8 +177,8 @@ func (m *Memory) knows(peer Peer) bool {
 	return ok && known.incarnation == peer.Incarnation && (password == "" || password == known.password)
 }
 
-// stale returns the accounts of members that were admitted with other credentials: whoever is logged in with those
-// is another incarnation.
+// stale returns the accounts of members that were admitted with different credentials. Their existing sessions belong
+// to another incarnation.
 func (m *Memory) stale(want Primary) []string {
 	var out []string
 	for _, peer := range want.Peers {
@@ -197,20 +201,20 @@ func (m *Memory) remember(want Primary) {
 	}
 }
 
-// loginGrace is for logins under way, which may be those of a member that is being locked out: a client's is done by then. Commits of
-// others may wait meanwhile.
+// loginGrace is how long pending logins get before they are killed. One may belong to an evicted member, and a client's
+// login is finished by then. Commits may wait meanwhile.
 const loginGrace = 200 * time.Millisecond
 
 const (
-	// evictPollInterval is between two looks, and evictTimeout bounds one pass.
+	// evictPollInterval is the time between two checks for remaining sessions, and evictTimeout bounds one pass.
 	evictPollInterval = 2 * time.Millisecond
 	evictTimeout      = 2 * loginGrace
-	// dumpGrace is until something is sent to those who are still there: the dump for a replica that is gone ends only then, and where all
-	// clients wait for its acknowledgement nobody else writes. They waited for a second.
+	// dumpGrace is the time before a no-op transaction is committed. The binlog dump thread of a lost replica exits only
+	// when it has something to send, and if all clients wait for that replica, nothing is written for a second.
 	dumpGrace = 50 * time.Millisecond
 )
 
-// evict ends what accounts have open that were locked out, in this pass or in one before which did not get so far.
+// evict kills the sessions of accounts that were locked in this pass or in an earlier, interrupted one.
 func (p *pass) evict() error {
 	out := p.Memory.toEvict
 	if out == nil {
@@ -233,7 +237,7 @@ func (p *pass) evict() error {
 	return err
 }
 
-// untilGone ends sessions again and again until none is left.
+// untilGone kills sessions repeatedly until none is left.
 func (p *pass) untilGone(end func(context.Context) (gone bool, err error)) error {
 	again := time.NewTicker(evictPollInterval)
 	defer again.Stop()
@@ -246,11 +250,12 @@ func (p *pass) untilGone(end func(context.Context) (gone bool, err error)) error
 			return err
 		}
 	}
-	return waitf("sessions of accounts that were locked out are still there")
+	return waitf("waiting for the sessions of locked replication accounts to close")
 }
 
-// excludeNonMembers excludes replicas that acknowledge and are no members: another cluster that follows this one with its semi-sync plugin on, or an
-// instance that was left out and is still there. The server counts whoever acknowledges, and a member would lack what clients were told is kept (A6).
+// excludeNonMembers excludes semi-sync replicas that are not members, such as another cluster that replicates from this
+// one with the plugin enabled, or a removed instance that is still connected. mysqld counts any acknowledgement, so a
+// member could otherwise lack an acknowledged write (HA rule A6).
 func (p *pass) excludeNonMembers(want Primary) {
 	var members []string
 	here := 0
@@ -265,37 +270,38 @@ func (p *pass) excludeNonMembers(want Primary) {
 	}
 	excluded, err := p.DB.ExcludeSemiSyncNonMembers(p.ctx, members)
 	if err != nil {
-		p.Log.Error(err, "Excluding replicas that acknowledge and are no members")
+		p.Log.Error(err, "Failed to exclude semi-sync replicas that are not members")
 	}
 	for _, one := range excluded {
-		p.Log.Info("Excluded a replica that acknowledges and is no member", "account", one.User, "host", one.Host)
+		p.Log.Info("Excluded a semi-sync replica that is not a member", "account", one.User, "host", one.Host)
 		if !one.Own {
 			p.Memory.Note(whyExcluded(one))
 		}
 	}
 }
 
-// whyExcluded tells a person what became of the replica's account, and how it may be used again.
+// whyExcluded explains to the user what happened to the replica's account and how to restore it.
 func whyExcluded(one mysql.Excluded) string {
-	became, undo := "has lost REPLICATION SLAVE", "grant it again"
+	became, undo := "lost the REPLICATION SLAVE privilege", "grant it again"
 	if one.Locked {
-		became, undo = "is locked on this instance", "unlock it"
+		became, undo = "was locked on this instance", "unlock it"
 	}
-	return fmt.Sprintf("a replica at %s acknowledged writes and is no member, so its account %s %s: "+
-		"switch rpl_semi_sync_replica_enabled off there, then %s", one.Host, one.User, became, undo)
+	return fmt.Sprintf("a replica at %s acknowledged writes but is not a member, so its account %s %s: "+
+		"disable rpl_semi_sync_replica_enabled on that replica, then %s", one.Host, one.User, became, undo)
 }
 
-// readBarrier reads what was in flight or done under an earlier list, once for each list and count (A3).
+// readBarrier records the transactions that were committed or in flight under the previous list, once for each list and
+// count (HA rule A3).
 func (p *pass) readBarrier(want Primary) error {
 	list := listKey(want)
 	if b := p.Memory.barrier; b != nil && p.Memory.listed == list {
-		// What is neither owned nor executed any more was rolled back, and no member will ever have it (M3).
+		// A transaction that is neither owned nor executed was rolled back, so no member will ever have it (HA rule M3).
 		left := b.Intersect(p.st.Executed.Union(p.st.Owned))
 		p.Memory.barrier = &left
 		return nil
 	}
-	// The status is told beside it. One that was older lacked a commit that had begun meanwhile, which passed for rolled back: it was released by the
-	// acknowledgement of whoever was left out.
+	// Refresh the status, which is published with the barrier. An older status could lack a commit that began meanwhile.
+	// That commit would count as rolled back, although only the removed member may have acknowledged it.
 	if err := p.refresh(); err != nil {
 		return err
 	}
@@ -320,8 +326,8 @@ func (p *pass) closeFirst(want Primary) error {
 	return p.closeToClients()
 }
 
-// drain closes gently: whoever waits for an acknowledgement gets it, and only then the server is closed. It comes last,
-// since the list may have to shrink for that.
+// drain closes the primary gracefully: waiting commits get their acknowledgements first. It is the last step, because
+// the list may have to shrink before they do.
 func (p *pass) drain(want Primary) error {
 	if want.Open {
 		return nil
@@ -329,7 +335,7 @@ func (p *pass) drain(want Primary) error {
 	if !p.st.SuperReadOnly {
 		err := p.do(p.DB.SetReadOnly)
 		if errors.Is(err, mysql.ErrTimeout) {
-			return PendingError{For: "not closed yet: a write does not end"}
+			return PendingError{For: "not closed yet: a write is still running"}
 		}
 		if err != nil {
 			return err
@@ -342,13 +348,13 @@ func (p *pass) drain(want Primary) error {
 	if err := p.disconnectBeforeHandover(); err != nil {
 		return err
 	}
-	// A replica does not wait for acknowledgements. Told now, while the replicas are connected, the server is done when the first of them
-	// leaves for the new primary; told later it takes up to a second, since its thread that listens to them looks up that seldom.
+	// Disable the semi-sync source side now, while the replicas are connected, so that it finishes when the first one
+	// disconnects. Later it would take up to a second, the polling interval of mysqld's ACK receiver thread.
 	return p.do(p.setCount(0))
 }
 
-// blockUnreplicatedWrites keeps clients from writing to a closed primary that waits for nobody, while accounts are changed: the server is not super_read_only then, and
-// whoever may do everything was told that a write is kept which is here alone.
+// blockUnreplicatedWrites blocks client writes on a closed primary that waits for no replica, before accounts are
+// changed. That lifts super_read_only briefly, and a privileged client could commit a write that only this server has.
 func (p *pass) blockUnreplicatedWrites(want Primary) error {
 	if !p.st.SuperReadOnly || want.WaitFor > 0 {
 		return nil
@@ -356,14 +362,15 @@ func (p *pass) blockUnreplicatedWrites(want Primary) error {
 	return p.blockWrites()
 }
 
-// blockWrites sends clients away, and keeps those who come from writing; see unblockWrites. It is noted first, since it may be done in part.
+// blockWrites kills client sessions and makes new ones read-only; see unblockWrites. The flags are set first, because
+// the call can fail halfway.
 func (p *pass) blockWrites() error {
 	p.Memory.writesBlocked, p.Memory.demoted, p.Memory.demotedAt = true, true, time.Now()
 	return p.DB.BlockClientWrites(p.ctx)
 }
 
-// disconnectBeforeHandover ends their sessions before commits wait for nobody any more. XA COMMIT heeds no read-only mode: a transaction manager was told that all is
-// done, and on the new primary the transaction stayed prepared.
+// disconnectBeforeHandover kills client sessions before semi-sync is disabled. XA COMMIT ignores read-only mode, so a
+// transaction manager could see a commit succeed that is still only prepared on the new primary.
 func (p *pass) disconnectBeforeHandover() error {
 	if err := errors.Join(p.blockWrites(), p.do(p.disconnectClients)); err != nil {
 		return err
@@ -371,8 +378,8 @@ func (p *pass) disconnectBeforeHandover() error {
 	return p.confirmClosed()
 }
 
-// confirmClosed notes that nothing can be committed any more. The sets that are told with it are read after that was seen: a
-// commit could have come between the two within one look.
+// confirmClosed records that nothing more can be committed. It rereads the GTID sets after observing that, because a
+// commit could fall between the two within a single status read.
 func (p *pass) confirmClosed() error {
 	is := func() bool { return p.st.SuperReadOnly && p.st.WaitSessions == 0 }
 	if is() && !p.Memory.closed {
@@ -406,15 +413,16 @@ func (p *pass) open(want Primary) error {
 	return nil
 }
 
-// openForWrites lets clients in, and lets them write.
+// openForWrites accepts client connections and writes.
 func (p *pass) openForWrites(want Primary) error {
 	switch {
 	case p.st.AcceptsWrites():
 		return nil
 	case want.WaitFor > 0 && !p.st.SourceStatus:
-		// A server that cannot start the thread for it says that it is done all the same.
+		// Enabling semi-sync reports success even if mysqld cannot start the thread for it.
 		return PendingError{For: "not open yet: commits would not wait for acknowledgements"}
-	case p.Memory.demoted || !p.Memory.sweepAt.IsZero(): // it leads again, and who came meanwhile may not be able to write: see unblockWrites
+	// The instance is primary again. Sessions that were opened meanwhile may be read-only; see unblockWrites.
+	case p.Memory.demoted || !p.Memory.sweepAt.IsZero():
 		if err := p.DB.KillClientAndPendingSessions(p.ctx); err != nil {
 			return err
 		}
@@ -427,8 +435,8 @@ func (p *pass) openForWrites(want Primary) error {
 	return nil
 }
 
-// closeToClients closes an open primary. A commit that waits for an acknowledgement keeps it from closing, and nothing
-// but the end of the process ends that wait without acknowledging it (B6).
+// closeToClients closes an open primary. A commit that waits for an acknowledgement prevents that, and only killing
+// mysqld stops the wait without reporting success (HA rule B6).
 func (p *pass) closeToClients() error {
 	p.Memory.opened = false
 	if !p.st.SuperReadOnly {
@@ -443,8 +451,8 @@ func (p *pass) closeToClients() error {
 	return p.do(p.disconnectClients)
 }
 
-// disconnectClients lets nobody in and ends who is there: whoever came to write must go and look for the primary, and a pool that
-// keeps its session would get refusals for ever. Offline mode alone leaves those in who hold CONNECTION_ADMIN.
+// disconnectClients rejects new clients and kills existing sessions, so that writers reconnect to the primary. A pool
+// that kept its session would get read-only errors forever. offline_mode alone spares sessions with CONNECTION_ADMIN.
 func (p *pass) disconnectClients(ctx context.Context) error {
 	if err := p.DB.SetOffline(ctx, true); err != nil {
 		return err
@@ -452,8 +460,9 @@ func (p *pass) disconnectClients(ctx context.Context) error {
 	return p.DB.KillClientSessions(ctx)
 }
 
-// everyMemberHolds is the condition to open (B3, C11): each member says itself that it has our executed set and that
-// its receiver is connected to this server, and we see it connected. The server is closed, so its set stands still.
+// everyMemberHolds is the condition for opening (HA rules B3, C11). Each member must report that it has this server's
+// executed set and that its receiver is connected here, and this server must see that connection. The server is closed,
+// so its set does not change.
 func (p *pass) everyMemberHolds(want Primary) error {
 	var missing []string
 	for _, peer := range want.Peers {
@@ -466,7 +475,7 @@ func (p *pass) everyMemberHolds(want Primary) error {
 		return PendingError{For: "not open yet: " + strings.Join(missing, "; ")}
 	}
 	if want.WaitFor > 0 && (!p.st.SourceStatus || p.st.Clients < want.WaitFor) {
-		return PendingError{For: fmt.Sprintf("not open yet: %d members must acknowledge and %d do", want.WaitFor, p.st.Clients)}
+		return PendingError{For: fmt.Sprintf("not open yet: %d members must acknowledge, but %d do", want.WaitFor, p.st.Clients)}
 	}
 	return nil
 }
@@ -475,15 +484,15 @@ func (p *pass) memberLacks(peer Peer) string {
 	a, err := p.Asker.Ask(p.ctx, peer.Name)
 	switch {
 	case err != nil:
-		return "does not answer"
+		return "is not responding"
 	case a.ClusterUID != p.ClusterUID:
 		return "belongs to another cluster"
 	case a.Incarnation != peer.Incarnation:
-		return "is another incarnation"
+		return "has a different incarnation"
 	case !a.Known:
-		return "cannot tell its set"
+		return "cannot report its GTID set"
 	case !a.Held.Contains(p.st.Executed):
-		// The set changes with each look, and what is told is kept in the cluster's status.
+		// The missing set is only logged: it changes with every pass, and the message is stored in the cluster's status.
 		p.Log.V(1).Info("A member lacks transactions", "member", peer.Name, "gtid", p.st.Executed.Subtract(a.Held).String())
 		return "lacks transactions"
 	case a.SourceUUID != p.st.ServerUUID || !p.hasDumpThread(peer.Account):

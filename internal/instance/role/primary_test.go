@@ -10,23 +10,23 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
-// A primary that had said it is closed committed once more, to tell a replica that was passed over: its successor lacked that, and it had to be rewound.
-func TestAClosedPrimaryCommitsNothingByItself(t *testing.T) {
+// A no-op transaction on a closed primary would be missing on its successor and force a rewind.
+func TestMayCommitOnlyWhileOpen(t *testing.T) {
 	open := Memory{opened: true}
 	if !open.MayCommit(mysql.Status{}) {
-		t.Error("an open primary may not")
+		t.Error("false for an open primary")
 	}
 	if open.MayCommit(mysql.Status{ReadOnly: true, SuperReadOnly: true}) {
-		t.Error("one that is closed may")
+		t.Error("true for a closed primary")
 	}
 	if new(Memory).MayCommit(mysql.Status{}) {
-		t.Error("one that has not opened may")
+		t.Error("true for a primary that has not opened")
 	}
 }
 
-// A container ended after it had stored the order, and before the member's account was set. It came back while no operator ran, and let in
-// whoever the account was made for.
-func TestAnAccountIsNotLetInBeforeItIsSet(t *testing.T) {
+// The container can exit after storing an order and before setting up the member's account. If it resumes without an
+// operator, it must not admit the account's previous owner.
+func TestAccountStaysLockedUntilSetUp(t *testing.T) {
 	peer := Peer{Name: "db-1", Incarnation: "new", Account: "keelson_repl_1"}
 	told := peer
 	told.Password = "secret"
@@ -36,11 +36,11 @@ func TestAnAccountIsNotLetInBeforeItIsSet(t *testing.T) {
 		letIn  bool
 		lock   bool
 	}{
-		"it has no rights yet":                {peer, mysql.Account{Locked: true}, false, false},
-		"it is for the incarnation before":    {peer, mysql.Account{Locked: true, Incarnation: "old"}, false, false},
-		"and is open for that one":            {peer, mysql.Account{Incarnation: "old"}, false, true},
-		"it is complete":                      {peer, mysql.Account{Locked: true, Incarnation: "new"}, true, false},
-		"the order has brought what it lacks": {told, mysql.Account{Locked: true, Incarnation: "old"}, true, false},
+		"no privileges yet":                      {peer, mysql.Account{Locked: true}, false, false},
+		"locked, for the previous incarnation":   {peer, mysql.Account{Locked: true, Incarnation: "old"}, false, false},
+		"unlocked, for the previous incarnation": {peer, mysql.Account{Incarnation: "old"}, false, true},
+		"set up for this incarnation":            {peer, mysql.Account{Locked: true, Incarnation: "new"}, true, false},
+		"the order provides the password":        {told, mysql.Account{Locked: true, Incarnation: "old"}, true, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.stored.Name = peer.Account
@@ -48,18 +48,18 @@ func TestAnAccountIsNotLetInBeforeItIsSet(t *testing.T) {
 			want := Primary{Peers: []Peer{c.peer}}
 			logins, lock, _ := p.diffAccounts(want)
 			if len(logins) == 1 != c.letIn || slices.Contains(lock, peer.Account) != c.lock {
-				t.Errorf("it lets in %+v and locks %v, want to let in: %t, to lock: %t", logins, lock, c.letIn, c.lock)
+				t.Errorf("admits %+v and locks %v, want admit: %t, lock: %t", logins, lock, c.letIn, c.lock)
 			}
 			p.Memory.remember(want)
 			if _, _, again := p.diffAccounts(want); !c.letIn && !c.lock && again {
-				t.Error("mysqld is told the same at each pass")
+				t.Error("the same change is repeated on every pass")
 			}
 		})
 	}
 }
 
-// A primary died while it sent a transaction. The next one removed its relay logs at once, was killed meanwhile, and waited for them for ever.
-func TestItIsNotedThatRelayLogsAreNotNeededBeforeTheyGo(t *testing.T) {
+// A new primary that is killed while it removes its relay logs would otherwise wait for them forever.
+func TestAllInBinlogIsRecordedBeforeRelayLogsAreRemoved(t *testing.T) {
 	gone, err := mysql.Open(mysql.Config{Socket: filepath.Join(t.TempDir(), "mysqld.sock")})
 	if err != nil {
 		t.Fatal(err)
@@ -67,7 +67,7 @@ func TestItIsNotedThatRelayLogsAreNotNeededBeforeTheyGo(t *testing.T) {
 	noted := false
 	p := &pass{
 		ctx: t.Context(), Engine: &Engine{DB: gone, Memory: &Memory{}, AllInBinlog: func() { noted = true }},
-		st: mysql.Status{Channel: mysql.Channel{Configured: true, Receiver: mysql.ReceiverOff, ApplierError: "it was ended"}},
+		st: mysql.Status{Channel: mysql.Channel{Configured: true, Receiver: mysql.ReceiverOff, ApplierError: "the applier was killed"}},
 	}
 	if err := p.stopReplication(); err == nil || !noted {
 		t.Errorf("noted %t, error %v", noted, err)

@@ -12,22 +12,21 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
-// erAccessDenied and erAccountLocked are what a receiver gets whose password or lock is not right yet.
+// erAccessDenied and erAccountLocked are the receiver's errors while its account is not set up yet.
 const (
 	erAccessDenied  = 1045
 	erAccountLocked = 3118
 )
 
-// detachTimeout bounds the stop of a receiver that an election waits for. What a server has received can be told without
-// it, so it is ended when it does not stop in time (M5).
+// detachTimeout bounds stopping a receiver while an election waits. An offline scan can provide the received set, so
+// mysqld is killed if the receiver does not stop in time (HA rule M5).
 const detachTimeout = time.Second
 
-// stopTimeout bounds it where nobody waits: it ends what is being written first (M5).
+// stopTimeout bounds stopping a receiver in other cases. It first finishes the current write (HA rule M5).
 const stopTimeout = 10 * time.Second
 
-// detach stops the receiver of a replica that is to follow nobody. It comes before everything else, since others wait for
-// it; and what is told with it must have been read after the receiver was seen off, because it may have acknowledged
-// something between the two (A8).
+// detach stops the receiver of a replica that has no source. It comes first, because an election waits for it. The GTID
+// sets are reread after the receiver is seen stopped, because it may have acknowledged more in between (HA rule A8).
 func (p *pass) detach(want Replica) error {
 	off := p.st.Channel.Receiver != mysql.ReceiverConnecting && p.st.Channel.Receiver != mysql.ReceiverConnected
 	if want.Source != "" || off && p.Memory.detached {
@@ -43,19 +42,19 @@ func (p *pass) detach(want Replica) error {
 	return p.refresh()
 }
 
-// stopReceiver stops the receiver, or says that the server is stuck.
+// stopReceiver stops the receiver, and returns ErrStuck on a timeout.
 func (p *pass) stopReceiver(within time.Duration) error {
 	return stuckOnTimeout(p.StopReceiver(p.ctx, within))
 }
 
-// stopServing closes a former primary and switches its source side off: a replica's applier would wait for
-// acknowledgements (F7). It does so only when no commit waits; releasing one would acknowledge it.
+// stopServing closes a former primary and disables the semi-sync source side, on which a replica's applier would wait
+// (HA rule F7). It does so only while no commit waits, because releasing one would report it as successful.
 func (p *pass) stopServing() error {
 	p.Memory.admitted, p.Memory.barrier, p.Memory.closed, p.Memory.serves = nil, nil, false, false
 	if err := p.close(); err != nil || p.stalled != nil {
 		return err
 	}
-	if p.Memory.opened || p.st.SourceEnabled { // one that was cut off has closed before
+	if p.Memory.opened || p.st.SourceEnabled { // a partitioned primary has already closed
 		if err := errors.Join(p.blockWrites(), p.do(p.disconnectClients)); err != nil {
 			return err
 		}
@@ -70,8 +69,8 @@ func (p *pass) stopServing() error {
 	return p.do(p.setCount(0))
 }
 
-// close makes the server read-only. After accounts were set that may take as long as the applier's statement, and an election must not
-// wait for it; but clients that could write meanwhile must be kept out first.
+// close makes the server read-only. After an account change this can take as long as the applier's current statement.
+// An election must not wait for that, provided that read_only already keeps clients from writing.
 func (p *pass) close() error {
 	if p.st.SuperReadOnly {
 		return nil
@@ -86,13 +85,14 @@ func (p *pass) close() error {
 	case applies:
 		return waitf(applierBusy)
 	}
-	return fmt.Errorf("%w: a commit waits for an acknowledgement, and only the end of the process frees it: %w", ErrStuck, err)
+	return fmt.Errorf("%w: a commit waits for an acknowledgement and can only be released by killing mysqld: %w", ErrStuck, err)
 }
 
-const applierBusy = "not read-only yet: the applier is at a statement that does not end"
+const applierBusy = "not read-only yet: the applier is running a long statement"
 
-// unblockWrites lets new sessions write again, as far as the server does. While accounts are locked it is not super_read_only, and nobody acknowledges any more:
-// whoever may do everything was told that a write is kept which only this former primary had.
+// unblockWrites makes new sessions writable again, subject to the server's read-only mode. The block is needed while
+// accounts are being locked, which lifts super_read_only when no replica acknowledges any more. A privileged client
+// could otherwise commit a write that only this former primary has.
 func (p *pass) unblockWrites() error {
 	if !p.Memory.writesBlocked {
 		return nil
@@ -104,8 +104,8 @@ func (p *pass) unblockWrites() error {
 	return nil
 }
 
-// lockAll locks every replication account: nobody follows a replica, and at a promotion no session can pre-date the
-// unlocking (F9). After a start they are locked already, by the init file.
+// lockAll locks every replication account. Nothing may replicate from a replica, and at a promotion no session can then
+// predate the unlocking (HA rule F9). After a restart, the init file has already locked them.
 func (p *pass) lockAll() error {
 	var unlocked []string
 	for _, a := range p.st.Accounts {
@@ -126,14 +126,15 @@ func (p *pass) lockAll() error {
 	return p.evict()
 }
 
-// apply keeps the applier running; it comes before the receiver, which may be re-pointed only then (A5d). An applier that does not run holds up
-// no receiver: where each instance is needed, one that cannot apply still acknowledges, and no write would pass without it.
+// apply keeps the applier running. It precedes the receiver step, because the source may only be changed while the
+// applier runs (HA rule A5d). A stopped applier does not block the receiver: a replica that cannot apply still
+// acknowledges, and if every instance is required, no write would succeed without it.
 func (p *pass) apply(want Replica) error {
 	switch {
 	case !p.st.Channel.Configured:
 		return nil
 	case want.Donor && p.st.Channel.Applier:
-		// A pass that was under way when the donor was lent may have started it again.
+		// A pass that was running when the donor lease was granted may have restarted the applier.
 		return p.do(p.DB.StopApplier)
 	case want.Donor:
 		return nil
@@ -146,7 +147,8 @@ func (p *pass) apply(want Replica) error {
 	return err
 }
 
-// applierHealth says what the applier keeps from being as it should. One that follows nobody is what it should be, whether or not it can apply.
+// applierHealth returns the applier's problem, if any. A replica without a source is in its role even if it cannot
+// apply.
 func (p *pass) applierHealth(want Replica) error {
 	if want.Source == "" {
 		return nil
@@ -154,8 +156,8 @@ func (p *pass) applierHealth(want Replica) error {
 	return p.stalled
 }
 
-// keepApplying starts the applier when it stands still, ever more seldom when that does not help: some errors pass (a
-// lock, a full disk).
+// keepApplying restarts a stopped applier, with backoff after errors. Some errors are transient, such as a lock timeout
+// or a full disk.
 func (p *pass) keepApplying() error {
 	c, a := p.st.Channel, &p.Memory.applier
 	now := time.Now()
@@ -166,7 +168,8 @@ func (p *pass) keepApplying() error {
 	case c.ApplierError == "":
 		p.Memory.applierStarted = now
 		err := p.do(p.DB.StartApplier)
-		p.Memory.backlog = p.st.Channel.Received // read after the start: what has come since the look before it may be what cannot be applied
+		// Read this after the start: a transaction that arrived just before may be the one that fails.
+		p.Memory.backlog = p.st.Channel.Received
 		return err
 	case a.failed(now, c.ApplierError):
 		if err := p.do(p.DB.StartApplier); err != nil {
@@ -176,8 +179,8 @@ func (p *pass) keepApplying() error {
 	return waitf("the applier stopped: %s", c.ApplierError)
 }
 
-// reportedStatus returns the status as others are to see it: an applier is not running only when its error stands, and then also
-// at the moments when it is being tried again. Until an error is over nobody knows how far it is behind.
+// reportedStatus returns the status to publish. The applier is reported as stopped only once its error has persisted,
+// and then also while it is being retried. Its lag is unknown until the error has cleared.
 func (m *Memory) reportedStatus(now time.Time, st mysql.Status) mysql.Status {
 	a := &m.applier
 	if !a.failing() {
@@ -190,7 +193,7 @@ func (m *Memory) reportedStatus(now time.Time, st mysql.Status) mysql.Status {
 	return st
 }
 
-// replicate points the receiver at the source and starts it, if the source has all that is here.
+// replicate points the receiver at the source and starts it, if the source has every local transaction.
 func (p *pass) replicate(want Replica) error {
 	if want.Source == "" {
 		return nil
@@ -219,8 +222,8 @@ func (p *pass) replicate(want Replica) error {
 	return nil
 }
 
-// awaitAdmission keeps a replica that catches up, and is to acknowledge, receiving as before until the source lets it in for that. It is
-// told so in advance: from the moment when it is let in until it has come, every commit waits.
+// awaitAdmission keeps a catching-up replica on its current connection until the source unlocks its member account. The
+// replica gets its order in advance, because every commit waits from its admission until it connects.
 func (p *pass) awaitAdmission(want Replica) error {
 	c := p.st.Channel
 	if !want.Acking || p.st.ReplicaEnabled || c.Receiver != mysql.ReceiverConnected || c.SourceHost != want.Host {
@@ -230,45 +233,45 @@ func (p *pass) awaitAdmission(want Replica) error {
 		return err
 	}
 	if p.Compared.refuses(want.Account) {
-		return waitf("catching up until %s lets this instance in as a member", want.Source)
+		return waitf("catching up until %s admits this instance as a member", want.Source)
 	}
 	return nil
 }
 
-// compareAgain looks now and then whether the source still has all that is here, and has passed over nothing. It goes on receiving meanwhile: others
-// decide what is to become of it.
+// compareAgain periodically checks that the source still has every local transaction and has skipped none. The receiver
+// keeps running; the operator decides what to do.
 func (p *pass) compareAgain() {
 	if !p.Compared.due(time.Now()) {
 		return
 	}
 	if err := p.Compared.Update(p.ctx, quickAsker{p.Asker}, p.ClusterUID, p.st.Held()); err != nil {
-		p.Log.V(1).Info("Comparing with the source", "err", err.Error())
+		p.Log.V(1).Info("Failed to compare with the source", "err", err.Error())
 	}
 }
 
-// receiverMayStart keeps a receiver that ended with an error as it is for a while, so that the error can be read: a start
-// clears it. Where only a clone helps (the source has purged what is lacking) it is not started again at all.
+// receiverMayStart delays restarting a failed receiver, because a start clears the error before it can be read. If the
+// source has purged the missing transactions, the receiver is not restarted at all.
 func (p *pass) receiverMayStart(now time.Time) error {
 	c, m := p.st.Channel, p.Memory
 	switch {
 	case m.repointed || c.ReceiverErrno == 0:
 		return nil
 	case c.NeedsClone():
-		return waitf("the source has purged what this instance lacks: only a clone helps")
+		return waitf("the source has purged binlogs that this instance needs; it must be re-cloned")
 	case !m.receiver.failed(now, c.ReceiverError):
 		return waitf("the receiver stopped: %s", c.ReceiverError)
 	}
 	return nil
 }
 
-// differs tells whether the receiver must be told anew, or be started again to acknowledge or not.
+// differs reports whether the receiver must be reconfigured, or restarted to enable or disable acknowledgements.
 func (p *pass) differs(want Replica) bool {
 	return p.pointsElsewhere(want) || p.st.ReplicaEnabled != want.Acking
 }
 
-// pointsElsewhere tells whether the receiver has another source or login than it should. A password alone is told again only when the
-// source refuses the one that is stored, and nothing is lost by it: a manager that restarts must not disturb a receiver that is connected. A
-// source that has just started refuses everybody for a moment.
+// pointsElsewhere reports whether the receiver has the wrong source or login. After a manager restart, a password alone
+// is set again only if the source rejects the stored one, so that a connected receiver is not disturbed. It is never
+// set if that would lose received transactions, because a source that has just started briefly rejects every login.
 func (p *pass) pointsElsewhere(want Replica) bool {
 	c := p.st.Channel
 	if !p.hasSource(want) || c.SourceUser != want.Account {
@@ -288,9 +291,11 @@ func configKey(want Replica) string {
 	return key(want.Host, strconv.Itoa(want.Port), want.Account, digest(want.Password))
 }
 
-// losesReceived tells whether pointing the receiver elsewhere would lose what was received: while the applier stands still, mysqld deletes the relay
-// logs then, and an acknowledged write may be nowhere else (A5d). One that was started less than provenAfter ago counts as standing still until it has
-// applied all that was there at its start: only that shows that it can apply. Without this exception commits waited a second for each replica that came back.
+// losesReceived reports whether reconfiguring the receiver would lose received transactions. If the applier is stopped,
+// mysqld deletes the relay logs, which may hold the only copy of an acknowledged write (HA rule A5d).
+//
+// An applier that was started less than provenAfter ago counts as stopped, unless it has applied its initial backlog,
+// which proves that it works. Without that exception, commits would wait a second for each returning replica.
 func (p *pass) losesReceived() bool {
 	c := p.st.Channel
 	proven := time.Since(p.Memory.applierStarted) >= provenAfter || p.st.Executed.Contains(p.Memory.backlog)
@@ -298,12 +303,13 @@ func (p *pass) losesReceived() bool {
 	return c.Configured && stopped && !c.Received.Subtract(p.st.Executed).IsEmpty()
 }
 
-// errKeepsReceived is why a receiver is left as it is.
-var errKeepsReceived = waitf("the receiver is not re-pointed while received transactions are not applied and the applier is stopped")
+// errKeepsReceived explains why the receiver is not reconfigured.
+var errKeepsReceived = waitf("the source cannot be changed while the applier is stopped and received transactions are not applied")
 
-// repoint tells the receiver its source and login. Where that would lose what was received, one that has the right source goes on with the
-// login that it has: it stopped first, and a replica that is needed for each write never came back. One that has another source is stopped all the
-// same, and looks whether the new one has all that is here: only then do others know whether it may be cloned.
+// repoint configures the receiver's source and login. If that would lose received transactions, a receiver with the
+// right source keeps running with its current login; once stopped, a replica that every write needs could not return. A
+// receiver with the wrong source is stopped anyway, and the instance compares itself with the new source, so that the
+// operator knows whether it may be re-cloned.
 func (p *pass) repoint(want Replica) error {
 	if p.hasSource(want) && p.pointsElsewhere(want) && p.losesReceived() {
 		p.compareAgain()
@@ -334,12 +340,12 @@ func (p *pass) repoint(want Replica) error {
 		if !first || want.Donor {
 			return nil
 		}
-		// Now, while a new primary makes itself ready: after that clients wait for each step of its former one.
+		// Start the applier now, while the new primary prepares. Afterward, clients wait for each step of the former primary.
 		return p.DB.StartApplier(ctx)
 	})
 }
 
-// ensureReceiverStopped stops the receiver if it runs, and looks what has come until then.
+// ensureReceiverStopped stops a running receiver and rereads the received set.
 func (p *pass) ensureReceiverStopped() error {
 	if !p.st.Channel.Configured || p.st.Channel.Receiver == mysql.ReceiverOff {
 		return nil
@@ -350,21 +356,21 @@ func (p *pass) ensureReceiverStopped() error {
 	return p.refresh()
 }
 
-// start starts the receiver, if the source has, or is about to commit, everything that is here.
+// start starts the receiver if the source has, or is about to commit, every local transaction.
 func (p *pass) start(want Replica) error {
 	if err := p.Compared.Update(p.ctx, p.Asker, p.ClusterUID, p.st.Held()); err != nil {
 		return err
 	}
 	if errant, _ := p.Compared.Errant(); !errant.IsEmpty() {
 		p.Log.V(1).Info("The source lacks transactions", "source", want.Source, "gtid", errant.String())
-		return waitf("not following %s: this instance has transactions that it lacks", want.Source)
+		return waitf("not replicating from %s: this instance has errant transactions", want.Source)
 	}
 	own := p.Compared.answer.Held.WithUUIDPrefix(p.Incarnation)
 	if newest := own.Subtract(p.st.Held().Union(p.st.Owned)).NewestUUID(); newest >= p.st.ServerUUID {
 		return RestoredError{UUID: newest}
 	}
 	if p.Compared.refuses(want.Account) {
-		return waitf("the source %s does not let this instance in yet", want.Source)
+		return waitf("the source %s has not admitted this instance yet", want.Source)
 	}
 	before := p.st.Channel
 	if err := p.do(p.DB.StartReceiver); err != nil {
@@ -375,7 +381,7 @@ func (p *pass) start(want Replica) error {
 	return nil
 }
 
-// keepReceiverError keeps an error to be read that the start has cleared, until it is known whether it helped.
+// keepReceiverError keeps reporting an error that the restart cleared, until it is known whether the restart helped.
 func (p *pass) keepReceiverError(before mysql.Channel) {
 	c := &p.st.Channel
 	if c.ReceiverErrno == 0 && c.Receiver != mysql.ReceiverConnected && p.Memory.receiver.failing() {
@@ -383,11 +389,12 @@ func (p *pass) keepReceiverError(before mysql.Channel) {
 	}
 }
 
-// serviceUpdateDelay is for how long a Service may yet lead to a former primary.
+// serviceUpdateDelay is how long a Service may keep routing to a former primary.
 const serviceUpdateDelay = 3 * time.Second
 
-// goOnline lets clients read once the replica was attached (F8). Who wanted to write, and came before the way there had changed, would keep
-// a read-only session for as long as the pool lives: all are sent away once more.
+// goOnline accepts read clients once the replica has connected to its source (HA rule F8). A writer that reaches a
+// former primary before the Service is updated would keep a read-only session for the life of its pool, so all clients
+// are disconnected once more after serviceUpdateDelay.
 func (p *pass) goOnline() error {
 	if !p.Memory.attached {
 		return nil
@@ -407,7 +414,7 @@ func (p *pass) goOnline() error {
 			return err
 		}
 		if prepared && time.Since(p.Memory.demotedAt) < serviceUpdateDelay {
-			return nil // whoever comes for XA COMMIT must not find this one: a replica cannot refuse it
+			return nil // stay offline: a replica cannot reject an XA COMMIT that is still routed here
 		}
 		p.Memory.demoted, p.Memory.sweepAt = false, time.Now().Add(serviceUpdateDelay)
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
-// A replica whose source did not answer said all the same that it waits to be let in.
-func TestAReplicaSaysWhyItIsNotLetIn(t *testing.T) {
+// A replica whose source does not respond must report that, not that it waits for admission.
+func TestAwaitAdmissionReportsReason(t *testing.T) {
 	source := Answer{ClusterUID: "u", Primary: true, Known: true}
 	locked := source
 	locked.Locked = []string{"keelson_repl_1"}
@@ -21,13 +21,13 @@ func TestAReplicaSaysWhyItIsNotLetIn(t *testing.T) {
 	for name, c := range map[string]struct {
 		st    mysql.Status
 		asker fakeAsker
-		want  string // empty: it need not wait
+		want  string // empty if it need not wait
 	}{
-		"it is let in":                {catchesUp, fakeAsker{"db-0": source}, ""},
-		"it is not let in yet":        {catchesUp, fakeAsker{"db-0": locked}, "catching up until db-0 lets this instance in as a member"},
-		"the source does not answer":  {catchesUp, fakeAsker{}, "the source db-0 does not answer"},
-		"it acknowledges already":     {acknowledges, fakeAsker{}, ""},
-		"it follows nobody until now": {mysql.Status{}, fakeAsker{}, ""},
+		"admitted":                    {catchesUp, fakeAsker{"db-0": source}, ""},
+		"not admitted yet":            {catchesUp, fakeAsker{"db-0": locked}, "catching up until db-0 admits this instance as a member"},
+		"the source does not respond": {catchesUp, fakeAsker{}, "the source db-0 is not responding"},
+		"already acknowledging":       {acknowledges, fakeAsker{}, ""},
+		"no source so far":            {mysql.Status{}, fakeAsker{}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := &pass{ctx: t.Context(), st: c.st, Engine: &Engine{Asker: c.asker, ClusterUID: "u", Compared: &Comparison{Source: "db-0"}}}
@@ -36,14 +36,15 @@ func TestAReplicaSaysWhyItIsNotLetIn(t *testing.T) {
 				got = err.Error()
 			}
 			if got != c.want {
-				t.Errorf("it waits for %q, want %q", got, c.want)
+				t.Errorf("awaitAdmission() = %q, want %q", got, c.want)
 			}
 		})
 	}
 }
 
-// mysqld deletes its relay logs when it is told of another source while it applies nothing: acknowledged writes were gone with them.
-func TestWhenAnotherSourceWouldCostWhatWasReceived(t *testing.T) {
+// mysqld deletes its relay logs, and any acknowledged writes in them, if the source is changed while the applier is
+// stopped.
+func TestLosesReceived(t *testing.T) {
 	const source = "11111111-2222-3333-4444-555555555555"
 	received, part := gtid.MustParse(source+":1-9"), gtid.MustParse(source+":1-7")
 	applies := mysql.Channel{Applier: true}
@@ -53,13 +54,13 @@ func TestWhenAnotherSourceWouldCostWhatWasReceived(t *testing.T) {
 		executed gtid.Set
 		want     bool
 	}{
-		"it applies":                             {applies, Memory{}, part, false},
-		"it applies nothing":                     {mysql.Channel{}, Memory{}, part, true},
-		"it has just begun again after an error": {applies, Memory{applier: threadRetry{since: time.Now()}}, part, true},
-		"it has applied everything":              {mysql.Channel{}, Memory{}, received, false},
-		"it was started just now, and has not applied what was there":                  {applies, Memory{applierStarted: time.Now(), backlog: received}, part, true},
-		"it was started just now, and has applied what was there, not what came since": {applies, Memory{applierStarted: time.Now(), backlog: part}, part, false},
-		"it was started long ago, and has not applied what was there":                  {applies, Memory{applierStarted: time.Now().Add(-provenAfter), backlog: received}, part, false},
+		"applier running":                       {applies, Memory{}, part, false},
+		"applier stopped":                       {mysql.Channel{}, Memory{}, part, true},
+		"applier just restarted after an error": {applies, Memory{applier: threadRetry{since: time.Now()}}, part, true},
+		"everything applied":                    {mysql.Channel{}, Memory{}, received, false},
+		"just started, backlog not applied":     {applies, Memory{applierStarted: time.Now(), backlog: received}, part, true},
+		"just started, backlog applied":         {applies, Memory{applierStarted: time.Now(), backlog: part}, part, false},
+		"started long ago, backlog not applied": {applies, Memory{applierStarted: time.Now().Add(-provenAfter), backlog: received}, part, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.channel.Configured, c.channel.Received = true, received

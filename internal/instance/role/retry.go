@@ -5,28 +5,28 @@ package role
 import "time"
 
 const (
-	// retryFirst and retryMax bound the wait before a replication thread that ended with an error is started again.
+	// retryFirst and retryMax bound the backoff before a failed replication thread is restarted.
 	retryFirst = 200 * time.Millisecond
 	retryMax   = 10 * time.Second
-	// healthyAfter is how long a thread must run without an error for the error before it to be over.
+	// healthyAfter is how long a thread must run without an error before its previous error is cleared.
 	healthyAfter = 5 * time.Second
-	// provenAfter is how long an applier must run, after it was started, until it passes for one that can apply.
+	// provenAfter is how long a started applier must run before it is assumed to work.
 	provenAfter = time.Second
-	// brokenAfter is how long an error must stand until others hear of it. They give up a replica that cannot apply,
-	// and an error that goes away by itself (a lock, a full disk) must not cost it its data.
+	// brokenAfter is how long an error must persist before it is reported. The operator re-clones a replica that cannot
+	// apply, which a transient error such as a lock timeout or a full disk must not cause.
 	brokenAfter = 10 * time.Second
 )
 
-// threadRetry follows a replication thread that ends with errors. Its zero value is a thread that is well.
+// threadRetry is the retry backoff of a failing replication thread. The zero value is a healthy thread.
 type threadRetry struct {
-	since   time.Time // of the first error; zero: it is well
+	since   time.Time // the first error; zero if healthy
 	wait    time.Duration
-	next    time.Time // not started again before
-	started time.Time // last started again by us; zero: it stands still
-	text    string    // of the last error
+	next    time.Time // the earliest restart
+	started time.Time // the last restart; zero while stopped
+	text    string    // the last error
 }
 
-// failed notes that the thread stands still with an error, and tells whether it may be started again now.
+// failed records that the thread has stopped with an error, and reports whether it may be restarted now.
 func (t *threadRetry) failed(now time.Time, text string) (again bool) {
 	t.text = text
 	if t.since.IsZero() {
@@ -44,7 +44,7 @@ func (t *threadRetry) failed(now time.Time, text string) (again bool) {
 	return true
 }
 
-// running notes that it runs.
+// running records that the thread is running.
 func (t *threadRetry) running(now time.Time) {
 	if t.since.IsZero() {
 		return
@@ -57,10 +57,10 @@ func (t *threadRetry) running(now time.Time) {
 	}
 }
 
-// failing tells whether there was an error lately.
+// failing reports whether the thread had an error recently.
 func (t *threadRetry) failing() bool { return !t.since.IsZero() }
 
-// broken tells whether the error has stood for so long that others must hear of it.
+// broken reports whether the error has persisted long enough to be reported.
 func (t *threadRetry) broken(now time.Time) bool {
 	return t.failing() && now.Sub(t.since) >= brokenAfter
 }

@@ -12,7 +12,7 @@ import (
 
 const step = 100 * time.Millisecond
 
-func TestAnApplierThatKeepsFailingIsNotRestartedAtEachPass(t *testing.T) {
+func TestFailingApplierBacksOff(t *testing.T) {
 	var a threadRetry
 	begin := time.Unix(1000, 0)
 	starts := 0
@@ -26,9 +26,9 @@ func TestAnApplierThatKeepsFailingIsNotRestartedAtEachPass(t *testing.T) {
 	}
 }
 
-// One sighting of an error makes the operator give the replica up, so a short one must not be told, and a standing one
-// must not flicker with each restart.
-func TestAnApplierErrorIsToldOnceItStands(t *testing.T) {
+// One reported error makes the operator re-clone the replica. A transient error must therefore not be reported, and a
+// persistent one must not flicker with each restart.
+func TestApplierErrorIsReportedOncePersistent(t *testing.T) {
 	now := time.Unix(1000, 0)
 	var m Memory
 	failing := mysql.Status{Channel: mysql.Channel{Configured: true, ApplierError: "duplicate key"}}
@@ -39,32 +39,32 @@ func TestAnApplierErrorIsToldOnceItStands(t *testing.T) {
 			t.Errorf("%s: running %v error %q, want running %v", what, got.Applier, got.ApplierError, wantRuns)
 		}
 	}
-	look("a thread that is well", running, true)
+	look("a healthy thread", running, true)
 	m.applier.failed(now, "duplicate key")
 	look("at the first error", failing, true)
 	if got := m.reportedStatus(now, running).Channel.LagSeconds; got != -1 {
-		t.Errorf("an applier that has just failed is said to be %d s behind: clients would wait for it", got)
+		t.Errorf("lag = %d s after an error, want unknown so that clients do not wait for it", got)
 	}
 	now = now.Add(brokenAfter)
 	if !m.applier.failed(now, "duplicate key") {
-		t.Error("it is not started again after the wait")
+		t.Error("the applier is not restarted after the backoff")
 	}
-	look("just started again", running, false)
+	look("just restarted", running, false)
 	now = now.Add(healthyAfter)
 	m.applier.running(now)
-	look("after it ran for long", running, true)
+	look("after running without errors", running, true)
 }
 
-func TestTheReceiverIsNotStartedAgainWhenOnlyACloneHelps(t *testing.T) {
+func TestReceiverIsNotRestartedAfterPurge(t *testing.T) {
 	off := mysql.Channel{Receiver: mysql.ReceiverOff, ReceiverErrno: 1789}
 	for name, c := range map[string]struct {
 		channel mysql.Channel
 		pointed bool
 		waits   bool
 	}{
-		"the source has purged what is lacking":  {off, false, true},
-		"it was pointed at another source since": {off, true, false},
-		"it was stopped without an error":        {mysql.Channel{Receiver: mysql.ReceiverOff}, false, false},
+		"the source has purged the missing transactions": {off, false, true},
+		"the source was changed since":                   {off, true, false},
+		"it was stopped without an error":                {mysql.Channel{Receiver: mysql.ReceiverOff}, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := &pass{Engine: &Engine{Memory: &Memory{repointed: c.pointed}}, st: mysql.Status{Channel: c.channel}}
@@ -75,17 +75,17 @@ func TestTheReceiverIsNotStartedAgainWhenOnlyACloneHelps(t *testing.T) {
 	}
 }
 
-// An attempt that locked an account and broke off before its sessions were gone must not count as done: the session of
-// a member that was dropped would go on to acknowledge.
-func TestNoBarrierWhileSomebodyMustBeEvicted(t *testing.T) {
+// An eviction that was interrupted after locking the account is not complete: the removed member's session could still
+// acknowledge.
+func TestBarrierIsUnknownDuringEviction(t *testing.T) {
 	m := &Memory{barrier: new(gtid.Set)}
 	m.mustEvict([]string{"b"})
 	m.toEvict.last = 7
 	if _, ok := m.Barrier(); ok {
-		t.Error("a barrier is told")
+		t.Error("the barrier is known")
 	}
 	m.mustEvict([]string{"a", "b"})
 	if got := m.toEvict; len(got.accounts) != 2 || got.last != 0 {
-		t.Errorf("after a second lock: %+v, want both accounts and the ids to be read anew", got)
+		t.Errorf("after a second lock: %+v, want both accounts and last reset", got)
 	}
 }

@@ -14,75 +14,78 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
-// WaitingError tells what must happen before the role is in effect; it is not a failure.
+// WaitingError describes what must happen before the role is in effect. It is not a failure.
 type WaitingError struct{ For string }
 
-// Error returns the sentence.
+// Error returns the message.
 func (w WaitingError) Error() string { return w.For }
 
 func waitf(format string, args ...any) error { return WaitingError{For: fmt.Sprintf(format, args...)} }
 
-// PendingError tells what must happen before a primary has opened, or closed, whose list and count are in effect already.
+// PendingError describes what must happen before a primary opens or closes. Its member list and count are already in
+// effect.
 type PendingError struct{ For string }
 
-// Error returns the sentence.
+// Error returns the message.
 func (n PendingError) Error() string { return n.For }
 
-// ErrStuck tells that mysqld does not do what it must, and only ending its process helps (M5).
+// ErrStuck means that mysqld cannot complete a required step and must be killed (HA rule M5).
 var ErrStuck = errors.New("mysqld is stuck")
 
-// RestoredError tells that the source has numbers which this instance has given out, and that it lacks: its volume was restored from an older copy. Under
-// the server_uuid of then it would never get them, since a server drops events that seem to be its own; and once it led it would give out the same numbers again.
+// RestoredError means that the source has GTIDs which this instance generated but no longer has, so its volume was
+// restored from an older copy. Under the old server_uuid it would never receive them, because a server drops events
+// that appear to be its own. As primary it would then reuse those GTIDs.
 type RestoredError struct {
-	UUID string // the newest server_uuid of this incarnation that the source has heard of
+	UUID string // the newest server_uuid of this incarnation that the source knows
 }
 
-// Error returns the sentence.
+// Error returns the message.
 func (e RestoredError) Error() string {
-	return "the source has transactions of this instance that it lacks itself: its volume was restored from an older copy"
+	return "this instance lacks its own transactions that the source has: its volume was restored from an older copy"
 }
 
-// Answer is what another instance says of itself.
+// Answer is the state that another instance reports.
 type Answer struct {
 	ClusterUID  string
 	Incarnation string
-	// Primary tells that it was ordered to be primary.
+	// Primary is true if it was ordered to be primary.
 	Primary bool
-	// Held is everything it has, or is about to commit; known is false while it cannot tell.
+	// Held is everything that it has or is about to commit. Known is false if it could not report that.
 	Held  gtid.Set
 	Known bool
-	// Executed is what it has committed; all of that is in its binlog, or was.
+	// Executed is what it has committed. All of it is or was in its binlog.
 	Executed gtid.Set
-	// RelayLogSuspect tells that it may lack the end of what it had received itself.
+	// RelayLogSuspect is true if it may itself lack its last received transactions.
 	RelayLogSuspect bool
-	// SourceUUID is the server_uuid its receiver is connected to.
+	// SourceUUID is the server_uuid that its receiver is connected to.
 	SourceUUID string
-	// Locked are the replication accounts that nobody can log in with there.
+	// Locked lists its locked replication accounts.
 	Locked []string
 }
 
-// Asker asks another instance, live.
+// Asker queries the current state of another instance.
 type Asker interface {
 	Ask(ctx context.Context, instance string) (Answer, error)
 }
 
-// Engine brings one mysqld process into its role.
+// Engine moves one mysqld process into its role.
 type Engine struct {
 	DB *mysql.Server
-	// StopReceiver stops the receiver and returns once it is off, or mysql.ErrTimeout.
+	// StopReceiver stops the receiver and waits for it, or returns mysql.ErrTimeout.
 	StopReceiver func(ctx context.Context, within time.Duration) error
-	// AllInBinlog notes that all that was received is, before relay logs are removed. A new primary that was killed meanwhile waited for them for ever.
+	// AllInBinlog records that every received transaction is in the binlog. It is called before the relay logs are
+	// removed; otherwise a new primary that is killed during the removal would wait for them forever.
 	AllInBinlog func()
-	// CommitNoOp has a transaction sent that changes nothing, unless the one before is still under way. It waits for nothing.
+	// CommitNoOp commits a no-op transaction in the background, unless the previous one is still in flight.
 	CommitNoOp func()
 	Asker      Asker
 	ClusterUID string
-	// Incarnation is that of the datadir: its server_uuids begin with it.
+	// Incarnation identifies the datadir, and is the prefix of its server_uuids.
 	Incarnation string
 	Memory      *Memory
-	// LoginTimeout is how long statements about accounts are kept waiting for a member that may log in and does not.
+	// LoginTimeout is how long account-management statements are blocked while an admitted member has not logged in.
 	LoginTimeout time.Duration
-	// Compared belongs to the order of a replica.
+	// Compared is the comparison with the source of a replica's order.
 	Compared *Comparison
 	Log      logr.Logger
 }
@@ -90,8 +93,8 @@ type Engine struct {
 func (e *Engine) primarySteps(want Primary) []func(*pass) error {
 	return []func(*pass) error{
 		func(p *pass) error { p.unlockForBackup(want); return nil },
-		// Before the count falls: it releases commits that wait, and their writers would take them for acknowledged. And before the
-		// rest is applied: whoever came to the new primary meanwhile would read without what the old one had acknowledged.
+		// Close before the count falls, which releases waiting commits as if they were acknowledged. Also close before the
+		// backlog is applied, or clients of the new primary could miss writes that the old one acknowledged.
 		func(p *pass) error { return p.closeFirst(want) },
 		func(p *pass) error { return p.stopReplication() },
 		func(p *pass) error { return p.admit(want) },
@@ -118,13 +121,14 @@ func (e *Engine) replicaSteps(want Replica) []func(*pass) error {
 	}
 }
 
-// Primary makes it the primary, beginning with the given status. It returns the last status read, and nil once the role
-// is in full effect, PendingError when only opening or closing is left, WaitingError while something else must happen first.
+// Primary moves mysqld toward the primary role, starting from the given status, and returns the last status read. The
+// error is nil once the role is fully in effect, a PendingError if only opening or closing remains, and a WaitingError
+// while something else must happen first.
 func (e *Engine) Primary(ctx context.Context, st mysql.Status, want Primary) (mysql.Status, error) {
 	return e.run(ctx, st, e.primarySteps(want)) //nolint:contextcheck // the steps get it with the pass
 }
 
-// Replica makes it a replica; see Primary.
+// Replica moves mysqld toward the replica role; see Primary.
 func (e *Engine) Replica(ctx context.Context, st mysql.Status, want Replica) (mysql.Status, error) {
 	return e.run(ctx, st, e.replicaSteps(want))
 }
@@ -139,19 +143,19 @@ func (e *Engine) run(ctx context.Context, st mysql.Status, steps []func(*pass) e
 	return e.Memory.reportedStatus(time.Now(), p.st), nil
 }
 
-// pass is one walk through the steps.
+// pass is one run through the steps.
 type pass struct {
 	*Engine
-	ctx context.Context //nolint:containedctx // the life of one call
+	ctx context.Context //nolint:containedctx // a pass lives for one call
 	st  mysql.Status
-	// stalled says why the applier does not run, or what it holds up.
+	// stalled explains why the applier is not running, or what it is blocking.
 	stalled error
 }
 
-// refresh reads the status anew.
+// refresh rereads the status.
 func (p *pass) refresh() error { return p.do(func(context.Context) error { return nil }) }
 
-// do runs an act and reads the status anew, so that the next step decides from what is.
+// do runs an action and rereads the status, so that the next step decides from the current state.
 func (p *pass) do(act func(context.Context) error) error {
 	if err := act(p.ctx); err != nil {
 		return err

@@ -4,15 +4,16 @@ package role
 
 import "github.com/keelson-dev/mysql-operator/internal/mysql"
 
-// stopReplication stops the receiver, has the rest applied, and stops the applier. The source side of semi-sync comes after it: an applier would wait for
-// acknowledgements too (F7). The channel stays for resetReplicaLate, unless it shows an error: others would take the new primary for broken.
+// stopReplication stops the receiver, waits until the backlog is applied, and stops the applier. The semi-sync source
+// side is enabled afterward, because the applier would wait for acknowledgements too (HA rule F7). The channel is left
+// for resetReplicaLate unless it shows an error, which would make the new primary look broken.
 func (p *pass) stopReplication() error {
 	c := p.st.Channel
 	if !c.Configured {
 		return nil
 	}
 	if p.Memory.serves {
-		p.noticeReverted("told the primary to follow "+c.SourceHost, "load a dump instead")
+		p.noticeReverted("made the primary replicate from "+c.SourceHost, "import a dump instead")
 	}
 	if c.Receiver != mysql.ReceiverOff {
 		if err := p.stopReceiver(stopTimeout); err != nil {
@@ -30,15 +31,16 @@ func (p *pass) stopReplication() error {
 			return stuckOnTimeout(err)
 		}
 	}
-	p.Memory.applier, p.Memory.receiver = threadRetry{}, threadRetry{} // it is over: nobody would note that later
+	p.Memory.applier, p.Memory.receiver = threadRetry{}, threadRetry{} // nothing would clear these later
 	if p.st.Channel.ApplierError != "" || p.st.Channel.NeedsClone() {
-		return p.resetReplica() // one that had begun half a transaction was replaced at once
+		return p.resetReplica() // for example, the applier was killed in a partial transaction
 	}
 	return nil
 }
 
-// resetReplicaLate removes the channel with its relay logs, which takes as long as all steps before it. So it waits for the pass after the one that read the
-// barrier, at most until the primary is to open: by then the others have been told what it has, and the replicas connect meanwhile.
+// resetReplicaLate removes the channel and its relay logs, which takes as long as all earlier steps together. It
+// therefore waits for the pass after the one that read the barrier, or until the primary is to open. By then the GTID
+// set is published, and the replicas connect in parallel.
 func (p *pass) resetReplicaLate(want Primary) error {
 	if !p.st.Channel.Configured || p.Memory.barrier == nil && !want.Open {
 		return nil
@@ -52,13 +54,14 @@ func (p *pass) resetReplica() error {
 	return p.do(p.DB.ResetReplica)
 }
 
-// applyBacklog keeps the applier at what was received and is not applied. A backup may hold it up for hours.
+// applyBacklog keeps the applier running until all received transactions are applied. It kills backup sessions, which
+// could block the applier for hours.
 func (p *pass) applyBacklog() error {
-	if err := p.killLockHolders("this instance is to be the primary; take the backup from another one"); err != nil {
-		p.Log.Error(err, "Looking for backups that hold up the applier")
+	if err := p.killLockHolders("this instance is being promoted; take the backup from another one"); err != nil {
+		p.Log.Error(err, "Failed to check for backups that block the applier")
 	}
 	if err := p.keepApplying(); err != nil {
 		return err
 	}
-	return waitf("received transactions are being applied")
+	return waitf("applying received transactions")
 }

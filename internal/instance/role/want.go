@@ -19,82 +19,85 @@ type Peer struct {
 	Incarnation string
 	Account     string
 	Subject     string // of its certificate
-	Password    string // empty: as stored in mysqld
+	Password    string // empty keeps the one in mysqld
 }
 
-// Primary is what a primary is to be.
+// Primary is the desired state of a primary.
 type Primary struct {
 	Peers   []Peer // the member list without this instance
 	WaitFor int
 	Open    bool
-	// Drain tells how it closes: without ending what waits.
+	// Drain closes the primary gracefully, letting waiting commits finish.
 	Drain bool
 }
 
-// Replica is what a replica is to be.
+// Replica is the desired state of a replica.
 type Replica struct {
-	Source   string // instance name; empty: nobody
+	Source   string // instance name; empty for no source
 	Host     string
 	Port     int
 	Account  string
-	Password string // empty: as stored in mysqld
+	Password string // empty keeps the one in mysqld
 	Acking   bool
-	// Donor tells that a clone is being taken: the applier stays stopped.
+	// Donor is true during a donor lease, which keeps the applier stopped.
 	Donor bool
-	// CA, Cert and Key are what the receiver shows and verifies with.
+	// CA, Cert and Key are the receiver's TLS files.
 	CA, Cert, Key string
 }
 
-// Memory is what was done in one mysqld process. It begins empty with each process.
+// Memory records what the engine has done in one mysqld process. Each process starts with an empty one.
 type Memory struct {
-	// admitted is what AdmitMembers was last told, by account.
+	// admitted holds the logins last passed to AdmitMembers, by account.
 	admitted map[string]login
 	// listed is the member list and count that barrier belongs to.
 	listed  string
 	barrier *gtid.Set
-	// toEvict is what was locked out and may still have sessions; nothing counts as done while it is set.
+	// toEvict holds the locked accounts that may still have sessions. The list is not in effect while it is set.
 	toEvict *eviction
-	// block is set while nobody can connect.
+	// block is set while new connections are blocked.
 	block *connectionBlock
-	// notice is what a person should know, as of noticeAt: a session was ended, or somebody had changed a setting.
+	// notice is a warning for the user as of noticeAt, about a killed session or a reverted setting.
 	notice   string
 	noticeAt time.Time
-	// backupLock keeps accounts from being changed since lockedSince.
+	// backupLock has blocked account changes since lockedSince.
 	backupLock  *mysql.BackupLock
 	lockedSince time.Time
-	// ackCount is how many acknowledgements commits were last told to wait for.
+	// ackCount is the acknowledgement count that was last set.
 	ackCount int
-	// opened tells that clients were let in, after every member held the executed set (B3).
+	// opened is true once clients were accepted, after every member held the executed set (HA rule B3).
 	opened bool
-	// serves tells that they were, and that nobody has ordered the server to close since: if it is closed, a person did that.
+	// serves is true from opening until an order to close. If the server is closed meanwhile, a user did it.
 	serves bool
-	// demoted tells that clients were sent away, at left, and nobody was let in since; strays is when those are sent away who came back.
+	// demoted is true if clients were disconnected, at demotedAt, and none has been accepted since. sweepAt is when those
+	// that have reconnected are disconnected again.
 	demoted   bool
 	demotedAt time.Time
 	sweepAt   time.Time
-	// writesBlocked tells that new sessions cannot write: see unblockWrites.
+	// writesBlocked is true while new sessions are read-only; see unblockWrites.
 	writesBlocked bool
-	// closed tells that nothing can be committed any more, and that the status was read after that.
+	// closed is true if nothing more can be committed and the status was read after that.
 	closed bool
-	// detached tells the same of a receiver that was seen off.
+	// detached is true if the receiver has stopped and the status was read after that.
 	detached bool
-	// configured is what the receiver was last told.
+	// configured identifies the receiver's last configuration.
 	configured string
-	// repointed tells that the receiver was told and not started since: what it says of errors is about another source.
+	// repointed is true if the receiver was reconfigured and not started since, so its errors refer to the previous
+	// source.
 	repointed bool
 	attached  bool
-	// applier and receiver are how these threads fare.
+	// applier and receiver hold the retry state of these threads.
 	applier, receiver threadRetry
-	// applierStarted is when the applier was started last, but for tries after an error, and rest what had been received then.
+	// applierStarted is when the applier was last started, not counting retries. backlog is the received set at that time.
 	applierStarted time.Time
 	backlog        gtid.Set
 }
 
-// eviction is remembered from before the lock until a look finds nothing: an attempt that broke off in between would
-// otherwise never be made again, since the account reads as locked then, while a session of it goes on to acknowledge.
+// eviction is kept from before the accounts are locked until they have no sessions. Otherwise an interrupted attempt
+// would never be repeated, because the account reads as locked while its session keeps acknowledging.
 type eviction struct {
 	accounts []string
-	// last is the id of the newest session that may have passed before the lock; 0 until it is read, once, after it: since then.
+	// last is the ID of the newest session that may have logged in before the lock. It is read once after locking, at
+	// since, and is 0 until then.
 	last  uint64
 	since time.Time
 }
@@ -108,7 +111,7 @@ func (m *Memory) mustEvict(accounts []string) {
 	m.toEvict = &eviction{accounts: slices.Compact(all)}
 }
 
-// login is what an account was set to: a changed incarnation or password ends its sessions (F4).
+// login is what an account was set to. A changed incarnation or password kills its sessions (HA rule F4).
 type login struct{ incarnation, password string }
 
 // Barrier returns executed ∪ owned as read after the member list took effect in this process.
@@ -119,23 +122,25 @@ func (m *Memory) Barrier() (gtid.Set, bool) {
 	return *m.barrier, true
 }
 
-// Opened tells whether this process was opened to clients.
+// Opened reports whether this process was opened to clients.
 func (m *Memory) Opened() bool { return m.opened }
 
-// MayCommit tells whether a primary may commit something by itself, which changes nothing and gets a GTID: mysqld allows that on a read-only server too. One
-// that has said that it is closed would have more than its successor, or wait for ever for replicas that have left.
+// MayCommit reports whether the manager may commit a no-op transaction on the primary. mysqld allows those even when it
+// is read-only. A primary that has reported itself closed would then be ahead of its successor, or wait forever for
+// replicas that have disconnected.
 func (m *Memory) MayCommit(st mysql.Status) bool { return m.opened && !st.SuperReadOnly }
 
-// Closed tells that nothing can be committed any more, and that the status was read after that.
+// Closed reports whether nothing more can be committed and the status was read after that.
 func (m *Memory) Closed() bool { return m.closed }
 
-// noticeTTL is how long it is told: nobody else tells why a session has ended, or that a setting was another.
+// noticeTTL is how long a notice is shown. Nothing else explains to the user why a session was killed or a setting
+// reverted.
 const noticeTTL = time.Hour
 
-// Note keeps a sentence for those who wonder.
+// Note records a warning for the user.
 func (m *Memory) Note(message string) { m.notice, m.noticeAt = message, time.Now() }
 
-// Notice returns what was noted last; empty when that was long ago.
+// Notice returns the latest warning, or "" if it has expired.
 func (m *Memory) Notice() string {
 	if time.Since(m.noticeAt) > noticeTTL {
 		return ""
@@ -143,10 +148,10 @@ func (m *Memory) Notice() string {
 	return m.notice
 }
 
-// Attached tells whether the receiver was connected once in this process.
+// Attached reports whether the receiver has connected at least once in this process.
 func (m *Memory) Attached() bool { return m.attached }
 
-// digest stands for a password in memory that outlives the order.
+// digest hashes a password, so that it can be compared later without being kept.
 func digest(password string) string {
 	if password == "" {
 		return ""

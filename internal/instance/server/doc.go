@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package server is what an instance offers to others: the gRPC service over mTLS for the operator and the peers, the
-// kubelet's probes, and the metrics. It decides nothing; who may call what is one table.
+// Package server holds the endpoints of an instance: gRPC over mTLS for the operator and the peers, the kubelet's
+// probes, and the metrics. It makes no decisions. One table defines who may call each method.
 package server

@@ -15,17 +15,17 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// heartbeat is how often a snapshot is sent although nothing changed.
+// heartbeat is how often an unchanged snapshot is sent again.
 const heartbeat = time.Second
 
-// Orders is what the manager does on behalf of callers. Errors are gRPC statuses.
+// Orders is the manager's implementation of the Instance service. Errors are gRPC statuses.
 type Orders interface {
 	Initialize(ctx context.Context, order *wire.InitializeOrder) error
 	Clone(ctx context.Context, order *wire.CloneOrder) error
 	SetRole(ctx context.Context, order *wire.RoleOrder) error
 	Rewind(ctx context.Context, order *wire.RewindOrder) error
 	Ask(ctx context.Context, req *wire.AskRequest) (*wire.AskReply, error)
-	// LendClone prepares the donor, calls ready, and keeps it so until ctx ends.
+	// LendClone prepares the donor, calls ready, and holds the lease until ctx is canceled.
 	LendClone(ctx context.Context, recipient string, ready func(settings map[string]string) error) error
 	CommitEmpty(ctx context.Context, req *wire.CommitEmptyRequest) error
 }
@@ -49,7 +49,7 @@ func New(c Config) *grpc.Server {
 		grpc.Creds(credentials.NewTLS(c.TLS)),
 		grpc.UnaryInterceptor(g.unary),
 		grpc.StreamInterceptor(g.stream),
-		// A caller that vanished with its node must not hold a lent donor for the kernel's two hours.
+		// Without keepalives, a caller whose node failed would hold a donor lease for the kernel's two-hour timeout.
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 5 * time.Second, Timeout: 5 * time.Second}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second, PermitWithoutStream: true}),
 	)
@@ -89,22 +89,22 @@ func (s *service) Watch(request *wire.WatchRequest, stream wire.Instance_WatchSe
 	}
 }
 
-// Initialize passes the order on.
+// Initialize implements wire.InstanceServer.
 func (s *service) Initialize(ctx context.Context, order *wire.InitializeOrder) (*wire.OrderReply, error) {
 	return s.reply(s.orders.Initialize(ctx, order))
 }
 
-// Clone passes the order on.
+// Clone implements wire.InstanceServer.
 func (s *service) Clone(ctx context.Context, order *wire.CloneOrder) (*wire.OrderReply, error) {
 	return s.reply(s.orders.Clone(ctx, order))
 }
 
-// SetRole passes the order on.
+// SetRole implements wire.InstanceServer.
 func (s *service) SetRole(ctx context.Context, order *wire.RoleOrder) (*wire.OrderReply, error) {
 	return s.reply(s.orders.SetRole(ctx, order))
 }
 
-// Rewind passes the order on.
+// Rewind implements wire.InstanceServer.
 func (s *service) Rewind(ctx context.Context, order *wire.RewindOrder) (*wire.OrderReply, error) {
 	return s.reply(s.orders.Rewind(ctx, order))
 }
@@ -117,19 +117,19 @@ func (s *service) reply(err error) (*wire.OrderReply, error) {
 	return &wire.OrderReply{Snapshot: snapshot}, nil
 }
 
-// Ask passes the question on.
+// Ask implements wire.InstanceServer.
 func (s *service) Ask(ctx context.Context, req *wire.AskRequest) (*wire.AskReply, error) {
 	return s.orders.Ask(ctx, req)
 }
 
-// LendClone holds the donor ready while the stream is open.
+// LendClone holds the donor lease while the stream is open.
 func (s *service) LendClone(req *wire.LendCloneRequest, stream wire.Instance_LendCloneServer) error {
 	return s.orders.LendClone(stream.Context(), req.GetRecipient(), func(settings map[string]string) error {
 		return stream.Send(&wire.LendCloneReply{Ready: true, Settings: settings})
 	})
 }
 
-// CommitEmpty passes the request on.
+// CommitEmpty implements wire.InstanceServer.
 func (s *service) CommitEmpty(ctx context.Context, req *wire.CommitEmptyRequest) (*wire.CommitEmptyReply, error) {
 	if err := s.orders.CommitEmpty(ctx, req); err != nil {
 		return nil, err

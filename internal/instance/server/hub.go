@@ -11,13 +11,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// Hub holds the newest snapshot. A reader that is slow misses those in between and gets the newest.
+// Hub holds the latest snapshot. A slow reader skips intermediate snapshots.
 type Hub struct {
 	mu      sync.Mutex
 	latest  *wire.Snapshot
 	changed chan struct{} // closed at the next change
 	readers int
-	// left is when the last reader left, or the hub was made.
+	// left is when the last reader disconnected, or when the hub was created.
 	left time.Time
 }
 
@@ -26,15 +26,15 @@ func NewHub(first *wire.Snapshot) *Hub {
 	return &Hub{latest: first, changed: make(chan struct{}), left: time.Now()}
 }
 
-// Publish makes s the newest, which it must not be changed after. It numbers it; one that says nothing new keeps the
-// number and wakes nobody.
+// Publish makes s the latest snapshot and assigns its sequence number. The caller must not modify s afterward. An
+// unchanged snapshot keeps the previous number and wakes no reader.
 func (h *Hub) Publish(s *wire.Snapshot) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.publish(s)
 }
 
-// Amend publishes the newest again with a change.
+// Amend publishes a modified copy of the latest snapshot.
 func (h *Hub) Amend(change func(*wire.Snapshot)) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -54,7 +54,7 @@ func (h *Hub) publish(s *wire.Snapshot) {
 	h.changed = make(chan struct{})
 }
 
-// Join counts one who listens to the stream until leave is called.
+// Join counts a connected operator until leave is called.
 func (h *Hub) Join() (leave func()) {
 	add := func(n int) {
 		h.mu.Lock()
@@ -66,14 +66,14 @@ func (h *Hub) Join() (leave func()) {
 	return func() { add(-1) }
 }
 
-// Watched tells whether anybody listens.
+// Watched reports whether an operator is connected.
 func (h *Hub) Watched() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.readers > 0
 }
 
-// Unwatched is for how long nobody has listened; 0 while somebody does.
+// Unwatched returns how long no operator has been connected, or 0 while one is.
 func (h *Hub) Unwatched() time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -83,7 +83,7 @@ func (h *Hub) Unwatched() time.Duration {
 	return time.Since(h.left)
 }
 
-// Latest returns the newest, which must not be changed, and a channel that is closed when there is a newer one.
+// Latest returns the latest snapshot, which must not be modified, and a channel that is closed when a newer one exists.
 func (h *Hub) Latest() (*wire.Snapshot, <-chan struct{}) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -11,24 +11,24 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-func TestHubWakesReadersOnlyForNews(t *testing.T) {
+func TestHubWakesReadersOnlyOnChange(t *testing.T) {
 	h := NewHub(&wire.Snapshot{})
 	_, changed := h.Latest()
 	h.Publish(&wire.Snapshot{Why: "a"})
 	select {
 	case <-changed:
 	default:
-		t.Fatal("a change woke nobody")
+		t.Fatal("a change woke no reader")
 	}
 	first, changed := h.Latest()
 	h.Publish(&wire.Snapshot{Why: "a"})
 	select {
 	case <-changed:
-		t.Error("the same again woke a reader")
+		t.Error("an unchanged snapshot woke a reader")
 	default:
 	}
 	if again, _ := h.Latest(); again.GetSequence() != first.GetSequence() {
-		t.Error("the same again was numbered anew")
+		t.Error("an unchanged snapshot got a new sequence number")
 	}
 	h.Publish(&wire.Snapshot{Why: "b"})
 	h.Publish(&wire.Snapshot{Why: "c"})
@@ -37,25 +37,25 @@ func TestHubWakesReadersOnlyForNews(t *testing.T) {
 	}
 }
 
-func TestAnAmendmentIsNews(t *testing.T) {
+func TestHubAmendPublishesCopy(t *testing.T) {
 	first := &wire.Snapshot{Why: "a"}
 	h := NewHub(first)
 	h.Amend(func(s *wire.Snapshot) { s.Ready = true })
 	if last, _ := h.Latest(); !last.GetReady() || last.GetWhy() != "a" || last.GetSequence() != 1 {
-		t.Errorf("the newest is %v", last)
+		t.Errorf("Latest() = %v", last)
 	}
 	if first.GetReady() {
-		t.Error("what was published before was changed: somebody may be sending it")
+		t.Error("Amend modified a published snapshot, which a stream may be sending")
 	}
 }
 
-// A primary that must stop waits for its operator only while there may be one.
-func TestForHowLongNobodyHasListened(t *testing.T) {
+// A terminating primary waits for a switchover only if an operator was connected recently.
+func TestHubUnwatchedCountsFromLastDisconnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := NewHub(&wire.Snapshot{})
 		later := func(want time.Duration) {
 			t.Helper()
-			time.Sleep(time.Minute) // by the bubble's clock
+			time.Sleep(time.Minute) // on the fake clock
 			if got := h.Unwatched(); got != want {
 				t.Errorf("Unwatched() = %s, want %s", got, want)
 			}
@@ -69,13 +69,13 @@ func TestForHowLongNobodyHasListened(t *testing.T) {
 	})
 }
 
-// The zone of the primary was cut off, and the standby was in it: the primary took it for an operator, and served for ever what was out of date.
-func TestAStandbyIsNoOperator(t *testing.T) {
+// If a standby operator counted, a primary that is partitioned together with it would serve stale reads forever.
+func TestWatchDoesNotCountStandbyAsOperator(t *testing.T) {
 	for _, standby := range []bool{false, true} {
 		h := NewHub(&wire.Snapshot{})
 		stream := listener{sent: func() {
 			if h.Watched() == standby {
-				t.Errorf("a listener that is a standby: %t; counts as an operator: %t", standby, h.Watched())
+				t.Errorf("standby = %t, Watched() = %t", standby, h.Watched())
 			}
 		}}
 		if err := (&service{hub: h}).Watch(&wire.WatchRequest{Standby: standby}, stream); !errors.Is(err, errLeft) {
@@ -84,22 +84,22 @@ func TestAStandbyIsNoOperator(t *testing.T) {
 	}
 }
 
-// listener takes one snapshot, and leaves.
+// listener receives one snapshot and disconnects.
 type listener struct {
 	wire.Instance_WatchServer
 
 	sent func()
 }
 
-var errLeft = errors.New("it left")
+var errLeft = errors.New("disconnected")
 
 func (l listener) Send(*wire.Snapshot) error {
 	l.sent()
 	return errLeft
 }
 
-// A method that nobody thought about must not be open to anybody.
-func TestEveryMethodHasItsCallers(t *testing.T) {
+// Every method needs an explicit entry in the access table.
+func TestEveryMethodHasCallers(t *testing.T) {
 	table := callers()
 	for _, m := range wire.Instance_ServiceDesc.Methods {
 		checkMethod(t, table, m.MethodName)

@@ -17,7 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// callers is who may call what. A method that is not here is refused, so a new one must be thought about.
+// callers maps each method to the identity roles that may call it. A method without an entry is denied.
 func callers() map[string][]string {
 	operator := []string{naming.IdentityOperator}
 	instance := []string{naming.IdentityInstance}
@@ -33,7 +33,7 @@ func callers() map[string][]string {
 	}
 }
 
-// guard admits the identities of one cluster.
+// guard authorizes the callers of one cluster.
 type guard struct {
 	namespace, cluster string
 	table              map[string][]string
@@ -50,7 +50,7 @@ func (g guard) check(ctx context.Context, method string) error {
 	return nil
 }
 
-// caller reads the identity of the certificate, which TLS has verified and found to be of this cluster.
+// caller returns the identity in the verified client certificate, which must belong to this cluster.
 func (g guard) caller(ctx context.Context) (pki.Identity, error) {
 	p, ok := peer.FromContext(ctx)
 	if !ok {

@@ -18,17 +18,18 @@ import (
 // PathMetrics is where the metrics are served.
 const PathMetrics = "/metrics"
 
-// Usage is what the metrics tell beside the snapshot.
+// Usage holds the metric values that are not part of the snapshot.
 type Usage struct {
 	Restarts           int
 	DiskSize, DiskFree int64
-	// DiskWrite is how long a small file took to be written and synced; 0: not known.
+	// DiskWrite is how long the last probe file took to write and sync, or 0 if unknown.
 	DiskWrite time.Duration
-	// Watched tells whether an operator listens.
+	// Watched is true while an operator is connected.
 	Watched bool
 }
 
-// Metrics returns the handler of the metrics, which are made from the newest snapshot at each scrape.
+// Metrics returns the metrics handler, which reads the latest snapshot at each scrape. An extra collector that fails or
+// panics is logged and does not fail the scrape.
 func Metrics(hub *Hub, usage func() Usage, log logr.Logger, extra ...prometheus.Collector) http.Handler {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(
@@ -54,7 +55,7 @@ func Collector(hub *Hub, usage func() Usage) prometheus.Collector {
 type value struct {
 	desc *prometheus.Desc
 	kind prometheus.ValueType
-	// read returns the value; ok is false while it is unknown, and then nothing is told.
+	// read returns the value. ok is false while it is unknown, and the metric is then omitted.
 	read func(*wire.Snapshot, Usage) (v float64, ok bool)
 }
 
@@ -64,7 +65,7 @@ type collector struct {
 	values []value
 }
 
-// Describe tells of all metrics.
+// Describe implements prometheus.Collector.
 func (c *collector) Describe(out chan<- *prometheus.Desc) {
 	for _, v := range c.values {
 		out <- v.desc
@@ -73,7 +74,7 @@ func (c *collector) Describe(out chan<- *prometheus.Desc) {
 	out <- roleDesc()
 }
 
-// Collect makes them.
+// Collect implements prometheus.Collector.
 func (c *collector) Collect(out chan<- prometheus.Metric) {
 	s, _ := c.hub.Latest()
 	usage := c.usage()
@@ -91,43 +92,43 @@ func stateDesc() *prometheus.Desc {
 }
 
 func roleDesc() *prometheus.Desc {
-	return prometheus.NewDesc("mysql_instance_role", "The role the instance was ordered to have, as a label.", []string{"role"}, nil)
+	return prometheus.NewDesc("mysql_instance_role", "The role assigned to the instance, as a label.", []string{"role"}, nil)
 }
 
 func values() []value {
 	return []value{
-		gauge("up", "Whether mysqld answers.", func(s *wire.Snapshot, _ Usage) (float64, bool) { return number(s.GetServer() != nil), true }),
+		gauge("up", "Whether mysqld is responding.", func(s *wire.Snapshot, _ Usage) (float64, bool) { return number(s.GetServer() != nil), true }),
 		gauge("ready", "Whether the instance is ready.", func(s *wire.Snapshot, _ Usage) (float64, bool) { return number(s.GetReady()), true }),
-		gauge("watched", "Whether an operator listens.", func(_ *wire.Snapshot, u Usage) (float64, bool) { return number(u.Watched), true }),
-		gauge("open", "Whether clients are let in and writes accepted.", onServer(func(s *wire.Server) float64 { return number(s.GetOpen()) })),
-		gauge("epoch", "The highest epoch that was accepted.", func(s *wire.Snapshot, _ Usage) (float64, bool) {
+		gauge("watched", "Whether an operator is connected to the instance.", func(_ *wire.Snapshot, u Usage) (float64, bool) { return number(u.Watched), true }),
+		gauge("open", "Whether the instance is a primary that accepts client connections and writes.", onServer(func(s *wire.Server) float64 { return number(s.GetOpen()) })),
+		gauge("epoch", "The highest epoch that the instance has accepted.", func(s *wire.Snapshot, _ Usage) (float64, bool) {
 			return float64(s.GetMarker().GetEpoch()), s.GetMarker() != nil
 		}),
-		gauge("revision", "The revision of the last accepted order.", func(s *wire.Snapshot, _ Usage) (float64, bool) {
+		gauge("revision", "The revision of the last accepted command.", func(s *wire.Snapshot, _ Usage) (float64, bool) {
 			return float64(s.GetMarker().GetRevision()), s.GetMarker() != nil
 		}),
-		gauge("gtid_executed_transactions", "Transactions executed.", onSets(func(g *wire.GTIDs) string { return g.GetExecuted() })),
-		gauge("gtid_received_transactions", "Transactions received by the replication channel.",
+		gauge("gtid_executed_transactions", "Number of executed transactions.", onSets(func(g *wire.GTIDs) string { return g.GetExecuted() })),
+		gauge("gtid_received_transactions", "Number of transactions received by the replication channel.",
 			onSets(func(g *wire.GTIDs) string { return g.GetReceived() })),
-		gauge("semisync_clients", "Replicas connected that acknowledge.", onServer(func(s *wire.Server) float64 { return float64(s.GetClients()) })),
-		gauge("semisync_waits_for", "Acknowledgements each commit waits for.", onServer(waitsFor)),
-		gauge("semisync_waiting_commits", "Commits that wait for an acknowledgement now.",
+		gauge("semisync_clients", "Number of connected semi-sync replicas.", onServer(func(s *wire.Server) float64 { return float64(s.GetClients()) })),
+		gauge("semisync_waits_for", "Number of acknowledgements that each commit waits for.", onServer(waitsFor)),
+		gauge("semisync_waiting_commits", "Number of commits that are waiting for an acknowledgement.",
 			onServer(func(s *wire.Server) float64 { return float64(s.GetWaitSessions()) })),
-		gauge("semisync_acknowledging", "Whether this replica acknowledges.", onServer(func(s *wire.Server) float64 { return number(s.GetReplicaStatus()) })),
-		gauge("replication_lag_seconds", "How far the applier is behind.", func(s *wire.Snapshot, _ Usage) (float64, bool) {
+		gauge("semisync_acknowledging", "Whether this replica sends semi-sync acknowledgements.", onServer(func(s *wire.Server) float64 { return number(s.GetReplicaStatus()) })),
+		gauge("replication_lag_seconds", "Replication lag of the applier.", func(s *wire.Snapshot, _ Usage) (float64, bool) {
 			lag := s.GetServer().GetLagMilliseconds()
 			return float64(lag) / 1000, s.GetServer() != nil && lag >= 0
 		}),
-		gauge("clone_received_bytes", "Bytes received of the clone that is under way.", func(s *wire.Snapshot, _ Usage) (float64, bool) {
+		gauge("clone_received_bytes", "Bytes received by the clone in progress.", func(s *wire.Snapshot, _ Usage) (float64, bool) {
 			return float64(s.GetClone().GetBytes()), s.GetClone() != nil
 		}),
-		gauge("lending", "Whether a clone is being taken from this instance.", func(s *wire.Snapshot, _ Usage) (float64, bool) { return number(s.GetLending()), true }),
+		gauge("lending", "Whether the instance is acting as a clone donor.", func(s *wire.Snapshot, _ Usage) (float64, bool) { return number(s.GetLending()), true }),
 		gauge("disk_size_bytes", "Size of the data volume.", func(_ *wire.Snapshot, u Usage) (float64, bool) { return float64(u.DiskSize), u.DiskSize > 0 }),
-		gauge("disk_free_bytes", "Free space of the data volume.", func(_ *wire.Snapshot, u Usage) (float64, bool) { return float64(u.DiskFree), u.DiskSize > 0 }),
-		gauge("disk_write_seconds", "How long a small file took to be written and synced on the data volume; a commit needs two syncs.",
+		gauge("disk_free_bytes", "Free space on the data volume.", func(_ *wire.Snapshot, u Usage) (float64, bool) { return float64(u.DiskFree), u.DiskSize > 0 }),
+		gauge("disk_write_seconds", "Time to write and sync a small file on the data volume. A commit needs two syncs.",
 			func(_ *wire.Snapshot, u Usage) (float64, bool) { return u.DiskWrite.Seconds(), u.DiskWrite > 0 }),
 		{
-			desc: prometheus.NewDesc("mysql_instance_mysqld_ends_total", "How often mysqld ended by itself.", nil, nil),
+			desc: prometheus.NewDesc("mysql_instance_mysqld_ends_total", "Number of unexpected mysqld exits.", nil, nil),
 			kind: prometheus.CounterValue,
 			read: func(_ *wire.Snapshot, u Usage) (float64, bool) { return float64(u.Restarts), true },
 		},

@@ -13,8 +13,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// TestManagerTellsItsOwnStart: only by that do alerts notice an instance that is killed as a whole, again and again.
-func TestManagerTellsItsOwnStart(t *testing.T) {
+// Alerts need the process start time to detect a container that is killed repeatedly.
+func TestMetricsIncludeProcessStartTime(t *testing.T) {
 	response := httptest.NewRecorder()
 	handler := Metrics(NewHub(&wire.Snapshot{}), func() Usage { return Usage{} }, logr.Discard())
 	handler.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, PathMetrics, nil))

@@ -9,22 +9,24 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// livenessTimeout is how long the manager's loop may be without a pass. A pass is bounded by some ten deadlines of seconds.
+// livenessTimeout is how long the manager's loop may go without a pass. A pass has about ten steps, each with a
+// deadline of a few seconds.
 const livenessTimeout = 2 * time.Minute
 
-// Loop tells when the manager's loop last went round.
+// Loop reports when the manager's loop last made progress.
 type Loop interface{ LastPass() time.Time }
 
-// Probes answers the kubelet. Startup and liveness ask only whether the manager itself goes on: they never kill a
-// mysqld that is recovering, cloning, or waiting (I8). Readiness is the snapshot's (I3).
+// Probes returns the handler for the kubelet's probes. Startup and liveness check only the manager's loop, so they
+// never kill a mysqld that is recovering, cloning or waiting (invariant I8). Readiness comes from the snapshot
+// (invariant I3).
 func Probes(hub *Hub, loop Loop) http.Handler {
 	mux := http.NewServeMux()
 	alive := func(w http.ResponseWriter, _ *http.Request) {
 		if since := time.Since(loop.LastPass()); since > livenessTimeout {
-			http.Error(w, "the manager's loop has not gone round for "+since.Round(time.Second).String(), http.StatusServiceUnavailable)
+			http.Error(w, "the manager's loop has not run for "+since.Round(time.Second).String(), http.StatusServiceUnavailable)
 			return
 		}
-		answer(w, "ok: the manager's loop last went round at "+loop.LastPass().UTC().Format(time.RFC3339Nano))
+		answer(w, "ok: the manager's loop last ran at "+loop.LastPass().UTC().Format(time.RFC3339Nano))
 	}
 	mux.HandleFunc("GET "+naming.ProbeStartup, alive)
 	mux.HandleFunc("GET "+naming.ProbeLiveness, alive)
@@ -40,5 +42,5 @@ func Probes(hub *Hub, loop Loop) http.Handler {
 }
 
 func answer(w http.ResponseWriter, text string) {
-	_, _ = w.Write([]byte(text + "\n")) // whoever asked went away otherwise
+	_, _ = w.Write([]byte(text + "\n")) // fails only if the client has disconnected
 }

@@ -50,8 +50,8 @@ func (g *Guard) Enforce(ctx context.Context, server *mysqld.Server) {
 	g.enforceRedoLog(ctx, server)
 }
 
-// enforceRedoLog reverts ALTER INSTANCE DISABLE INNODB REDO_LOG. It runs in the background, because the query can block,
-// for example while an account-management statement waits for an acknowledgement.
+// enforceRedoLog reverts ALTER INSTANCE DISABLE INNODB REDO_LOG. It runs in the background, because the query can
+// block, for example while an account-management statement waits for an acknowledgement.
 func (g *Guard) enforceRedoLog(ctx context.Context, server *mysqld.Server) {
 	if time.Since(g.redoLog.Started()) < redoLogInterval {
 		return

@@ -4,21 +4,21 @@ package supervisor
 
 import "time"
 
-// Limits of the wait before a process that ended by itself is started again.
+// Limits of the delay before a process that exited unexpectedly is restarted.
 const (
 	backoffFirst = 100 * time.Millisecond
 	backoffMax   = 30 * time.Second
-	// steady is how long a process must have run for its end to count as the first. One start in ten seconds harms nobody.
+	// steady is how long a process must run to reset the backoff. One restart every ten seconds does no harm.
 	steady = 10 * time.Second
 )
 
-// Backoff tells how long to wait before the next start. The first is nearly at once: a replica that crashed for once
-// should be back before commits notice. Its zero value is ready.
+// Backoff computes the delay before the next start. The first is almost immediate, so that a replica that crashed once
+// is back before commits are affected. The zero value is ready to use.
 type Backoff struct {
 	next time.Duration
 }
 
-// After returns the wait after a process that ran for that long.
+// After returns the delay after a process that ran for the given time.
 func (b *Backoff) After(ran time.Duration) time.Duration {
 	if b.next == 0 || ran >= steady {
 		b.next = backoffFirst

@@ -7,10 +7,10 @@ import (
 	"sync"
 )
 
-// maxLine bounds a line kept in memory; a longer one is handed on in parts.
+// maxLine limits the buffered line length. Longer lines are split.
 const maxLine = 64 << 10
 
-// lineWriter hands on what is written, line by line.
+// lineWriter calls a function for each line written to it.
 type lineWriter struct {
 	mu   sync.Mutex
 	out  func(string)
@@ -24,7 +24,7 @@ func newLineWriter(out func(string)) *lineWriter {
 	return &lineWriter{out: out}
 }
 
-// Write takes any part of the output.
+// Write implements io.Writer.
 func (w *lineWriter) Write(p []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -42,7 +42,7 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 	}
 }
 
-// Close hands on a last line without an end.
+// Close flushes a final line that has no newline.
 func (w *lineWriter) Close() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()

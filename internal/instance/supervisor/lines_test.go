@@ -47,8 +47,8 @@ func TestBackoff(t *testing.T) {
 			t.Errorf("wait %d is %s, want %d ms", i, got, w)
 		}
 	}
-	// The node of a primary had lost its network again and again, and its mysqld, which was ended for that each time, was down for half a minute in the end.
+	// A mysqld that is killed repeatedly, but serves in between, must not build up a long restart delay.
 	if got := b.After(13 * time.Second); got != backoffFirst {
-		t.Errorf("after a server had served the wait is %s, want %s", got, backoffFirst)
+		t.Errorf("after a steady run the wait is %s, want %s", got, backoffFirst)
 	}
 }

@@ -12,14 +12,14 @@ import (
 	"syscall"
 )
 
-// cgroups is where a container sees its own.
+// cgroups is where a container sees its own cgroup.
 const cgroups = "/sys/fs/cgroup"
 
-// memoryKills counts the processes that the kernel has killed since this container had used up its memory; 0 where it does not tell. With
-// cgroup v2 the kubelet usually has it kill the whole container, and says so itself (singleProcessOOMKill).
+// memoryKills returns the number of OOM kills in this container, or 0 if it is unavailable. With cgroup v2 the kubelet
+// usually has the whole container killed and reports that itself (see singleProcessOOMKill).
 func memoryKills(cgroups string) int {
 	for _, file := range []string{"memory.events", "memory/memory.oom_control"} { // v2, v1
-		text, err := os.ReadFile(filepath.Join(cgroups, file)) //nolint:gosec // a fixed folder
+		text, err := os.ReadFile(filepath.Join(cgroups, file)) //nolint:gosec // a fixed directory
 		if err != nil {
 			continue
 		}
@@ -33,13 +33,13 @@ func memoryKills(cgroups string) int {
 	return 0
 }
 
-// OutOfMemory tells whether the kernel killed the process since its container had used up its memory. It waits for the end.
+// OutOfMemory waits for the process to exit and reports whether it was OOM-killed.
 func (p *Process) OutOfMemory() bool {
 	<-p.exited
 	return p.outOfMemory
 }
 
-// wasKilled tells whether a process ended by SIGKILL, by the error of its Wait.
+// wasKilled reports whether the error of Wait means that the process died of SIGKILL.
 func wasKilled(err error) bool {
 	var exit *exec.ExitError
 	if !errors.As(err, &exit) {
@@ -49,13 +49,15 @@ func wasKilled(err error) bool {
 	return is && status.Signaled() && status.Signal() == syscall.SIGKILL
 }
 
-// isDying tells that a process has got SIGKILL, or is gone. One with much memory takes a while to go, and answers nobody meanwhile.
+// isDying reports whether a process has received SIGKILL or is gone. One with much memory takes a while to exit, and
+// does not respond meanwhile.
 func isDying(pid int) bool {
 	status, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/status")
 	return err != nil || statusShowsDying(string(status))
 }
 
-// statusShowsDying reads that from proc_pid_status(5): the signal stays among those that are pending for all threads, and none is left of one that is being reaped.
+// statusShowsDying parses proc_pid_status(5): SIGKILL stays in the shared pending set, and a process that is being
+// reaped has no threads.
 func statusShowsDying(status string) bool {
 	for line := range strings.Lines(status) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ":\t")

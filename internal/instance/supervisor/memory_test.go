@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-func TestMemoryKillsAreReadFromEitherVersionOfCgroups(t *testing.T) {
+func TestMemoryKillsReadsBothCgroupVersions(t *testing.T) {
 	for file, text := range map[string]string{
 		"memory.events":             "low 0\nhigh 0\nmax 12\noom 3\noom_kill 2\noom_group_kill 1\n",
 		"memory/memory.oom_control": "oom_kill_disable 0\nunder_oom 0\noom_kill 2\n",
@@ -32,8 +32,8 @@ func TestMemoryKillsAreReadFromEitherVersionOfCgroups(t *testing.T) {
 	}
 }
 
-// Others kill processes too: only a kill while the kernel counts one more is for want of memory.
-func TestAProcessThatSomebodyKilledDidNotRunOutOfMemory(t *testing.T) {
+// A SIGKILL counts as an OOM kill only if the kernel's counter rose.
+func TestKilledProcessIsNotOutOfMemory(t *testing.T) {
 	p := shell(t, New(), "exec sleep 60", nil)
 	if err := p.Kill(); err != nil {
 		t.Fatal(err)
@@ -42,22 +42,23 @@ func TestAProcessThatSomebodyKilledDidNotRunOutOfMemory(t *testing.T) {
 		t.Errorf("killed: %v, out of memory: %v", p.Err(), p.OutOfMemory())
 	}
 	if ended := shell(t, New(), "exit 137", nil); wasKilled(ended.Err()) {
-		t.Errorf("%v is taken for a kill", ended.Err())
+		t.Errorf("%v counts as a kill", ended.Err())
 	}
 }
 
-// The kernel had killed mysqld for want of memory. While that was being freed it did not answer, and its manager killed it too: nobody was told of the memory.
-func TestToKillWhatIsDyingDoesNotHideWhoKilledIt(t *testing.T) {
+// An OOM-killed mysqld does not respond while its memory is freed, so the manager may kill it too. That must not hide
+// the OOM kill.
+func TestKillOfDyingProcessKeepsOriginalCause(t *testing.T) {
 	first, second := shell(t, New(), "exec sleep 60", nil), shell(t, New(), "exec sleep 60", nil)
 	if err := errors.Join(first.Kill(), second.Signal(syscall.SIGKILL), second.Kill()); err != nil {
 		t.Fatal(err)
 	}
 	if !first.killed.Load() || second.killed.Load() {
-		t.Errorf("it was us where we were first: %v; where we were second: %v", first.killed.Load(), second.killed.Load())
+		t.Errorf("killed = %v if Kill was first and %v if it was second, want true and false", first.killed.Load(), second.killed.Load())
 	}
 }
 
-func TestWhatTheKernelSaysOfAProcessThatIsDying(t *testing.T) {
+func TestStatusShowsDying(t *testing.T) {
 	for status, want := range map[string]bool{
 		"Threads:\t41\nShdPnd:\t0000000000000100\n":                            true,
 		"Threads:\t0\nShdPnd:\t0000000000000000\n":                             true,

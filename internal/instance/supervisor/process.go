@@ -16,27 +16,27 @@ import (
 	"time"
 )
 
-// Command is what to run.
+// Command describes a process to start.
 type Command struct {
 	Path string
 	Args []string
 	Env  []string
 	Dir  string
-	// Output gets standard output and standard error, line by line, until the process has ended.
+	// Output receives standard output and standard error, line by line, until the process exits.
 	Output func(line string)
 }
 
-// Process is one that was started. It is waited for, whether anybody asks or not.
+// Process is a started process. It is always reaped, whether or not the caller waits for it.
 type Process struct {
 	cmd    *exec.Cmd
 	exited chan struct{}
-	// Valid after ended is closed.
+	// Valid after exited is closed.
 	err         error
 	outOfMemory bool
-	killed      atomic.Bool // by us, and by nobody before
+	killed      atomic.Bool // Kill was the first to send SIGKILL
 }
 
-// Supervisor starts processes and knows which are its own.
+// Supervisor starts processes and tracks them, so that it can distinguish them from orphans.
 type Supervisor struct {
 	table table
 }
@@ -44,21 +44,20 @@ type Supervisor struct {
 // New returns a Supervisor without processes.
 func New() *Supervisor { return &Supervisor{table: newTable()} }
 
-// Start starts a process. It gets SIGKILL if this process dies: a mysqld without its manager would serve without
-// anybody to fence it.
+// Start starts a process that receives SIGKILL if this process dies. A mysqld without its manager could not be fenced.
 func (s *Supervisor) Start(c Command) (*Process, error) {
 	p := &Process{exited: make(chan struct{})}
 	path, err := exec.LookPath(c.Path)
 	if err != nil {
 		return nil, fmt.Errorf("find program: %w", err)
 	}
-	// Not bound to a context: whoever started it ends it, by Signal and Kill, in the order that its role demands.
+	// The process is not bound to a context. The caller stops it with Signal or Kill, as its role requires.
 	p.cmd = &exec.Cmd{Path: path, Args: append([]string{c.Path}, c.Args...), Env: c.Env, Dir: c.Dir}
-	// A group of its own: a signal to the manager's group is the manager's to pass on, in its own order.
+	// Use a separate process group, so that a signal to the manager's group does not reach the child directly.
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	lines := newLineWriter(c.Output)
 	p.cmd.Stdout, p.cmd.Stderr = lines, lines
-	// What a grandchild holds open must not keep the end of the process from being seen.
+	// A grandchild that keeps the output pipe open must not delay the detection of the exit.
 	p.cmd.WaitDelay = time.Second
 	started := make(chan error)
 	go s.run(p, lines, started)
@@ -68,8 +67,8 @@ func (s *Supervisor) Start(c Command) (*Process, error) {
 	return p, nil
 }
 
-// Output runs a short program to its end and returns what it printed. It is in the reaper's table like every other
-// process: as PID 1 the reaper would take it from under a plain exec, whose wait then fails ("no child processes").
+// Output runs a short program and returns its standard output. The process is registered like any other; with a plain
+// exec, the reaper of PID 1 could take it first, and Wait would fail with "no child processes".
 func (s *Supervisor) Output(ctx context.Context, path string, args ...string) ([]byte, error) {
 	var out bytes.Buffer
 	cmd := exec.CommandContext(ctx, path, args...) //nolint:gosec // the instance's own mysqld
@@ -84,8 +83,8 @@ func (s *Supervisor) Output(ctx context.Context, path string, args ...string) ([
 	return out.Bytes(), nil
 }
 
-// run starts the process and waits for it on one thread, which it never gives back: the kernel sends the death signal
-// when the thread that started the process ends, and Go ends idle threads as it likes.
+// run starts the process and waits for it on one locked thread. The kernel sends the parent-death signal when the
+// thread that started the process exits, and Go may terminate idle threads at any time.
 func (s *Supervisor) run(p *Process, lines io.Closer, started chan<- error) {
 	runtime.LockOSThread()
 	before := memoryKills(cgroups)
@@ -104,10 +103,10 @@ func (s *Supervisor) run(p *Process, lines io.Closer, started chan<- error) {
 // PID returns the process id.
 func (p *Process) PID() int { return p.cmd.Process.Pid }
 
-// Exited is closed once the process has ended and was reaped.
+// Exited returns a channel that is closed once the process has exited and was reaped.
 func (p *Process) Exited() <-chan struct{} { return p.exited }
 
-// Running tells whether it has not ended yet.
+// Running reports whether the process has not exited yet.
 func (p *Process) Running() bool {
 	select {
 	case <-p.exited:
@@ -117,7 +116,7 @@ func (p *Process) Running() bool {
 	}
 }
 
-// Err returns how the process ended: nil for exit status 0. It waits for the end.
+// Err waits for the process to exit and returns its result, which is nil for exit status 0.
 func (p *Process) Err() error {
 	<-p.exited
 	if errors.Is(p.err, exec.ErrWaitDelay) {
@@ -126,7 +125,7 @@ func (p *Process) Err() error {
 	return p.err
 }
 
-// Signal sends a signal; a process that has ended is no error.
+// Signal sends a signal. It is not an error if the process has already exited.
 func (p *Process) Signal(signal os.Signal) error {
 	if err := p.cmd.Process.Signal(signal); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return fmt.Errorf("signal process %d: %w", p.PID(), err)
@@ -134,7 +133,7 @@ func (p *Process) Signal(signal os.Signal) error {
 	return nil
 }
 
-// Kill sends SIGKILL and waits for the end.
+// Kill sends SIGKILL and waits for the process to exit.
 func (p *Process) Kill() error {
 	if !isDying(p.PID()) {
 		p.killed.Store(true)

@@ -48,7 +48,7 @@ func shell(t *testing.T, s *Supervisor, script string, out *output) *Process {
 	return p
 }
 
-func TestOutputComesLineByLine(t *testing.T) {
+func TestOutputIsSplitIntoLines(t *testing.T) {
 	var out output
 	p := shell(t, New(), `echo one; echo two >&2; printf three`, &out)
 	if err := p.Err(); err != nil {
@@ -59,13 +59,13 @@ func TestOutputComesLineByLine(t *testing.T) {
 	}
 }
 
-func TestAProgramThatIsNotThere(t *testing.T) {
+func TestStartFailsForMissingProgram(t *testing.T) {
 	if _, err := New().Start(Command{Path: filepath.Join(t.TempDir(), "none")}); err == nil {
-		t.Error("Start() of nothing succeeded")
+		t.Error("Start() succeeded for a missing program")
 	}
 }
 
-func TestSignalAfterTheEndIsNoError(t *testing.T) {
+func TestSignalAfterExitSucceeds(t *testing.T) {
 	p := shell(t, New(), `exit 7`, nil)
 	if err := p.Err(); err == nil || !strings.Contains(err.Error(), "7") {
 		t.Errorf("Err() = %v, want exit status 7", err)
@@ -75,8 +75,7 @@ func TestSignalAfterTheEndIsNoError(t *testing.T) {
 	}
 }
 
-// As PID 1 the manager inherits the children of others, and must reap them without taking the ends of its own from
-// those who wait for them.
+// As PID 1, the manager must reap orphans without taking the exit status of its own children from their waiters.
 func TestOrphansAreReaped(t *testing.T) {
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
 		t.Fatal(err)
@@ -90,10 +89,10 @@ func TestOrphansAreReaped(t *testing.T) {
 			t.Fatalf("Output() = %q, %v: the reaper took it", got, err)
 		}
 		var out output
-		// The shell ends and leaves a child behind, whose pid it tells.
+		// The shell prints the PID of a child and exits, which orphans the child.
 		p := shell(t, s, `sleep 0.05 & echo $!; exit 0`, &out)
 		if err := p.Err(); err != nil {
-			t.Fatalf("the end of our own process was taken: %v", err)
+			t.Fatalf("the reaper took the exit status of a registered process: %v", err)
 		}
 		pid, err := strconv.Atoi(out.text())
 		if err != nil {
@@ -108,7 +107,7 @@ func TestOrphansAreReaped(t *testing.T) {
 	reaper.Wait()
 }
 
-// awaitGone waits until not even a zombie of the process is left.
+// awaitGone waits until the process has been reaped.
 func awaitGone(t *testing.T, pid int) {
 	t.Helper()
 	deadline := time.NewTimer(30 * time.Second)

@@ -14,15 +14,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// table knows the processes that somebody waits for, so that the reaper leaves them alone.
+// table holds the processes that have their own waiter, so that the reaper skips them.
 type table struct {
 	mu  *sync.Mutex
-	own map[int]chan struct{} // closed when it was waited for
+	own map[int]chan struct{} // closed once the process was reaped
 }
 
 func newTable() table { return table{mu: &sync.Mutex{}, own: map[int]chan struct{}{}} }
 
-// start holds the lock, so that a process which ends at once is in the table before the reaper looks.
+// start holds the lock, so that a process which exits immediately is registered before the reaper sees it.
 func (t table) start(cmd *exec.Cmd) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -40,8 +40,8 @@ func (t table) remove(pid int) {
 	delete(t.own, pid)
 }
 
-// ReapOrphans reaps processes that others left behind until ctx ends: only for a process that gets them, which PID 1
-// and a child subreaper do. Everything this process starts must be started with Start.
+// ReapOrphans reaps orphaned processes until ctx is canceled. It is only useful in PID 1 or a child subreaper. All
+// children of this process must be started through the Supervisor.
 func (s *Supervisor) ReapOrphans(ctx context.Context) {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGCHLD)
@@ -56,8 +56,8 @@ func (s *Supervisor) ReapOrphans(ctx context.Context) {
 	}
 }
 
-// reapAll reaps until nothing that has ended is left. It looks at a dead child without taking it: one of our own is
-// left to its waiter, which takes it within moments, and the next look sees the one behind it.
+// reapAll reaps until no exited child is left. It first peeks at a child without reaping it. A registered child is left
+// to its waiter, after which the next peek sees the child behind it.
 func (s *Supervisor) reapAll(ctx context.Context) {
 	for {
 		var info unix.Siginfo
@@ -67,7 +67,7 @@ func (s *Supervisor) reapAll(ctx context.Context) {
 		}
 		if mine == nil {
 			var status unix.WaitStatus
-			_, _ = unix.Wait4(pid, &status, unix.WNOHANG, nil) // it is dead, and nobody else waits for it
+			_, _ = unix.Wait4(pid, &status, unix.WNOHANG, nil) // an orphan that has exited
 			continue
 		}
 		select {

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// childOf returns si_pid of a siginfo that waitid filled in, 0 when no child has ended. The library leaves that part
-// of the structure unnamed; after the three leading integers it is aligned as the kernel's union is (sigaction(2)).
+// childOf returns si_pid of a siginfo that waitid filled in, or 0 if no child has exited. The library does not name
+// that field; it follows the three leading integers, aligned like the kernel's union (sigaction(2)).
 func childOf(info *unix.Siginfo) int {
 	type child struct {
 		signo, errno, code int32

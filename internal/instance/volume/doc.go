@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package volume finds out whether a volume takes writes, and how much of it is free. Nothing else tells the first: a server whose disk stalls goes on
-// answering from memory.
+// Package volume checks whether a volume is writable and how much space it has left. mysqld cannot be asked for this:
+// with a stalled disk it keeps answering from memory.
 package volume

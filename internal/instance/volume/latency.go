@@ -8,13 +8,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// margin is by how many writes the slow ones must outnumber the others until a volume is called slow, and the other way round: ten seconds
-// at least. Every disk is slow for a moment now and then, and each change of mind is a write to the cluster's status.
+// margin is by how many the slow writes must outnumber the others before a volume counts as slow, and vice versa. That
+// takes at least ten seconds. Every disk is slow occasionally, and each change is a write to the cluster's status.
 const margin = 5
 
-// latency is what the last writes say of a volume.
+// latency classifies a volume by its recent writes.
 type latency struct {
-	lead int // of slow writes over others, from 0 to margin
+	lead int // slow writes minus other writes, from 0 to margin
 	slow bool
 }
 

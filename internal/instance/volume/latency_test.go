@@ -9,7 +9,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-func TestOneWriteDoesNotDecideWhetherADiskIsSlow(t *testing.T) {
+func TestLatencyNeedsSeveralWritesToChange(t *testing.T) {
 	took := map[rune]time.Duration{'.': naming.SlowDiskWrite, 'S': naming.SlowDiskWrite + 1}
 	for writes, want := range map[string]bool{
 		"SSSS":            false,

@@ -19,37 +19,38 @@ import (
 )
 
 const (
-	// probeInterval is how long it rests between two writes: each costs the disk one more sync.
+	// probeInterval is the time between two probe writes, each of which costs a sync.
 	probeInterval = 2 * time.Second
-	// stallThreshold is how long a write may take: a disk that is busy takes longer than usual, and takes it all the same.
+	// stallThreshold is how long a write may take before it counts as stalled. A busy disk is slower than usual.
 	stallThreshold = time.Second
-	// probeSize is a block, so that a full volume has no room for it.
+	// probeSize is one block, so that the write fails on a full volume.
 	probeSize = 4096
 )
 
-// Watch writes a little to a volume now and then, each time to a new file: an old one has its blocks, full volume or not.
+// Watch periodically writes a small file to a volume. It creates a new file each time, because overwriting an existing
+// one succeeds even on a full volume.
 type Watch struct {
 	write  func() error
 	stat   func() (Space, error)
 	active atomic.Bool
 
 	mu      sync.Mutex
-	started time.Time // of the write that is under way; zero: none is
-	failing time.Time // since when no write has worked; zero: the last one did
+	started time.Time // start of the running write; zero if there is none
+	failing time.Time // start of the first failed write; zero after a success
 	err     error     // of the last write
 	took    time.Duration
 	latency latency
 	space   Space
 }
 
-// Space is the size of a file system and how much of it is free, in bytes. It is zero where the file system could not be asked.
+// Space is the size and the free space of a file system, in bytes. It is zero if they could not be read.
 type Space struct{ Size, Free int64 }
 
-// Stat asks the file system that dir is on.
+// Stat returns the space of the file system that holds dir.
 func Stat(dir string) (Space, error) {
 	var has unix.Statfs_t
 	if err := unix.Statfs(dir, &has); err != nil {
-		return Space{}, fmt.Errorf("ask the file system of %s for its room: %w", dir, err)
+		return Space{}, fmt.Errorf("read the free space of %s: %w", dir, err)
 	}
 	return Space{Size: int64(has.Blocks) * has.Bsize, Free: int64(has.Bavail) * has.Bsize}, nil //nolint:gosec // no volume has 8 EiB
 }
@@ -62,7 +63,7 @@ func New(path string) *Watch {
 	}
 }
 
-// Resume makes Run write: somebody cares. What was wrong before has lasted from now on.
+// Resume starts the probe writes. The duration of an earlier failure counts from now.
 func (w *Watch) Resume() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -71,10 +72,10 @@ func (w *Watch) Resume() {
 	}
 }
 
-// Pause makes it write nothing any more, and tell of no trouble.
+// Pause stops the probe writes and the reporting of faults.
 func (w *Watch) Pause() { w.active.Store(false) }
 
-// Run watches until ctx ends. It begins paused.
+// Run probes the volume until ctx is canceled. It starts paused.
 func (w *Watch) Run(ctx context.Context) {
 	tick := time.NewTicker(probeInterval)
 	defer tick.Stop()
@@ -90,7 +91,8 @@ func (w *Watch) Run(ctx context.Context) {
 	}
 }
 
-// probe writes once. Nothing ends a write that does not return, so it has a goroutine that is left behind with it when ctx ends.
+// probe writes once. A stalled write cannot be interrupted, so it runs in a goroutine that is abandoned when ctx is
+// canceled.
 func (w *Watch) probe(ctx context.Context) {
 	w.mu.Lock()
 	w.started = time.Now()
@@ -99,7 +101,7 @@ func (w *Watch) probe(ctx context.Context) {
 	go func() {
 		defer close(done)
 		err := w.write()
-		space, _ := w.stat() // it is asked again in a moment
+		space, _ := w.stat() // the next probe retries
 		w.record(err, space)
 	}()
 	select {
@@ -121,7 +123,7 @@ func (w *Watch) record(err error, space Space) {
 	w.started, w.err = time.Time{}, err
 }
 
-// Fault is for how long the volume has taken no write, and why; 0 while it does.
+// Fault returns how long writes have been failing or stalled, and why. It returns 0 while they succeed.
 func (w *Watch) Fault() (lasts time.Duration, why string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -131,13 +133,13 @@ func (w *Watch) Fault() (lasts time.Duration, why string) {
 	case !w.failing.IsZero():
 		return time.Since(w.failing), describeFailure(w.err)
 	case stalls:
-		return time.Since(w.started), "writes to the volume do not return"
+		return time.Since(w.started), "writes to the volume are stalled"
 	}
 	return 0, ""
 }
 
-// Took is how long a small file took to be written and synced: the last one, or the one that is under way if that has lasted longer. 0: none was
-// written yet, or nobody cares.
+// Took returns the duration of the last probe write, or of the running one if that is longer. It returns 0 before the
+// first write and while paused.
 func (w *Watch) Took() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -150,28 +152,28 @@ func (w *Watch) Took() time.Duration {
 	return max(w.took, time.Since(w.started))
 }
 
-// Slow tells that most of the last writes took longer than naming.SlowDiskWrite; false while nobody cares.
+// Slow reports whether most recent writes took longer than naming.SlowDiskWrite. It is false while paused.
 func (w *Watch) Slow() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.active.Load() && w.latency.slow
 }
 
-// Full tells that the volume had no room when it was written to last.
+// Full reports whether the last write failed for lack of space.
 func (w *Watch) Full() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return errors.Is(w.err, unix.ENOSPC) || errors.Is(w.err, unix.EDQUOT)
 }
 
-// Space is what the volume had when it was written to last.
+// Space returns the space of the volume at the last write.
 func (w *Watch) Space() Space {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.space
 }
 
-// WriteFailure says why the volume took no write when that was tried last; empty when it did, or when a write has not ended yet.
+// WriteFailure explains why the last completed write failed, or returns "".
 func (w *Watch) WriteFailure() (why string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -181,9 +183,9 @@ func (w *Watch) WriteFailure() (why string) {
 	return describeFailure(w.err)
 }
 
-func describeFailure(err error) string { return "the volume takes no writes: " + cause(err) }
+func describeFailure(err error) string { return "writes to the volume fail: " + cause(err) }
 
-// cause leaves out the path, which says nothing to people.
+// cause omits the probe file's path, which means nothing to users.
 func cause(err error) string {
 	if path, is := errors.AsType[*fs.PathError](err); is {
 		return path.Err.Error()

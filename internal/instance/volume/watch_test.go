@@ -14,10 +14,10 @@ import (
 	"time"
 )
 
-// disk is one whose next writes end as they are told.
+// disk is a fake whose writes can stall or fail.
 type disk struct {
 	mu      sync.Mutex
-	stalled chan struct{} // nil: it takes writes
+	stalled chan struct{} // nil unless writes stall
 	err     error
 	writes  int
 }
@@ -33,7 +33,7 @@ func (d *disk) write() error {
 	return err
 }
 
-// become tells how the next writes end.
+// become sets the outcome of the next writes.
 func (d *disk) become(stalled chan struct{}, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -46,66 +46,66 @@ func (d *disk) written() int {
 	return d.writes
 }
 
-func TestADiskThatStallsAndIsFullAndHeals(t *testing.T) {
+func TestWatchReportsStallFailureAndRecovery(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := &disk{}
 		w := &Watch{write: d.write, stat: func() (Space, error) { return Space{Size: 100, Free: 40}, nil }}
-		// want lets time pass; least 0 stands for no trouble.
+		// want advances the clock and checks the fault. least is 0 for no fault.
 		want := func(after, least time.Duration, text string) {
 			t.Helper()
-			time.Sleep(after) // by the bubble's clock
+			time.Sleep(after) // on the fake clock
 			synctest.Wait()
 			if got, why := w.Fault(); got < least || got > least+probeInterval || least == 0 && got > 0 || !strings.Contains(why, text) {
-				t.Errorf("Trouble() = %s %q, want %s %q", got, why, least, text)
+				t.Errorf("Fault() = %s %q, want %s %q", got, why, least, text)
 			}
 		}
 		go w.Run(t.Context())
 		want(time.Minute, 0, "")
 		if n := d.written(); n > 0 {
-			t.Errorf("it wrote %d times while nobody cared", n)
+			t.Errorf("%d writes while paused", n)
 		}
 		w.Resume()
 		want(time.Minute, 0, "")
 		if got := w.Space(); got != (Space{Size: 100, Free: 40}) {
-			t.Errorf("Room() = %+v, want what the file system says", got)
+			t.Errorf("Space() = %+v, want the values of the file system", got)
 		}
 
 		stalled := make(chan struct{})
 		d.become(stalled, nil)
-		want(probeInterval+stallThreshold, 0, "") // the write has just begun, or lasts for a moment only
-		want(time.Minute, time.Minute, "do not return")
+		want(probeInterval+stallThreshold, 0, "") // the write has not stalled for long enough yet
+		want(time.Minute, time.Minute, "are stalled")
 		if took := w.Took(); took < time.Minute {
-			t.Errorf("Took() = %s while a write has not returned for longer", took)
+			t.Errorf("Took() = %s during a longer stall", took)
 		}
 		d.become(nil, nil)
 		close(stalled)
 		want(0, 0, "")
 
 		d.become(nil, &fs.PathError{Op: "write", Path: "/x", Err: syscall.ENOSPC})
-		want(time.Minute, time.Minute-probeInterval, "takes no writes: no space left on device")
+		want(time.Minute, time.Minute-probeInterval, "fail: no space left on device")
 		if !w.Full() {
-			t.Error("it does not say that the volume is full")
+			t.Error("Full() is false after ENOSPC")
 		}
 		d.become(nil, nil)
 		want(probeInterval, 0, "")
 
 		d.become(nil, syscall.EIO)
-		want(time.Minute, time.Minute-probeInterval, "takes no writes: input/output error")
+		want(time.Minute, time.Minute-probeInterval, "fail: input/output error")
 		if w.Full() {
-			t.Error("it takes a broken volume for a full one")
+			t.Error("Full() is true after an I/O error")
 		}
 		w.Pause()
 		want(0, 0, "")
 		if why := w.WriteFailure(); !strings.Contains(why, "input/output error") {
-			t.Errorf("Refuses() = %q after it was paused", why)
+			t.Errorf("WriteFailure() = %q after Pause", why)
 		}
 		time.Sleep(time.Hour)
 		w.Resume()
-		want(probeInterval, probeInterval, "input/output error") // not since an hour ago
+		want(probeInterval, probeInterval, "input/output error") // counted from Resume, not from an hour ago
 	})
 }
 
-func TestAWriteLeavesNothingBehind(t *testing.T) {
+func TestProbeRemovesItsFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "probe")
 	if err := New(path).write(); err != nil {
 		t.Fatal(err)
