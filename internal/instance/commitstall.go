@@ -145,7 +145,7 @@ func (m *Manager) commitsWait() bool { return m.status.WaitSessions > 0 && m.mem
 // diagnose determines why commits wait. first holds the oldest of the waiting transactions.
 func (r replies) diagnose(rec marker.Record, st mysql.Status, first gtid.Set, loginsBlocked func() bool) stall {
 	found := stall{members: r, lacking: r.lacking(first), unconfirmed: r.unconfirmed(rec)}
-	there := r.missing(rec) == ""
+	allReachable := r.missing(rec) == ""
 	switch {
 	case st.Clients >= st.WaitFor:
 		if len(found.lacking) == 0 {
@@ -153,7 +153,7 @@ func (r replies) diagnose(rec marker.Record, st mysql.Status, first gtid.Set, lo
 		}
 	case loginsBlocked():
 		found.loginsBlocked = true
-		if there {
+		if allReachable {
 			found.hangs = hangLoginsBlocked
 		}
 	}

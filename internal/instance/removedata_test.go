@@ -56,8 +56,8 @@ func TestLostByCloneFallsBackToDiscardedSet(t *testing.T) {
 	const own, given = "00000000-0000-0000-0000-000000000001:5", "00000000-0000-0000-0000-000000000001:5-6"
 	order := &wire.CloneOrder{Discarded: given}
 	for name, c := range map[string]struct {
-		said *wire.Snapshot
-		want string
+		snapshot *wire.Snapshot
+		want     string
 	}{
 		"no snapshot yet":           {nil, given},
 		"no comparison yet":         {&wire.Snapshot{}, given},
@@ -65,7 +65,7 @@ func TestLostByCloneFallsBackToDiscardedSet(t *testing.T) {
 		"no errant transactions":    {&wire.Snapshot{Errant: new("")}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := lostByClone(c.said, order); got != c.want {
+			if got := lostByClone(c.snapshot, order); got != c.want {
 				t.Errorf("lostByClone() = %q, want %q", got, c.want)
 			}
 		})

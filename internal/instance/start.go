@@ -19,8 +19,8 @@ import (
 
 // startStep starts mysqld if it may start.
 func (m *Manager) startStep(ctx context.Context, rec marker.Record) {
-	nobody := rec.Order.Role == wire.Role_ROLE_REPLICA && rec.Order.Source == ""
-	if nobody && rec.Rewind == nil && m.stayOffline(rec) {
+	noSource := rec.Order.Role == wire.Role_ROLE_REPLICA && rec.Order.Source == ""
+	if noSource && rec.Rewind == nil && m.stayOffline(rec) {
 		return
 	}
 	m.volume.Resume()

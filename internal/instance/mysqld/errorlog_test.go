@@ -14,10 +14,10 @@ func TestSemaphoreWaitLastsWhileWarningRepeats(t *testing.T) {
 	const line = "2026-12-17T09:00:00.000000Z 0 [Warning] [MY-012985] [InnoDB] A long semaphore wait:"
 	start := time.Now()
 	for name, c := range map[string]struct {
-		said  []time.Duration // after start
-		asked time.Duration
-		lasts time.Duration
-		is    bool
+		logged []time.Duration // after start
+		asked  time.Duration
+		lasts  time.Duration
+		is     bool
 	}{
 		"never logged":           {nil, time.Minute, 0, false},
 		"logged just now":        {[]time.Duration{0}, time.Second, 0, true},
@@ -29,7 +29,7 @@ func TestSemaphoreWaitLastsWhileWarningRepeats(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var l errorLog
-			for _, after := range c.said {
+			for _, after := range c.logged {
 				l.add(supervisor.ParseLogLine(line), start.Add(after))
 			}
 			if lasts, is := l.semaphoreWait(start.Add(c.asked)); lasts != c.lasts || is != c.is {
