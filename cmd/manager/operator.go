@@ -25,10 +25,10 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
-	"github.com/keelson-dev/mysql-operator/internal/conditions"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/olm"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
@@ -77,7 +77,7 @@ func newScheme() (*runtime.Scheme, error) {
 		return nil, fmt.Errorf("add MySQL types to scheme: %w", err)
 	}
 
-	if err := conditions.AddToScheme(scheme); err != nil {
+	if err := olm.AddToScheme(scheme); err != nil {
 		return nil, err
 	}
 

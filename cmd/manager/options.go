@@ -18,7 +18,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/keelson-dev/mysql-operator/internal/conditions"
+	"github.com/keelson-dev/mysql-operator/internal/olm"
 )
 
 // operatorOptions is what the flags and the environment of `manager operator` say.
@@ -49,7 +49,7 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 	o := &operatorOptions{
 		podName:       getenv("POD_NAME"),
 		podNamespace:  getenv("POD_NAMESPACE"),
-		conditionName: getenv(conditions.EnvName),
+		conditionName: getenv(olm.EnvName),
 	}
 	flags := flag.NewFlagSet("manager operator", flag.ContinueOnError)
 	flags.StringVar(&o.metricsAddress, "metrics-bind-address", "0", "Address of the metrics endpoint; 0 turns it off.")

@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	controllermetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
-	"github.com/keelson-dev/mysql-operator/internal/conditions"
 	"github.com/keelson-dev/mysql-operator/internal/controller/integrations"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/controller/storageversion"
@@ -25,6 +24,7 @@ import (
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
+	"github.com/keelson-dev/mysql-operator/internal/olm"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
@@ -119,7 +119,7 @@ func addOLM(ctx context.Context, mgr ctrl.Manager, uncached client.Client, optio
 	if options.conditionName == "" {
 		return nil
 	}
-	condition, err := conditions.New(uncached)
+	condition, err := olm.New(uncached)
 	if err != nil {
 		return fmt.Errorf("connect to OLM: %w", err)
 	}

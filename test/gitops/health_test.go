@@ -24,7 +24,7 @@ var update = flag.Bool("update", false, "rewrite the table in docs/gitops.md")
 
 const (
 	page     = "../../docs/gitops.md"
-	statuses = "../../internal/controller/mysqlcluster/testdata/health"
+	statuses = "../../internal/controller/mysqlcluster/status/testdata/health"
 	begin    = "<!-- begin: drawn by test/gitops; make generate rewrites it -->"
 	end      = "<!-- end: drawn by test/gitops -->"
 )

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
@@ -63,7 +64,7 @@ func (r *Reconciler) act(ctx context.Context, s *scope) kube.Outcome {
 func (r *Reconciler) persist(ctx context.Context, s *scope) kube.Outcome {
 	d := s.found.decision
 	before := s.ha()
-	stored, err := kube.UpdateHA(ctx, r.Client, r.Uncached, s.cluster, kube.Decided{HA: haFromPlanner(*d.Persist), Entry: journalEntry(s.view, d)})
+	stored, err := kube.UpdateHA(ctx, r.Client, r.Uncached, s.cluster, kube.Decided{HA: convert.HAFromPlanner(*d.Persist), Entry: journalEntry(s.view, d)})
 	if err != nil {
 		return kube.Retry(err)
 	}

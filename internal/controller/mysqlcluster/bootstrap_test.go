@@ -38,7 +38,7 @@ func TestNewClusterBecomesReady(t *testing.T) {
 		t.Run(fmt.Sprintf("%d instances", n), func(t *testing.T) {
 			e := readyCluster(t, n)
 			status := e.get().Status
-			if status.HA == nil || !status.HA.Opened || len(status.HA.InSync) != int(n) || status.Primary != "c-0" || status.Phase != phaseRunning {
+			if status.HA == nil || !status.HA.Opened || len(status.HA.InSync) != int(n) || status.Primary != "c-0" || status.Phase != "Running" {
 				t.Errorf("status is %+v ha %+v", status, status.HA)
 			}
 			if status.Replicas != n || status.ReadyReplicas != n || len(status.Instances) != int(n) {

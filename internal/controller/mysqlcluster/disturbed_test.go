@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -145,7 +146,7 @@ func (e *env) commit() {
 	if err := e.api.Get(e.t.Context(), e.key, cluster); err != nil || cluster.Status.HA == nil {
 		return // not there yet, or not any more
 	}
-	e.must(e.sim.commit(haToPlanner(*cluster.Status.HA)))
+	e.must(e.sim.commit(convert.HAToPlanner(*cluster.Status.HA)))
 }
 
 // passwords returns the content of the Secrets that instances and applications were given.

@@ -38,25 +38,6 @@ func (s *scope) keepsPods() bool {
 	return copies < max(2, int(resources.Replicas(s.cluster)))
 }
 
-// lasting counts the members of the in-sync set that are not fleeting.
-func lasting(f facts) int {
-	n := 0
-	for _, m := range f.ha.InSync {
-		if !slices.Contains(f.fleeting, m.Name) {
-			n++
-		}
-	}
-	return n
-}
-
-func fleetingMessage(f facts) string {
-	message := "volume claims are being deleted, and go with their pods: " + strings.Join(f.fleeting, ", ")
-	if f.replicas == 1 {
-		return message + ". That is the only copy: set replicas to 3 before its pod ends"
-	}
-	return message + ". Restart these instances one at a time, while the others are in sync, and each is cloned onto a new volume"
-}
-
 // fleetingEvents warns of instances of which the status did not say so before.
 func fleetingEvents(before, after []mysqlv1.InstanceStatus) []events.Event {
 	var names []string

@@ -70,14 +70,3 @@ func (e *env) budget() int {
 	e.must(e.api.Get(e.t.Context(), types.NamespacedName{Namespace: e.key.Namespace, Name: naming.PDB(e.key.Name)}, budget))
 	return budget.Spec.MaxUnavailable.IntValue()
 }
-
-// TestTheOnlyCopyIsNotRestarted: it is what is advised where others are in sync.
-func TestTheOnlyCopyIsNotRestarted(t *testing.T) {
-	f := fine()
-	f.replicas, f.ready, f.minInSync, f.ha.InSync, f.fleeting = 1, 1, 1, f.ha.InSync[:1], []string{"c-0"}
-	for _, c := range conditions(f) {
-		if c.Type == mysqlv1.ConditionReady && (isTrue(c) || !strings.Contains(c.Message, "set replicas to 3")) {
-			t.Errorf("Ready is %s: %s", c.Status, c.Message)
-		}
-	}
-}

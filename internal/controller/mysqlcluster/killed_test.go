@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -192,7 +193,7 @@ func (e *env) reigned() string {
 func (e *env) reign() map[string]any {
 	e.t.Helper()
 	status := e.get().Status
-	if err := e.sim.commit(haToPlanner(*status.HA)); err != nil {
+	if err := e.sim.commit(convert.HAToPlanner(*status.HA)); err != nil {
 		e.t.Error(err)
 	}
 	var members []string

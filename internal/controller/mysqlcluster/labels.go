@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -108,7 +109,7 @@ func reads(s *scope, name string, pod *corev1.Pod) bool {
 	return name != s.ha().Primary && said.GetReady() && isReplica(said) && !s.lags(name)
 }
 
-func (s *scope) changesPrimary() bool { return haToPlanner(s.ha()).ChangesPrimary() }
+func (s *scope) changesPrimary() bool { return convert.HAToPlanner(s.ha()).ChangesPrimary() }
 
 // isReplica tells that an instance runs as a replica.
 func isReplica(said *wire.Snapshot) bool {

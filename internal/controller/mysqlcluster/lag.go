@@ -76,3 +76,5 @@ func (s *scope) watchLag() kube.Outcome {
 	}
 	return kube.Done()
 }
+
+func milliseconds(n int64) time.Duration { return time.Duration(n) * time.Millisecond }

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -52,7 +53,7 @@ func (r *Reconciler) load(ctx context.Context, request ctrl.Request) (*scope, er
 		now:      now,
 		storedAt: storedAt,
 		// Nobody would be primary until the end of a pause that began in the middle.
-		paused:  cluster.Annotations[naming.AnnotationPaused] == "true" && !haToPlanner(haOf(cluster)).ChangeEndsSoon(now),
+		paused:  cluster.Annotations[naming.AnnotationPaused] == "true" && !convert.HAToPlanner(haOf(cluster)).ChangeEndsSoon(now),
 		invalid: validation.Validate(cluster).ToAggregate(),
 	}, nil
 }

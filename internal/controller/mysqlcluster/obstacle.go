@@ -10,21 +10,16 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// obstacle is why a pod cannot do its work, in the words of the kubelet or the scheduler. The zero value is none.
-type obstacle struct {
-	reason mysqlv1.Reason
-	text   string
-}
-
 // silencing is the obstacle that keeps an instance from reporting. While its own container runs, that of a sidecar does not: one that crashed again and
 // again passed for proof that mysqld does not run, and the pod was made anew in the middle of a clone.
-func silencing(pod *corev1.Pod) obstacle {
+func silencing(pod *corev1.Pod) status.Problem {
 	if pod != nil && runsMySQL(pod) {
-		return obstacle{}
+		return status.Problem{}
 	}
 	return findObstacle(pod)
 }
@@ -36,38 +31,38 @@ func runsMySQL(pod *corev1.Pod) bool {
 }
 
 // findObstacle looks at what Kubernetes says of a pod.
-func findObstacle(pod *corev1.Pod) obstacle {
+func findObstacle(pod *corev1.Pod) status.Problem {
 	if pod == nil {
-		return obstacle{}
+		return status.Problem{}
 	}
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && c.Reason == corev1.PodReasonUnschedulable {
-			return obstacle{mysqlv1.ReasonPodUnschedulable, c.Message}
+			return status.Problem{Reason: mysqlv1.ReasonPodUnschedulable, Message: c.Message}
 		}
 	}
 	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		if o := containerObstacle(c); o.text != "" {
+		if o := containerObstacle(c); o.Message != "" {
 			return o
 		}
 	}
-	return obstacle{}
+	return status.Problem{}
 }
 
-func containerObstacle(c corev1.ContainerStatus) obstacle {
+func containerObstacle(c corev1.ContainerStatus) status.Problem {
 	waiting := c.State.Waiting
 	if waiting == nil {
-		return obstacle{}
+		return status.Problem{}
 	}
 	switch waiting.Reason {
 	case "ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "RegistryUnavailable", "ImageInspectError":
-		return obstacle{mysqlv1.ReasonImagePullFailed, sentence(c.Name, waiting.Reason, waiting.Message)}
+		return status.Problem{Reason: mysqlv1.ReasonImagePullFailed, Message: sentence(c.Name, waiting.Reason, waiting.Message)}
 	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
-		return obstacle{mysqlv1.ReasonContainerFailing, sentence(c.Name, waiting.Reason, waiting.Message)}
+		return status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: sentence(c.Name, waiting.Reason, waiting.Message)}
 	case "CrashLoopBackOff":
 		// The message of the wait itself holds a growing delay; how the container ended says more, and stays.
-		return obstacle{mysqlv1.ReasonContainerFailing, sentence(c.Name, waiting.Reason, ending(c.LastTerminationState.Terminated))}
+		return status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: sentence(c.Name, waiting.Reason, ending(c.LastTerminationState.Terminated))}
 	}
-	return obstacle{}
+	return status.Problem{}
 }
 
 func ending(t *corev1.ContainerStateTerminated) string {

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -28,12 +29,6 @@ type authority struct {
 }
 
 func (a authority) isKnown() bool { return len(a.bundle) > 0 }
-
-// certificateState is what the condition CertificatesValid says; the zero value is all well.
-type certificateState struct {
-	reason  mysqlv1.Reason
-	message string
-}
 
 // reconcileCertificates keeps the authority, made once, and a certificate for every instance, issued again in time.
 func (r *Reconciler) reconcileCertificates(ctx context.Context, s *scope) kube.Outcome {
@@ -75,7 +70,7 @@ func (r *Reconciler) renewCertificates(ctx context.Context, s *scope) kube.Outco
 func (r *Reconciler) storeCertificates(ctx context.Context, s *scope, data map[string][]byte, issued []string) kube.Outcome {
 	want := resources.OwnedSecret(s.in, naming.SecretTLS(s.cluster.Name), data)
 	if _, _, err := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.Secrets(), want); err != nil {
-		s.found.certificates = certificateState{mysqlv1.ReasonExpiring, "certificates could not be stored: " + err.Error()}
+		s.found.certificates = status.Problem{Reason: mysqlv1.ReasonExpiring, Message: "certificates could not be stored: " + err.Error()}
 		return kube.Retry(err)
 	}
 	if len(issued) > 0 {
@@ -143,10 +138,10 @@ func (r *Reconciler) keepAuthority(ctx context.Context, s *scope) (pki.CA, kube.
 	ca, err := pki.ParseCA(live.Data[naming.KeyCACert], live.Data[naming.KeyCAKey])
 	if err != nil {
 		err = fmt.Errorf("read Secret %s: %w; delete it and a new authority is made", name, err)
-		s.found.certificates = certificateState{mysqlv1.ReasonCertificateInvalid, err.Error()}
+		s.found.certificates = status.Problem{Reason: mysqlv1.ReasonCertificateInvalid, Message: err.Error()}
 		return pki.CA{}, kube.Stop(err, mysqlv1.ReasonCertificateInvalid)
 	}
-	if state := ageOf(ca, name, s.now); state != (certificateState{}) {
+	if state := ageOf(ca, name, s.now); state != (status.Problem{}) {
 		s.found.certificates = state
 	}
 	want := resources.OwnedSecret(s.in, name, map[string][]byte{
@@ -157,19 +152,19 @@ func (r *Reconciler) keepAuthority(ctx context.Context, s *scope) (pki.CA, kube.
 }
 
 // ageOf says what is wrong with the age of an authority.
-func ageOf(ca pki.CA, secret string, now time.Time) certificateState {
+func ageOf(ca pki.CA, secret string, now time.Time) status.Problem {
 	cert := ca.Certificate()
 	switch {
 	case now.Before(cert.NotBefore):
-		return certificateState{mysqlv1.ReasonCertificateInvalid, fmt.Sprintf(
+		return status.Problem{Reason: mysqlv1.ReasonCertificateInvalid, Message: fmt.Sprintf(
 			"the authority in Secret %s is valid only from %s on: the operator's clock was ahead when it was made; delete the Secret and a new one is made",
 			secret, cert.NotBefore.Format(time.RFC3339))}
 	case pki.NeedsRenewal(cert, now):
-		return certificateState{mysqlv1.ReasonExpiring, fmt.Sprintf(
+		return status.Problem{Reason: mysqlv1.ReasonExpiring, Message: fmt.Sprintf(
 			"the authority in Secret %s ends on %s; delete the Secret and a new one is made, which instances use after a day",
 			secret, cert.NotAfter.Format("2006-01-02"))}
 	}
-	return certificateState{}
+	return status.Problem{}
 }
 
 func (r *Reconciler) makeAuthority(ctx context.Context, s *scope, name string) (*corev1.Secret, error) {
@@ -202,7 +197,7 @@ func (r *Reconciler) findAuthority(ctx context.Context, s *scope) kube.Outcome {
 	}
 	ca, err := pki.ParseCA(live.Data[naming.KeyCACert], live.Data[naming.KeyCAKey])
 	if err != nil {
-		s.found.certificates = certificateState{mysqlv1.ReasonCertificateInvalid, err.Error()}
+		s.found.certificates = status.Problem{Reason: mysqlv1.ReasonCertificateInvalid, Message: err.Error()}
 		return kube.Done()
 	}
 	trusted, err := r.findSecret(ctx, s, naming.SecretTLS(s.cluster.Name))

@@ -72,7 +72,7 @@ func helpsToReplace(s *scope, pod *corev1.Pod) bool {
 
 // whyReplaced is empty for one that merely does not get on.
 func whyReplaced(s *scope, pod *corev1.Pod) string {
-	if why := findObstacle(pod).text; why != "" || !isStranded(s, pod) {
+	if why := findObstacle(pod).Message; why != "" || !isStranded(s, pod) {
 		return why
 	}
 	return "its node is not ready"
@@ -85,7 +85,7 @@ func cannotStart(s *scope, pod *corev1.Pod) bool {
 		return false
 	case pod.Labels[naming.LabelRole] != "": // it was Ready once, and that stays
 		return failsForGood(s, pod)
-	case silencing(pod).text != "":
+	case silencing(pod).Message != "":
 		return true
 	}
 	return !s.said[pod.Name].Snapshot.GetReady() && !progresses(s, pod)
@@ -128,11 +128,11 @@ const failsAfter = 5 * time.Minute
 // somebody to watch it, to one instance after the other.
 func failsForGood(s *scope, pod *corev1.Pod) bool {
 	for _, other := range s.pods {
-		if !isOutdated(s.set, other) && silencing(other).text != "" {
+		if !isOutdated(s.set, other) && silencing(other).Message != "" {
 			return false
 		}
 	}
-	return silencing(pod).text != "" && isDown(s, pod)
+	return silencing(pod).Message != "" && isDown(s, pod)
 }
 
 // unheardFor is how long an instance that runs may be silent before its pod is taken for one that only a new template helps.

@@ -96,7 +96,7 @@ func TestAPersonIsToldWhatCameOfARequest(t *testing.T) {
 		told    []string
 		primary string
 	}{
-		{mysqlv1.PromoteRequest{ID: "r1", Object: uid, Instance: "c-1"}, []string{"Normal RequestDone Request r1: c-1 is already the primary"}, "c-1"},
+		{mysqlv1.PromoteRequest{ID: "r1", Object: uid, Instance: "c-1"}, []string{"Normal RequestDone Request r1: c-1 is the primary"}, "c-1"},
 		{
 			mysqlv1.PromoteRequest{ID: "r2", Object: uid, Instance: "c-7"},
 			[]string{"Warning RequestRefused Request r2: c-7 was not made the primary: there is no instance c-7"},

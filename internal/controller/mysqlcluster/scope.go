@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
@@ -56,7 +57,7 @@ type found struct {
 	failed       []string       // children that could not be written, in sentences
 	growing      []string       // volume claims that are being expanded
 	growRefused  string         // why volumes cannot grow
-	certificates certificateState
+	certificates status.Problem
 	deleting     string // what a deletion waits for
 	observed     bool   // the objects of the cluster were read
 	planned      bool   // a decision was made, so decision is one

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -129,10 +130,10 @@ func (s *simInstances) Send(_ context.Context, key client.Key, order any) error 
 		header, o.Kind, o.Discard = m.GetOrder(), planner.OrderRewind, gtid.MustParse(m.GetDiscard())
 	case *wire.RoleOrder:
 		header, o.Kind = m.GetOrder(), planner.OrderSetRole
-		o.Role, o.InSync, o.MinInSync = toRole(m.GetRole()), toMembers(m.GetInSync()), int(m.GetMinInSync())
-		o.Members, o.WaitFor, o.Open = toMembers(m.GetMembers()), int(m.GetWaitFor()), m.GetOpen()
+		o.Role, o.InSync, o.MinInSync = convert.Role(m.GetRole()), convert.Members(m.GetInSync()), int(m.GetMinInSync())
+		o.Members, o.WaitFor, o.Open = convert.Members(m.GetMembers()), int(m.GetWaitFor()), m.GetOpen()
 		o.Drain = m.GetDrain()
-		o.Replaces, o.ReplacesWaitFor = toMembers(m.GetReplaces()), int(m.GetReplacesWaitFor())
+		o.Replaces, o.ReplacesWaitFor = convert.Members(m.GetReplaces()), int(m.GetReplacesWaitFor())
 		o.Source, o.Acking = m.GetSource(), m.GetAcking()
 		s.remember(key.Instance, m)
 	}
@@ -230,7 +231,7 @@ func (s *simInstances) orderCount() int {
 	return s.orders
 }
 
-// toSnapshot is the inverse of toReport.
+// toSnapshot is the inverse of convert.Report.
 func toSnapshot(name string, r planner.Report) *wire.Snapshot {
 	out := &wire.Snapshot{
 		Instance: name, State: wire.State(wire.State_value["STATE_"+strings.ToUpper(string(r.State))]), Why: r.Why,

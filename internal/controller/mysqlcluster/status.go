@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
@@ -29,18 +31,18 @@ const stateUnreachable = "Unreachable"
 // buildStatus computes the whole status but ha.
 func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 	f := gatherFacts(s)
-	list := conditions(f)
+	list := status.Conditions(f)
 	out := mysqlv1.MySQLClusterStatus{
 		ObservedGeneration: s.cluster.Generation,
-		Phase:              phaseOf(f, list),
+		Phase:              status.Phase(f, list),
 		Replicas:           int32(len(s.pods)), //nolint:gosec // a handful
-		ReadyReplicas:      int32(f.ready),     //nolint:gosec // a handful
+		ReadyReplicas:      int32(f.Ready),     //nolint:gosec // a handful
 		Selector:           labels.SelectorFromSet(resources.Selector(s.cluster)).String(),
-		Primary:            f.ha.Primary,
+		Primary:            f.HA.Primary,
 		Instances:          instanceStatuses(s),
 		Conditions:         s.cluster.Status.Conditions,
 	}
-	if !f.planned && f.deleting == "" && s.cluster.Status.Phase != "" {
+	if !f.Planned && f.Deleting == "" && s.cluster.Status.Phase != "" {
 		out.Phase = s.cluster.Status.Phase // it sums up conditions that were left as they are
 	}
 	for _, c := range list {
@@ -49,56 +51,56 @@ func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 	return out
 }
 
-func gatherFacts(s *scope) facts {
-	f := facts{
-		replicas:     int(resources.Replicas(s.cluster)),
-		minInSync:    int(resources.MinInSync(s.cluster)),
-		ha:           s.ha(),
-		decision:     s.found.decision,
-		planned:      s.found.planned,
-		why:          map[string]string{},
-		growing:      s.found.growing,
-		growRefused:  s.found.growRefused,
-		otherSeries:  otherSeries(s),
-		failed:       s.found.failed,
-		invalid:      s.invalid,
-		certificates: s.found.certificates,
-		paused:       s.paused,
-		unsettled:    !isSettled(s.set),
-		deleting:     s.found.deleting,
-		fleeting:     s.fleeting(),
+func gatherFacts(s *scope) status.Facts {
+	f := status.Facts{
+		Replicas:         int(resources.Replicas(s.cluster)),
+		MinInSync:        int(resources.MinInSync(s.cluster)),
+		HA:               s.ha(),
+		Decision:         s.found.decision,
+		Planned:          s.found.planned,
+		Why:              map[string]string{},
+		Growing:          s.found.growing,
+		GrowRefused:      s.found.growRefused,
+		SeriesMismatch:   otherSeries(s),
+		Failed:           s.found.failed,
+		Invalid:          s.invalid,
+		Certificates:     s.found.certificates,
+		Paused:           s.paused,
+		StatefulSetStale: !isSettled(s.set),
+		Deleting:         s.found.deleting,
+		TerminatingPVCs:  s.fleeting(),
 	}
-	f.ha.InSync = s.holders()
+	f.HA.InSync = s.holders()
 	for i, name := range s.names() {
 		pod := s.pods[name]
-		f.why[name] = whyNot(s, name)
+		f.Why[name] = whyNot(s, name)
 		noteTroubles(&f, s, name)
 		if isReady(pod) {
-			f.ready++
-		} else if i < f.replicas {
-			f.notReady = append(f.notReady, name)
+			f.Ready++
+		} else if i < f.Replicas {
+			f.NotReady = append(f.NotReady, name)
 		}
-		if o := findObstacle(pod); o.text != "" && f.obstacle.text == "" {
-			f.obstacle = obstacle{o.reason, name + ": " + o.text}
+		if o := findObstacle(pod); o.Message != "" && f.PodFailure.Message == "" {
+			f.PodFailure = status.Problem{Reason: o.Reason, Message: name + ": " + o.Message}
 		}
 		if pod != nil && isOutdated(s.set, pod) {
-			f.outdated = append(f.outdated, name)
+			f.Outdated = append(f.Outdated, name)
 		}
 	}
 	return f
 }
 
 // noteTroubles adds what is wrong with an instance that may be Ready all the same.
-func noteTroubles(f *facts, s *scope, name string) {
+func noteTroubles(f *status.Facts, s *scope, name string) {
 	said := s.said[name].Snapshot
 	if why := hangs(said); why != "" {
-		f.hanging = append(f.hanging, name+" "+why)
+		f.Hanging = append(f.Hanging, name+" "+why)
 	}
 	if said.GetVolume().GetSlow() {
-		f.slowDisks = append(f.slowDisks, name)
+		f.SlowDisks = append(f.SlowDisks, name)
 	}
 	if why := outOfMemory(s.pods[name], said, s.now); why != "" {
-		f.outOfMemory = append(f.outOfMemory, name+": "+why)
+		f.OutOfMemory = append(f.OutOfMemory, name+": "+why)
 	}
 }
 
@@ -127,8 +129,8 @@ func whyNow(s *scope, name string) string {
 	switch o := findObstacle(pod); {
 	case pod == nil:
 		return "its pod does not exist; if that lasts, `kubectl describe statefulset " + s.cluster.Name + "` says why"
-	case o.text != "":
-		return o.text
+	case o.Message != "":
+		return o.Message
 	case whyUnheard(pod, said) != "":
 		return whyUnheard(pod, said)
 	case hangs(said.Snapshot) != "":
@@ -173,7 +175,7 @@ func instanceStatuses(s *scope) []mysqlv1.InstanceStatus {
 	var out []mysqlv1.InstanceStatus
 	for _, name := range s.names() {
 		pod, said := s.pods[name], s.said[name].Snapshot
-		status := mysqlv1.InstanceStatus{
+		instance := mysqlv1.InstanceStatus{
 			Name:    name,
 			Role:    roleOf(ha, name, said),
 			InSync:  isMember(ha.InSync, name, said),
@@ -188,9 +190,9 @@ func instanceStatuses(s *scope) []mysqlv1.InstanceStatus {
 			if known && name != ha.Primary {
 				text = describeDifference(primary, own, said.GetErrant() != "")
 			}
-			status.GTID = kube.Truncate(text, maxGTID)
+			instance.GTID = kube.Truncate(text, maxGTID)
 		}
-		out = append(out, status)
+		out = append(out, instance)
 	}
 	return out
 }
@@ -234,7 +236,7 @@ func stateOf(s *scope, name string) string {
 	case !said.recent(s.now):
 		return stateUnreachable
 	}
-	return string(toState(said.Snapshot.GetState()))
+	return string(convert.State(said.Snapshot.GetState()))
 }
 
 func executed(said *wire.Snapshot) (gtid.Set, bool) {

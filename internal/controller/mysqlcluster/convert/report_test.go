@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package convert
 
 import (
 	"path/filepath"
@@ -21,7 +21,7 @@ import (
 // During an upgrade the operator and the instances are of different releases: what an instance of each release says of
 // itself must be understood.
 func TestSnapshotsOfEveryReleaseAreUnderstood(t *testing.T) {
-	files, err := filepath.Glob("../../wire/testdata/*/snapshot-primary.golden.hex")
+	files, err := filepath.Glob("../../../wire/testdata/*/snapshot-primary.golden.hex")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +51,7 @@ func TestSnapshotsOfEveryReleaseAreUnderstood(t *testing.T) {
 		if err := proto.Unmarshal(golden.Hex(t, file), &snapshot); err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(want, toReport(&snapshot), facts); diff != "" {
+		if diff := cmp.Diff(want, Report(&snapshot), facts); diff != "" {
 			t.Errorf("%s is understood otherwise (-want +got):\n%s", file, diff)
 		}
 	}
@@ -71,5 +71,35 @@ func TestEveryFactOfAServerReachesThePlanner(t *testing.T) {
 		if value.Field(i).IsZero() {
 			t.Errorf("%s is not filled", value.Type().Field(i).Name)
 		}
+	}
+}
+
+func TestGTIDsThatCannotBeReadAreUnknownNotEmpty(t *testing.T) {
+	if _, known := toGTIDs(&wire.GTIDs{Executed: "nonsense"}); known {
+		t.Error("a set that cannot be read is known: the instance would count as one that has nothing")
+	}
+	if got, known := toGTIDs(&wire.GTIDs{}); !known || !got.Executed.IsEmpty() {
+		t.Error("an empty set that was reported is not known")
+	}
+	if _, known := toGTIDs(nil); known {
+		t.Error("a set that was not reported is known")
+	}
+}
+
+func TestStateOfANewerManagerMatchesNothing(t *testing.T) {
+	if got := State(wire.State(99)); got != "" {
+		t.Errorf("an unknown state became %q", got)
+	}
+	for number, name := range wire.State_name {
+		if got := State(wire.State(number)); got == "" && number != 0 {
+			t.Errorf("%s is not mapped", name)
+		}
+	}
+}
+
+func TestFollowersAreNamedByTheirAccounts(t *testing.T) {
+	got := toConnectedReplicas("my-db-0", []string{"keelson_catchup", naming.AccountReplication(10), naming.AccountReplication(2), "keelson_repl_02"})
+	if diff := cmp.Diff([]string{"my-db-10", "my-db-2"}, got); diff != "" {
+		t.Errorf("toConnectedReplicas() mismatch (-want +got):\n%s", diff)
 	}
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package status
 
 import (
 	"fmt"
@@ -15,35 +15,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// facts is what the conditions are computed from.
-type facts struct {
-	replicas, ready, minInSync int
-	ha                         mysqlv1.HAStatus
-	decision                   planner.Decision
-	planned                    bool     // false: decision is none, and says nothing
-	notReady                   []string // names of instances that are asked for and not Ready, by ordinal
-	why                        map[string]string
-	obstacle                   obstacle // the first instance's that has one; the text names it
-	outdated                   []string
-	fleeting                   []string // names of instances whose volume goes with their pod
-	hanging                    []string // what instances say whose mysqld runs and gets nothing done
-	slowDisks                  []string // instances that say so of theirs
-	outOfMemory                []string // what instances say that ran out of memory lately
-	unsettled                  bool     // nobody can tell yet which pods are outdated
-	growing                    []string
-	growRefused                string
-	otherSeries                string // what is of another MySQL series than the data
-	failed                     []string
-	invalid                    error
-	certificates               certificateState
-	paused                     bool
-	deleting                   string
-}
-
-// conditions computes the conditions; their contracts are the comments in api/v1/conditions.go. Where nothing was
+// Conditions computes the conditions; their contracts are the comments in api/v1/conditions.go. Where nothing was
 // planned, those that rest on a decision are left as they are: "nothing decided" is not "nobody answers", and an error of
 // the operator's own would otherwise wake whoever watches Available.
-func conditions(f facts) []kube.Condition {
+func Conditions(f Facts) []kube.Condition {
 	durable := durableCondition(f)
 	list := []kube.Condition{
 		durable,
@@ -52,7 +27,7 @@ func conditions(f facts) []kube.Condition {
 		pausedCondition(f),
 		degradedCondition(f, durable),
 	}
-	if !f.planned && f.deleting == "" {
+	if !f.Planned && f.Deleting == "" {
 		return list
 	}
 	available := availableCondition(f)
@@ -75,27 +50,27 @@ func unknown(t mysqlv1.ConditionType, reason mysqlv1.Reason, message string) kub
 
 // readyCondition: an obstacle that Kubernetes reports comes first, since nothing else can be right before it is gone.
 // A single instance is never durable, and that is what was asked for.
-func readyCondition(f facts, available, durable kube.Condition) kube.Condition {
+func readyCondition(f Facts, available, durable kube.Condition) kube.Condition {
 	const t = mysqlv1.ConditionReady
 	switch {
-	case f.deleting != "":
-		return no(t, mysqlv1.ReasonDeleting, f.deleting)
-	case f.obstacle.text != "":
-		return no(t, f.obstacle.reason, f.obstacle.text)
+	case f.Deleting != "":
+		return no(t, mysqlv1.ReasonDeleting, f.Deleting)
+	case f.PodFailure.Message != "":
+		return no(t, f.PodFailure.Reason, f.PodFailure.Message)
 	case !isTrue(available):
 		return no(t, available.Reason, available.Message)
 	case !isTrue(durable) && durable.Reason != mysqlv1.ReasonSingleInstance:
 		return no(t, durable.Reason, durable.Message)
-	case len(f.notReady) > 0:
+	case len(f.NotReady) > 0:
 		return no(t, mysqlv1.ReasonInstancesNotReady, notReadyMessage(f))
 	}
-	return yes(t, mysqlv1.ReasonAllInstancesReady, fmt.Sprintf("%d of %d instances are Ready", f.ready, f.replicas))
+	return yes(t, mysqlv1.ReasonAllInstancesReady, fmt.Sprintf("%d of %d instances are Ready", f.Ready, f.Replicas))
 }
 
-func notReadyMessage(f facts) string {
-	parts := make([]string, 0, len(f.notReady))
-	for _, name := range f.notReady {
-		if why := f.why[name]; why != "" {
+func notReadyMessage(f Facts) string {
+	parts := make([]string, 0, len(f.NotReady))
+	for _, name := range f.NotReady {
+		if why := f.Why[name]; why != "" {
 			name += ": " + why
 		}
 		parts = append(parts, name)
@@ -103,33 +78,33 @@ func notReadyMessage(f facts) string {
 	return "not Ready: " + strings.Join(parts, "; ")
 }
 
-func availableCondition(f facts) kube.Condition {
+func availableCondition(f Facts) kube.Condition {
 	const t = mysqlv1.ConditionAvailable
-	available, known := f.decision.Available.Get()
+	available, known := f.Decision.Available.Get()
 	switch {
-	case f.deleting != "":
+	case f.Deleting != "":
 		return no(t, mysqlv1.ReasonDeleting, "the cluster is being deleted")
 	case !known:
-		return unknown(t, mysqlv1.ReasonPrimaryUnreachable, decisionMessage(f.decision))
+		return unknown(t, mysqlv1.ReasonPrimaryUnreachable, decisionMessage(f.Decision))
 	case available:
-		return yes(t, mysqlv1.ReasonPrimaryOpen, f.ha.Primary+" accepts writes")
+		return yes(t, mysqlv1.ReasonPrimaryOpen, f.HA.Primary+" accepts writes")
 	}
-	return no(t, reasonOf(f.decision), decisionMessage(f.decision))
+	return no(t, reasonOf(f.Decision), decisionMessage(f.Decision))
 }
 
 // durableCondition speaks of the stored in-sync set: that is what holds every acknowledged write.
-func durableCondition(f facts) kube.Condition {
+func durableCondition(f Facts) kube.Condition {
 	const t = mysqlv1.ConditionDurable
-	n, need := len(f.ha.InSync), max(f.minInSync, min(f.replicas, 2))
+	n, need := len(f.HA.InSync), max(f.MinInSync, min(f.Replicas, 2))
 	names := make([]string, 0, n)
-	for _, m := range f.ha.InSync {
+	for _, m := range f.HA.InSync {
 		names = append(names, m.Name)
 	}
-	message := fmt.Sprintf("%d in sync, %d needed: %s", n, f.minInSync, strings.Join(slices.Sorted(slices.Values(names)), ", "))
+	message := fmt.Sprintf("%d in sync, %d needed: %s", n, f.MinInSync, strings.Join(slices.Sorted(slices.Values(names)), ", "))
 	switch {
-	case !f.ha.Bootstrapped:
+	case !f.HA.Bootstrapped:
 		return unknown(t, mysqlv1.ReasonNotBootstrapped, "the cluster has no data yet, or has not taken it over")
-	case f.replicas == 1 && len(f.fleeting) == 0:
+	case f.Replicas == 1 && len(f.TerminatingPVCs) == 0:
 		return no(t, mysqlv1.ReasonSingleInstance, "a single instance has no copy; set replicas to 3 for one that survives the loss of two")
 	case n < need:
 		return no(t, mysqlv1.ReasonTooFewInSync, message)
@@ -139,76 +114,76 @@ func durableCondition(f facts) kube.Condition {
 	return yes(t, mysqlv1.ReasonInSync, message)
 }
 
-func progressingCondition(f facts) kube.Condition {
+func progressingCondition(f Facts) kube.Condition {
 	const t = mysqlv1.ConditionProgressing
 	switch {
-	case f.deleting != "":
-		return yes(t, mysqlv1.ReasonDeleting, f.deleting)
-	case f.decision.Progressing:
-		return yes(t, reasonOf(f.decision), decisionMessage(f.decision))
+	case f.Deleting != "":
+		return yes(t, mysqlv1.ReasonDeleting, f.Deleting)
+	case f.Decision.Progressing:
+		return yes(t, reasonOf(f.Decision), decisionMessage(f.Decision))
 	}
-	if f.decision.Reason == planner.ReasonHealthy || f.decision.Reason == "" {
+	if f.Decision.Reason == planner.ReasonHealthy || f.Decision.Reason == "" {
 		return no(t, mysqlv1.ReasonSteady, "nothing is to be done")
 	}
-	return no(t, reasonOf(f.decision), decisionMessage(f.decision))
+	return no(t, reasonOf(f.Decision), decisionMessage(f.Decision))
 }
 
-func upToDateCondition(f facts) kube.Condition {
+func upToDateCondition(f Facts) kube.Condition {
 	const t = mysqlv1.ConditionUpToDate
 	switch {
-	case f.invalid != nil:
-		return no(t, mysqlv1.ReasonInvalidSpec, f.invalid.Error())
-	case len(f.failed) > 0:
-		return no(t, mysqlv1.ReasonApplyFailed, strings.Join(f.failed, "; "))
-	case f.otherSeries != "":
-		return no(t, mysqlv1.ReasonSeriesRefused, f.otherSeries)
-	case f.growRefused != "":
-		return no(t, mysqlv1.ReasonStorageGrowRefused, f.growRefused)
-	case len(f.growing) > 0:
-		return no(t, mysqlv1.ReasonStorageGrowing, "growing "+strings.Join(f.growing, ", "))
-	case f.unsettled:
+	case f.Invalid != nil:
+		return no(t, mysqlv1.ReasonInvalidSpec, f.Invalid.Error())
+	case len(f.Failed) > 0:
+		return no(t, mysqlv1.ReasonApplyFailed, strings.Join(f.Failed, "; "))
+	case f.SeriesMismatch != "":
+		return no(t, mysqlv1.ReasonSeriesRefused, f.SeriesMismatch)
+	case f.GrowRefused != "":
+		return no(t, mysqlv1.ReasonStorageGrowRefused, f.GrowRefused)
+	case len(f.Growing) > 0:
+		return no(t, mysqlv1.ReasonStorageGrowing, "growing "+strings.Join(f.Growing, ", "))
+	case f.StatefulSetStale:
 		return unknown(t, mysqlv1.ReasonWaitingForStatefulSet, "the StatefulSet controller has not looked at the newest pod template yet")
-	case len(f.outdated) > 0:
+	case len(f.Outdated) > 0:
 		return no(t, mysqlv1.ReasonRestartPending,
-			"run with older settings or pod template until they are restarted: "+strings.Join(f.outdated, ", "))
-	case f.paused:
+			"run with older settings or pod template until they are restarted: "+strings.Join(f.Outdated, ", "))
+	case f.Paused:
 		// Pods are compared with the objects as they were before the pause, so an edit since then would look done.
 		return unknown(t, mysqlv1.ReasonPausedByUser, "the cluster is paused, and is not compared with its spec until that ends")
 	}
 	return yes(t, mysqlv1.ReasonAllUpToDate, "every instance runs what the spec says")
 }
 
-func certificatesCondition(f facts) kube.Condition {
+func certificatesCondition(f Facts) kube.Condition {
 	const t = mysqlv1.ConditionCertificatesValid
-	if f.certificates.reason != "" {
-		return no(t, f.certificates.reason, f.certificates.message)
+	if f.Certificates.Reason != "" {
+		return no(t, f.Certificates.Reason, f.Certificates.Message)
 	}
 	return yes(t, mysqlv1.ReasonCertificatesValid, "certificates are valid and renewed in time")
 }
 
-func pausedCondition(f facts) kube.Condition {
+func pausedCondition(f Facts) kube.Condition {
 	const t = mysqlv1.ConditionPaused
-	if f.paused {
+	if f.Paused {
 		return yes(t, mysqlv1.ReasonPausedByUser, "annotation mysql.keelson.dev/paused is \"true\": nothing is changed, but for certificates that would end")
 	}
 	return no(t, mysqlv1.ReasonNotPaused, "the operator looks after the cluster")
 }
 
-func degradedCondition(f facts, durable kube.Condition) kube.Condition {
+func degradedCondition(f Facts, durable kube.Condition) kube.Condition {
 	const t = mysqlv1.ConditionDegraded
 	switch {
-	case len(f.fleeting) > 0:
+	case len(f.TerminatingPVCs) > 0:
 		return yes(t, mysqlv1.ReasonVolumeClaimDeleted, fleetingMessage(f))
 	case !isTrue(durable) && durable.Reason != mysqlv1.ReasonSingleInstance:
 		return yes(t, durable.Reason, durable.Message)
-	case f.ready < f.replicas:
+	case f.Ready < f.Replicas:
 		return yes(t, mysqlv1.ReasonInstancesNotReady, notReadyMessage(f))
-	case len(f.hanging) > 0:
-		return yes(t, mysqlv1.ReasonInstanceHangs, strings.Join(f.hanging, "; "))
-	case len(f.slowDisks) > 0:
-		return yes(t, mysqlv1.ReasonDiskSlow, fmt.Sprintf("%s: most small writes to the volume take more than %s", strings.Join(f.slowDisks, ", "), naming.SlowDiskWrite))
-	case len(f.outOfMemory) > 0:
-		return yes(t, mysqlv1.ReasonOutOfMemory, strings.Join(f.outOfMemory, "; "))
+	case len(f.Hanging) > 0:
+		return yes(t, mysqlv1.ReasonInstanceHangs, strings.Join(f.Hanging, "; "))
+	case len(f.SlowDisks) > 0:
+		return yes(t, mysqlv1.ReasonDiskSlow, fmt.Sprintf("%s: most small writes to the volume take more than %s", strings.Join(f.SlowDisks, ", "), naming.SlowDiskWrite))
+	case len(f.OutOfMemory) > 0:
+		return yes(t, mysqlv1.ReasonOutOfMemory, strings.Join(f.OutOfMemory, "; "))
 	}
 	return no(t, mysqlv1.ReasonAllInstancesReady, "every instance is healthy")
 }
@@ -238,31 +213,50 @@ func decisionMessage(d planner.Decision) string {
 
 // Phases, for people.
 const (
-	phasePending      = "Pending"
-	phaseInitializing = "Initializing"
-	phaseRunning      = "Running"
-	phaseDegraded     = "Degraded"
-	phaseUnavailable  = "Unavailable"
-	phaseDeleting     = "Deleting"
+	PhasePending      = "Pending"
+	PhaseInitializing = "Initializing"
+	PhaseRunning      = "Running"
+	PhaseDegraded     = "Degraded"
+	PhaseUnavailable  = "Unavailable"
+	PhaseDeleting     = "Deleting"
 )
 
-// phaseOf sums the conditions up in one word; nothing decides from it.
-func phaseOf(f facts, list []kube.Condition) string {
+// Phase sums the conditions up in one word; nothing decides from it.
+func Phase(f Facts, list []kube.Condition) string {
 	is := func(t mysqlv1.ConditionType) bool {
 		return slices.ContainsFunc(list, func(c kube.Condition) bool { return c.Type == t && isTrue(c) })
 	}
-	first := f.ha.Epoch <= 1 && !f.ha.Opened
+	first := f.HA.Epoch <= 1 && !f.HA.Opened
 	switch {
-	case f.deleting != "":
-		return phaseDeleting
+	case f.Deleting != "":
+		return PhaseDeleting
 	case is(mysqlv1.ConditionReady):
-		return phaseRunning
+		return PhaseRunning
 	case is(mysqlv1.ConditionAvailable):
-		return phaseDegraded
-	case f.ha.Bootstrapping == "" && !f.ha.Bootstrapped:
-		return phasePending
+		return PhaseDegraded
+	case f.HA.Bootstrapping == "" && !f.HA.Bootstrapped:
+		return PhasePending
 	case first:
-		return phaseInitializing
+		return PhaseInitializing
 	}
-	return phaseUnavailable
+	return PhaseUnavailable
+}
+
+// lasting counts the members of the in-sync set that are not fleeting.
+func lasting(f Facts) int {
+	n := 0
+	for _, m := range f.HA.InSync {
+		if !slices.Contains(f.TerminatingPVCs, m.Name) {
+			n++
+		}
+	}
+	return n
+}
+
+func fleetingMessage(f Facts) string {
+	message := "volume claims are being deleted, and go with their pods: " + strings.Join(f.TerminatingPVCs, ", ")
+	if f.Replicas == 1 {
+		return message + ". That is the only copy: set replicas to 3 before its pod ends"
+	}
+	return message + ". Restart these instances one at a time, while the others are in sync, and each is cloned onto a new volume"
 }

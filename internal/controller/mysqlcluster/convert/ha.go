@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package convert
 
 import (
 	"time"
@@ -12,8 +12,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// haToPlanner maps the stored state.
-func haToPlanner(ha mysqlv1.HAStatus) planner.HA {
+// HAToPlanner maps the stored state.
+func HAToPlanner(ha mysqlv1.HAStatus) planner.HA {
 	out := planner.HA{
 		ClusterUID:    ha.ClusterUID,
 		Bootstrapping: ha.Bootstrapping,
@@ -46,8 +46,8 @@ func haToPlanner(ha mysqlv1.HAStatus) planner.HA {
 	return out
 }
 
-// haFromPlanner maps the state to store.
-func haFromPlanner(ha planner.HA) mysqlv1.HAStatus {
+// HAFromPlanner maps the state to store.
+func HAFromPlanner(ha planner.HA) mysqlv1.HAStatus {
 	out := mysqlv1.HAStatus{
 		ClusterUID:    ha.ClusterUID,
 		Bootstrapping: ha.Bootstrapping,

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package convert
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+)
+
+func TestStoredStateSurvivesTheWayThroughThePlanner(t *testing.T) {
+	at := metav1.NewMicroTime(time.Date(2026, 1, 1, 0, 0, 0, 250_000_000, time.UTC))
+	ha := mysqlv1.HAStatus{
+		ClusterUID: "u", Bootstrapping: "c-0", Bootstrapped: true, Epoch: 2, Revision: 7, Primary: "c-1",
+		Joining: []mysqlv1.MemberStatus{{Name: "c-2", Incarnation: "e"}}, Kept: []mysqlv1.MemberStatus{{Name: "c-3", Incarnation: "f"}},
+		StepDeadline: &at, RestUntil: &at, RestCause: "Hang", Resting: []mysqlv1.RestStatus{{Instance: "c-4", Until: at}}, Target: "c-0", Answered: "r",
+		Watermark: "00000000-0000-0000-0000-000000000002:1-9",
+		InSync:    []mysqlv1.MemberStatus{{Name: "c-0", Incarnation: "a"}, {Name: "c-1", Incarnation: "b"}},
+		MinInSync: 2, Opened: true, Step: "Reprovision", Reprovision: &mysqlv1.MemberStatus{Name: "c-2", Incarnation: "d"},
+		Discarded: "00000000-0000-0000-0000-000000000001:1-3",
+	}
+	for value, i := reflect.ValueOf(ha), 0; i < value.NumField(); i++ {
+		if value.Field(i).IsZero() {
+			t.Errorf("%s is not tried", value.Type().Field(i).Name)
+		}
+	}
+	if diff := cmp.Diff(ha, HAFromPlanner(HAToPlanner(ha))); diff != "" {
+		t.Errorf("a field is lost (-before +after):\n%s", diff)
+	}
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package status
+
+import (
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/planner"
+)
+
+// Facts is the input of Conditions and Phase.
+type Facts struct {
+	Replicas, Ready, MinInSync int
+	HA                         mysqlv1.HAStatus
+	Decision                   planner.Decision
+	Planned                    bool              // false if the planner did not run, so Decision is not set
+	NotReady                   []string          // desired instances that are not Ready, by ordinal
+	Why                        map[string]string // status.instances[].why, by instance
+	PodFailure                 Problem           // the first pod startup failure; the message names the instance
+	Outdated                   []string          // instances whose pod has an older template
+	TerminatingPVCs            []string          // instances whose PVC will be removed with their pod
+	Hanging                    []string          // one message for each instance whose mysqld hangs
+	SlowDisks                  []string          // instances that report a slow disk
+	OutOfMemory                []string          // one message for each instance that recently ran out of memory
+	StatefulSetStale           bool              // the StatefulSet status is behind its spec, so Outdated is not known
+	Growing                    []string          // one message for each PVC that is being expanded
+	GrowRefused                string            // why the volumes cannot be expanded
+	SeriesMismatch             string            // describes a spec or image of another MySQL series than the data
+	Failed                     []string          // one message for each reconcile step that failed
+	Invalid                    error             // validation errors of the spec
+	Certificates               Problem
+	Paused                     bool
+	Deleting                   string // what the deletion is waiting for; empty unless the cluster is being deleted
+}
+
+// Problem is the reason and the message for a condition. The zero value means that there is no problem.
+type Problem struct {
+	Reason  mysqlv1.Reason
+	Message string
+}

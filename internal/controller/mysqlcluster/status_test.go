@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+func TestEventsOfConditionsAreSentences(t *testing.T) {
+	condition := func(status metav1.ConditionStatus, reason mysqlv1.Reason, message string) metav1.Condition {
+		return metav1.Condition{Type: string(mysqlv1.ConditionAvailable), Status: status, Reason: string(reason), Message: message}
+	}
+	open := condition(metav1.ConditionTrue, mysqlv1.ReasonPrimaryOpen, "c-0 accepts writes")
+	silent := condition(metav1.ConditionUnknown, mysqlv1.ReasonPrimaryUnreachable, "c-0 does not answer")
+	closed := condition(metav1.ConditionFalse, "PrimaryDown", "mysqld of c-0 does not run")
+	tests := map[string]struct {
+		before []metav1.Condition
+		after  metav1.Condition
+		want   []string
+	}{
+		"it is lost":                        {[]metav1.Condition{open}, closed, []string{"Not Available: mysqld of c-0 does not run"}},
+		"nobody can tell":                   {[]metav1.Condition{open}, silent, []string{"Cannot tell whether Available: c-0 does not answer"}},
+		"it comes back":                     {[]metav1.Condition{closed}, open, []string{"Available again: c-0 accepts writes"}},
+		"somebody can tell again":           {[]metav1.Condition{silent}, open, []string{"Available again: c-0 accepts writes"}},
+		"the first time":                    {nil, open, nil},
+		"nothing changed":                   {[]metav1.Condition{open}, open, nil},
+		"it was not so and is not so still": {[]metav1.Condition{silent}, closed, nil},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			var got []string
+			for _, e := range conditionEvents(test.before, []metav1.Condition{test.after}) {
+				got = append(got, e.Note)
+			}
+			if diff := cmp.Diff(test.want, got); diff != "" {
+				t.Errorf("events mismatch (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestObstaclesAreTheKubeletsWords(t *testing.T) {
+	waiting := func(reason, message string) corev1.PodStatus {
+		return corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
+			Name:                 "mysql",
+			State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}},
+			LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}},
+		}}}
+	}
+	tests := map[string]struct {
+		status corev1.PodStatus
+		want   status.Problem
+	}{
+		"none":     {corev1.PodStatus{}, status.Problem{}},
+		"creating": {waiting("ContainerCreating", ""), status.Problem{}},
+		"an image that is not there": {
+			waiting("ErrImagePull", "not found"),
+			status.Problem{Reason: mysqlv1.ReasonImagePullFailed, Message: "container mysql: ErrImagePull: not found"},
+		},
+		"a crash loop tells how it ended, not how long it waits": {
+			waiting("CrashLoopBackOff", "back-off 5m0s"),
+			status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: "container mysql: CrashLoopBackOff: ended with exit code 1 (Error)"},
+		},
+		"no node": {
+			corev1.PodStatus{Conditions: []corev1.PodCondition{{
+				Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable", Message: "0/3 nodes are available",
+			}}},
+			status.Problem{Reason: mysqlv1.ReasonPodUnschedulable, Message: "0/3 nodes are available"},
+		},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			got := findObstacle(&corev1.Pod{Status: test.status})
+			if got != test.want {
+				t.Errorf("findObstacle() = %+v, want %+v", got, test.want)
+			}
+		})
+	}
+}
+
+// An exporter that waits for mysqld crashed again and again: that proves nothing about mysqld.
+func TestASidecarDoesNotSilenceAnInstance(t *testing.T) {
+	crashes := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
+	runs := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+	for name, test := range map[string]struct {
+		mysql, sidecar corev1.ContainerState
+		silences       bool
+	}{
+		"the sidecar crashes":              {runs, crashes, false},
+		"the instance crashes":             {crashes, runs, true},
+		"both crash":                       {crashes, crashes, true},
+		"the instance waits for a sidecar": {corev1.ContainerState{}, crashes, true},
+	} {
+		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
+			{Name: "exporter", State: test.sidecar}, {Name: naming.ContainerMySQL, State: test.mysql},
+		}}}
+		if got := silencing(pod); (got.Message != "") != test.silences || findObstacle(pod).Message == "" {
+			t.Errorf("%s: %q keeps it from reporting, and the status says %q", name, got.Message, findObstacle(pod).Message)
+		}
+	}
+}
+
+// Kubernetes starts the container again at once, and nothing in the status told why the primary had changed.
+func TestAnInstanceSaysThatItRanOutOfMemory(t *testing.T) {
+	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	killed := func(reason string, ago time.Duration) string {
+		end := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: reason, FinishedAt: metav1.NewTime(now.Add(-ago))}}
+		return outOfMemory(&corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "mysql", LastTerminationState: end}}}}, nil, now)
+	}
+	if got := killed("OOMKilled", time.Minute); !strings.Contains(got, "out of memory at 11:59 UTC: raise spec.resources.limits.memory") {
+		t.Errorf("it says %q", got)
+	}
+	if got := killed("OOMKilled", 2*time.Hour) + killed("Error", time.Minute) + outOfMemory(nil, nil, now); got != "" {
+		t.Errorf("it says %q of what is long over, of another end, or of no pod", got)
+	}
+	// The kernel may kill mysqld alone: the container goes on, and the kubelet says nothing.
+	if got := outOfMemory(&corev1.Pod{}, &wire.Snapshot{OutOfMemoryAt: now.Add(-time.Minute).Unix()}, now); !strings.Contains(got, "container mysql ran out of memory at 11:59 UTC") {
+		t.Errorf("it says %q of a mysqld that was killed alone", got)
+	}
+}
+
+func TestDifferenceOfSetsIsShown(t *testing.T) {
+	const u = "00000000-0000-0000-0000-000000000001"
+	primary := gtid.MustParse(u + ":1-10")
+	for text, want := range map[string]string{
+		u + ":1-10": "=", u + ":1-8": "-" + u + ":9-10", u + ":1-11": "+" + u + ":11",
+	} {
+		if got := describeDifference(primary, gtid.MustParse(text), true); got != want {
+			t.Errorf("describeDifference(%s) = %q, want %q", text, got, want)
+		}
+	}
+	// Healthy replicas of a busy primary were shown with transactions that it lacks.
+	if got := describeDifference(primary, gtid.MustParse(u+":1-11"), false); got != "=" {
+		t.Errorf("a replica that is newer than the primary's report differs by %q, want =", got)
+	}
+}
+
+// MySQL refuses a longer password for a replication user (error 3056), so every join failed.
+func TestAMemberPasswordIsNotTooLongForReplication(t *testing.T) {
+	got := memberPassword([]byte("key"), planner.Member{Name: "c-0", Incarnation: "a"})
+	if len(got) != 32 {
+		t.Errorf("%q has %d characters, want 32", got, len(got))
+	}
+	if other := memberPassword([]byte("key"), planner.Member{Name: "c-0", Incarnation: "b"}); other == got {
+		t.Error("two incarnations share a password")
+	}
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/uuid"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+)
+
+// buildView maps what is known of a cluster to what the planner may know: the whole of what it decides from.
+func buildView(s *scope) planner.View {
+	view := planner.View{
+		Now:             s.now,
+		Spec:            viewSpec(s.cluster),
+		HA:              convert.HAToPlanner(s.ha()),
+		NewUID:          string(uuid.NewUUID()),
+		Request:         readRequest(s.cluster),
+		UnreachableNode: s.cutOff,
+	}
+	for _, name := range s.names() {
+		view.Instances = append(view.Instances, viewInstance(s, name))
+	}
+	return view
+}
+
+func viewSpec(cluster *mysqlv1.MySQLCluster) planner.Spec {
+	initdb, spec := resources.InitDB(cluster), cluster.Spec
+	return planner.Spec{
+		Replicas:          int(resources.Replicas(cluster)),
+		MinInSync:         int(resources.MinInSync(cluster)),
+		Database:          initdb.Database,
+		Owner:             initdb.Owner,
+		Preferred:         spec.Replication.DataDurability == mysqlv1.DurabilityPreferred,
+		FailoverDelay:     duration(spec.Failover.Delay),
+		MaxAckDelay:       duration(spec.Replication.MaxAckDelay),
+		SwitchoverTimeout: duration(spec.Switchover.Timeout),
+		KeepErrant:        spec.Replication.ErrantPolicy == mysqlv1.ErrantManual,
+	}
+}
+
+func duration(d *metav1.Duration) time.Duration {
+	if d == nil {
+		return 0
+	}
+	return d.Duration
+}
+
+func viewInstance(s *scope, name string) planner.Instance {
+	ordinal, _ := naming.Ordinal(s.cluster.Name, name)
+	pod := s.pods[name]
+	out := planner.Instance{
+		Name:    name,
+		Ordinal: ordinal,
+		// A pod that runs has its volume, whatever the cache says of the claim.
+		PVC:            s.claims[name] != nil || pod != nil && pod.Status.PodIP != "",
+		Pod:            pod != nil || s.lingers[name],
+		StartupFailure: silencing(pod).Message,
+		FenceWanted:    wantsFence(s.cluster, name),
+		Report:         s.report(name),
+		Recreated:      s.seen[name].recreated && s.said[name].Snapshot == nil,
+		Unbound:        neverBound(s.claims[name]),
+	}
+	if heard := s.heard(name); !heard.IsZero() {
+		out.Silence = max(0, s.now.Sub(heard))
+	}
+	out.Deleting, out.Leaving = s.ends(name)
+	out.Gone = s.nodes[s.nodeOf(name)].out && out.Silence > planner.FailureThreshold // who still speaks is not gone, whatever was declared
+	return out
+}
+
+// ends tells whether the pod of an instance goes now, and whether it is to go some time. One that serves long after its end, and was never told to stop, has a kubelet that
+// does not hear the API server: nobody knows when it goes, and until then it may be the one that is needed.
+func (s *scope) ends(name string) (now, soon bool) {
+	pod, said := s.pods[name], s.said[name]
+	if pod == nil {
+		return s.lingers[name], false
+	}
+	at := pod.DeletionTimestamp
+	unheeded := at != nil && !s.now.Before(at.Add(stuckAfter)) && said.recent(s.now) && !said.Snapshot.GetStopRequested()
+	leaves := s.nodes[s.nodeOf(name)].leaving && pod.Spec.NodeName != ""
+	return at != nil && !unheeded || s.lingers[name], unheeded || leaves
+}
+
+// report returns what an instance said last.
+func (s *scope) report(name string) planner.Known[planner.Report] {
+	if said := s.said[name].Snapshot; said != nil {
+		return planner.Of(convert.Report(said))
+	}
+	return planner.Known[planner.Report]{}
+}
+
+// heard returns when an instance last said something; when it never did, since when somebody has waited for it. It is zero
+// for one of which nothing is left but a volume.
+func (s *scope) heard(name string) time.Time {
+	said := s.said[name]
+	switch {
+	case said.Snapshot != nil:
+		return said.Received
+	case said.Since.IsZero():
+		return s.seen[name].since // nobody can listen to it
+	}
+	return said.Since
+}
+
+// isReady tells whether a pod is Ready.
+func isReady(pod *corev1.Pod) bool {
+	if pod == nil || pod.DeletionTimestamp != nil {
+		return false
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodReady {
+			return c.Status == corev1.ConditionTrue
+		}
+	}
+	return false
+}
