@@ -115,7 +115,7 @@ func newManager(ctx context.Context, config *rest.Config, options *operatorOptio
 		return nil, err
 	}
 	config.Wrap(kube.CountRequests)
-	config.Wrap(kube.PutOffWrites)
+	config.Wrap(kube.DeferWrites)
 	cached, err := cacheOptions(options.watchNamespaces)
 	if err != nil {
 		return nil, err

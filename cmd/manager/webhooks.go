@@ -64,7 +64,7 @@ func addKeeper(ctx context.Context, mgr ctrl.Manager, options *operatorOptions, 
 		return fmt.Errorf("create watching client: %w", err)
 	}
 	keeper := &webhookcerts.Keeper{Client: uncached, Namespace: options.podNamespace, Clock: clock.RealClock{}, Served: served}
-	if _, err := keeper.Look(ctx); err != nil {
+	if _, err := keeper.Reconcile(ctx); err != nil {
 		ctrl.Log.WithName("setup").Error(err, "Making the certificate of the webhooks")
 	}
 	if err := mgr.Add(keeper); err != nil {

@@ -55,7 +55,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 	if err != nil {
 		return err
 	}
-	told, err := metrics.New(controllermetrics.Registry)
+	operatorMetrics, err := metrics.New(controllermetrics.Registry)
 	if err != nil {
 		return fmt.Errorf("make metrics: %w", err)
 	}
@@ -73,7 +73,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		Monitoring: features.HasPodMonitors,
 		Alerting:   features.HasPrometheusRules,
 		Events:     events.NewRecorder(mgr.GetEventRecorder("mysql-operator"), clock.RealClock{}),
-		Metrics:    told,
+		Metrics:    operatorMetrics,
 		Clock:      clock.RealClock{},
 		Plan:       planner.Plan,
 		Retries:    options.rateLimiter(),
@@ -138,7 +138,7 @@ func addOLM(ctx context.Context, mgr ctrl.Manager, uncached client.Client, optio
 }
 
 // findOperatorImage returns the image that instances take the manager binary from: the one asked for, else that of
-// the pod this process runs in. An operator outside Kubernetes must be told.
+// the pod this process runs in. An operator outside Kubernetes must be operatorMetrics.
 func findOperatorImage(ctx context.Context, reader client.Reader, options *operatorOptions) (string, error) {
 	if options.operatorImage != "" {
 		return options.operatorImage, nil

@@ -65,16 +65,16 @@ func MySQLClusterToV1alpha1(in, out *unstructured.Unstructured) error {
 		return err
 	}
 	out.Object["spec"], out.Object["status"] = flat, view
-	return noteSpec(out, annotations, spec)
+	return storeSpecAnnotation(out, annotations, spec)
 }
 
 // viewOf returns the status of v1alpha1.
 func viewOf(spec, status fields) (fields, error) {
 	summary := mysqlv1.MySQLClusterStatus{}
-	said := fields{}
-	put(said, "phase", status["phase"])
-	put(said, "conditions", status["conditions"])
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(said, &summary); err != nil {
+	subset := fields{}
+	put(subset, "phase", status["phase"])
+	put(subset, "conditions", status["conditions"])
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(subset, &summary); err != nil {
 		return nil, fmt.Errorf("read status: %w", err)
 	}
 	view := fields{"phase": string(phaseOf(summary)), "readyReplicas": int64(0), "v1": fields{"spec": spec, "status": status}}
@@ -105,7 +105,7 @@ func MySQLClusterFromV1alpha1(in, out *unstructured.Unstructured) error {
 		return err
 	}
 	delete(annotations, naming.AnnotationV1Spec)
-	if annotations, err = noteBackup(annotations, flat["backup"]); err != nil {
+	if annotations, err = storeBackupAnnotation(annotations, flat["backup"]); err != nil {
 		return err
 	}
 	put(out.Object, "metadata", runtime.DeepCopyJSONValue(in.Object["metadata"]))
@@ -156,7 +156,7 @@ func specOf(in *unstructured.Unstructured, annotations map[string]string) (field
 		return kept, nil
 	}
 	if text, noted := annotations[naming.AnnotationV1Spec]; noted {
-		if kept, err = readNoted(text); err != nil {
+		if kept, err = readSpecAnnotation(text); err != nil {
 			return nil, fmt.Errorf("read annotation %s, which holds what only v1 can say (remove it, or write the object in v1): %w", naming.AnnotationV1Spec, err)
 		}
 	}
@@ -166,8 +166,8 @@ func specOf(in *unstructured.Unstructured, annotations map[string]string) (field
 	return kept, nil
 }
 
-// readNoted reads what noteSpec wrote, or somebody else.
-func readNoted(text string) (fields, error) {
+// readSpecAnnotation reads what storeSpecAnnotation wrote, or somebody else.
+func readSpecAnnotation(text string) (fields, error) {
 	var kept fields
 	if err := utiljson.Unmarshal([]byte(text), &kept); err != nil {
 		return nil, err //nolint:wrapcheck // the caller says what was read
@@ -193,9 +193,9 @@ func statusOf(in *unstructured.Unstructured) (fields, error) {
 	return status, nil
 }
 
-// noteSpec keeps the v1 spec with the object, so that a copy of it made elsewhere, which has no status, is complete. One that
+// storeSpecAnnotation keeps the v1 spec with the object, so that a copy of it made elsewhere, which has no status, is complete. One that
 // is too large for an annotation is in the status only: an error here would end every list of clusters in v1alpha1.
-func noteSpec(object *unstructured.Unstructured, annotations map[string]string, spec fields) error {
+func storeSpecAnnotation(object *unstructured.Unstructured, annotations map[string]string, spec fields) error {
 	text, err := json.Marshal(spec)
 	if err != nil {
 		return fmt.Errorf("write annotation %s: %w", naming.AnnotationV1Spec, err)
@@ -219,8 +219,8 @@ func annotate(object *unstructured.Unstructured, annotations map[string]string) 
 	object.SetAnnotations(annotations)
 }
 
-// noteBackup keeps what v1 has no field for yet.
-func noteBackup(annotations map[string]string, backup any) (map[string]string, error) {
+// storeBackupAnnotation keeps what v1 has no field for yet.
+func storeBackupAnnotation(annotations map[string]string, backup any) (map[string]string, error) {
 	if backup == nil {
 		return annotations, nil
 	}
@@ -235,7 +235,7 @@ func noteBackup(annotations map[string]string, backup any) (map[string]string, e
 	return annotations, nil
 }
 
-// takeBackup takes the backup out of the annotations. Text that noteBackup did not write is somebody else's and stays.
+// takeBackup takes the backup out of the annotations. Text that storeBackupAnnotation did not write is somebody else's and stays.
 func takeBackup(annotations map[string]string) fields {
 	text := annotations[naming.AnnotationV1Alpha1Backup]
 	known := json.NewDecoder(strings.NewReader(text))

@@ -27,7 +27,7 @@ func phaseOf(status mysqlv1.MySQLClusterStatus) mysqlv1alpha1.Phase {
 	switch {
 	case available.Status == metav1.ConditionTrue || available.Status == metav1.ConditionUnknown:
 		return mysqlv1alpha1.PhaseRunning
-	case slices.Contains(waitsForPerson(), available.Reason) || slices.Contains(waitsForPerson(), upToDate.Reason):
+	case slices.Contains(userActionReasons(), available.Reason) || slices.Contains(userActionReasons(), upToDate.Reason):
 		return mysqlv1alpha1.PhaseFailed
 	case status.Phase == string(mysqlv1alpha1.PhaseInitializing): // v1 has the same word for it
 		return mysqlv1alpha1.PhaseInitializing
@@ -35,9 +35,9 @@ func phaseOf(status mysqlv1.MySQLClusterStatus) mysqlv1alpha1.Phase {
 	return mysqlv1alpha1.PhasePending
 }
 
-// waitsForPerson are the reasons with which a cluster that is closed stays so until somebody changes something. The first three
+// userActionReasons are the reasons with which a cluster that is closed stays so until somebody changes something. The first three
 // are the planner's.
-func waitsForPerson() []string {
+func userActionReasons() []string {
 	return []string{"MixedClusters", "AdoptRefused", "PrimaryLost", string(mysqlv1.ReasonSeriesRefused), string(mysqlv1.ReasonInvalidSpec)}
 }
 

@@ -52,7 +52,7 @@ func TestPhaseSumsUpTheConditions(t *testing.T) {
 
 // TestReasonsOfFailedExist: a reason that the planner renames would no longer be seen here.
 func TestReasonsOfFailedExist(t *testing.T) {
-	for _, reason := range waitsForPerson() {
+	for _, reason := range userActionReasons() {
 		own := slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonInvalidSpec}, mysqlv1.Reason(reason))
 		if !own && !slices.Contains(planner.Reasons(), planner.Reason(reason)) {
 			t.Errorf("nobody gives the reason %s", reason)

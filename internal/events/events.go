@@ -88,15 +88,15 @@ func InSyncChanged(joined, left []string) []Event {
 }
 
 // ReplicaLagging tells that a replica serves no reads any more until it has caught up.
-func ReplicaLagging(instance, service string, returnsAt time.Duration) Event {
-	return warning(ReasonReplicaLagging, "Route", "%s lags, and serves reads through %s once it is less than %s behind", instance, service, returnsAt)
+func ReplicaLagging(instance, service string, rejoinLag time.Duration) Event {
+	return warning(ReasonReplicaLagging, "Route", "%s lags, and serves reads through %s once it is less than %s behind", instance, service, rejoinLag)
 }
 
 // PodReplaced tells that a pod was deleted that could not start, or not on its node, so that it starts anew with the present template.
-func PodReplaced(pod, obstacle string) Event {
+func PodReplaced(pod, cause string) Event {
 	why := ""
-	if obstacle != "" {
-		why = ": " + obstacle
+	if cause != "" {
+		why = ": " + cause
 	}
 	return normal(ReasonPodReplaced, "ReplacePod", "Starting pod %s anew%s", pod, why)
 }

@@ -17,12 +17,12 @@ import (
 const (
 	// quiet is how long the same event of the same cluster is said a few times at most. Said once only, an instance that failed soon after the first start
 	// had left the in-sync set for good, as far as anybody could read.
-	quiet = 5 * time.Minute
-	often = 3
+	rateWindow   = 5 * time.Minute
+	maxPerWindow = 3
 	// moment is for how long it is not said again: a cache may be behind, and make the same change look new.
-	moment = 5 * time.Second
+	minInterval = 5 * time.Second
 	// remembered bounds the memory of what was said: 1,000 clusters with four events each.
-	remembered = 4096
+	maxTracked = 4096
 	// maxNote is the longest note the API server takes (events.k8s.io/v1).
 	maxNote = 1024
 )
@@ -32,12 +32,12 @@ type Recorder struct {
 	sink  events.EventRecorder
 	clock clock.PassiveClock
 
-	mu   sync.Mutex
-	said map[key]said
+	mu      sync.Mutex
+	history map[key]history
 }
 
 // said is how often the same was said since first.
-type said struct {
+type history struct {
 	first, last time.Time
 	times       int
 }
@@ -50,44 +50,44 @@ type key struct {
 
 // NewRecorder returns a recorder that publishes through sink.
 func NewRecorder(sink events.EventRecorder, c clock.PassiveClock) *Recorder {
-	return &Recorder{sink: sink, clock: c, said: map[key]said{}}
+	return &Recorder{sink: sink, clock: c, history: map[key]history{}}
 }
 
 // Publish publishes the events of one cluster that were not published lately.
 func (r *Recorder) Publish(cluster *mysqlv1.MySQLCluster, list []Event) {
 	for _, e := range list {
-		if r.isNews(key{cluster.UID, e}) {
+		if r.allow(key{cluster.UID, e}) {
 			r.sink.Eventf(cluster, nil, e.Type, string(e.Reason), e.Action, "%s", kube.Truncate(e.Note, maxNote))
 		}
 	}
 }
 
-func (r *Recorder) isNews(k key) bool {
+func (r *Recorder) allow(k key) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := r.clock.Now()
-	before := r.said[k]
-	if now.Sub(before.first) >= quiet {
-		before = said{first: now}
+	before := r.history[k]
+	if now.Sub(before.first) >= rateWindow {
+		before = history{first: now}
 	}
-	if before.times == often || before.times > 0 && now.Sub(before.last) < moment {
+	if before.times == maxPerWindow || before.times > 0 && now.Sub(before.last) < minInterval {
 		return false
 	}
-	if len(r.said) >= remembered {
+	if len(r.history) >= maxTracked {
 		r.forget(now)
 	}
-	r.said[k] = said{before.first, now, before.times + 1}
+	r.history[k] = history{before.first, now, before.times + 1}
 	return true
 }
 
 // forget drops what is older than quiet, or everything: saying something twice is better than growing for ever.
 func (r *Recorder) forget(now time.Time) {
-	for k, before := range r.said {
-		if now.Sub(before.first) >= quiet {
-			delete(r.said, k)
+	for k, before := range r.history {
+		if now.Sub(before.first) >= rateWindow {
+			delete(r.history, k)
 		}
 	}
-	if len(r.said) >= remembered {
-		clear(r.said)
+	if len(r.history) >= maxTracked {
+		clear(r.history)
 	}
 }

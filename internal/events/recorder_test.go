@@ -42,13 +42,13 @@ func TestTheSameEventIsSaidAFewTimesInAWhile(t *testing.T) {
 		t.Errorf("events mismatch (-want +got):\n%s", diff)
 	}
 	for range 10 {
-		clock.SetTime(clock.Now().Add(moment))
+		clock.SetTime(clock.Now().Add(minInterval))
 		r.Publish(a, []Event{Opened("a-0", 1)})
 	}
-	if got := drain(sink); len(got) != often-1 {
-		t.Errorf("the event is said %d times more, want %d", len(got), often-1)
+	if got := drain(sink); len(got) != maxPerWindow-1 {
+		t.Errorf("the event is said %d times more, want %d", len(got), maxPerWindow-1)
 	}
-	clock.SetTime(clock.Now().Add(quiet))
+	clock.SetTime(clock.Now().Add(rateWindow))
 	r.Publish(a, []Event{Opened("a-0", 1)})
 	if got := drain(sink); len(got) != 1 {
 		t.Errorf("after a while the event is said %d times, want 1", len(got))
@@ -56,13 +56,13 @@ func TestTheSameEventIsSaidAFewTimesInAWhile(t *testing.T) {
 }
 
 func TestMemoryOfEventsIsBounded(t *testing.T) {
-	r := NewRecorder(events.NewFakeRecorder(2*remembered), clocktesting.NewFakePassiveClock(time.Unix(1000, 0)))
+	r := NewRecorder(events.NewFakeRecorder(2*maxTracked), clocktesting.NewFakePassiveClock(time.Unix(1000, 0)))
 	cluster := &mysqlv1.MySQLCluster{}
-	for i := range remembered + 10 {
+	for i := range maxTracked + 10 {
 		r.Publish(cluster, []Event{Opened(strings.Repeat("x", i), 1)})
 	}
-	if len(r.said) > remembered {
-		t.Errorf("%d events are remembered, want at most %d", len(r.said), remembered)
+	if len(r.history) > maxTracked {
+		t.Errorf("%d events are remembered, want at most %d", len(r.history), maxTracked)
 	}
 }
 

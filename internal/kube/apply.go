@@ -45,18 +45,18 @@ type Kind[T client.Object, C Configuration] struct {
 // when it did not exist) and whether it wrote. Afterwards want is what the API server answered to a write.
 func Apply[T client.Object, C Configuration](ctx context.Context, c *Client, owner string, kind Kind[T, C], want C) (live T, wrote bool, err error) {
 	live = kind.New()
-	var wish try
+	var desired attempt
 	key := types.NamespacedName{Namespace: ptr.Deref(want.GetNamespace(), ""), Name: ptr.Deref(want.GetName(), "")}
 	what := ptr.Deref(want.GetKind(), "")
 	switch err = c.Find(ctx, key, live); {
 	case apierrors.IsNotFound(err):
 	case err != nil:
 		return live, false, fmt.Errorf("get %s %s: %w", what, key.Name, err)
-	case !Made(live, owner):
+	case !IsManaged(live, owner):
 		return live, false, TakenError{what, key.Name}
 	default:
 		var same bool
-		if same, wish, err = settled(c, kind, live, owner, want); err != nil || same {
+		if same, desired, err = isApplied(c, kind, live, owner, want); err != nil || same {
 			return live, false, err
 		}
 	}
@@ -64,34 +64,34 @@ func Apply[T client.Object, C Configuration](ctx context.Context, c *Client, own
 	if err = c.Apply(ctx, want, client.FieldOwner(owner), client.ForceOwnership); err != nil {
 		return live, false, fmt.Errorf("apply %s %s: %w", what, key.Name, err)
 	}
-	c.tried.Add(wish, true, triedFor)
+	c.attempts.Add(desired, true, reapplyAfter)
 	return live, true, nil
 }
 
 // try is what was written over which version of an object. Where that version is still there, the write changed nothing, and would not the next time: a
 // webhook may set another value each time, or the API server leave out an empty one. Each pass wrote it again, for ever.
-type try struct {
+type attempt struct {
 	of      owned
 	version string
-	wish    [sha256.Size]byte
+	desired [sha256.Size]byte
 }
 
-// triedFor is when it is tried again: the webhook may have been mended, or be gone.
-const triedFor = 10 * time.Minute
+// reapplyAfter is when it is tried again: the webhook may have been mended, or be gone.
+const reapplyAfter = 10 * time.Minute
 
 // settled tells that there is nothing to write; else it returns what is about to be tried.
-func settled[T client.Object, C Configuration](c *Client, kind Kind[T, C], live T, owner string, want C) (bool, try, error) {
+func isApplied[T client.Object, C Configuration](c *Client, kind Kind[T, C], live T, owner string, want C) (bool, attempt, error) {
 	same, err := owns(c, kind, live, owner, want)
 	if err != nil || same {
-		return same, try{}, err
+		return same, attempt{}, err
 	}
 	text, err := json.Marshal(want)
 	if err != nil {
-		return false, try{}, fmt.Errorf("write the wish for %s as JSON: %w", live.GetName(), err)
+		return false, attempt{}, fmt.Errorf("write the wish for %s as JSON: %w", live.GetName(), err)
 	}
-	this := try{owned{live.GetUID(), owner}, live.GetResourceVersion(), sha256.Sum256(text)}
-	_, tried := c.tried.Get(this)
-	return tried, this, nil
+	this := attempt{owned{live.GetUID(), owner}, live.GetResourceVersion(), sha256.Sum256(text)}
+	_, attempts := c.attempts.Get(this)
+	return attempts, this, nil
 }
 
 // owns tells whether owner's fields of live are exactly those of want.
@@ -110,12 +110,12 @@ func owns[T client.Object, C Configuration](c *Client, kind Kind[T, C], live T, 
 }
 
 // patience bounds how long a list waits for writes under way.
-const patience = 500 * time.Millisecond
+const listTimeout = 500 * time.Millisecond
 
 // List lists objects from the cache. It waits for writes of their kind that are under way, so that nobody decides the same twice; but those are the
 // writes of all clusters, and one that hung at a webhook would hold up every failover.
 func (c *Client) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
-	soon, cancel := context.WithTimeout(ctx, patience)
+	soon, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	err := c.Client.List(soon, list, options...)
 	if err != nil && soon.Err() != nil && ctx.Err() == nil {
@@ -133,13 +133,13 @@ func (t TakenError) Error() string {
 }
 
 // Made tells whether the operator made an object or was given it: it has our label, or fields that owner wrote.
-func Made(object client.Object, owner string) bool {
+func IsManaged(object client.Object, owner string) bool {
 	return object.GetLabels()[naming.LabelCluster] != "" ||
 		slices.ContainsFunc(object.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Manager == owner })
 }
 
 // remembered bounds how many objects' fields a Client keeps, each some kilobytes.
-const remembered = 4096
+const cacheSize = 4096
 
 // Client is one for Apply. It remembers the fields that it has read from objects: that took a third of the operator's time, which looks at each
 // object forty times a second while a replica joins.
@@ -147,12 +147,12 @@ type Client struct {
 	client.Client
 	uncached client.Reader
 	read     *lru.Cache            // extracted by owned
-	tried    *cache.LRUExpireCache // every try of late
+	attempts *cache.LRUExpireCache // every try of late
 }
 
 // NewClient returns one that reads and writes through c, whose cache may lack objects that uncached finds.
 func NewClient(c client.Client, uncached client.Reader) *Client {
-	return &Client{Client: c, uncached: uncached, read: lru.New(remembered), tried: cache.NewLRUExpireCache(remembered)}
+	return &Client{Client: c, uncached: uncached, read: lru.New(cacheSize), attempts: cache.NewLRUExpireCache(cacheSize)}
 }
 
 // Find gets an object from the cache or, where that has none, from the API server: the cache holds only objects with our label. One that

@@ -13,8 +13,8 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// maxSentence is where messages are cut: a person reads no more, and status stays small.
-const maxSentence = 1024
+// maxMessage is where messages are cut: a person reads no more, and status stays small.
+const maxMessage = 1024
 
 // Condition is a condition before it becomes strings.
 type Condition struct {
@@ -33,7 +33,7 @@ func SetCondition(list []metav1.Condition, condition Condition, generation int64
 		ObservedGeneration: generation,
 		LastTransitionTime: metav1.NewTime(now.Truncate(time.Second)),
 		Reason:             string(condition.Reason),
-		Message:            Truncate(condition.Message, maxSentence),
+		Message:            Truncate(condition.Message, maxMessage),
 	}
 	list = slices.Clone(list)
 	at := slices.IndexFunc(list, func(c metav1.Condition) bool { return c.Type == next.Type })

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// GrowthRefusal says why the claim's StorageClass does not let its volume grow; empty when it does.
-func GrowthRefusal(ctx context.Context, c client.Reader, claim *corev1.PersistentVolumeClaim) (string, error) {
+// ExpansionBlocker says why the claim's StorageClass does not let its volume grow; empty when it does.
+func ExpansionBlocker(ctx context.Context, c client.Reader, claim *corev1.PersistentVolumeClaim) (string, error) {
 	name := ptr.Deref(claim.Spec.StorageClassName, "")
 	if name == "" {
 		return fmt.Sprintf("volume claim %s has no StorageClass, so nothing can expand its volume", claim.Name), nil

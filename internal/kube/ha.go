@@ -17,8 +17,8 @@ import (
 // ErrHAChanged says that status.ha is no longer what the decision was made from: drop the decision and look again.
 var ErrHAChanged = errors.New("status.ha changed since the decision was made")
 
-// decisionsKept is how many decisions the status tells of, as the API's markers say it.
-const decisionsKept = 10
+// maxDecisions is how many decisions the status tells of, as the API's markers say it.
+const maxDecisions = 10
 
 // Decided is what a decision stores: the state, and its entry in the journal. They are one write, so that the journal costs
 // none, and tells of every change.
@@ -42,7 +42,7 @@ func UpdateHA(ctx context.Context, c client.Client, uncached client.Reader, seen
 	stored.Revision = haVersion(seen).revision + 1
 	live.Status.HA = stored
 	live.Status.Decisions = append(live.Status.Decisions, want.Entry)
-	live.Status.Decisions = live.Status.Decisions[max(0, len(live.Status.Decisions)-decisionsKept):]
+	live.Status.Decisions = live.Status.Decisions[max(0, len(live.Status.Decisions)-maxDecisions):]
 	switch err := c.Status().Update(ctx, live, client.FieldOwner(naming.OwnerStatus)); {
 	case apierrors.IsConflict(err):
 		return nil, ErrHAChanged

@@ -14,10 +14,10 @@ import (
 )
 
 // ending is how a step or a reconcile ended; a higher one is more urgent.
-type ending int
+type outcomeKind int
 
 const (
-	done ending = iota
+	done outcomeKind = iota
 	stop
 	wait
 	retry
@@ -25,7 +25,7 @@ const (
 
 // Outcome is how a step of a reconcile ended. The zero value is Done.
 type Outcome struct {
-	ending ending
+	kind   outcomeKind
 	after  time.Duration
 	reason mysqlv1.Reason
 	err    error
@@ -36,21 +36,21 @@ func Done() Outcome { return Outcome{} }
 
 // Wait means: an expected delay, for that reason; look again after d.
 func Wait(d time.Duration, reason mysqlv1.Reason) Outcome {
-	return Outcome{ending: wait, after: max(d, SoonInterval), reason: reason}
+	return Outcome{kind: wait, after: max(d, SoonInterval), reason: reason}
 }
 
 // Retry means: it should have worked; try again by the rate limiter. A conflict is not worth an error: somebody
 // else wrote first, and the next look sees what.
 func Retry(err error) Outcome {
 	if errors.Is(err, ErrHAChanged) || apierrors.IsConflict(err) {
-		return Outcome{ending: wait, after: SoonInterval}
+		return Outcome{kind: wait, after: SoonInterval}
 	}
-	return Outcome{ending: retry, err: err}
+	return Outcome{kind: retry, err: err}
 }
 
 // Stop means: only a person can help; err says how.
 func Stop(err error, reason mysqlv1.Reason) Outcome {
-	return Outcome{ending: stop, err: err, reason: reason}
+	return Outcome{kind: stop, err: err, reason: reason}
 }
 
 // From returns Done for no error, else Retry.
@@ -65,18 +65,18 @@ func From(err error) Outcome {
 // before done. A stop must not silence a wait, or a cluster with a bad spec would not be looked after at all; nor may a retry (see Due).
 func (o Outcome) Merge(other Outcome) Outcome {
 	switch {
-	case other.ending > o.ending:
+	case other.kind > o.kind:
 		return other.Merge(o)
-	case o.ending == wait && other.ending == wait:
+	case o.kind == wait && other.kind == wait:
 		if other.after < o.after {
 			return other
 		}
-	case o.ending == retry && other.after > 0:
+	case o.kind == retry && other.after > 0:
 		if o.after == 0 || other.after < o.after {
 			o.after = other.after
 		}
 	}
-	if other.ending == o.ending {
+	if other.kind == o.kind {
 		o.err = errors.Join(o.err, other.err)
 	}
 	return o
@@ -85,7 +85,7 @@ func (o Outcome) Merge(other Outcome) Outcome {
 // Due returns when the next look is due although something failed; 0 when nothing else waits. Retries come later and later, up to some
 // minutes: a Service that could not be written held up the replacement of a primary for so long.
 func (o Outcome) Due() time.Duration {
-	if o.ending == retry {
+	if o.kind == retry {
 		return o.after
 	}
 	return 0
@@ -99,7 +99,7 @@ func (o Outcome) Reason() mysqlv1.Reason { return o.reason }
 
 // Name returns the ending in one word, for metrics and logs.
 func (o Outcome) Name() string {
-	switch o.ending {
+	switch o.kind {
 	case done:
 		return "done"
 	case stop:
@@ -114,7 +114,7 @@ func (o Outcome) Name() string {
 
 // Result returns what controller-runtime wants to hear.
 func (o Outcome) Result() (ctrl.Result, error) {
-	switch o.ending {
+	switch o.kind {
 	case done:
 		return ctrl.Result{}, nil
 	case wait:

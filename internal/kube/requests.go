@@ -41,8 +41,8 @@ func CountRequests(next http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// ErrPutOff is what a write gets that may not begin any more (see WritesBeginWhile).
-var ErrPutOff = errors.New("put off, since the writes before it took too long")
+// ErrDeferred is what a write gets that may not begin any more (see WritesBeginWhile).
+var ErrDeferred = errors.New("put off, since the writes before it took too long")
 
 type mayBeginKey struct{}
 
@@ -51,12 +51,12 @@ func WritesBeginWhile(ctx context.Context, may func() bool) context.Context {
 	return context.WithValue(ctx, mayBeginKey{}, may)
 }
 
-// PutOffWrites wraps the transport of an API client so that writes heed their context's WritesBeginWhile.
-func PutOffWrites(next http.RoundTripper) http.RoundTripper {
+// DeferWrites wraps the transport of an API client so that writes heed their context's WritesBeginWhile.
+func DeferWrites(next http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(request *http.Request) (*http.Response, error) {
 		may, bounded := request.Context().Value(mayBeginKey{}).(func() bool)
 		if bounded && request.Method != http.MethodGet && !may() {
-			return nil, ErrPutOff
+			return nil, ErrDeferred
 		}
 		return next.RoundTrip(request)
 	})

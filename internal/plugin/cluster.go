@@ -20,7 +20,7 @@ import (
 )
 
 // stored returns status.ha, which a new cluster does not have.
-func stored(c *mysqlv1.MySQLCluster) mysqlv1.HAStatus {
+func haStatus(c *mysqlv1.MySQLCluster) mysqlv1.HAStatus {
 	if c.Status.HA == nil {
 		return mysqlv1.HAStatus{}
 	}
@@ -46,7 +46,7 @@ func instanceNames(c *mysqlv1.MySQLCluster) []string {
 }
 
 // knows says that the cluster has no such instance, or nothing.
-func knows(c *mysqlv1.MySQLCluster, instance string) error {
+func checkInstance(c *mysqlv1.MySQLCluster, instance string) error {
 	if names := instanceNames(c); !slices.Contains(names, instance) {
 		return fmt.Errorf("%s has no instance %s; it has %s", c.Name, instance, strings.Join(names, ", "))
 	}
@@ -63,15 +63,15 @@ func members(list []mysqlv1.MemberStatus) []string {
 
 // inSyncWithout returns the others that hold every acknowledged write.
 func inSyncWithout(c *mysqlv1.MySQLCluster, instance string) []string {
-	return slices.DeleteFunc(members(stored(c).InSync), func(name string) bool { return name == instance })
+	return slices.DeleteFunc(members(haStatus(c).InSync), func(name string) bool { return name == instance })
 }
 
 // bound is how many instances must hold a write before the client hears OK.
-func bound(c *mysqlv1.MySQLCluster) int {
+func requiredCopies(c *mysqlv1.MySQLCluster) int {
 	if c.Spec.Replication.DataDurability == mysqlv1.DurabilityPreferred {
 		return 1
 	}
-	return max(1, int(stored(c).MinInSync))
+	return max(1, int(haStatus(c).MinInSync))
 }
 
 // requestOf returns what the annotation asks for; a request that was copied from another object is none.
@@ -85,7 +85,7 @@ func requestOf(c *mysqlv1.MySQLCluster) mysqlv1.PromoteRequest {
 
 // unusual returns the conditions that are not as they should be. Degraded sums up others but for what it alone tells, and so does Ready unless
 // it has something to say that they do not.
-func unusual(c *mysqlv1.MySQLCluster) []metav1.Condition {
+func abnormalConditions(c *mysqlv1.MySQLCluster) []metav1.Condition {
 	badWhenTrue := []mysqlv1.ConditionType{mysqlv1.ConditionProgressing, mysqlv1.ConditionPaused, mysqlv1.ConditionDegraded}
 	var out []metav1.Condition
 	for _, condition := range c.Status.Conditions {
@@ -94,21 +94,21 @@ func unusual(c *mysqlv1.MySQLCluster) []metav1.Condition {
 		if slices.Contains(badWhenTrue, t) {
 			wanted = metav1.ConditionFalse
 		}
-		said := slices.ContainsFunc(out, func(o metav1.Condition) bool {
+		shown := slices.ContainsFunc(out, func(o metav1.Condition) bool {
 			return o.Reason == condition.Reason && o.Message == condition.Message
 		})
 		asAskedFor := condition.Reason == string(mysqlv1.ReasonSingleInstance)
 		// Nothing is being done, and not because nothing is left to do.
 		stuck := t == mysqlv1.ConditionProgressing && condition.Status == metav1.ConditionFalse && condition.Reason != string(mysqlv1.ReasonSteady)
-		if !sumsUp(condition) && (condition.Status != wanted || stuck) && !said && !asAskedFor {
+		if !isSummary(condition) && (condition.Status != wanted || stuck) && !shown && !asAskedFor {
 			out = append(out, condition)
 		}
 	}
 	return out
 }
 
-// sumsUp tells that a condition repeats others.
-func sumsUp(c metav1.Condition) bool {
+// isSummary tells that a condition repeats others.
+func isSummary(c metav1.Condition) bool {
 	alone := []mysqlv1.Reason{mysqlv1.ReasonVolumeClaimDeleted, mysqlv1.ReasonInstanceHangs, mysqlv1.ReasonDiskSlow, mysqlv1.ReasonOutOfMemory}
 	return c.Type == string(mysqlv1.ConditionDegraded) && !slices.Contains(alone, mysqlv1.Reason(c.Reason))
 }
@@ -121,7 +121,7 @@ func condition(c *mysqlv1.MySQLCluster, t mysqlv1.ConditionType) metav1.Conditio
 }
 
 // silence says that what is shown may not be how it is; empty when the operator has seen the newest spec.
-func silence(c *mysqlv1.MySQLCluster) string {
+func unobservedNotice(c *mysqlv1.MySQLCluster) string {
 	switch {
 	case len(c.Status.Conditions) == 0:
 		return "The operator has said nothing of this cluster yet. Does it run? kubectl -n " + naming.OperatorNamespace + " get pods"
@@ -133,7 +133,7 @@ func silence(c *mysqlv1.MySQLCluster) string {
 
 // contradiction names an instance of which Kubernetes says something else than the operator: that is down, or has only not noticed yet. What it
 // wrote last stands in the status for ever. Who may not list pods hears nothing of it.
-func (s session) contradiction(ctx context.Context, c *mysqlv1.MySQLCluster) string {
+func (s session) staleNotice(ctx context.Context, c *mysqlv1.MySQLCluster) string {
 	pods, err := s.pods(ctx, c)
 	if err != nil {
 		return ""

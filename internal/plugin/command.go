@@ -25,8 +25,8 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// lookEvery is how often a command that waits looks again.
-const lookEvery = 250 * time.Millisecond
+// pollInterval is how often a command that waits looks again.
+const pollInterval = 250 * time.Millisecond
 
 // Tool is what the commands need of the machine they run on.
 type Tool struct {
@@ -143,9 +143,9 @@ func onCluster(open opener, run func(context.Context, session, *mysqlv1.MySQLClu
 
 // until looks again and again. An API server that is away for a moment is one more thing to wait for: nodes die when
 // primaries change.
-func (s session) until(ctx context.Context, timeout time.Duration, look func(context.Context) (done bool, err error)) error {
-	return wait.PollUntilContextTimeout(ctx, lookEvery, timeout, true, func(ctx context.Context) (bool, error) {
-		done, err := look(ctx)
+func (s session) until(ctx context.Context, timeout time.Duration, poll func(context.Context) (done bool, err error)) error {
+	return wait.PollUntilContextTimeout(ctx, pollInterval, timeout, true, func(ctx context.Context) (bool, error) {
+		done, err := poll(ctx)
 		if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) {
 			return false, nil
 		}
@@ -156,7 +156,7 @@ func (s session) until(ctx context.Context, timeout time.Duration, look func(con
 func (s session) print(text string) { _, _ = fmt.Fprintln(s.Streams.Out, text) }
 
 // tell says on the way what is going on, apart from the result.
-func (s session) tell(text string) { _, _ = fmt.Fprintln(s.Streams.ErrOut, text) }
+func (s session) progress(text string) { _, _ = fmt.Fprintln(s.Streams.ErrOut, text) }
 
 // complete offers the names of clusters, and after that, where a command takes one, those of instances.
 func complete(open opener, instances bool) cobra.CompletionFunc {

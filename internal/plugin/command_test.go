@@ -34,9 +34,9 @@ func (stillClock) Since(t time.Time) time.Duration { return now.Sub(t) }
 
 // ran is what a command left behind.
 type ran struct {
-	out, told string
-	api       client.Client
-	err       error
+	out, reported string
+	api           client.Client
+	err           error
 }
 
 // run runs the command line against a fake API server that holds the objects, with a stand-in for whoever reacts to it.
@@ -64,7 +64,7 @@ func run(t *testing.T, reacts interceptor.Funcs, objects []client.Object, input 
 	command := tool.Command()
 	command.SetArgs(append(args, "--namespace", "shop"))
 	err = command.ExecuteContext(t.Context())
-	return ran{out: stdout.String(), told: stderr.String(), api: api, err: err}
+	return ran{out: stdout.String(), reported: stderr.String(), api: api, err: err}
 }
 
 func pods(c *mysqlv1.MySQLCluster) []client.Object {
@@ -113,7 +113,7 @@ func promotes(ha *mysqlv1.HAStatus, r mysqlv1.PromoteRequest) string {
 	return ""
 }
 
-func mustSay(t *testing.T, text, want string) {
+func mustContain(t *testing.T, text, want string) {
 	t.Helper()
 	if !strings.Contains(text, want) {
 		t.Errorf("%q does not say %q", text, want)
@@ -125,7 +125,7 @@ func TestPromoteTellsTheOutcome(t *testing.T) {
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
-	mustSay(t, r.out, "orders-1 is the primary and accepts writes")
+	mustContain(t, r.out, "orders-1 is the primary and accepts writes")
 }
 
 func TestPromoteTellsWhyItWasRefused(t *testing.T) {
@@ -137,7 +137,7 @@ func TestPromoteTellsWhyItWasRefused(t *testing.T) {
 	if r.err == nil {
 		t.Fatal("a refusal is no success")
 	}
-	mustSay(t, r.told, "it does not answer; the primary is orders-0")
+	mustContain(t, r.reported, "it does not answer; the primary is orders-0")
 }
 
 func TestRefusalWithoutAnEventIsARefusal(t *testing.T) {
@@ -147,7 +147,7 @@ func TestRefusalWithoutAnEventIsARefusal(t *testing.T) {
 		if r.err == nil {
 			t.Fatal("a refusal is no success")
 		}
-		mustSay(t, r.err.Error(), "refused or gave it up")
+		mustContain(t, r.err.Error(), "refused or gave it up")
 	})
 }
 
@@ -157,7 +157,7 @@ func TestPromoteThatNobodyAnswersSaysHowToWithdrawIt(t *testing.T) {
 		if r.err == nil {
 			t.Fatal("no answer is no success")
 		}
-		mustSay(t, r.err.Error(), "kubectl annotate -n shop mysqlcluster orders mysql.keelson.dev/promote-")
+		mustContain(t, r.err.Error(), "kubectl annotate -n shop mysqlcluster orders mysql.keelson.dev/promote-")
 		c := &mysqlv1.MySQLCluster{}
 		if err := r.api.Get(t.Context(), client.ObjectKeyFromObject(healthy()), c); err != nil {
 			t.Fatal(err)
@@ -193,7 +193,7 @@ func TestLossIsAcceptedOnlyByTypingTheName(t *testing.T) {
 				t.Errorf("asked = %t, error %v, want %t", asked, r.err, test.want)
 			}
 			if len(test.args) == 0 {
-				mustSay(t, r.told, "only orders-0, orders-1 held are lost")
+				mustContain(t, r.reported, "only orders-0, orders-1 held are lost")
 			}
 		})
 	}
@@ -211,7 +211,7 @@ func TestPromoteRefusesWhatNobodyWouldAnswer(t *testing.T) {
 		if r.err == nil {
 			t.Fatalf("want an error that says %q", want)
 		}
-		mustSay(t, r.err.Error(), want)
+		mustContain(t, r.err.Error(), want)
 	}
 }
 
@@ -241,7 +241,7 @@ func TestAnAnswerIsReadFromWhatTheOperatorStored(t *testing.T) {
 			if got.state != test.want {
 				t.Errorf("answerTo() = %+v, want state %d", got, test.want)
 			}
-			mustSay(t, got.text, test.says)
+			mustContain(t, got.text, test.says)
 		})
 	}
 }
@@ -268,8 +268,8 @@ func TestRestartWaitsForTheNewPod(t *testing.T) {
 	if r.err != nil || len(deleted) != 1 || deleted[0] != "orders-2" {
 		t.Fatalf("deleted %v, error %v", deleted, r.err)
 	}
-	mustSay(t, r.told, "writes go on")
-	mustSay(t, r.out, "orders-2 is Ready again")
+	mustContain(t, r.reported, "writes go on")
+	mustContain(t, r.out, "orders-2 is Ready again")
 }
 
 func TestTwoInstancesAreNeverRestartedAtOnce(t *testing.T) {
@@ -286,7 +286,7 @@ func TestTwoInstancesAreNeverRestartedAtOnce(t *testing.T) {
 			if r.err == nil || len(deleted) > 0 {
 				t.Fatalf("deleted %v, error %v", deleted, r.err)
 			}
-			mustSay(t, r.err.Error(), "two instances are never restarted at once")
+			mustContain(t, r.err.Error(), "two instances are never restarted at once")
 		})
 	}
 }
@@ -302,7 +302,7 @@ func TestARestartThatAFenceHoldsUpSaysSo(t *testing.T) {
 		if r.err == nil || len(deleted) > 0 {
 			t.Fatalf("%s: deleted %v, error %v", instance, deleted, r.err)
 		}
-		mustSay(t, r.err.Error(), "kubectl mysql unfence -n "+c.Namespace+" orders orders-1")
+		mustContain(t, r.err.Error(), "kubectl mysql unfence -n "+c.Namespace+" orders orders-1")
 	}
 }
 
@@ -314,7 +314,7 @@ func TestAPrimaryThatNobodyCanReplaceIsNotRestarted(t *testing.T) {
 	if r.err == nil || len(deleted) > 0 {
 		t.Fatalf("deleted %v, error %v", deleted, r.err)
 	}
-	mustSay(t, r.err.Error(), "no replica is in sync")
+	mustContain(t, r.err.Error(), "no replica is in sync")
 }
 
 // A replica may be the last one that can take over, and cannot once its pod was replaced whose container had been killed.
@@ -370,7 +370,7 @@ func TestConsequenceOfARestart(t *testing.T) {
 		{two, "orders-1", "writes go on"},
 	}
 	for _, test := range tests {
-		mustSay(t, consequence(test.cluster, test.instance), test.want)
+		mustContain(t, consequence(test.cluster, test.instance), test.want)
 	}
 }
 
@@ -403,12 +403,12 @@ func TestStatusAndWhyReadTheCluster(t *testing.T) {
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
-	mustSay(t, r.out, "orders-0, accepts writes")
+	mustContain(t, r.out, "orders-0, accepts writes")
 	r = run(t, interceptor.Funcs{}, objects, "", "why", "orders")
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
-	mustSay(t, r.out, "Opened")
+	mustContain(t, r.out, "Opened")
 	if strings.Contains(r.out, "another cluster") {
 		t.Errorf("events of another cluster are shown:\n%s", r.out)
 	}
@@ -425,6 +425,6 @@ func TestAnOldStatusIsCalledOld(t *testing.T) {
 		if r.err != nil {
 			t.Fatal(r.err)
 		}
-		mustSay(t, r.out, "What follows is old: orders-0 is not Ready any more.")
+		mustContain(t, r.out, "What follows is old: orders-0 is not Ready any more.")
 	}
 }

@@ -58,7 +58,7 @@ func unfenceCommand(open opener) *cobra.Command {
 }
 
 func (s session) fence(ctx context.Context, c *mysqlv1.MySQLCluster, instance string, timeout time.Duration) error {
-	if err := answerable(c, instance); err != nil {
+	if err := checkRequestable(c, instance); err != nil {
 		return err
 	}
 	if err := s.annotate(ctx, c, naming.AnnotationFence(instance), string(c.UID)); err != nil {
@@ -81,7 +81,7 @@ func (s session) fence(ctx context.Context, c *mysqlv1.MySQLCluster, instance st
 }
 
 func (s session) unfence(ctx context.Context, c *mysqlv1.MySQLCluster, instance string, timeout time.Duration) error {
-	if err := answerable(c, instance); err != nil {
+	if err := checkRequestable(c, instance); err != nil {
 		return err
 	}
 	if _, wanted := c.Annotations[naming.AnnotationFence(instance)]; !wanted {
@@ -108,9 +108,9 @@ func (s session) unfence(ctx context.Context, c *mysqlv1.MySQLCluster, instance 
 // awaitInstance waits until the operator reports of an instance what is wanted, and returns what it last said of it. What it had said before the request is
 // not told: `unfence` began with "is fenced, because a person wants it so".
 func (s session) awaitInstance(ctx context.Context, c *mysqlv1.MySQLCluster, instance string, timeout time.Duration, is func(mysqlv1.InstanceStatus) bool) (string, error) {
-	said := "the operator has said nothing of it"
+	shown := "the operator has said nothing of it"
 	if before, _ := instanceStatus(c, instance); before.Why != "" {
-		said = before.State + ": " + before.Why
+		shown = before.State + ": " + before.Why
 	}
 	err := s.until(ctx, timeout, func(ctx context.Context) (bool, error) {
 		now, err := s.cluster(ctx, c.Name)
@@ -121,13 +121,13 @@ func (s session) awaitInstance(ctx context.Context, c *mysqlv1.MySQLCluster, ins
 		if !found {
 			return false, nil
 		}
-		if text := i.State + ": " + i.Why; i.Why != "" && text != said {
-			s.tell(instance + ": " + i.Why)
-			said = text
+		if text := i.State + ": " + i.Why; i.Why != "" && text != shown {
+			s.progress(instance + ": " + i.Why)
+			shown = text
 		}
 		return is(i), nil
 	})
-	return said, err
+	return shown, err
 }
 
 func instanceStatus(c *mysqlv1.MySQLCluster, name string) (i mysqlv1.InstanceStatus, found bool) {

@@ -36,7 +36,7 @@ func TestFenceWaitsUntilTheInstanceIsStopped(t *testing.T) {
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
-	mustSay(t, r.out, "orders-2 is stopped")
+	mustContain(t, r.out, "orders-2 is stopped")
 
 	c := &mysqlv1.MySQLCluster{}
 	if err := r.api.Get(t.Context(), client.ObjectKeyFromObject(healthy()), c); err != nil {
@@ -47,7 +47,7 @@ func TestFenceWaitsUntilTheInstanceIsStopped(t *testing.T) {
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
-	mustSay(t, r.out, "orders-2 is in sync again")
+	mustContain(t, r.out, "orders-2 is in sync again")
 	if err := r.api.Get(t.Context(), client.ObjectKeyFromObject(c), c); err != nil {
 		t.Fatal(err)
 	}
@@ -67,8 +67,8 @@ func TestFenceThatMustWaitSaysWhyAndHowToTakeItBack(t *testing.T) {
 		if r.err == nil {
 			t.Fatal("an instance that runs is no success")
 		}
-		mustSay(t, r.told, "orders-2: is to be fenced, as soon as the others can do without it\n")
-		mustSay(t, r.err.Error(), "kubectl mysql unfence -n shop orders orders-2")
+		mustContain(t, r.reported, "orders-2: is to be fenced, as soon as the others can do without it\n")
+		mustContain(t, r.err.Error(), "kubectl mysql unfence -n shop orders orders-2")
 	})
 }
 
@@ -78,10 +78,10 @@ func TestUnfenceDoesNotTellWhatWasSaidBefore(t *testing.T) {
 		c.Annotations = map[string]string{naming.AnnotationFence("orders-2"): string(c.UID)}
 		c.Status.Instances[2].State, c.Status.Instances[2].Why = stateFenced, "is fenced, because a person wants it so"
 		r := run(t, interceptor.Funcs{}, []client.Object{c}, "", "unfence", "orders", "orders-2")
-		if r.err == nil || strings.Contains(r.told, "orders-2: is fenced") {
-			t.Fatalf("told %q, error %v", r.told, r.err)
+		if r.err == nil || strings.Contains(r.reported, "orders-2: is fenced") {
+			t.Fatalf("told %q, error %v", r.reported, r.err)
 		}
-		mustSay(t, r.err.Error(), "is not in sync yet (Fenced: is fenced")
+		mustContain(t, r.err.Error(), "is not in sync yet (Fenced: is fenced")
 	})
 }
 
@@ -90,5 +90,5 @@ func TestUnfenceOfWhatNobodyStoppedIsRefused(t *testing.T) {
 	if r.err == nil {
 		t.Fatal("want an error")
 	}
-	mustSay(t, r.err.Error(), "nobody wants orders-1 stopped")
+	mustContain(t, r.err.Error(), "nobody wants orders-1 stopped")
 }

@@ -22,8 +22,8 @@ import (
 const (
 	// lagMetric is what an instance says of its lag, in whole seconds. The status does not: it would be written with every second.
 	lagMetric = "mysql_instance_replication_lag_seconds"
-	// looksApart is how long a lag is watched. Within one second whole seconds tell nothing.
-	looksApart = 5 * time.Second
+	// sampleInterval is how long a lag is watched. Within one second whole seconds tell nothing.
+	sampleInterval = 5 * time.Second
 	// metricsTimeout bounds the wait for an instance that Kubernetes cannot reach.
 	metricsTimeout = 2 * time.Second
 )
@@ -42,25 +42,25 @@ func ReadMetrics(ctx context.Context, flags genericclioptions.RESTClientGetter, 
 }
 
 // look is how far a replica was behind at a time.
-type look struct {
+type sample struct {
 	at  time.Time
 	lag time.Duration
 }
 
 // forecast says when a replica will have caught up if it goes on as between two looks.
-func forecast(name string, before, after look) string {
+func forecast(name string, before, after sample) string {
 	closer, took := before.lag-after.lag, after.at.Sub(before.at)
 	switch {
 	case after.lag == 0:
 		return name + " has caught up."
 	case closer <= 0:
-		return fmt.Sprintf("%s is %s behind, and does not catch up: it came no closer within %s.", name, about(after.lag), about(took))
+		return fmt.Sprintf("%s is %s behind, and does not catch up: it came no closer within %s.", name, humanDuration(after.lag), humanDuration(took))
 	}
 	left := time.Duration(float64(after.lag) / float64(closer) * float64(took))
-	return fmt.Sprintf("%s is %s behind, and will have caught up in about %s.", name, about(after.lag), about(left))
+	return fmt.Sprintf("%s is %s behind, and will have caught up in about %s.", name, humanDuration(after.lag), humanDuration(left))
 }
 
-func about(d time.Duration) string { return duration.HumanDuration(d.Round(time.Second)) }
+func humanDuration(d time.Duration) string { return duration.HumanDuration(d.Round(time.Second)) }
 
 // forecasts looks twice at each replica that lags, and waits only where there is one. Who may not read metrics through the API server hears nothing.
 func (s session) forecasts(ctx context.Context, c *mysqlv1.MySQLCluster) string {
@@ -71,12 +71,12 @@ func (s session) forecasts(ctx context.Context, c *mysqlv1.MySQLCluster) string 
 			names = append(names, i.Name)
 		}
 	}
-	before := s.looks(ctx, c.Namespace, names)
+	before := s.samples(ctx, c.Namespace, names)
 	names = slices.DeleteFunc(names, func(name string) bool { return before[name].lag == 0 })
-	if len(names) == 0 || !s.pause(ctx, looksApart) {
+	if len(names) == 0 || !s.pause(ctx, sampleInterval) {
 		return ""
 	}
-	after := s.looks(ctx, c.Namespace, names)
+	after := s.samples(ctx, c.Namespace, names)
 	var lines []string
 	for _, name := range names {
 		if seen, known := after[name]; known {
@@ -87,8 +87,8 @@ func (s session) forecasts(ctx context.Context, c *mysqlv1.MySQLCluster) string 
 }
 
 // looks leaves out whose lag nobody knows.
-func (s session) looks(ctx context.Context, namespace string, instances []string) map[string]look {
-	out := map[string]look{}
+func (s session) samples(ctx context.Context, namespace string, instances []string) map[string]sample {
+	out := map[string]sample{}
 	for _, name := range instances {
 		if seen, known := s.lag(ctx, namespace, name); known {
 			out[name] = seen
@@ -109,9 +109,9 @@ func (s session) pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-func (s session) lag(ctx context.Context, namespace, instance string) (seen look, known bool) {
+func (s session) lag(ctx context.Context, namespace, instance string) (seen sample, known bool) {
 	seconds, known := s.metric(ctx, namespace, instance, lagMetric)
-	return look{at: s.Clock.Now(), lag: time.Duration(seconds * float64(time.Second))}, known
+	return sample{at: s.Clock.Now(), lag: time.Duration(seconds * float64(time.Second))}, known
 }
 
 // metric reads one of an instance; known is false where nobody can tell.

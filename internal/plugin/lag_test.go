@@ -38,7 +38,7 @@ func TestWhenAReplicaWillHaveCaughtUp(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			if got := forecast("c-1", look{now, test.before}, look{now.Add(took), test.after}); got != test.want {
+			if got := forecast("c-1", sample{now, test.before}, sample{now.Add(took), test.after}); got != test.want {
 				t.Errorf("forecast() = %q, want %q", got, test.want)
 			}
 		})
@@ -80,7 +80,7 @@ func TestOnlyALagIsWatched(t *testing.T) {
 		want    string
 		took    time.Duration
 	}{
-		"a replica lags":         {lagging(), 130, "orders-1 is 2m behind, and will have caught up in about 60s.", looksApart},
+		"a replica lags":         {lagging(), 130, "orders-1 is 2m behind, and will have caught up in about 60s.", sampleInterval},
 		"it has caught up since": {lagging(), 0, "", 0},
 		"nobody knows its lag":   {lagging(), -1, "", 0},
 		"all is well":            {healthy(), 130, "", 0},
@@ -103,7 +103,7 @@ func TestStatusEndsWithTheForecast(t *testing.T) {
 		if r.err != nil {
 			t.Fatal(r.err)
 		}
-		mustSay(t, r.out, "\n\norders-1 is 7s behind, and does not catch up")
+		mustContain(t, r.out, "\n\norders-1 is 7s behind, and does not catch up")
 	})
 }
 

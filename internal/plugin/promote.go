@@ -26,8 +26,8 @@ import (
 // fieldOwner is who the API server notes for what the plugin writes.
 const fieldOwner = "kubectl-mysql"
 
-// eventPatience is how many looks a refusal may go without the event that says why: it is written a moment later.
-const eventPatience = 12
+// maxEventPolls is how many looks a refusal may go without the event that says why: it is written a moment later.
+const maxEventPolls = 12
 
 // promotion is what the flags of `promote` say.
 type promotion struct {
@@ -66,7 +66,7 @@ the old primary still runs somewhere, make sure that it does not, and add --forc
 }
 
 func (s session) promote(ctx context.Context, cluster *mysqlv1.MySQLCluster, instance string, o promotion) error {
-	if err := answerable(cluster, instance); err != nil {
+	if err := checkRequestable(cluster, instance); err != nil {
 		return err
 	}
 	if o.acceptDataLoss && !o.yes {
@@ -88,7 +88,7 @@ func (s session) promote(ctx context.Context, cluster *mysqlv1.MySQLCluster, ins
 }
 
 // answerable refuses what nobody would answer. Whether it can be done is the operator's to say.
-func answerable(c *mysqlv1.MySQLCluster, instance string) error {
+func checkRequestable(c *mysqlv1.MySQLCluster, instance string) error {
 	switch {
 	case c.DeletionTimestamp != nil:
 		return errors.New(c.Name + " is being deleted")
@@ -96,12 +96,12 @@ func answerable(c *mysqlv1.MySQLCluster, instance string) error {
 		return errors.New(c.Name + " is paused, so the operator would not answer; end that with: kubectl annotate -n " +
 			c.Namespace + " mysqlcluster " + c.Name + " " + naming.AnnotationPaused + "-")
 	}
-	return knows(c, instance)
+	return checkInstance(c, instance)
 }
 
 // confirm lets a person type what is about to be done: a key pressed twice is not a decision.
 func (s session) confirm(c *mysqlv1.MySQLCluster, instance string) error {
-	s.tell(risk(c, instance))
+	s.progress(risk(c, instance))
 	_, _ = fmt.Fprintf(s.Streams.ErrOut, "Type %s to go on: ", instance)
 	line, _ := bufio.NewReader(s.Streams.In).ReadString('\n') // what was typed before the end counts, and nothing is a no
 	if strings.TrimSpace(line) != instance {
@@ -142,7 +142,7 @@ func (s session) annotate(ctx context.Context, c *mysqlv1.MySQLCluster, key stri
 
 // awaitAnswer waits until the request is carried out or refused, and says on the way what is awaited.
 func (s session) awaitAnswer(ctx context.Context, c *mysqlv1.MySQLCluster, r mysqlv1.PromoteRequest, timeout time.Duration) error {
-	last, patience := answer{text: "the operator has not been heard"}, eventPatience
+	last, pollsLeft := answer{text: "the operator has not been heard"}, maxEventPolls
 	err := s.until(ctx, timeout, func(ctx context.Context) (bool, error) {
 		now, err := s.cluster(ctx, c.Name)
 		if err != nil {
@@ -151,13 +151,13 @@ func (s session) awaitAnswer(ctx context.Context, c *mysqlv1.MySQLCluster, r mys
 		events, _ := s.events(ctx, c) // who may not read them hears less
 		got := answerTo(now, events, r)
 		if (got.state == answerPending || got.state == answerOpening) && got.text != last.text {
-			s.tell(got.text)
+			s.progress(got.text)
 		}
 		last = got
 		if got.state == answerUnexplained {
-			patience--
+			pollsLeft--
 		}
-		return got.state == answerDone || got.state == answerRefused || patience == 0, nil
+		return got.state == answerDone || got.state == answerRefused || pollsLeft == 0, nil
 	})
 	if err := outcome(c, last, err); err != nil {
 		return err
@@ -202,7 +202,7 @@ type answer struct {
 
 // answerTo reads from the cluster and its events what came of a request.
 func answerTo(c *mysqlv1.MySQLCluster, events []corev1.Event, r mysqlv1.PromoteRequest) answer {
-	ha := stored(c)
+	ha := haStatus(c)
 	switch {
 	case ha.Answered != r.ID && requestOf(c).ID != r.ID:
 		return answer{answerRefused, "the request was withdrawn, or replaced by another, before its outcome was seen"}
@@ -223,7 +223,7 @@ func answerTo(c *mysqlv1.MySQLCluster, events []corev1.Event, r mysqlv1.PromoteR
 
 // carriedOut tells how far the instance is that was asked for, and is the primary.
 func carriedOut(c *mysqlv1.MySQLCluster) answer {
-	ha := stored(c)
+	ha := haStatus(c)
 	switch {
 	case !ha.Opened:
 		return answer{answerOpening, ha.Primary + " is the primary, and opens when enough others follow it."}

@@ -52,11 +52,11 @@ func (s session) restart(ctx context.Context, cluster *mysqlv1.MySQLCluster, ins
 		return err
 	}
 	// Nobody would leave the instance out, or make another one the primary.
-	if listens, known := s.metric(ctx, cluster.Namespace, stored(cluster).Primary, watchedMetric); known && listens == 0 {
+	if listens, known := s.metric(ctx, cluster.Namespace, haStatus(cluster).Primary, watchedMetric); known && listens == 0 {
 		return fmt.Errorf(
 			"no operator hears this cluster, so nobody would take over from %s: bring one back first; kubectl -n %s get pods", instance, naming.OperatorNamespace)
 	}
-	s.tell(consequence(cluster, instance))
+	s.progress(consequence(cluster, instance))
 	// By UID: the pod that was looked at, and not one that has replaced it since.
 	if err := s.api.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID}); err != nil {
 		return fmt.Errorf("delete pod %s: %w", instance, err)
@@ -73,13 +73,13 @@ const watchedMetric = "mysql_instance_watched"
 
 // restartable returns the pod to delete, or says why not. Two instances that are away at once could be all that hold a write.
 func restartable(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, instance string) (corev1.Pod, error) {
-	if err := answerable(c, instance); err != nil {
+	if err := checkRequestable(c, instance); err != nil {
 		return corev1.Pod{}, err
 	}
 	if why := staysAway(c, instance); why != "" {
 		return corev1.Pod{}, errors.New(why + ", also in a new pod")
 	}
-	if stored(c).Primary == instance && len(inSyncWithout(c, instance)) == 0 {
+	if haStatus(c).Primary == instance && len(inSyncWithout(c, instance)) == 0 {
 		return corev1.Pod{}, fmt.Errorf(
 			"%s is the primary, and no replica is in sync to take over: writes would stop until it is back. %s",
 			instance, allTheSame("If you want that", c, instance))
@@ -105,7 +105,7 @@ func allTheSame(when string, c *mysqlv1.MySQLCluster, instance string) string {
 	if degraded.Reason == string(mysqlv1.ReasonVolumeClaimDeleted) && strings.Contains(degraded.Message, instance) {
 		return "Its volume claim is being deleted, and its data would go with the pod: wait until the others are in sync"
 	}
-	if stored(c).Primary != instance && condition(c, mysqlv1.ConditionAvailable).Status != metav1.ConditionTrue {
+	if haStatus(c).Primary != instance && condition(c, mysqlv1.ConditionAvailable).Status != metav1.ConditionTrue {
 		return "While there is no primary it may be the last one that can take over, and not in a new pod: mend what keeps it from starting"
 	}
 	return fmt.Sprintf("%s: kubectl delete -n %s pod %s", when, c.Namespace, instance)
@@ -120,7 +120,7 @@ func othersAway(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, than string
 			return staysAway(c, name)
 		case !isReady(pods[name]):
 			return name + " is not Ready"
-		case !slices.Contains(members(stored(c).InSync), name):
+		case !slices.Contains(members(haStatus(c).InSync), name):
 			return name + " is not in sync yet"
 		}
 	}
@@ -129,7 +129,7 @@ func othersAway(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, than string
 
 // staysAway says that an instance is fenced, so that waiting for it is in vain; empty when it is not.
 func staysAway(c *mysqlv1.MySQLCluster, instance string) string {
-	if c.Annotations[naming.AnnotationFence(instance)] != string(c.UID) || slices.Contains(members(stored(c).InSync), instance) {
+	if c.Annotations[naming.AnnotationFence(instance)] != string(c.UID) || slices.Contains(members(haStatus(c).InSync), instance) {
 		return ""
 	}
 	return fmt.Sprintf("%s stays away until `kubectl mysql unfence -n %s %s %s`", instance, c.Namespace, c.Name, instance)
@@ -144,8 +144,8 @@ func isReady(pod corev1.Pod) bool {
 // consequence says what clients will notice.
 func consequence(c *mysqlv1.MySQLCluster, instance string) string {
 	others := inSyncWithout(c, instance)
-	enough := len(others) >= bound(c)
-	switch primary := stored(c).Primary == instance; {
+	enough := len(others) >= requiredCopies(c)
+	switch primary := haStatus(c).Primary == instance; {
 	case primary && enough:
 		return instance + " is the primary. One of " + strings.Join(others, ", ") + " takes over; clients lose their connections, and can write again in a moment."
 	case primary:
@@ -153,7 +153,7 @@ func consequence(c *mysqlv1.MySQLCluster, instance string) string {
 	case enough:
 		return instance + " leaves the in-sync set while it restarts; writes go on."
 	}
-	return fmt.Sprintf("Writes wait until %s is back: %d must hold each, and only %d others are in sync.", instance, bound(c), len(others))
+	return fmt.Sprintf("Writes wait until %s is back: %d must hold each, and only %d others are in sync.", instance, requiredCopies(c), len(others))
 }
 
 // awaitReady waits until the new pod is Ready and the instance in sync: only then may the next one be restarted.
@@ -168,7 +168,7 @@ func (s session) awaitReady(ctx context.Context, c *mysqlv1.MySQLCluster, old *c
 			return false, err
 		}
 		err = s.api.Get(ctx, client.ObjectKeyFromObject(c), now)
-		return slices.Contains(members(stored(now).InSync), old.Name), err
+		return slices.Contains(members(haStatus(now).InSync), old.Name), err
 	})
 	if wait.Interrupted(err) {
 		return fmt.Errorf("%s was restarted and is not in sync yet; `kubectl mysql why` tells more", old.Name)

@@ -31,7 +31,7 @@ get pods/proxy.`,
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: complete(open, false),
 		RunE: onCluster(open, func(ctx context.Context, s session, cluster *mysqlv1.MySQLCluster, _ []string) error {
-			s.print(paragraphs(s.contradiction(ctx, cluster), renderStatus(cluster)))
+			s.print(paragraphs(s.staleNotice(ctx, cluster), renderStatus(cluster)))
 			if text := s.forecasts(ctx, cluster); text != "" {
 				s.print("\n" + text)
 			}
@@ -41,15 +41,15 @@ get pods/proxy.`,
 }
 
 func renderStatus(c *mysqlv1.MySQLCluster) string {
-	return paragraphs(silence(c), summary(c), instancesTable(c), conditionsTable(c))
+	return paragraphs(unobservedNotice(c), summary(c), instancesTable(c), conditionsTable(c))
 }
 
 func summary(c *mysqlv1.MySQLCluster) string {
-	ha := stored(c)
+	ha := haStatus(c)
 	rows := [][]string{{"Cluster:", strings.TrimSuffix(c.Namespace+"/"+c.Name+", "+c.Status.Phase, ", ")}}
 	if ha.Primary != "" {
 		rows = append(rows,
-			[]string{"Primary:", ha.Primary + ", " + openness(c)},
+			[]string{"Primary:", ha.Primary + ", " + writeState(c)},
 			[]string{"In sync:", fmt.Sprintf("%s (%d needed)", strings.Join(members(ha.InSync), ", "), ha.MinInSync)})
 	}
 	if ha.Step != "" {
@@ -65,7 +65,7 @@ func stepName(ha mysqlv1.HAStatus) string {
 	return ha.Step + " to " + ha.Target
 }
 
-func openness(c *mysqlv1.MySQLCluster) string {
+func writeState(c *mysqlv1.MySQLCluster) string {
 	switch condition(c, mysqlv1.ConditionAvailable).Status {
 	case metav1.ConditionTrue:
 		return "accepts writes"
@@ -89,7 +89,7 @@ func instancesTable(c *mysqlv1.MySQLCluster) string {
 }
 
 func conditionsTable(c *mysqlv1.MySQLCluster) string {
-	list := unusual(c)
+	list := abnormalConditions(c)
 	if len(list) == 0 {
 		return ""
 	}

@@ -43,9 +43,9 @@ It reads the conditions of the cluster, the step under way, and the latest decis
 		RunE: onCluster(open, func(ctx context.Context, s session, cluster *mysqlv1.MySQLCluster, _ []string) error {
 			events, err := s.events(ctx, cluster)
 			if err != nil {
-				s.tell("Events cannot be shown: " + err.Error())
+				s.progress("Events cannot be shown: " + err.Error())
 			}
-			s.print(paragraphs(s.contradiction(ctx, cluster), renderWhy(cluster, events, s.Clock.Now())))
+			s.print(paragraphs(s.staleNotice(ctx, cluster), renderWhy(cluster, events, s.Clock.Now())))
 			return nil
 		}),
 	}
@@ -74,8 +74,8 @@ func eventTime(e corev1.Event) time.Time {
 }
 
 func renderWhy(c *mysqlv1.MySQLCluster, events []corev1.Event, now time.Time) string {
-	parts := []string{silence(c), headline(c), strings.Join(doing(c, now), "\n")}
-	for _, one := range unusual(c) {
+	parts := []string{unobservedNotice(c), headline(c), strings.Join(pendingChanges(c, now), "\n")}
+	for _, one := range abnormalConditions(c) {
 		parts = append(parts, explain(c, one, now))
 	}
 	return paragraphs(append(parts, reasonsOfInstances(c), decisions(c, now), evidence(c, now), latest(events, now))...)
@@ -86,22 +86,22 @@ func headline(c *mysqlv1.MySQLCluster) string {
 	switch {
 	case ready.Message == "":
 		return ""
-	case len(unusual(c)) == 0:
+	case len(abnormalConditions(c)) == 0:
 		return fmt.Sprintf("%s is %s: %s. Nothing is to be done.", c.Name, c.Status.Phase, ready.Message)
 	}
 	return fmt.Sprintf("%s is %s; %s.", c.Name, c.Status.Phase, primaryNow(c))
 }
 
 func primaryNow(c *mysqlv1.MySQLCluster) string {
-	if primary := stored(c).Primary; primary != "" {
-		return "its primary " + primary + " " + openness(c)
+	if primary := haStatus(c).Primary; primary != "" {
+		return "its primary " + primary + " " + writeState(c)
 	}
 	return "it has no primary yet"
 }
 
 // doing tells what is stored of changes under way: what the operator would go on with after a restart.
-func doing(c *mysqlv1.MySQLCluster, now time.Time) []string {
-	ha := stored(c)
+func pendingChanges(c *mysqlv1.MySQLCluster, now time.Time) []string {
+	ha := haStatus(c)
 	var out []string
 	if ha.Step != "" {
 		out = append(out, "Step under way: "+stepName(ha)+deadline(ha.StepDeadline, now))
@@ -192,10 +192,10 @@ func meaning(t mysqlv1.ConditionType, reason string) string {
 // reasonsOfInstances tells what is wrong with instances, as far as the conditions have not told it.
 func reasonsOfInstances(c *mysqlv1.MySQLCluster) string {
 	var rows [][]string
-	told := unusual(c)
+	reported := abnormalConditions(c)
 	for _, i := range c.Status.Instances {
-		said := slices.ContainsFunc(told, func(one metav1.Condition) bool { return strings.Contains(one.Message, i.Why) })
-		if i.Why != "" && !said {
+		shown := slices.ContainsFunc(reported, func(one metav1.Condition) bool { return strings.Contains(one.Message, i.Why) })
+		if i.Why != "" && !shown {
 			rows = append(rows, []string{"  " + i.Name, i.Why})
 		}
 	}

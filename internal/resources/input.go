@@ -34,8 +34,8 @@ type Platform struct {
 type Input struct {
 	Cluster  *mysqlv1.MySQLCluster
 	Platform Platform
-	// KeepsPods tells that whoever is evicted now would take data along that others lack.
-	KeepsPods bool
+	// BlockEviction tells that whoever is evicted now would take data along that others lack.
+	BlockEviction bool
 }
 
 // Image returns the MySQL image of a cluster.

@@ -71,10 +71,10 @@ func addPlacement(cluster *mysqlv1.MySQLCluster, spec *corev1ac.PodSpecApplyConf
 func tolerations(given []corev1.Toleration) []corev1.Toleration {
 	all := slices.Clone(given)
 	for _, taint := range []string{corev1.TaintNodeUnreachable, corev1.TaintNodeNotReady} {
-		speaks := func(t corev1.Toleration) bool { // as Kubernetes looks for them before it adds its own
+		tolerates := func(t corev1.Toleration) bool { // as Kubernetes looks for them before it adds its own
 			return (t.Key == taint || t.Key == "") && (t.Effect == corev1.TaintEffectNoExecute || t.Effect == "")
 		}
-		if !slices.ContainsFunc(given, speaks) {
+		if !slices.ContainsFunc(given, tolerates) {
 			all = append(all, corev1.Toleration{Key: taint, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute})
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // member in sync. One that is not Ready serves nobody, and keeps no node from being drained unless it may hold the only data that last.
 func PodDisruptionBudget(in Input) *policyv1ac.PodDisruptionBudgetApplyConfiguration {
 	most, unhealthy := evictable(in.Cluster), policyv1.AlwaysAllow
-	if in.KeepsPods {
+	if in.BlockEviction {
 		most, unhealthy = 0, policyv1.IfHealthyBudget
 	}
 	return policyv1ac.PodDisruptionBudget(naming.PDB(in.Cluster.Name), in.Cluster.Namespace).

@@ -245,7 +245,7 @@ func TestReplicationKeyIsNotInThePods(t *testing.T) {
 
 func TestKeptSecretHasNoOwner(t *testing.T) {
 	in := Input{Cluster: minimal(), Platform: testPlatform()}
-	if kept := KeptSecret(in, "x", nil); len(kept.OwnerReferences) != 0 {
+	if kept := RetainedSecret(in, "x", nil); len(kept.OwnerReferences) != 0 {
 		t.Error("a kept Secret has an owner: garbage collection would delete it with the cluster")
 	}
 	if owned := OwnedSecret(in, "x", nil); len(owned.OwnerReferences) != 1 {
@@ -320,7 +320,7 @@ func TestNextDrainWaitsForTheReplicaOfTheLast(t *testing.T) {
 
 // TestNoDrainTakesTheLastData: volume claims had been deleted and went with their pods, also with those that were not Ready.
 func TestNoDrainTakesTheLastData(t *testing.T) {
-	budget := PodDisruptionBudget(Input{Cluster: minimal(), Platform: testPlatform(), KeepsPods: true}).Spec
+	budget := PodDisruptionBudget(Input{Cluster: minimal(), Platform: testPlatform(), BlockEviction: true}).Spec
 	if budget.MaxUnavailable.IntVal != 0 || *budget.UnhealthyPodEvictionPolicy != policyv1.IfHealthyBudget {
 		t.Errorf("%d may be evicted, and who is not Ready %s", budget.MaxUnavailable.IntVal, *budget.UnhealthyPodEvictionPolicy)
 	}

@@ -18,8 +18,8 @@ func OwnedSecret(in Input, name string, data map[string][]byte) *corev1ac.Secret
 	return secret(in, name, data).WithOwnerReferences(Owner(in.Cluster))
 }
 
-// KeptSecret returns a Secret that belongs to the data on the volumes and outlives the cluster with them.
-func KeptSecret(in Input, name string, data map[string][]byte) *corev1ac.SecretApplyConfiguration {
+// RetainedSecret returns a Secret that belongs to the data on the volumes and outlives the cluster with them.
+func RetainedSecret(in Input, name string, data map[string][]byte) *corev1ac.SecretApplyConfiguration {
 	return secret(in, name, data)
 }
 

@@ -121,8 +121,8 @@ func operatorPaths() []string {
 }
 
 // covers tells whether other is folder, or lies in it.
-func covers(folder, other string) bool {
-	return folder == "/" || other == folder || strings.HasPrefix(other, folder+"/")
+func covers(dir, other string) bool {
+	return dir == "/" || other == dir || strings.HasPrefix(other, dir+"/")
 }
 
 // validateSecurity refuses what would undo the restricted profile: it would be merged over the operator's own settings.

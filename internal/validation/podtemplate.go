@@ -46,8 +46,8 @@ func validatePodSpec(raw *runtime.RawExtension, path *field.Path) field.ErrorLis
 		return nil
 	}
 	var text any // what is no JSON is told below
-	if json.UnmarshalCaseSensitivePreserveInts(raw.Raw, &text) == nil && hasEndless("", text) {
-		return field.ErrorList{field.Invalid(path, field.OmitValueType{}, messageEndless)}
+	if json.UnmarshalCaseSensitivePreserveInts(raw.Raw, &text) == nil && hasOversizedQuantity("", text) {
+		return field.ErrorList{field.Invalid(path, field.OmitValueType{}, messageOversizedQuantity)}
 	}
 	var pod corev1.PodSpec
 	strict, err := json.UnmarshalStrict(raw.Raw, &pod)
@@ -82,7 +82,7 @@ func validatePodFields(pod *corev1.PodSpec, path *field.Path) field.ErrorList {
 			RunAsUser: s.RunAsUser, RunAsNonRoot: s.RunAsNonRoot, SeccompProfile: s.SeccompProfile,
 		}, path.Child("securityContext"))...)
 	}
-	for _, f := range slices.Concat(isolationFields(pod), lifecycleFields(pod), elsewhereFields(pod)) {
+	for _, f := range slices.Concat(isolationFields(pod), lifecycleFields(pod), relocatedFields(pod)) {
 		if f.set {
 			errs = append(errs, field.Forbidden(path.Child(f.name), f.message))
 		}
@@ -136,8 +136,8 @@ func lifecycleFields(pod *corev1.PodSpec) []ownedField {
 	}
 }
 
-// elsewhereFields have a place of their own in the spec: two places for one thing would contradict each other.
-func elsewhereFields(pod *corev1.PodSpec) []ownedField {
+// relocatedFields have a place of their own in the spec: two places for one thing would contradict each other.
+func relocatedFields(pod *corev1.PodSpec) []ownedField {
 	return []ownedField{
 		{"affinity", pod.Affinity != nil, "use spec.placement.affinity"},
 		{"nodeSelector", len(pod.NodeSelector) > 0, "use spec.placement.nodeSelector"},

@@ -34,7 +34,7 @@ func TestOneQuantityStopsNobody(t *testing.T) {
 		if err := json.Unmarshal([]byte(text), &pod); err != nil {
 			t.Fatal(err)
 		}
-		if got := hasEndless("", pod); got != want {
+		if got := hasOversizedQuantity("", pod); got != want {
 			t.Errorf("hasEndless(%s) = %t, want %t", text, got, want)
 		}
 	}

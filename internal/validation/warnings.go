@@ -92,8 +92,8 @@ func warnOfImage(s *mysqlv1.MySQLClusterSpec) string {
 
 func withdrawn(s *mysqlv1.MySQLClusterSpec) bool {
 	const number = "8.4.1"
-	v, told := version.ParseImage(s.Image)
-	return told && v.String() == number || s.Version == number
+	v, known := version.ParseImage(s.Image)
+	return known && v.String() == number || s.Version == number
 }
 
 func warnOfMemory(s *mysqlv1.MySQLClusterSpec) string {

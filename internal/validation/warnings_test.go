@@ -98,8 +98,8 @@ func TestMissingBackupsAreToldAgain(t *testing.T) {
 		}
 		return c
 	}
-	told := []string{warningBackup}
-	if diff := cmp.Diff(told, Warnings(asking(`{"retentionDays":7}`, 3))); diff != "" {
+	known := []string{warningBackup}
+	if diff := cmp.Diff(known, Warnings(asking(`{"retentionDays":7}`, 3))); diff != "" {
 		t.Errorf("Warnings() mismatch (-want +got):\n%s", diff)
 	}
 	if len(warningBackup) > 200 {
@@ -109,9 +109,9 @@ func TestMissingBackupsAreToldAgain(t *testing.T) {
 		old, updated *mysqlv1.MySQLCluster
 		want         []string
 	}{
-		"with the wish":                 {asking("", 3), asking(`{"retentionDays":7}`, 3), told},
-		"with another wish":             {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":8}`, 3), told},
-		"with another field":            {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":7}`, 5), told},
+		"with the wish":                 {asking("", 3), asking(`{"retentionDays":7}`, 3), known},
+		"with another wish":             {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":8}`, 3), known},
+		"with another field":            {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":7}`, 5), known},
 		"not with a label":              {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":7}`, 3), nil},
 		"not when the wish is given up": {asking(`{"retentionDays":7}`, 3), asking("", 5), nil},
 	}

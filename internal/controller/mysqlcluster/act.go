@@ -71,7 +71,7 @@ func (r *Reconciler) persist(ctx context.Context, s *scope) kube.Outcome {
 	logr.FromContextOrDiscard(ctx).Info("Stored decision",
 		naming.LogReason, d.Reason, naming.LogFacts, d.Because,
 		naming.LogEpoch, stored.Epoch, naming.LogRevision, stored.Revision, naming.LogPrimary, stored.Primary)
-	s.cluster, s.storedAt = r.stored.note(s.cluster, stored, s.now), s.now
+	s.cluster, s.storedAt = r.haCache.note(s.cluster, stored, s.now), s.now
 	r.Metrics.Decided(string(d.Reason))
 	if before.Primary != "" && before.Primary != stored.Primary {
 		r.Metrics.PrimaryChanged(metrics.Cluster{Namespace: s.cluster.Namespace, Name: s.cluster.Name})
@@ -133,19 +133,19 @@ func memberChanges(before, after []mysqlv1.MemberStatus) (joined, left []string)
 }
 
 const (
-	// stallPatience bounds an order to an instance that is not likely to answer, or that has not while another one has: each step of a failover
+	// shortOrderTimeout bounds an order to an instance that is not likely to answer, or that has not while another one has: each step of a failover
 	// would wait for it. An order that arrives is stored all the same.
-	stallPatience = time.Second / 2
-	// beatLate is how old the last word of an instance is when a heartbeat of one a second is missing. No order is waited for longer: by then
+	shortOrderTimeout = time.Second / 2
+	// heartbeatTimeout is how old the last word of an instance is when a heartbeat of one a second is missing. No order is waited for longer: by then
 	// the missing heartbeat tells more.
-	beatLate = 3 * time.Second / 2
+	heartbeatTimeout = 3 * time.Second / 2
 )
 
 // stalls tells that an instance cannot store an order, since its disk hangs, or has missed a heartbeat: it may have died together
 // with the primary.
-func (s *scope) stalls(instance string) bool {
-	said := s.said[instance]
-	return said.Snapshot.GetHang().GetKind() == wire.HangKind_HANG_KIND_DISK || s.now.Sub(said.Received) > beatLate
+func (s *scope) isStalled(instance string) bool {
+	reported := s.observations[instance]
+	return reported.Snapshot.GetHang().GetKind() == wire.HangKind_HANG_KIND_DISK || s.now.Sub(reported.Received) > heartbeatTimeout
 }
 
 // order sends the orders side by side: one instance that does not answer must not hold up the others. It returns
@@ -161,9 +161,9 @@ func (r *Reconciler) order(ctx context.Context, s *scope) kube.Outcome {
 		messages[i] = message
 	}
 	var group errgroup.Group
-	ctx, giveUp := context.WithCancel(ctx)
-	defer giveUp()
-	answered := sync.OnceFunc(func() { time.AfterFunc(stallPatience, giveUp) })
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	answered := sync.OnceFunc(func() { time.AfterFunc(shortOrderTimeout, cancel) })
 	for i, o := range orders {
 		group.Go(func() error {
 			if results[i] = r.send(ctx, s, o.Instance, messages[i]); results[i] == nil {
@@ -178,26 +178,26 @@ func (r *Reconciler) order(ctx context.Context, s *scope) kube.Outcome {
 	}
 	out := kube.Done()
 	for i, err := range results {
-		out = out.Merge(r.ordered(ctx, s, orders[i], err))
+		out = out.Merge(r.recordOrderResult(ctx, s, orders[i], err))
 	}
 	return out
 }
 
-// send gives an order up after beatLate, and sooner where others wait for it: while the primary is changed each next look may find enough
+// send gives an order up after heartbeatTimeout, and sooner where others wait for it: while the primary is changed each next look may find enough
 // without this instance. A primary died a moment after a replica, and the order to it about that replica held up the next decision for five seconds.
 func (r *Reconciler) send(ctx context.Context, s *scope, instance string, message any) error {
-	patience := beatLate
-	if s.stalls(instance) || s.changesPrimary() {
-		patience = stallPatience
+	timeout := heartbeatTimeout
+	if s.isStalled(instance) || s.changesPrimary() {
+		timeout = shortOrderTimeout
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return r.Instances.Send(ctx, r.key(s, instance), message)
 }
 
 // ordered records the answer to an order. A refusal is not an error of ours: the instance knows better, and its
 // stream says what; an order that did not arrive is sent again.
-func (r *Reconciler) ordered(ctx context.Context, s *scope, o planner.Order, err error) kube.Outcome {
+func (r *Reconciler) recordOrderResult(ctx context.Context, s *scope, o planner.Order, err error) kube.Outcome {
 	r.Metrics.Ordered(string(o.Kind), err)
 	log := logr.FromContextOrDiscard(ctx).WithValues(naming.LogInstance, o.Instance, naming.LogKind, o.Kind)
 	if err == nil {

@@ -227,8 +227,8 @@ func TestLostSecretsAreMadeAgain(t *testing.T) {
 	if after[key] == "" || after[key] == before[key] {
 		t.Errorf("manager password is %q after its Secret was lost", after[key])
 	}
-	if told := drainEvents(e); !slices.ContainsFunc(told, func(s string) bool { return strings.Contains(s, "SecretRegenerated") }) {
-		t.Errorf("no event tells that a Secret was lost: %v", told)
+	if recorded := drainEvents(e); !slices.ContainsFunc(recorded, func(s string) bool { return strings.Contains(s, "SecretRegenerated") }) {
+		t.Errorf("no event tells that a Secret was lost: %v", recorded)
 	}
 }
 
@@ -255,8 +255,8 @@ func drainEvents(e *env) []string {
 	var out []string
 	for {
 		select {
-		case told := <-e.sink.Events:
-			out = append(out, told)
+		case recorded := <-e.sink.Events:
+			out = append(out, recorded)
 		default:
 			return out
 		}

@@ -106,8 +106,8 @@ func TestOldPrimarysLabelGoesFirst(t *testing.T) {
 	}
 	e.must(e.r.connect(s))
 	// The model does not know of failover yet: say that the new primary is open.
-	s.said["c-1"].Snapshot.Server.Open = true
-	s.said["c-0"].Snapshot.Server.Open = true
+	s.observations["c-1"].Snapshot.Server.Open = true
+	s.observations["c-0"].Snapshot.Server.Open = true
 	before, _ := e.transport.count()
 	e.transport.dieAfter = before + 1
 	_ = e.r.reconcileLabels(t.Context(), s) // dies after its first write
@@ -132,8 +132,8 @@ func TestWritesMoveInOneWriteToWhomReadsNothingOld(t *testing.T) {
 		e.must(err)
 		e.must(e.r.observe(t.Context(), s))
 		e.must(e.r.connect(s))
-		said := s.said["c-1"].Snapshot
-		said.Marker.Role, said.Marker.Epoch, said.Server.OfflineMode = wire.Role_ROLE_PRIMARY, 2, offline
+		reported := s.observations["c-1"].Snapshot
+		reported.Marker.Role, reported.Marker.Epoch, reported.Server.OfflineMode = wire.Role_ROLE_PRIMARY, 2, offline
 		before, _ := e.transport.count()
 		if out := e.r.reconcileTraffic(t.Context(), s); out.Err() != nil {
 			t.Fatal(out.Err())
@@ -217,13 +217,13 @@ func TestStoredDecisionIsToldThoughTheStatusCannotBeWritten(t *testing.T) {
 			break
 		}
 	}
-	if told := drainEvents(e); !slices.ContainsFunc(told, func(s string) bool { return strings.Contains(s, "Bootstrapping") }) {
-		t.Errorf("events are %q, want one that tells of the bootstrap", told)
+	if recorded := drainEvents(e); !slices.ContainsFunc(recorded, func(s string) bool { return strings.Contains(s, "Bootstrapping") }) {
+		t.Errorf("events are %q, want one that tells of the bootstrap", recorded)
 	}
 }
 
-// damageAuthority makes the certificate authority of the cluster unreadable.
-func (e *env) damageAuthority() *corev1.Secret {
+// corruptCA makes the certificate authority of the cluster unreadable.
+func (e *env) corruptCA() *corev1.Secret {
 	e.t.Helper()
 	secret := &corev1.Secret{}
 	e.must(e.api.Get(e.t.Context(), types.NamespacedName{Namespace: e.key.Namespace, Name: naming.SecretCA(clusterName)}, secret))
@@ -236,7 +236,7 @@ func (e *env) damageAuthority() *corev1.Secret {
 func TestThePrimaryIsReplacedWhenTheAuthorityIsDamaged(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
-	e.damageAuthority()
+	e.corruptCA()
 	e.deletePod("c-0")
 	_ = e.settle() // it goes on saying what is wrong
 	e.mustBe(mysqlv1.ConditionAvailable, metav1.ConditionTrue, mysqlv1.ReasonPrimaryOpen)
@@ -249,7 +249,7 @@ func TestThePrimaryIsReplacedWhenTheAuthorityIsDamaged(t *testing.T) {
 func TestDamagedAuthorityIsToldByARestartedOperator(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 1)
-	secret := e.damageAuthority()
+	secret := e.corruptCA()
 	e.restart(0)
 	clear(e.sim.tracked)
 	_ = e.reconcile() // what it says is in the condition

@@ -43,7 +43,7 @@ type Reconciler struct {
 	Retries workqueue.TypedRateLimiter[ctrl.Request]
 
 	credentials credentials
-	stored      stored
+	haCache     haCache
 	firstSeen   firstSeen
 }
 
@@ -74,8 +74,8 @@ func (r *Reconciler) topology() []step {
 		{"traffic", r.reconcileTraffic},
 		{"labels", r.reconcileLabels},
 		{"pods", r.reconcilePods},
-		{"request", r.endRequest},
-		{"versions", r.forgetVersions},
+		{"request", r.clearAnsweredRequest},
+		{"versions", r.pruneManagedFields},
 	}
 }
 
@@ -98,7 +98,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		Reads:    requests.Reads(),
 		Writes:   requests.Writes(),
 	})
-	return r.again(ctx, request, out)
+	return r.requeue(ctx, request, out)
 }
 
 // run does everything between load and report.
@@ -112,14 +112,14 @@ func (r *Reconciler) run(ctx context.Context, s *scope) kube.Outcome {
 	}
 	out := kube.Done()
 	for _, step := range r.sequence(s) {
-		if out = out.Merge(step.run(ctx, s)); s.found.hurried {
+		if out = out.Merge(step.run(ctx, s)); s.found.fastPath {
 			return out
 		}
 	}
 	if s.invalid != nil {
 		out = out.Merge(kube.Stop(s.invalid, mysqlv1.ReasonInvalidSpec))
 	}
-	if s.paused || s.found.unheard {
+	if s.paused || s.found.connecting {
 		return out
 	}
 	return out.Merge(r.runSteps(ctx, s, r.topology()))
@@ -129,36 +129,36 @@ func (r *Reconciler) run(ctx context.Context, s *scope) kube.Outcome {
 // while a lost instance keeps commits waiting.
 func (r *Reconciler) sequence(s *scope) []step {
 	if s.ha().Bootstrapped {
-		return []step{{"authority", r.findAuthority}, {"instances", r.steer}, {"objects", r.writeChildren}}
+		return []step{{"authority", r.loadCA}, {"instances", r.reconcileHA}, {"objects", r.writeChildren}}
 	}
-	return []step{{"objects", r.writeChildren}, {"instances", r.steer}}
+	return []step{{"objects", r.writeChildren}, {"instances", r.reconcileHA}}
 }
 
 // steer hears the instances, decides and acts.
-func (r *Reconciler) steer(ctx context.Context, s *scope) kube.Outcome {
+func (r *Reconciler) reconcileHA(ctx context.Context, s *scope) kube.Outcome {
 	if err := r.connect(s); err != nil {
 		return kube.Retry(err)
 	}
-	if s.unheard() {
-		s.found.unheard = true
+	if s.connecting() {
+		s.found.connecting = true
 		return kube.Wait(kube.SoonInterval, mysqlv1.ReasonPrimaryUnreachable)
 	}
-	out := r.pursue(ctx, s)
-	if !s.paused && s.hurries() {
-		s.found.hurried = true
-		return out.Merge(kube.Wait(hurryFor, mysqlv1.Reason(s.found.decision.Reason)))
+	out := r.planAndApply(ctx, s)
+	if !s.paused && s.onFastPath() {
+		s.found.fastPath = true
+		return out.Merge(kube.Wait(fastPathWindow, mysqlv1.Reason(s.found.decision.Reason)))
 	}
 	return out
 }
 
-// maxStored bounds the states that one pass stores, so that decisions which go round in circles leave time for others.
-const maxStored = 5
+// maxPersistsPerPass bounds the states that one pass stores, so that decisions which go round in circles leave time for others.
+const maxPersistsPerPass = 5
 
 // pursue decides and acts until nothing more is to be stored. The orders that follow from a stored state are sent at
 // once: clients wait for them when a primary is lost.
-func (r *Reconciler) pursue(ctx context.Context, s *scope) kube.Outcome {
+func (r *Reconciler) planAndApply(ctx context.Context, s *scope) kube.Outcome {
 	out := kube.Done()
-	for range maxStored {
+	for range maxPersistsPerPass {
 		before := s.ha().Revision
 		if err := r.decide(inPhase(ctx, "plan"), s); err != nil {
 			return out.Merge(kube.Retry(err))
@@ -183,8 +183,8 @@ func (r *Reconciler) pursue(ctx context.Context, s *scope) kube.Outcome {
 func (r *Reconciler) decide(ctx context.Context, s *scope) error {
 	s.view = buildView(s)
 	decision := r.Plan(s.view)
-	if makesFirstData(s, decision) && !s.paused {
-		if err := r.confirmClaims(ctx, s); err != nil {
+	if initializesData(s, decision) && !s.paused {
+		if err := r.refreshPVCs(ctx, s); err != nil {
 			return err
 		}
 		s.view = buildView(s)
@@ -197,18 +197,18 @@ func (r *Reconciler) decide(ctx context.Context, s *scope) error {
 // writeChildren writes the objects, or only reads what the steps after it need of them.
 func (r *Reconciler) writeChildren(ctx context.Context, s *scope) kube.Outcome {
 	if !s.mayChange() {
-		return r.findAuthority(ctx, s).Merge(r.renewCertificates(ctx, s))
+		return r.loadCA(ctx, s).Merge(r.renewCertificates(ctx, s))
 	}
 	if s.ha().Bootstrapped {
 		began := r.Clock.Now()
-		ctx = kube.WritesBeginWhile(ctx, func() bool { return r.Clock.Since(began) < childrenPatience })
+		ctx = kube.WritesBeginWhile(ctx, func() bool { return r.Clock.Since(began) < childWriteWindow })
 	}
 	return r.runSteps(ctx, s, r.children())
 }
 
-// childrenPatience is for how long a pass begins to write the objects of a living cluster. Behind a webhook that hangs each write takes ten seconds:
+// childWriteWindow is for how long a pass begins to write the objects of a living cluster. Behind a webhook that hangs each write takes ten seconds:
 // a primary that dies meanwhile waited for all of them. None is cut short, or a certificate would never be renewed there.
-const childrenPatience = 5 * time.Second
+const childWriteWindow = 5 * time.Second
 
 // mayChange tells whether the objects of the cluster may be written. A spec that cannot be carried out leaves them
 // as they are, but the cluster is looked after.

@@ -36,7 +36,7 @@ type credential struct {
 // get returns the source of the operator's certificate for a cluster, and a text that tells one authority from
 // another. It issues a new certificate when the authority changed, or the old one has little time left or is not valid yet: an operator whose clock was
 // ahead when it started was refused by every instance until its clock had caught up.
-func (c *credentials) get(name types.NamespacedName, a authority, now time.Time) (pki.Source, string, error) {
+func (c *credentials) get(name types.NamespacedName, a clusterCA, now time.Time) (pki.Source, string, error) {
 	sum := sha256.Sum256(append(a.ca.CertPEM(), a.bundle...))
 	version := hex.EncodeToString(sum[:])
 	c.mu.Lock()
@@ -76,10 +76,10 @@ func (c *credentials) forget(name types.NamespacedName) {
 
 // track keeps the stream to the instance in a pod, by the pod's address: its name may lead to the pod before it.
 func (r *Reconciler) track(s *scope, instance string, pod *corev1.Pod) error {
-	if !s.secrets.authority.isKnown() {
+	if !s.secrets.clusterCA.isKnown() {
 		return nil
 	}
-	source, version, err := r.credentials.get(client.ObjectKeyFromObject(s.cluster), s.secrets.authority, s.now)
+	source, version, err := r.credentials.get(client.ObjectKeyFromObject(s.cluster), s.secrets.clusterCA, s.now)
 	if err != nil {
 		return err
 	}

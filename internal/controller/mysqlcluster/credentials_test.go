@@ -29,7 +29,7 @@ func TestANewAuthorityChangesNothingForOldStreams(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, _, err := c.get(types.NamespacedName{Namespace: "ns", Name: "c"}, authority{ca: ca, bundle: ca.CertPEM()}, now)
+		s, _, err := c.get(types.NamespacedName{Namespace: "ns", Name: "c"}, clusterCA{ca: ca, bundle: ca.CertPEM()}, now)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -55,7 +55,7 @@ func TestAClockThatWasAheadLeavesNothingBehind(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, at := range []time.Time{now.Add(8 * time.Hour), now} {
-		s, _, err := c.get(types.NamespacedName{Namespace: "ns", Name: "c"}, authority{ca: ca, bundle: ca.CertPEM()}, at)
+		s, _, err := c.get(types.NamespacedName{Namespace: "ns", Name: "c"}, clusterCA{ca: ca, bundle: ca.CertPEM()}, at)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -121,12 +121,12 @@ func TestAnAuthorityIsTrustedBeforeAndAfterItIsUsed(t *testing.T) {
 		if n := bytes.Count(tls.Data[naming.KeyCACert], []byte("BEGIN")); n != trusted {
 			t.Errorf("%s: %d authorities are trusted, want %d", when, n, trusted)
 		}
-		authority, err := pki.ParseCertificate(used)
+		clusterCA, err := pki.ParseCertificate(used)
 		e.must(err)
 		for _, instance := range []string{"c-0", "c-1"} {
 			certificate, err := pki.ParseCertificate(tls.Data[naming.CertKey(instance)])
 			e.must(err)
-			if err := certificate.CheckSignatureFrom(authority); err != nil {
+			if err := certificate.CheckSignatureFrom(clusterCA); err != nil {
 				t.Errorf("%s: %s has a certificate of another authority: %v", when, instance, err)
 			}
 		}

@@ -52,7 +52,7 @@ func (r *Reconciler) finalize(ctx context.Context, s *scope) kube.Outcome {
 	if err := client.IgnoreNotFound(kube.PatchExact(ctx, r.Client, s.cluster, released, naming.OwnerCluster)); err != nil {
 		return kube.Retry(err)
 	}
-	s.found.deleting = gone
+	s.found.deleting = deletionComplete
 	return kube.Done()
 }
 
@@ -91,7 +91,7 @@ func (r *Reconciler) deleteOrphans(ctx context.Context, s *scope) error {
 }
 
 // gone is what a deletion says when nothing is left to wait for: there is no status to report to any more.
-const gone = "gone"
+const deletionComplete = "gone"
 
 // deleteData deletes the volume claims and the Secrets that belong to their content.
 func (r *Reconciler) deleteData(ctx context.Context, s *scope) error {

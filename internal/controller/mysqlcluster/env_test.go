@@ -68,7 +68,7 @@ type env struct {
 	// expands makes volumes as large as their claims ask for, as a storage driver would.
 	expands bool
 	// deposed is the primary whose time is over: see reigned.
-	deposed string
+	formerPrimary string
 	// scheduled gives each instance a node of its own.
 	scheduled bool
 }
@@ -105,7 +105,7 @@ func (e *env) restart(k int) {
 	e.transport = &countingTransport{dieAfter: k}
 	c := e.client(func(next http.RoundTripper) http.RoundTripper {
 		e.transport.next = next
-		return kube.PutOffWrites(e.transport)
+		return kube.DeferWrites(e.transport)
 	})
 	m, err := metrics.New(prometheus.NewRegistry())
 	if err != nil {

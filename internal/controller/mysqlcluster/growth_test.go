@@ -85,13 +85,13 @@ func TestAnInstanceHasRoomForItsClone(t *testing.T) {
 	for state, want := range map[wire.State]string{
 		wire.State_STATE_EMPTY: "50Gi", wire.State_STATE_CLONING: "50Gi", wire.State_STATE_RUNNING: "10Gi", wire.State_STATE_UNSPECIFIED: "10Gi",
 	} {
-		s.said = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: state}}}
+		s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: state}}}
 		if got := s.wantedSize("c-1", s.claims["c-1"]); got.String() != want {
 			t.Errorf("%s: the volume is to have %s, want %s", state, got.String(), want)
 		}
 	}
 	s.cluster.Spec.Storage.MaxSize = nil // the others stay as large as they have become
-	s.said = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_EMPTY}}}
+	s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_EMPTY}}}
 	if got := s.wantedSize("c-1", s.claims["c-1"]); got.String() != "50Gi" {
 		t.Errorf("the volume is to have %s, want 50Gi, since the others may not grow any more", got.String())
 	}
@@ -112,7 +112,7 @@ func TestAVolumeGrowsByHalfUpToItsLimit(t *testing.T) {
 		"it was larger before there was one":  {"200Gi", 199 * gib, "200Gi"},
 		"nobody has told how much it is used": {"10Gi", 0, "10Gi"},
 	} {
-		if got := roomier(resource.MustParse(c.size), c.used, resource.MustParse("100Gi")); got.Cmp(resource.MustParse(c.want)) != 0 {
+		if got := expandedSize(resource.MustParse(c.size), c.used, resource.MustParse("100Gi")); got.Cmp(resource.MustParse(c.want)) != 0 {
 			t.Errorf("%s: %s with %d GiB used becomes %s, want %s", name, c.size, c.used/gib, got.String(), c.want)
 		}
 	}

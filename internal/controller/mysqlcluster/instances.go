@@ -54,14 +54,14 @@ type Observation struct {
 }
 
 // recent tells that the instance was heard a moment ago.
-func (o Observation) recent(now time.Time) bool {
+func (o Observation) isRecent(now time.Time) bool {
 	return o.Snapshot != nil && now.Sub(o.Received) <= planner.FailureThreshold
 }
 
 // speaks tells that it was, on a stream that is still up. One that was killed with its pod was asked to hand over, and
 // its answer waited for.
-func (o Observation) speaks(now time.Time) bool {
-	return o.recent(now) && o.Err == nil
+func (o Observation) isLive(now time.Time) bool {
+	return o.isRecent(now) && o.Err == nil
 }
 
 // Pool is the Instances of a running operator.

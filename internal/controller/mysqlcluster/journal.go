@@ -33,14 +33,14 @@ func journalEntry(v planner.View, d planner.Decision) mysqlv1.DecisionStatus {
 			break
 		}
 		entry.Instances = append(entry.Instances, mysqlv1.DecisionInstanceStatus{
-			Name: i.Name, Said: kube.Truncate(inShort(v, i), maxFact), Refused: kube.Truncate(d.Refused[i.Name], maxFact),
+			Name: i.Name, Said: kube.Truncate(summarizeInstance(v, i), maxFact), Refused: kube.Truncate(d.Refused[i.Name], maxFact),
 		})
 	}
 	return entry
 }
 
-// inShort is what an instance said, in one line.
-func inShort(v planner.View, i planner.Instance) string {
+// summarizeInstance is what an instance said, in one line.
+func summarizeInstance(v planner.View, i planner.Instance) string {
 	report, known := i.Report.Get()
 	switch {
 	case !i.Pod:
@@ -59,13 +59,13 @@ func inShort(v planner.View, i planner.Instance) string {
 		text += ", hangs"
 	}
 	if sets, ok := report.GTID.Get(); ok {
-		text += ", GTIDs " + heldInShort(v, i.Name, sets)
+		text += ", GTIDs " + summarizeGTIDs(v, i.Name, sets)
 	}
 	return text
 }
 
-// heldInShort compares what an instance has with what the primary of record had when it last said so.
-func heldInShort(v planner.View, name string, sets planner.GTIDs) string {
+// summarizeGTIDs compares what an instance has with what the primary of record had when it last said so.
+func summarizeGTIDs(v planner.View, name string, sets planner.GTIDs) string {
 	for _, i := range v.Instances {
 		report, _ := i.Report.Get()
 		if theirs, known := report.GTID.Get(); known && i.Name == v.HA.Primary && name != i.Name {

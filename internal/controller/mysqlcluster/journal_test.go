@@ -47,8 +47,8 @@ func TestLongWordsDoNotKeepADecisionFromBeingStored(t *testing.T) {
 		e.must(e.reconcile())
 	}
 	status := e.get().Status
-	if status.HA.Epoch != before+passes*maxStored || len(status.Decisions) != 10 {
+	if status.HA.Epoch != before+passes*maxPersistsPerPass || len(status.Decisions) != 10 {
 		t.Errorf("the epoch went from %d to %d, and the journal has %d entries; want %d decisions stored and the last ten told",
-			before, status.HA.Epoch, len(status.Decisions), passes*maxStored)
+			before, status.HA.Epoch, len(status.Decisions), passes*maxPersistsPerPass)
 	}
 }

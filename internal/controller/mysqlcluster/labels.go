@@ -48,7 +48,7 @@ func (r *Reconciler) applyLabels(ctx context.Context, s *scope, name string, lab
 	want := corev1ac.Pod(name, s.cluster.Namespace).WithUID(s.pods[name].UID).WithLabels(labels)
 	_, wrote, err := kube.Apply(ctx, r.Client, naming.OwnerRole, podLabels(s.pods[name]), want)
 	if wrote {
-		s.noteLag(name, labels)
+		s.recordLagEvent(name, labels)
 	}
 	if isReplaced(err) {
 		return apierrors.NewConflict(corev1.Resource("pods"), name, err)
@@ -82,17 +82,17 @@ func podLabels(pod *corev1.Pod) kube.Kind[*corev1.Pod, *corev1ac.PodApplyConfigu
 // labels it has, unless another one is primary of record now: silence alone moves no traffic.
 func wantedLabels(s *scope, name string, pod *corev1.Pod) map[string]string {
 	labels := map[string]string{naming.LabelInstance: name}
-	said := s.said[name].Snapshot
+	reported := s.observations[name].Snapshot
 	ha := s.ha()
 	switch {
-	case said == nil:
+	case reported == nil:
 		keepLabels(labels, pod, ha.Opened && name == ha.Primary)
-	case name == ha.Primary && ha.Opened && said.GetServer().GetOpen():
+	case name == ha.Primary && ha.Opened && reported.GetServer().GetOpen():
 		labels[naming.LabelRole] = naming.RolePrimary
-	case said.GetReady() || pod.Labels[naming.LabelRole] != "":
+	case reported.GetReady() || pod.Labels[naming.LabelRole] != "":
 		// Being Ready once is what the label says besides the role: see cannotStart.
 		labels[naming.LabelRole] = naming.RoleReplica
-		if reads(s, name, pod) {
+		if servesReads(s, name, pod) {
 			labels[naming.LabelTraffic] = naming.TrafficRO
 		}
 	}
@@ -101,19 +101,19 @@ func wantedLabels(s *scope, name string, pod *corev1.Pod) map[string]string {
 
 // reads tells whether a replica serves reads. While the primary is being replaced they stay where they are: nobody is behind
 // a primary that is gone, and a change of kube-proxy's rules now would hold up that of the writes (ADR 0015).
-func reads(s *scope, name string, pod *corev1.Pod) bool {
+func servesReads(s *scope, name string, pod *corev1.Pod) bool {
 	if s.changesPrimary() {
 		return pod.Labels[naming.LabelTraffic] == naming.TrafficRO
 	}
-	said := s.said[name].Snapshot
-	return name != s.ha().Primary && said.GetReady() && isReplica(said) && !s.lags(name)
+	reported := s.observations[name].Snapshot
+	return name != s.ha().Primary && reported.GetReady() && isReplica(reported) && !s.lags(name)
 }
 
 func (s *scope) changesPrimary() bool { return convert.HAToPlanner(s.ha()).ChangesPrimary() }
 
 // isReplica tells that an instance runs as a replica.
-func isReplica(said *wire.Snapshot) bool {
-	return said.GetState() == wire.State_STATE_RUNNING && said.GetMarker().GetRole() == wire.Role_ROLE_REPLICA
+func isReplica(reported *wire.Snapshot) bool {
+	return reported.GetState() == wire.State_STATE_RUNNING && reported.GetMarker().GetRole() == wire.Role_ROLE_REPLICA
 }
 
 // keepLabels keeps what an instance had while it does not say what it is.

@@ -23,8 +23,8 @@ func maxLagOf(cluster *mysqlv1.MySQLCluster) time.Duration {
 	return maxLag
 }
 
-// returnsAt is how far behind a replica may be to serve reads again.
-func returnsAt(cluster *mysqlv1.MySQLCluster) time.Duration { return maxLagOf(cluster) / 2 }
+// rejoinLag is how far behind a replica may be to serve reads again.
+func rejoinLag(cluster *mysqlv1.MySQLCluster) time.Duration { return maxLagOf(cluster) / 2 }
 
 // lagOf returns how old the newest is that a replica shows its readers; it is not known while its applier does not run. One
 // that does not hear an open primary has applied all it has received, and grows old all the same. Without an open primary, or
@@ -43,26 +43,26 @@ func lagOf(replica, primary *wire.Snapshot) (lag time.Duration, known bool) {
 func (s *scope) lags(name string) bool {
 	limit := maxLagOf(s.cluster)
 	if s.pods[name].Labels[naming.LabelTraffic] == "" {
-		limit = returnsAt(s.cluster)
+		limit = rejoinLag(s.cluster)
 	}
-	lag, known := lagOf(s.said[name].Snapshot, s.said[s.ha().Primary].Snapshot)
+	lag, known := lagOf(s.observations[name].Snapshot, s.observations[s.ha().Primary].Snapshot)
 	return !known || lag > limit
 }
 
 // whyNoReads says why a replica that runs serves no reads; empty when it does, or when it is not one. It holds no number that
 // grows: the status would be written with every second.
 func (s *scope) whyNoReads(name string) string {
-	if s.pods[name] == nil || s.changesPrimary() || !isReplica(s.said[name].Snapshot) || !s.lags(name) {
+	if s.pods[name] == nil || s.changesPrimary() || !isReplica(s.observations[name].Snapshot) || !s.lags(name) {
 		return ""
 	}
-	return fmt.Sprintf("lags, and serves reads through %s once it is less than %s behind", naming.ServiceRO(s.cluster.Name), returnsAt(s.cluster))
+	return fmt.Sprintf("lags, and serves reads through %s once it is less than %s behind", naming.ServiceRO(s.cluster.Name), rejoinLag(s.cluster))
 }
 
-// noteLag remembers for the report that a replica was taken off the reads because it lags.
-func (s *scope) noteLag(name string, labels map[string]string) {
+// recordLagEvent remembers for the report that a replica was taken off the reads because it lags.
+func (s *scope) recordLagEvent(name string, labels map[string]string) {
 	served := s.pods[name].Labels[naming.LabelTraffic] != ""
 	if served && labels[naming.LabelTraffic] == "" && s.whyNoReads(name) != "" {
-		s.found.events = append(s.found.events, events.ReplicaLagging(name, naming.ServiceRO(s.cluster.Name), returnsAt(s.cluster)))
+		s.found.events = append(s.found.events, events.ReplicaLagging(name, naming.ServiceRO(s.cluster.Name), rejoinLag(s.cluster)))
 	}
 }
 
@@ -70,7 +70,7 @@ func (s *scope) noteLag(name string, labels map[string]string) {
 func (s *scope) watchLag() kube.Outcome {
 	for _, i := range s.view.Instances {
 		report, _ := i.Report.Get()
-		if sets, known := report.GTID.Get(); known && isReplica(s.said[i.Name].Snapshot) && !sets.Executed.Contains(sets.Received) {
+		if sets, known := report.GTID.Get(); known && isReplica(s.observations[i.Name].Snapshot) && !sets.Executed.Contains(sets.Received) {
 			return kube.Wait(kube.LagInterval, events.ReasonReplicaLagging)
 		}
 	}

@@ -27,7 +27,7 @@ func replicaBehind(lag time.Duration, traffic string) *scope {
 			Status:     mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{Primary: "c-0", Opened: true}},
 		},
 		pods: map[string]*corev1.Pod{"c-0": pod("c-0"), "c-1": pod("c-1")},
-		said: map[string]Observation{
+		observations: map[string]Observation{
 			"c-0": {Snapshot: &wire.Snapshot{Server: &wire.Server{Open: true, UpMilliseconds: time.Hour.Milliseconds()}}},
 			"c-1": {Snapshot: &wire.Snapshot{
 				Ready: true, State: wire.State_STATE_RUNNING, Marker: &wire.Marker{Role: wire.Role_ROLE_REPLICA},
@@ -56,7 +56,7 @@ func TestReplicaServesReadsWithinItsLimit(t *testing.T) {
 		"nobody can tell while nothing is applied": {-time.Millisecond, naming.TrafficRO, func(*scope) {}, false},
 		// It has applied all that it received, and so told a lag of nothing.
 		"cut off from the primary it grows old": {0, naming.TrafficRO, func(s *scope) {
-			s.said["c-1"].Snapshot.Server.ReceiverDownMilliseconds = 11_000
+			s.observations["c-1"].Snapshot.Server.ReceiverDownMilliseconds = 11_000
 		}, false},
 		"while the primary changes it stays": {time.Minute, naming.TrafficRO, func(s *scope) {
 			s.cluster.Status.HA.Bootstrapped, s.cluster.Status.HA.Step = true, "Switchover"
@@ -65,12 +65,12 @@ func TestReplicaServesReadsWithinItsLimit(t *testing.T) {
 			s.cluster.Status.HA.Bootstrapped, s.cluster.Status.HA.Step = true, "Reprovision"
 		}, false},
 		"without a primary there is nothing newer": {0, naming.TrafficRO, func(s *scope) {
-			s.said["c-1"].Snapshot.Server.ReceiverDownMilliseconds = 60_000
-			s.said["c-0"].Snapshot.Server.Open = false
+			s.observations["c-1"].Snapshot.Server.ReceiverDownMilliseconds = 60_000
+			s.observations["c-0"].Snapshot.Server.Open = false
 		}, true},
 		"nor was there before the primary was up": {0, naming.TrafficRO, func(s *scope) {
-			s.said["c-1"].Snapshot.Server.ReceiverDownMilliseconds = 60_000
-			s.said["c-0"].Snapshot.Server.UpMilliseconds = 1000
+			s.observations["c-1"].Snapshot.Server.ReceiverDownMilliseconds = 60_000
+			s.observations["c-0"].Snapshot.Server.UpMilliseconds = 1000
 		}, true},
 	}
 	for name, test := range tests {
@@ -81,11 +81,11 @@ func TestReplicaServesReadsWithinItsLimit(t *testing.T) {
 			if got := labels[naming.LabelTraffic] == naming.TrafficRO; got != test.want {
 				t.Errorf("it serves reads: %t, want %t", got, test.want)
 			}
-			if why := whyNot(s, "c-1"); (why == "") != test.want {
+			if why := instanceWhy(s, "c-1"); (why == "") != test.want {
 				t.Errorf("the status says %q", why)
 			}
-			s.noteLag("c-1", labels)
-			if told := len(s.found.events) > 0; told != (test.traffic != "" && !test.want) {
+			s.recordLagEvent("c-1", labels)
+			if recorded := len(s.found.events) > 0; recorded != (test.traffic != "" && !test.want) {
 				t.Errorf("the events are %v, want one when reads end", s.found.events)
 			}
 		})
@@ -97,7 +97,7 @@ func TestLagThatOnlyGrowsIsLookedAt(t *testing.T) {
 	const source = "00000000-0000-0000-0000-000000000001"
 	for received, want := range map[string]string{source + ":1-5": "done", source + ":1-6": "wait"} {
 		s := replicaBehind(0, naming.TrafficRO)
-		s.said["c-1"].Snapshot.Gtid = &wire.GTIDs{Executed: source + ":1-5", Received: received}
+		s.observations["c-1"].Snapshot.Gtid = &wire.GTIDs{Executed: source + ":1-5", Received: received}
 		s.view.Instances = []planner.Instance{viewInstance(s, "c-1")}
 		if got := s.watchLag().Name(); got != want {
 			t.Errorf("with %s received the pass ends with %s, want %s", received, got, want)
@@ -119,8 +119,8 @@ func TestLaggingReplicaLeavesTheReadsAndReturns(t *testing.T) {
 		t.Error("a replica that is a minute behind serves reads")
 	}
 	want := "Warning ReplicaLagging c-1 lags, and serves reads through c-ro once it is less than 5s behind"
-	if told := drainEvents(e); !slices.Equal(told, []string{want}) {
-		t.Errorf("events are %q, want %q", told, want)
+	if recorded := drainEvents(e); !slices.Equal(recorded, []string{want}) {
+		t.Errorf("events are %q, want %q", recorded, want)
 	}
 	e.sim.lag = nil
 	e.mustSettle()

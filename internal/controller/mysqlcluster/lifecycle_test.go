@@ -195,8 +195,8 @@ func TestDeleteLeavesVolumesThatNeverBelongedToTheCluster(t *testing.T) {
 	if diff := cmp.Diff([]string{"data-c-1"}, e.kept()); diff != "" {
 		t.Errorf("what is left mismatch (-want +got):\n%s", diff)
 	}
-	if told := drainEvents(e); !slices.ContainsFunc(told, func(s string) bool { return strings.Contains(s, "VolumesKept") && strings.Contains(s, "data-c-1") }) {
-		t.Errorf("events are %q, want one that names what was left", told)
+	if recorded := drainEvents(e); !slices.ContainsFunc(recorded, func(s string) bool { return strings.Contains(s, "VolumesKept") && strings.Contains(s, "data-c-1") }) {
+		t.Errorf("events are %q, want one that names what was left", recorded)
 	}
 }
 
@@ -257,8 +257,8 @@ func TestChangedSettingWaitsForARestart(t *testing.T) {
 		t.Errorf("observed generation is %d, want %d", unknown.ObservedGeneration, want)
 	}
 	e.mustSettle()
-	if told := drainEvents(e); len(told) != 1 || !strings.Contains(told[0], "RestartPending") {
-		t.Errorf("events are %q, want one that tells of the pending restart", told)
+	if recorded := drainEvents(e); len(recorded) != 1 || !strings.Contains(recorded[0], "RestartPending") {
+		t.Errorf("events are %q, want one that tells of the pending restart", recorded)
 	}
 	c := e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending)
 	if !strings.Contains(c.Message, "c-0, c-1") {
@@ -287,8 +287,8 @@ func TestAnImageThatHoldsAnotherSeriesIsTold(t *testing.T) {
 	if want := "the data is of MySQL 9.7, but the image of c-2 holds 8.4.6"; !strings.HasPrefix(c.Message, want) {
 		t.Errorf("message is %q, want one that begins with %q", c.Message, want)
 	}
-	if told := drainEvents(e); !slices.ContainsFunc(told, func(s string) bool { return strings.Contains(s, "SeriesRefused") }) {
-		t.Errorf("events are %q, want one that tells of the refusal", told)
+	if recorded := drainEvents(e); !slices.ContainsFunc(recorded, func(s string) bool { return strings.Contains(s, "SeriesRefused") }) {
+		t.Errorf("events are %q, want one that tells of the refusal", recorded)
 	}
 	e.mustBe(mysqlv1.ConditionAvailable, metav1.ConditionTrue, mysqlv1.ReasonPrimaryOpen)
 
@@ -436,15 +436,15 @@ func TestWhatOthersMadeIsLeftAlone(t *testing.T) {
 	if err := e.settle(); err == nil {
 		t.Error("the reconcile gave no error: it would not be tried again")
 	}
-	said := e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonApplyFailed).Message
+	reported := e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonApplyFailed).Message
 	for _, object := range others {
 		now, _ := object.DeepCopyObject().(client.Object)
 		e.must(e.api.Get(t.Context(), client.ObjectKeyFromObject(object), now))
 		if now.GetResourceVersion() != object.GetResourceVersion() {
 			t.Errorf("%T %s was changed", object, object.GetName())
 		}
-		if !strings.Contains(said, object.GetName()+" exists and was not made by the operator") {
-			t.Errorf("the condition does not name %T %s: %s", object, object.GetName(), said)
+		if !strings.Contains(reported, object.GetName()+" exists and was not made by the operator") {
+			t.Errorf("the condition does not name %T %s: %s", object, object.GetName(), reported)
 		}
 		e.must(e.api.Delete(t.Context(), object))
 	}

@@ -46,7 +46,7 @@ func (r *Reconciler) load(ctx context.Context, request ctrl.Request) (*scope, er
 		cluster = guarded
 	}
 	now := r.Clock.Now()
-	cluster, storedAt := r.stored.newest(cluster, now)
+	cluster, storedAt := r.haCache.newest(cluster, now)
 	return &scope{
 		cluster:  cluster,
 		in:       resources.Input{Cluster: cluster, Platform: r.Platform},
@@ -62,7 +62,7 @@ func (r *Reconciler) load(ctx context.Context, request ctrl.Request) (*scope, er
 func (r *Reconciler) forget(request ctrl.Request) {
 	r.Instances.Forget(request.Namespace, request.Name, nil)
 	r.credentials.forget(request.NamespacedName)
-	r.stored.forget(request.NamespacedName)
+	r.haCache.forget(request.NamespacedName)
 	r.firstSeen.forget(request.NamespacedName)
 	r.Metrics.Forget(metrics.Cluster{Namespace: request.Namespace, Name: request.Name})
 }

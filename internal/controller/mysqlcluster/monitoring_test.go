@@ -53,9 +53,9 @@ func TestMonitoringIsMadeOnceItsKindsExist(t *testing.T) {
 	}
 	e.mustSettle()
 	for _, want := range []*unstructured.Unstructured{monitor, rule} {
-		e.writesAgain(want, func(spec map[string]any) { clear(spec) })
+		e.checkReverted(want, func(spec map[string]any) { clear(spec) })
 	}
-	e.writesAgain(rule, func(spec map[string]any) {
+	e.checkReverted(rule, func(spec map[string]any) {
 		group := spec["groups"].([]any)[0].(map[string]any)
 		group["rules"] = append(group["rules"].([]any), map[string]any{"alert": "OfAnEarlierRelease", "expr": "vector(1)"})
 	})
@@ -66,9 +66,9 @@ func TestMonitoringIsMadeOnceItsKindsExist(t *testing.T) {
 	})
 }
 
-// writesAgain changes an object as people do: what is ours comes back. A label of theirs stays, since many a Prometheus takes only objects
+// checkReverted changes an object as people do: what is ours comes back. A label of theirs stays, since many a Prometheus takes only objects
 // that have its own.
-func (e *env) writesAgain(want *unstructured.Unstructured, change func(spec map[string]any)) {
+func (e *env) checkReverted(want *unstructured.Unstructured, change func(spec map[string]any)) {
 	e.t.Helper()
 	live := want.DeepCopy()
 	e.must(e.api.Get(e.t.Context(), client.ObjectKeyFromObject(want), live))

@@ -36,9 +36,9 @@ type nodeState struct {
 	// leaving: its pods are to go.
 	leaving bool
 	// out: somebody has declared that it does not run, and that its volumes may be attached elsewhere.
-	out bool
+	outOfService bool
 	// silent: Kubernetes does not hear it, and what ran there may go on. So it is with one that was deleted.
-	silent bool
+	unreachable bool
 	// unreadySince is since when Kubernetes hears it, and it starts nothing: its network or its container runtime does not work. After a power cut that is so for a moment.
 	unreadySince time.Time
 }
@@ -47,8 +47,8 @@ func stateOfNode(node *corev1.Node) nodeState {
 	state := nodeState{leaving: node.Spec.Unschedulable}
 	for _, t := range node.Spec.Taints {
 		state.leaving = state.leaving || slices.Contains(drainTaints(), t.Key)
-		state.out = state.out || t.Key == corev1.TaintNodeOutOfService
-		state.silent = state.silent || t.Key == corev1.TaintNodeUnreachable
+		state.outOfService = state.outOfService || t.Key == corev1.TaintNodeOutOfService
+		state.unreachable = state.unreachable || t.Key == corev1.TaintNodeUnreachable
 		if t.Key == corev1.TaintNodeNotReady && t.TimeAdded != nil {
 			state.unreadySince = t.TimeAdded.Time
 		}
@@ -118,7 +118,7 @@ func (r *Reconciler) observeNodes(ctx context.Context, s *scope) error {
 		node := &corev1.Node{}
 		switch err := r.Client.Get(ctx, types.NamespacedName{Name: name}, node); {
 		case apierrors.IsNotFound(err):
-			s.nodes[name] = nodeState{silent: true}
+			s.nodes[name] = nodeState{unreachable: true}
 		case err != nil:
 			failed = errors.Join(failed, fmt.Errorf("get node %s: %w", name, err))
 		default:
@@ -126,14 +126,14 @@ func (r *Reconciler) observeNodes(ctx context.Context, s *scope) error {
 		}
 	}
 	if readRequest(s.cluster).AcceptDataLoss {
-		failed = errors.Join(failed, r.findCutOff(ctx, s))
+		failed = errors.Join(failed, r.findPartitionedNode(ctx, s))
 	}
 	return failed
 }
 
-// findCutOff looks for a node on which a server may go on unheard: one on which an instance ran last, or any other. A pod that was deleted by force
+// findPartitionedNode looks for a node on which a server may go on unheard: one on which an instance ran last, or any other. A pod that was deleted by force
 // has left no trace of where it ran.
-func (r *Reconciler) findCutOff(ctx context.Context, s *scope) error {
+func (r *Reconciler) findPartitionedNode(ctx context.Context, s *scope) error {
 	list := &corev1.NodeList{}
 	if err := r.Client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list nodes: %w", err)
@@ -143,8 +143,8 @@ func (r *Reconciler) findCutOff(ctx context.Context, s *scope) error {
 		all[list.Items[i].Name] = stateOfNode(&list.Items[i])
 	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if all[name].silent && !all[name].out {
-			s.cutOff = name
+		if all[name].unreachable && !all[name].outOfService {
+			s.partitionedNode = name
 			return nil
 		}
 	}

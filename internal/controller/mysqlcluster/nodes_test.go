@@ -68,10 +68,10 @@ func TestWhatANodeMeansForItsInstances(t *testing.T) {
 		"one that stays":                         {corev1.NodeSpec{}, nodeState{}},
 		"one that is cordoned":                   {corev1.NodeSpec{Unschedulable: true}, nodeState{leaving: true}},
 		"one that an autoscaler is about to end": {tainted("karpenter.sh/disrupted"), nodeState{leaving: true}},
-		"one that was declared out of service":   {tainted("node.kubernetes.io/out-of-service"), nodeState{out: true}},
+		"one that was declared out of service":   {tainted("node.kubernetes.io/out-of-service"), nodeState{outOfService: true}},
 		"one that is kept for others":            {tainted("example.com/gpu"), nodeState{}},
 		// Nobody wants the pod to go, and nobody knows whether it does.
-		"one that is not reachable": {tainted("node.kubernetes.io/unreachable"), nodeState{silent: true}},
+		"one that is not reachable": {tainted("node.kubernetes.io/unreachable"), nodeState{unreachable: true}},
 		"one that starts nothing":   {tainted("node.kubernetes.io/not-ready"), nodeState{unreadySince: since}},
 	}
 	for name, test := range tests {
@@ -102,7 +102,7 @@ func onNode(now time.Time) *scope {
 			Status:     mysqlv1.MySQLClusterStatus{Instances: []mysqlv1.InstanceStatus{{Name: "c-0", Node: "n"}}},
 		},
 		now: now, pods: map[string]*corev1.Pod{"c-0": pod}, seen: seenSince(now.Add(-time.Hour)),
-		said: map[string]Observation{"c-0": {Snapshot: &wire.Snapshot{}, Received: now}},
+		observations: map[string]Observation{"c-0": {Snapshot: &wire.Snapshot{}, Received: now}},
 	}
 }
 
@@ -113,11 +113,11 @@ func seenSince(at time.Time) map[string]seen {
 func TestWhatThePlannerHearsOfANode(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	silent := func(s *scope) {
-		s.said["c-0"] = Observation{Snapshot: &wire.Snapshot{}, Received: now.Add(-time.Minute)}
+		s.observations["c-0"] = Observation{Snapshot: &wire.Snapshot{}, Received: now.Add(-time.Minute)}
 	}
 	gone := func(s *scope) {
 		delete(s.pods, "c-0")
-		delete(s.said, "c-0")
+		delete(s.observations, "c-0")
 		s.seen = seenSince(now.Add(-time.Minute))
 	}
 	tests := map[string]struct {
@@ -128,16 +128,16 @@ func TestWhatThePlannerHearsOfANode(t *testing.T) {
 		"nothing":                                {nodeState{}, func(*scope) {}, planner.Instance{}},
 		"a pod on a cordoned node is to go":      {nodeState{leaving: true}, func(*scope) {}, planner.Instance{Leaving: true}},
 		"without a pod there is nothing to go":   {nodeState{leaving: true}, gone, planner.Instance{Silence: time.Minute}},
-		"who speaks is not gone":                 {nodeState{out: true}, func(*scope) {}, planner.Instance{}},
-		"who is silent on a node that is out is": {nodeState{out: true}, silent, planner.Instance{Silence: time.Minute, Gone: true}},
-		"so is one whose pod was deleted there":  {nodeState{out: true}, gone, planner.Instance{Silence: time.Minute, Gone: true}},
-		"and one whose new pod has no node yet": {nodeState{out: true}, func(s *scope) {
+		"who speaks is not gone":                 {nodeState{outOfService: true}, func(*scope) {}, planner.Instance{}},
+		"who is silent on a node that is out is": {nodeState{outOfService: true}, silent, planner.Instance{Silence: time.Minute, Gone: true}},
+		"so is one whose pod was deleted there":  {nodeState{outOfService: true}, gone, planner.Instance{Silence: time.Minute, Gone: true}},
+		"and one whose new pod has no node yet": {nodeState{outOfService: true}, func(s *scope) {
 			s.pods["c-0"].Spec.NodeName = ""
-			delete(s.said, "c-0")
+			delete(s.observations, "c-0")
 		}, planner.Instance{Silence: time.Hour, Gone: true}},
-		"not one whose new pod is elsewhere": {nodeState{out: true}, func(s *scope) {
+		"not one whose new pod is elsewhere": {nodeState{outOfService: true}, func(s *scope) {
 			s.pods["c-0"].Spec.NodeName = "other"
-			delete(s.said, "c-0")
+			delete(s.observations, "c-0")
 		}, planner.Instance{Silence: time.Hour}},
 		"silence alone proves nothing": {nodeState{}, silent, planner.Instance{Silence: time.Minute}},
 	}
@@ -161,7 +161,7 @@ func TestWhoseKubeletIsLostMayStillLead(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	for name, test := range map[string]struct {
 		late              time.Duration
-		said              Observation
+		reported          Observation
 		deleting, leaving bool
 	}{
 		"it has time left to end":          {-time.Second, Observation{Snapshot: &wire.Snapshot{}, Received: now}, true, false},
@@ -171,7 +171,7 @@ func TestWhoseKubeletIsLostMayStillLead(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := onNode(now)
-			s.pods["c-0"].DeletionTimestamp, s.said["c-0"] = new(metav1.NewTime(now.Add(-test.late))), test.said
+			s.pods["c-0"].DeletionTimestamp, s.observations["c-0"] = new(metav1.NewTime(now.Add(-test.late))), test.reported
 			if got := viewInstance(s, "c-0"); got.Deleting != test.deleting || got.Leaving != test.leaving {
 				t.Errorf("deleting %t, leaving %t; want %t, %t", got.Deleting, got.Leaving, test.deleting, test.leaving)
 			}
@@ -216,7 +216,7 @@ func TestWaitsForANewPodByItsOwnClock(t *testing.T) {
 			s := onNode(now.Add(look.after))
 			s.cluster.Spec.Replicas = new(int32(1))
 			s.pods["c-0"].UID, s.pods["c-0"].CreationTimestamp = look.pod, metav1.NewTime(now.Add(-ahead))
-			delete(s.said, "c-0")
+			delete(s.observations, "c-0")
 			s.seen = a.note(types.NamespacedName{Name: "c"}, s.podUIDs(), s.now)
 			got = viewInstance(s, "c-0").Silence
 		}
@@ -241,7 +241,7 @@ func TestWhichPodIsRecreated(t *testing.T) {
 		var a firstSeen
 		s := onNode(time.Unix(1000, 0))
 		if !test.spoke {
-			delete(s.said, "c-0")
+			delete(s.observations, "c-0")
 		}
 		for _, pod := range test.pods {
 			s.seen = a.note(types.NamespacedName{Name: "c"}, map[string]types.UID{"c-0": pod}, s.now)
@@ -255,11 +255,11 @@ func TestWhichPodIsRecreated(t *testing.T) {
 // A primary that had been killed with its pod was asked to hand over, for three seconds.
 func TestWhoseStreamBrokeDoesNotSpeak(t *testing.T) {
 	now := time.Unix(1000, 0)
-	said := Observation{Snapshot: &wire.Snapshot{}, Received: now}
-	if !said.speaks(now.Add(planner.FailureThreshold)) || said.speaks(now.Add(planner.FailureThreshold+1)) {
+	reported := Observation{Snapshot: &wire.Snapshot{}, Received: now}
+	if !reported.isLive(now.Add(planner.FailureThreshold)) || reported.isLive(now.Add(planner.FailureThreshold+1)) {
 		t.Error("who was heard does not speak for just as long as the threshold")
 	}
-	if said.Err = io.EOF; said.speaks(now) {
+	if reported.Err = io.EOF; reported.isLive(now) {
 		t.Error("it speaks on a stream that has ended")
 	}
 }

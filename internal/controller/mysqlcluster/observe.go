@@ -84,7 +84,7 @@ func claimsByInstance(cluster string, list *corev1.PersistentVolumeClaimList) ma
 // force is heard until it falls silent, or its stream ends: it serves, and can hand over, while Kubernetes knows nothing of it any more.
 func (r *Reconciler) connect(s *scope) error {
 	keep := map[string]bool{}
-	s.said, s.lingers = map[string]Observation{}, map[string]bool{}
+	s.observations, s.liveWithoutPod = map[string]Observation{}, map[string]bool{}
 	for _, name := range s.names() {
 		pod := s.pods[name]
 		if pod != nil && pod.Status.PodIP != "" {
@@ -92,11 +92,11 @@ func (r *Reconciler) connect(s *scope) error {
 			if err := r.track(s, name, pod); err != nil {
 				return err
 			}
-			s.said[name] = r.Instances.Observe(r.key(s, name))
-		} else if said := r.Instances.Observe(r.key(s, name)); said.recent(s.now) {
+			s.observations[name] = r.Instances.Observe(r.key(s, name))
+		} else if reported := r.Instances.Observe(r.key(s, name)); reported.isRecent(s.now) {
 			keep[name] = true // a stream that broke may be up again in a moment
-			if said.speaks(s.now) {
-				s.lingers[name], s.said[name] = true, said
+			if reported.isLive(s.now) {
+				s.liveWithoutPod[name], s.observations[name] = true, reported
 			}
 		}
 	}

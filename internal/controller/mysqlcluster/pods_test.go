@@ -24,7 +24,7 @@ func loops(s *scope, since time.Duration) {
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
 		Name: naming.ContainerMySQL, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
 	}}
-	s.said = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{Ready: true, State: wire.State_STATE_RUNNING}}}
+	s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{Ready: true, State: wire.State_STATE_RUNNING}}}
 }
 
 // strands lets the first container be down for so long on a node that is not ready.
@@ -34,13 +34,13 @@ func strands(s *scope, since time.Duration) {
 	pod.Status = *s.pods["c-1"].Status.DeepCopy()
 	pod.Spec.NodeName = "n"
 	s.nodes = map[string]nodeState{"n": {unreadySince: s.now.Add(-since)}}
-	s.pods["c-1"].Status, s.pods["c-1"].Labels[naming.LabelRole], s.said = corev1.PodStatus{}, "", nil
+	s.pods["c-1"].Status, s.pods["c-1"].Labels[naming.LabelRole], s.observations = corev1.PodStatus{}, "", nil
 }
 
 // runs has the container of c-0 run, and the instance say something now.
 func runs(s *scope) {
 	s.pods["c-0"].Status.ContainerStatuses[0].State = corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
-	s.said = map[string]Observation{"c-0": {Snapshot: &wire.Snapshot{}, Received: s.now}}
+	s.observations = map[string]Observation{"c-0": {Snapshot: &wire.Snapshot{}, Received: s.now}}
 }
 
 // following is the state of a cluster that has this primary.
@@ -60,17 +60,17 @@ func TestPodToReplace(t *testing.T) {
 			s.pods["c-1"].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 		}, "c-2"},
 		"the next, when that one says that it is Ready": {func(s *scope) {
-			s.said = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{Ready: true}}}
+			s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{Ready: true}}}
 		}, "c-2"},
 		"the next, when that one is cloned, which may take hours": {func(s *scope) {
-			s.said = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_CLONING}}}
+			s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_CLONING}}}
 		}, "c-2"},
 		"not the next, when that one was heard for the last time long ago": {func(s *scope) {
 			s.now = s.now.Add(time.Minute)
-			s.said = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_STARTING}}}
+			s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_STARTING}}}
 		}, "c-1"},
 		"not the next, when mysqld of that one does not start": {func(s *scope) {
-			s.said = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_DOWN}}}
+			s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_DOWN}}}
 		}, "c-1"},
 		// The memory limit was too low, and when it was raised nobody started those that had served once.
 		"not the next, when the container of that one has ended again and again for long since it was Ready": {func(s *scope) { loops(s, failsAfter) }, "c-1"},

@@ -23,16 +23,16 @@ import (
 
 // authority is a cluster's certificate authority, and the bundle that everybody trusts: it holds an earlier
 // authority too, so that instances which have not taken new certificates yet are still understood.
-type authority struct {
+type clusterCA struct {
 	ca     pki.CA
 	bundle []byte
 }
 
-func (a authority) isKnown() bool { return len(a.bundle) > 0 }
+func (a clusterCA) isKnown() bool { return len(a.bundle) > 0 }
 
 // reconcileCertificates keeps the authority, made once, and a certificate for every instance, issued again in time.
 func (r *Reconciler) reconcileCertificates(ctx context.Context, s *scope) kube.Outcome {
-	ca, out := r.keepAuthority(ctx, s)
+	ca, out := r.ensureCA(ctx, s)
 	if out.Name() != kube.Done().Name() {
 		return out
 	}
@@ -44,7 +44,7 @@ func (r *Reconciler) reconcileCertificates(ctx context.Context, s *scope) kube.O
 	if err != nil {
 		return kube.Retry(err)
 	}
-	s.secrets.authority = authority{ca: ca, bundle: bundle}
+	s.secrets.clusterCA = clusterCA{ca: ca, bundle: bundle}
 	data, issued, err := issueAll(s, s.names(), live)
 	if err != nil {
 		return kube.Retry(err)
@@ -56,7 +56,7 @@ func (r *Reconciler) reconcileCertificates(ctx context.Context, s *scope) kube.O
 // refused.
 func (r *Reconciler) renewCertificates(ctx context.Context, s *scope) kube.Outcome {
 	live, err := r.findSecret(ctx, s, naming.SecretTLS(s.cluster.Name))
-	if err != nil || !s.secrets.authority.isKnown() {
+	if err != nil || !s.secrets.clusterCA.isKnown() {
 		return kube.From(err)
 	}
 	have := slices.DeleteFunc(s.names(), func(name string) bool { return live.Data[naming.CertKey(name)] == nil })
@@ -81,12 +81,12 @@ func (r *Reconciler) storeCertificates(ctx context.Context, s *scope, data map[s
 
 // issueAll returns the content of the Secret: what is still good in it, and new certificates for the rest of the instances.
 func issueAll(s *scope, instances []string, live *corev1.Secret) (data map[string][]byte, issued []string, err error) {
-	data = map[string][]byte{naming.KeyCACert: s.secrets.authority.bundle}
+	data = map[string][]byte{naming.KeyCACert: s.secrets.clusterCA.bundle}
 	for _, name := range instances {
 		pair := pki.Pair{CertPEM: live.Data[naming.CertKey(name)], KeyPEM: live.Data[naming.PrivateKey(name)]}
 		request := pki.InstanceRequest(s.cluster.Namespace, s.cluster.Name, name)
-		if s.secrets.authority.ca.StaleAmong(s.secrets.authority.bundle, pair, request, s.now) != "" {
-			if pair, err = s.secrets.authority.ca.Issue(request, s.now); err != nil {
+		if s.secrets.clusterCA.ca.StaleAmong(s.secrets.clusterCA.bundle, pair, request, s.now) != "" {
+			if pair, err = s.secrets.clusterCA.ca.Issue(request, s.now); err != nil {
 				return nil, nil, fmt.Errorf("issue certificate of %s: %w", name, err)
 			}
 			issued = append(issued, name)
@@ -100,7 +100,7 @@ func issueAll(s *scope, instances []string, live *corev1.Secret) (data map[strin
 func bundleOf(s *scope, ca pki.CA, live *corev1.Secret) ([]byte, error) {
 	own := ca.CertPEM()
 	before := live.Data[naming.KeyCACert]
-	if _, err := pki.ParseRoots(before); err != nil || hasSucceeded(s, ca, live) {
+	if _, err := pki.ParseRoots(before); err != nil || rotationComplete(s, ca, live) {
 		before = own // the other is absent, edited into something that is none, or done with
 	}
 	bundle, err := pki.Bundle(s.now, own, before)
@@ -110,7 +110,7 @@ func bundleOf(s *scope, ca pki.CA, live *corev1.Secret) ([]byte, error) {
 	return bundle, nil
 }
 
-func hasSucceeded(s *scope, ca pki.CA, live *corev1.Secret) bool {
+func rotationComplete(s *scope, ca pki.CA, live *corev1.Secret) bool {
 	for key, value := range live.Data {
 		if key != naming.KeyCACert && strings.HasSuffix(key, naming.CertKey("")) && !ca.HasSucceeded(value, s.now) {
 			return false
@@ -119,8 +119,8 @@ func hasSucceeded(s *scope, ca pki.CA, live *corev1.Secret) bool {
 	return true
 }
 
-// keepAuthority returns the cluster's authority, and makes it if there is none.
-func (r *Reconciler) keepAuthority(ctx context.Context, s *scope) (pki.CA, kube.Outcome) {
+// ensureCA returns the cluster's authority, and makes it if there is none.
+func (r *Reconciler) ensureCA(ctx context.Context, s *scope) (pki.CA, kube.Outcome) {
 	name := naming.SecretCA(s.cluster.Name)
 	live, err := r.findSecret(ctx, s, name)
 	if err != nil {
@@ -130,7 +130,7 @@ func (r *Reconciler) keepAuthority(ctx context.Context, s *scope) (pki.CA, kube.
 		return pki.CA{}, kube.Retry(err)
 	}
 	if live.Name == "" {
-		live, err = r.makeAuthority(ctx, s, name)
+		live, err = r.createCA(ctx, s, name)
 		if err != nil {
 			return pki.CA{}, kube.Retry(err)
 		}
@@ -141,7 +141,7 @@ func (r *Reconciler) keepAuthority(ctx context.Context, s *scope) (pki.CA, kube.
 		s.found.certificates = status.Problem{Reason: mysqlv1.ReasonCertificateInvalid, Message: err.Error()}
 		return pki.CA{}, kube.Stop(err, mysqlv1.ReasonCertificateInvalid)
 	}
-	if state := ageOf(ca, name, s.now); state != (status.Problem{}) {
+	if state := caValidityProblem(ca, name, s.now); state != (status.Problem{}) {
 		s.found.certificates = state
 	}
 	want := resources.OwnedSecret(s.in, name, map[string][]byte{
@@ -151,8 +151,8 @@ func (r *Reconciler) keepAuthority(ctx context.Context, s *scope) (pki.CA, kube.
 	return ca, kube.From(err)
 }
 
-// ageOf says what is wrong with the age of an authority.
-func ageOf(ca pki.CA, secret string, now time.Time) status.Problem {
+// caValidityProblem says what is wrong with the age of an authority.
+func caValidityProblem(ca pki.CA, secret string, now time.Time) status.Problem {
 	cert := ca.Certificate()
 	switch {
 	case now.Before(cert.NotBefore):
@@ -167,7 +167,7 @@ func ageOf(ca pki.CA, secret string, now time.Time) status.Problem {
 	return status.Problem{}
 }
 
-func (r *Reconciler) makeAuthority(ctx context.Context, s *scope, name string) (*corev1.Secret, error) {
+func (r *Reconciler) createCA(ctx context.Context, s *scope, name string) (*corev1.Secret, error) {
 	ca, err := pki.NewCA(s.now)
 	if err != nil {
 		return nil, fmt.Errorf("make authority: %w", err)
@@ -183,9 +183,9 @@ func (r *Reconciler) makeAuthority(ctx context.Context, s *scope, name string) (
 	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: data}, nil
 }
 
-// findAuthority reads the authority without writing anything, for a cluster whose objects are left alone. The key that orders need comes first: with a
+// loadCA reads the authority without writing anything, for a cluster whose objects are left alone. The key that orders need comes first: with a
 // damaged authority nobody could be made the primary, although every instance was still heard.
-func (r *Reconciler) findAuthority(ctx context.Context, s *scope) kube.Outcome {
+func (r *Reconciler) loadCA(ctx context.Context, s *scope) kube.Outcome {
 	internal, err := r.findSecret(ctx, s, naming.SecretInternal(s.cluster.Name))
 	if err != nil {
 		return kube.Retry(err)
@@ -208,6 +208,6 @@ func (r *Reconciler) findAuthority(ctx context.Context, s *scope) kube.Outcome {
 	if err != nil {
 		return kube.Retry(err)
 	}
-	s.secrets.authority = authority{ca: ca, bundle: bundle}
+	s.secrets.clusterCA = clusterCA{ca: ca, bundle: bundle}
 	return kube.Done()
 }

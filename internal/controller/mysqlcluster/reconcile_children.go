@@ -50,7 +50,7 @@ func (r *Reconciler) reconcileServices(ctx context.Context, s *scope) kube.Outco
 
 // reconcilePolicies writes what limits the pods: the identity they run as, who may reach them, how many may be evicted.
 func (r *Reconciler) reconcilePolicies(ctx context.Context, s *scope) kube.Outcome {
-	s.in.KeepsPods = s.keepsPods()
+	s.in.BlockEviction = s.blocksEviction()
 	_, _, account := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.ServiceAccounts(), resources.ServiceAccount(s.in))
 	_, _, policy := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.NetworkPolicies(), resources.NetworkPolicy(s.in))
 	_, _, budget := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.PodDisruptionBudgets(), resources.PodDisruptionBudget(s.in))
@@ -105,7 +105,7 @@ func (r *Reconciler) applyMonitoring(ctx context.Context, want *unstructured.Uns
 	live.SetGroupVersionKind(want.GroupVersionKind())
 	switch err := r.Client.Find(ctx, client.ObjectKeyFromObject(want), live); {
 	case err == nil:
-		if !kube.Made(live, naming.OwnerCluster) {
+		if !kube.IsManaged(live, naming.OwnerCluster) {
 			return kube.TakenError{Kind: want.GetKind(), Name: want.GetName()}
 		}
 		if sameMonitor(want, live) {
@@ -125,30 +125,30 @@ func (r *Reconciler) applyMonitoring(ctx context.Context, want *unstructured.Uns
 // sameMonitor tells whether live has what we want. Fields that the API fills in are ignored: we know no schema. People add labels, since many
 // a Prometheus takes only objects that have its own.
 func sameMonitor(want, live *unstructured.Unstructured) bool {
-	return holds(live.Object["spec"], want.Object["spec"]) && equality.Semantic.DeepDerivative(want.GetLabels(), live.GetLabels())
+	return containsFields(live.Object["spec"], want.Object["spec"]) && equality.Semantic.DeepDerivative(want.GetLabels(), live.GetLabels())
 }
 
 // holds tells whether live has all fields of want. A list may have nothing else, or an alert that a release dropped would stay for ever.
-func holds(live, want any) bool {
+func containsFields(live, want any) bool {
 	switch want := want.(type) {
 	case map[string]any:
 		live, _ := live.(map[string]any)
 		for key, value := range want {
-			if !holds(live[key], value) {
+			if !containsFields(live[key], value) {
 				return false
 			}
 		}
 		return true
 	case []any:
 		live, _ := live.([]any)
-		return slices.EqualFunc(withoutOthers(live, want), want, holds)
+		return slices.EqualFunc(withoutForeignItems(live, want), want, containsFields)
 	}
 	return equality.Semantic.DeepEqual(live, want)
 }
 
-// withoutOthers leaves out what has a name that nothing of ours has. Groups of alerts are such: the API merges them by name, so that
+// withoutForeignItems leaves out what has a name that nothing of ours has. Groups of alerts are such: the API merges them by name, so that
 // those of others stay whatever we write.
-func withoutOthers(live, ours []any) []any {
+func withoutForeignItems(live, ours []any) []any {
 	name := func(item any) any {
 		fields, _ := item.(map[string]any)
 		return fields["name"]

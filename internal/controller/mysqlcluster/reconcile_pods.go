@@ -56,7 +56,7 @@ func podToReplace(s *scope) string {
 	}
 	for _, name := range s.names() {
 		// All three could not start, and each was made anew without its volume. A person decides whether the others have the data.
-		if s.ha().Bootstrapped && s.isFleeting(name) {
+		if s.ha().Bootstrapped && s.hasTerminatingPVC(name) {
 			continue
 		}
 		if pod := s.pods[name]; pod != nil && helpsToReplace(s, pod) {
@@ -72,7 +72,7 @@ func helpsToReplace(s *scope, pod *corev1.Pod) bool {
 
 // whyReplaced is empty for one that merely does not get on.
 func whyReplaced(s *scope, pod *corev1.Pod) string {
-	if why := findObstacle(pod).Message; why != "" || !isStranded(s, pod) {
+	if why := podFailure(pod).Message; why != "" || !isStranded(s, pod) {
 		return why
 	}
 	return "its node is not ready"
@@ -85,10 +85,10 @@ func cannotStart(s *scope, pod *corev1.Pod) bool {
 		return false
 	case pod.Labels[naming.LabelRole] != "": // it was Ready once, and that stays
 		return failsForGood(s, pod)
-	case silencing(pod).Message != "":
+	case reportingFailure(pod).Message != "":
 		return true
 	}
-	return !s.said[pod.Name].Snapshot.GetReady() && !progresses(s, pod)
+	return !s.observations[pod.Name].Snapshot.GetReady() && !progresses(s, pod)
 }
 
 // isStranded tells that a pod on a node that starts nothing is of no use there. Kubernetes would delete all pods of such nodes, also those that serve, and so they
@@ -99,7 +99,7 @@ func isStranded(s *scope, pod *corev1.Pod) bool {
 		return false
 	}
 	if runsMySQL(pod) {
-		return !isMember(s.ha().InSync, pod.Name, nil) && s.now.Sub(s.heard(pod.Name)) >= failsAfter
+		return !isMember(s.ha().InSync, pod.Name, nil) && s.now.Sub(s.lastContact(pod.Name)) >= failsAfter
 	}
 	return isDown(s, pod)
 }
@@ -111,7 +111,7 @@ func isReserve(s *scope, pod *corev1.Pod) bool {
 	ran := slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
 		return c.Name == naming.ContainerMySQL && (c.State.Waiting == nil || c.RestartCount > 0 || c.LastTerminationState.Terminated != nil)
 	})
-	return ran && primary != "" && pod.Name != primary && !s.said[primary].recent(s.now)
+	return ran && primary != "" && pod.Name != primary && !s.observations[primary].isRecent(s.now)
 }
 
 // isDown tells that a pod has not been Ready for long.
@@ -128,11 +128,11 @@ const failsAfter = 5 * time.Minute
 // somebody to watch it, to one instance after the other.
 func failsForGood(s *scope, pod *corev1.Pod) bool {
 	for _, other := range s.pods {
-		if !isOutdated(s.set, other) && silencing(other).Message != "" {
+		if !isOutdated(s.set, other) && reportingFailure(other).Message != "" {
 			return false
 		}
 	}
-	return silencing(pod).Message != "" && isDown(s, pod)
+	return reportingFailure(pod).Message != "" && isDown(s, pod)
 }
 
 // unheardFor is how long an instance that runs may be silent before its pod is taken for one that only a new template helps.
@@ -141,17 +141,17 @@ const unheardFor = time.Minute
 // progresses tells that an instance gets on with what would begin anew in another pod: a clone may take hours, and so may recovery. One that
 // runs and is not heard may be at it as well: an operator that was just upgraded finds all pods outdated, and has heard none yet.
 func progresses(s *scope, pod *corev1.Pod) bool {
-	said := s.said[pod.Name]
-	if !said.recent(s.now) {
-		return pod.Status.Phase == corev1.PodRunning && s.now.Sub(s.heard(pod.Name)) < unheardFor
+	reported := s.observations[pod.Name]
+	if !reported.isRecent(s.now) {
+		return pod.Status.Phase == corev1.PodRunning && s.now.Sub(s.lastContact(pod.Name)) < unheardFor
 	}
 	return slices.Contains([]wire.State{
 		wire.State_STATE_INITIALIZING, wire.State_STATE_CLONING, wire.State_STATE_STARTING, wire.State_STATE_RUNNING,
-	}, said.Snapshot.GetState())
+	}, reported.Snapshot.GetState())
 }
 
-// isSettled tells whether the StatefulSet controller has looked at the newest template.
-func isSettled(set *appsv1.StatefulSet) bool {
+// isStatusCurrent tells whether the StatefulSet controller has looked at the newest template.
+func isStatusCurrent(set *appsv1.StatefulSet) bool {
 	return set != nil && set.DeletionTimestamp == nil &&
 		set.Status.ObservedGeneration == set.Generation && set.Status.UpdateRevision != ""
 }
@@ -159,7 +159,7 @@ func isSettled(set *appsv1.StatefulSet) bool {
 // isOutdated tells whether a pod was made from an older template than the StatefulSet's present one. While the
 // StatefulSet controller has not looked at the newest spec, nobody can tell, and nothing is outdated.
 func isOutdated(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	if !isSettled(set) {
+	if !isStatusCurrent(set) {
 		return false
 	}
 	return pod.Labels[appsv1.ControllerRevisionHashLabelKey] != set.Status.UpdateRevision

@@ -26,13 +26,13 @@ import (
 // reconcileSecrets keeps the passwords: made once, and made again only when they are lost. The instances set their
 // accounts to what the Secrets say at each start of mysqld.
 func (r *Reconciler) reconcileSecrets(ctx context.Context, s *scope) kube.Outcome {
-	return kube.From(errors.Join(r.keepInternal(ctx, s), r.keepApp(ctx, s)))
+	return kube.From(errors.Join(r.ensureInternalSecret(ctx, s), r.ensureAppSecret(ctx, s)))
 }
 
-func (r *Reconciler) keepInternal(ctx context.Context, s *scope) error {
+func (r *Reconciler) ensureInternalSecret(ctx context.Context, s *scope) error {
 	keys := []string{naming.KeyManagerPassword, naming.KeyClonePassword, naming.KeyCatchupPassword, naming.KeyReplicationKey}
-	data, err := r.keepSecret(ctx, s, naming.SecretInternal(s.cluster.Name), keys, func(kept map[string][]byte) *corev1ac.SecretApplyConfiguration {
-		return resources.KeptSecret(s.in, naming.SecretInternal(s.cluster.Name), kept)
+	data, err := r.ensureSecret(ctx, s, naming.SecretInternal(s.cluster.Name), keys, func(kept map[string][]byte) *corev1ac.SecretApplyConfiguration {
+		return resources.RetainedSecret(s.in, naming.SecretInternal(s.cluster.Name), kept)
 	})
 	if err != nil {
 		return err
@@ -41,15 +41,15 @@ func (r *Reconciler) keepInternal(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// keepApp keeps the application's Secret. The password is the user's, if the user made the Secret before or changes
+// ensureAppSecret keeps the application's Secret. The password is the user's, if the user made the Secret before or changes
 // it; the rest says how to connect.
-func (r *Reconciler) keepApp(ctx context.Context, s *scope) error {
-	if !s.secrets.authority.isKnown() {
+func (r *Reconciler) ensureAppSecret(ctx context.Context, s *scope) error {
+	if !s.secrets.clusterCA.isKnown() {
 		return nil // certificates failed and say so; without them this would take ca.crt away from the application
 	}
-	data, err := r.keepSecret(ctx, s, naming.SecretApp(s.cluster.Name), []string{naming.KeyAppPassword}, func(kept map[string][]byte) *corev1ac.SecretApplyConfiguration {
-		data := resources.AppData(s.in, kept[naming.KeyAppPassword], s.secrets.authority.bundle)
-		return resources.KeptSecret(s.in, naming.SecretApp(s.cluster.Name), data)
+	data, err := r.ensureSecret(ctx, s, naming.SecretApp(s.cluster.Name), []string{naming.KeyAppPassword}, func(kept map[string][]byte) *corev1ac.SecretApplyConfiguration {
+		data := resources.AppData(s.in, kept[naming.KeyAppPassword], s.secrets.clusterCA.bundle)
+		return resources.RetainedSecret(s.in, naming.SecretApp(s.cluster.Name), data)
 	})
 	if n := len(data[naming.KeyAppPassword]); n > naming.MaxPassword {
 		return fmt.Errorf("the password in Secret %s has %d bytes, and MySQL takes up to %d: the one before stays in use until there is a shorter one",
@@ -58,9 +58,9 @@ func (r *Reconciler) keepApp(ctx context.Context, s *scope) error {
 	return err
 }
 
-// keepSecret keeps what a Secret has under keys, draws what is missing, and applies what build makes of that. Space around a password goes, since the
+// ensureSecret keeps what a Secret has under keys, draws what is missing, and applies what build makes of that. Space around a password goes, since the
 // instances give the accounts those without.
-func (r *Reconciler) keepSecret(ctx context.Context, s *scope, name string, keys []string, build func(map[string][]byte) *corev1ac.SecretApplyConfiguration) (map[string][]byte, error) {
+func (r *Reconciler) ensureSecret(ctx context.Context, s *scope, name string, keys []string, build func(map[string][]byte) *corev1ac.SecretApplyConfiguration) (map[string][]byte, error) {
 	live, err := r.findSecret(ctx, s, name)
 	if err != nil {
 		return nil, err
@@ -68,11 +68,11 @@ func (r *Reconciler) keepSecret(ctx context.Context, s *scope, name string, keys
 	if err := r.adoptSecret(ctx, s, live, keys); err != nil {
 		return nil, err
 	}
-	kept, drawn := map[string][]byte{}, false
+	kept, generated := map[string][]byte{}, false
 	for _, key := range keys {
 		kept[key] = bytes.TrimSpace(live.Data[key])
 		if len(kept[key]) == 0 {
-			kept[key], drawn = []byte(rand.Text()), true
+			kept[key], generated = []byte(rand.Text()), true
 		}
 	}
 	if live.Name == "" {
@@ -80,7 +80,7 @@ func (r *Reconciler) keepSecret(ctx context.Context, s *scope, name string, keys
 			return nil, err
 		}
 	}
-	if drawn && s.ha().Bootstrapped {
+	if generated && s.ha().Bootstrapped {
 		s.found.events = append(s.found.events, events.SecretRegenerated(name))
 	}
 	_, _, err = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.Secrets(), build(kept))
@@ -104,7 +104,7 @@ func (r *Reconciler) findSecret(ctx context.Context, s *scope, name string) (*co
 // adoptSecret takes over a Secret that a person made before the cluster, to choose what is under keys. One that holds anything else belongs
 // to another application: it would be overwritten, and perhaps deleted with the cluster.
 func (r *Reconciler) adoptSecret(ctx context.Context, s *scope, secret *corev1.Secret, keys []string) error {
-	if secret.Name == "" || kube.Made(secret, naming.OwnerCluster) {
+	if secret.Name == "" || kube.IsManaged(secret, naming.OwnerCluster) {
 		return nil
 	}
 	for key := range secret.Data {
@@ -112,7 +112,7 @@ func (r *Reconciler) adoptSecret(ctx context.Context, s *scope, secret *corev1.S
 			return kube.TakenError{Kind: "Secret", Name: secret.Name}
 		}
 	}
-	return r.label(ctx, s, secret, secret.DeepCopy())
+	return r.addClusterLabels(ctx, s, secret, secret.DeepCopy())
 }
 
 // createSecret creates a Secret and fails if it exists: an apply would let the second of two leaders replace the

@@ -29,7 +29,7 @@ import (
 // reconcileStorage asks for larger volumes, where the StorageClass allows it: as large as the spec says or, with storage.maxSize, as each one needs. A volume that is
 // larger than asked for, say one that was kept from before, stays so.
 func (r *Reconciler) reconcileStorage(ctx context.Context, s *scope) kube.Outcome {
-	failed := errors.Join(r.adoptClaims(ctx, s), r.recognizeClaims(ctx, s))
+	failed := errors.Join(r.adoptPVCs(ctx, s), r.confirmPVCs(ctx, s))
 	for _, name := range s.names() {
 		claim := s.claims[name]
 		if claim == nil || claim.DeletionTimestamp != nil {
@@ -39,7 +39,7 @@ func (r *Reconciler) reconcileStorage(ctx context.Context, s *scope) kube.Outcom
 			failed = errors.Join(failed, err)
 		}
 	}
-	out := kube.From(errors.Join(failed, r.makeClaims(ctx, s)))
+	out := kube.From(errors.Join(failed, r.createPVCs(ctx, s)))
 	if len(s.found.growing) > 0 {
 		out = out.Merge(kube.Wait(kube.VolumeInterval, mysqlv1.ReasonStorageGrowing))
 	}
@@ -51,12 +51,12 @@ const growAtPercent = 80
 
 // wantedSize is what the spec asks for or, where volumes may grow by themselves, what this one needs. Each grows by its own use (ADR 0035).
 func (s *scope) wantedSize(instance string, claim *corev1.PersistentVolumeClaim) resource.Quantity {
-	want, said := s.cluster.Spec.Storage.Size, s.said[instance].Snapshot
+	want, reported := s.cluster.Spec.Storage.Size, s.observations[instance].Snapshot
 	if asked := claim.Spec.Resources.Requests[corev1.ResourceStorage]; asked.Cmp(want) > 0 {
 		want = asked
 	}
 	// The StatefulSet makes volumes as the cluster had them at first. One that is to be cloned onto must have room for what the others have by now.
-	if state := said.GetState(); state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING {
+	if state := reported.GetState(); state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING {
 		if others := s.newVolumeSize(); others.Cmp(want) > 0 {
 			return others
 		}
@@ -64,14 +64,14 @@ func (s *scope) wantedSize(instance string, claim *corev1.PersistentVolumeClaim)
 	// A file system that is larger than its volume is the node's own or a shared one, and full for other reasons. Or it has just grown, and the claim does
 	// not say so yet.
 	most, capacity := s.cluster.Spec.Storage.MaxSize, claim.Status.Capacity[corev1.ResourceStorage]
-	if most == nil || said.GetVolume().GetSizeBytes() > capacity.Value() {
+	if most == nil || reported.GetVolume().GetSizeBytes() > capacity.Value() {
 		return want
 	}
-	return roomier(want, said.GetVolume().GetUsedBytes(), *most)
+	return expandedSize(want, reported.GetVolume().GetUsedBytes(), *most)
 }
 
 // roomier returns a size with enough room for what is used, and most at most. A step is by half: a provider may let a volume grow a few times a day only.
-func roomier(size resource.Quantity, used int64, most resource.Quantity) resource.Quantity {
+func expandedSize(size resource.Quantity, used int64, most resource.Quantity) resource.Quantity {
 	for size.Cmp(most) < 0 && used >= size.Value()/100*growAtPercent {
 		size = *resource.NewQuantity(size.Value()/2*3, resource.BinarySI)
 		if size.Cmp(most) > 0 {
@@ -87,13 +87,13 @@ func (r *Reconciler) growClaim(ctx context.Context, s *scope, claim *corev1.Pers
 	switch {
 	case asked.Cmp(want) >= 0:
 		if bound && capacity.Cmp(asked) < 0 {
-			s.found.growing = append(s.found.growing, growth(claim, capacity, asked))
+			s.found.growing = append(s.found.growing, describeExpansion(claim, capacity, asked))
 		}
 		return nil
 	case claim.Status.Phase != corev1.ClaimBound:
 		return nil // it can grow when it is bound
 	}
-	refusal, err := kube.GrowthRefusal(ctx, r.Uncached, claim)
+	refusal, err := kube.ExpansionBlocker(ctx, r.Uncached, claim)
 	if err != nil {
 		return err
 	}
@@ -106,14 +106,14 @@ func (r *Reconciler) growClaim(ctx context.Context, s *scope, claim *corev1.Pers
 	if err := kube.PatchExact(ctx, r.Client, claim, larger, naming.OwnerCluster); err != nil {
 		return err
 	}
-	s.found.growing = append(s.found.growing, growth(claim, capacity, want))
+	s.found.growing = append(s.found.growing, describeExpansion(claim, capacity, want))
 	if want.Cmp(s.cluster.Spec.Storage.Size) > 0 {
 		s.found.events = append(s.found.events, events.VolumeGrows(claim.Name, asked.String(), want.String()))
 	}
 	return nil
 }
 
-func growth(claim *corev1.PersistentVolumeClaim, from, to resource.Quantity) string {
+func describeExpansion(claim *corev1.PersistentVolumeClaim, from, to resource.Quantity) string {
 	parts := []string{fmt.Sprintf("%s from %s to %s", claim.Name, from.String(), to.String())}
 	for _, c := range claim.Status.Conditions {
 		if c.Status == corev1.ConditionTrue && c.Message != "" {
@@ -123,12 +123,12 @@ func growth(claim *corev1.PersistentVolumeClaim, from, to resource.Quantity) str
 	return strings.Join(parts, " ")
 }
 
-// makeClaims makes the volume claims of instances that are to come, where the StatefulSet would make smaller ones: its template keeps the
+// createPVCs makes the volume claims of instances that are to come, where the StatefulSet would make smaller ones: its template keeps the
 // size that the cluster began with. A StatefulSet with another template would have to be deleted and made anew around its pods. Whoever
 // let a volume grow twice in a second lost all pods at once: the garbage collector did not know yet whose they were by then.
 //
 // Where volumes cannot grow nothing is made: one larger volume among smaller ones would hide until the small ones are full.
-func (r *Reconciler) makeClaims(ctx context.Context, s *scope) error {
+func (r *Reconciler) createPVCs(ctx context.Context, s *scope) error {
 	size := s.newVolumeSize()
 	if s.set == nil || s.found.growRefused != "" || size.Cmp(templateSize(s.set)) <= 0 {
 		return nil

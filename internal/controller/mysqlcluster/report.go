@@ -26,7 +26,7 @@ import (
 // What was done has happened whether or not the status can be written, and no later reconcile would tell of it.
 func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 	r.Events.Publish(s.cluster, s.found.events)
-	if !s.found.observed || s.found.unheard || s.found.hurried || s.found.deleting == gone {
+	if !s.found.observed || s.found.connecting || s.found.fastPath || s.found.deleting == deletionComplete {
 		return kube.Done() // nothing could be observed, there is no time, or there is nothing left to report to
 	}
 	status := buildStatus(s)
@@ -42,15 +42,15 @@ func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 }
 
 func (r *Reconciler) publish(s *scope, status mysqlv1.MySQLClusterStatus) {
-	r.Events.Publish(s.cluster, fleetingEvents(s.cluster.Status.Instances, status.Instances))
+	r.Events.Publish(s.cluster, terminatingPVCEvents(s.cluster.Status.Instances, status.Instances))
 	r.Events.Publish(s.cluster, conditionEvents(s.cluster.Status.Conditions, status.Conditions))
 	ha := s.ha()
 	name := metrics.Cluster{Namespace: s.cluster.Namespace, Name: s.cluster.Name}
-	r.Metrics.Observe(name, metrics.State{Epoch: ha.Epoch, InSync: len(s.holders()), Ready: int(status.ReadyReplicas)})
+	r.Metrics.Observe(name, metrics.State{Epoch: ha.Epoch, InSync: len(s.inSyncWithData()), Ready: int(status.ReadyReplicas)})
 }
 
-// needsPerson tells whether a reason is one that goes away only when somebody does something.
-func needsPerson(reason mysqlv1.Reason) bool {
+// needsUserAction tells whether a reason is one that goes away only when somebody does something.
+func needsUserAction(reason mysqlv1.Reason) bool {
 	return slices.Contains([]mysqlv1.Reason{
 		mysqlv1.ReasonImagePullFailed, mysqlv1.ReasonPodUnschedulable, mysqlv1.ReasonContainerFailing, mysqlv1.ReasonInvalidSpec,
 		mysqlv1.ReasonApplyFailed, mysqlv1.ReasonStorageGrowRefused, mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonExpiring, mysqlv1.ReasonCertificateInvalid,
@@ -60,12 +60,12 @@ func needsPerson(reason mysqlv1.Reason) bool {
 // conditionEvents tells what was lost, what came back, and what waits for a person. A cluster that is on its way to
 // its first True says nothing: its own steps have events.
 func conditionEvents(before, after []metav1.Condition) []events.Event {
-	told := []mysqlv1.ConditionType{
+	recorded := []mysqlv1.ConditionType{
 		mysqlv1.ConditionAvailable, mysqlv1.ConditionReady, mysqlv1.ConditionUpToDate, mysqlv1.ConditionCertificatesValid,
 	}
 	var out []events.Event
 	for _, c := range after {
-		if !slices.Contains(told, mysqlv1.ConditionType(c.Type)) {
+		if !slices.Contains(recorded, mysqlv1.ConditionType(c.Type)) {
 			continue
 		}
 		was := metav1.Condition{}
@@ -92,7 +92,7 @@ func conditionEvent(was, is metav1.Condition) []events.Event {
 		return []events.Event{events.ConditionTrue(t, reason, is.Message)}
 	case is.Status == metav1.ConditionUnknown && wasTrue:
 		return []events.Event{events.ConditionUnknown(t, reason, is.Message)}
-	case is.Status == metav1.ConditionFalse && (wasTrue || needsPerson(reason)):
+	case is.Status == metav1.ConditionFalse && (wasTrue || needsUserAction(reason)):
 		return []events.Event{events.ConditionFalse(t, reason, is.Message)}
 	}
 	return nil

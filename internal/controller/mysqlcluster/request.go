@@ -36,9 +36,9 @@ func readRequest(cluster *mysqlv1.MySQLCluster) planner.Request {
 	return planner.Request{ID: r.ID, Promote: r.Instance, Force: r.Force, AcceptDataLoss: r.AcceptDataLoss}
 }
 
-// endRequest takes away a request that has been answered. That it was is known from the status alone: were that lost, an accepted
+// clearAnsweredRequest takes away a request that has been answered. That it was is known from the status alone: were that lost, an accepted
 // loss of data would be carried out a second time.
-func (r *Reconciler) endRequest(ctx context.Context, s *scope) kube.Outcome {
+func (r *Reconciler) clearAnsweredRequest(ctx context.Context, s *scope) kube.Outcome {
 	if id := readRequest(s.cluster).ID; id == "" || id != s.ha().Answered {
 		return kube.Done()
 	}

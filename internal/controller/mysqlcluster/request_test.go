@@ -35,24 +35,24 @@ func (e *env) request(r mysqlv1.PromoteRequest) []string {
 func TestEventsTellWhoLeadsAndWhoIsInSync(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
-	tells := func(want ...string) {
+	expectEvents := func(want ...string) {
 		t.Helper()
 		e.mustSettle()
-		told := drainEvents(e)
+		recorded := drainEvents(e)
 		for _, begin := range want {
-			if !slices.ContainsFunc(told, func(text string) bool { return strings.HasPrefix(text, begin) }) {
-				t.Errorf("the events are %q, want one that begins with %q", told, begin)
+			if !slices.ContainsFunc(recorded, func(text string) bool { return strings.HasPrefix(text, begin) }) {
+				t.Errorf("the events are %q, want one that begins with %q", recorded, begin)
 			}
 		}
 	}
 	e.ask(mysqlv1.PromoteRequest{ID: "r1", Object: string(e.get().UID), Instance: "c-1"})
-	tells("Normal PrimaryChanged Primary was c-0 and is c-1 now (epoch ", "Normal Opened c-1 accepts writes (epoch ")
+	expectEvents("Normal PrimaryChanged Primary was c-0 and is c-1 now (epoch ", "Normal Opened c-1 accepts writes (epoch ")
 	e.edit(func(c *mysqlv1.MySQLCluster) {
 		c.Annotations = map[string]string{naming.AnnotationFence("c-2"): string(c.UID)}
 	})
-	tells("Warning LeftInSync c-2 is no longer in sync")
+	expectEvents("Warning LeftInSync c-2 is no longer in sync")
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Annotations = nil })
-	tells("Normal JoinedInSync c-2 holds every acknowledged write")
+	expectEvents("Normal JoinedInSync c-2 holds every acknowledged write")
 }
 
 func TestInstanceIsFencedWhileAPersonWantsItSo(t *testing.T) {
@@ -92,9 +92,9 @@ func TestAPersonIsToldWhatCameOfARequest(t *testing.T) {
 	e := readyCluster(t, 3)
 	uid := string(e.get().UID)
 	tests := []struct {
-		give    mysqlv1.PromoteRequest
-		told    []string
-		primary string
+		give     mysqlv1.PromoteRequest
+		recorded []string
+		primary  string
 	}{
 		{mysqlv1.PromoteRequest{ID: "r1", Object: uid, Instance: "c-1"}, []string{"Normal RequestDone Request r1: c-1 is the primary"}, "c-1"},
 		{
@@ -112,13 +112,13 @@ func TestAPersonIsToldWhatCameOfARequest(t *testing.T) {
 		{mysqlv1.PromoteRequest{ID: strings.Repeat("r", 65), Object: uid, Instance: "c-2", AcceptDataLoss: true}, nil, "c-1"},
 	}
 	for _, test := range tests {
-		told := e.request(test.give)
+		recorded := e.request(test.give)
 		now := e.get()
-		if primary := now.Status.HA.Primary; !slices.Equal(told, test.told) || primary != test.primary {
-			t.Errorf("request %+v: told %q, want %q; primary %s, want %s", test.give, told, test.told, primary, test.primary)
+		if primary := now.Status.HA.Primary; !slices.Equal(recorded, test.recorded) || primary != test.primary {
+			t.Errorf("request %+v: told %q, want %q; primary %s, want %s", test.give, recorded, test.recorded, primary, test.primary)
 		}
 		// A status that is lost, as by a restore of the object, must not bring an accepted loss of data a second time.
-		if _, stands := now.Annotations[naming.AnnotationPromote]; stands != (test.told == nil) {
+		if _, stands := now.Annotations[naming.AnnotationPromote]; stands != (test.recorded == nil) {
 			t.Errorf("request %+v: it still stands: %v", test.give, stands)
 		}
 	}

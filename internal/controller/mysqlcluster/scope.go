@@ -29,17 +29,17 @@ type scope struct {
 	standby  bool  // another operator leads
 	invalid  error // what is wrong with the spec, in sentences
 
-	set    *appsv1.StatefulSet // nil when there is none
-	pods   map[string]*corev1.Pod
-	claims map[string]*corev1.PersistentVolumeClaim
-	nodes  map[string]nodeState // by the name of the node
-	cutOff string               // a node that Kubernetes does not hear, once a person accepts the loss of data
-	seen   map[string]seen      // since when we have known of the pod of an instance, or that it has none
+	set             *appsv1.StatefulSet // nil when there is none
+	pods            map[string]*corev1.Pod
+	claims          map[string]*corev1.PersistentVolumeClaim
+	nodes           map[string]nodeState // by the name of the node
+	partitionedNode string               // a node that Kubernetes does not hear, once a person accepts the loss of data
+	seen            map[string]seen      // since when we have known of the pod of an instance, or that it has none
 
-	secrets secrets
-	said    map[string]Observation
-	lingers map[string]bool // instances that are heard though their pod is gone
-	view    planner.View
+	secrets        secrets
+	observations   map[string]Observation
+	liveWithoutPod map[string]bool // instances that are heard though their pod is gone
+	view           planner.View
 
 	found found
 }
@@ -47,7 +47,7 @@ type scope struct {
 // secrets is the secret material that the steps need.
 type secrets struct {
 	replicationKey []byte
-	authority      authority
+	clusterCA      clusterCA
 }
 
 // found is what the steps of one reconcile leave for its report.
@@ -61,20 +61,20 @@ type found struct {
 	deleting     string // what a deletion waits for
 	observed     bool   // the objects of the cluster were read
 	planned      bool   // a decision was made, so decision is one
-	unheard      bool   // the pass ended before anything was decided
-	hurried      bool   // the pass left out all but the change of the primary
+	connecting   bool   // the pass ended before anything was decided
+	fastPath     bool   // the pass left out all but the change of the primary
 }
 
 // unheard tells that a stream to an instance that had a role was begun and has not come up nor failed yet. An operator
 // that has just started would otherwise report every cluster as unreachable for a moment, and wake whoever watches the
 // conditions. A first attempt ends within the client's dial timeout. Without an authority no stream is begun at all, and
 // waiting for one would go on for ever, with not a word in the status of what is wrong.
-func (s *scope) unheard() bool {
-	if !s.secrets.authority.isKnown() {
+func (s *scope) connecting() bool {
+	if !s.secrets.clusterCA.isKnown() {
 		return false
 	}
-	for name, said := range s.said {
-		if said.Snapshot == nil && said.Err == nil && s.pods[name].Labels[naming.LabelRole] != "" {
+	for name, reported := range s.observations {
+		if reported.Snapshot == nil && reported.Err == nil && s.pods[name].Labels[naming.LabelRole] != "" {
 			return true
 		}
 	}
@@ -116,19 +116,19 @@ func (s *scope) ha() mysqlv1.HAStatus { return haOf(s.cluster) }
 
 // hurries tells that clients wait for the next step, or are just coming to a new primary, and that a step was stored a moment ago.
 // The other writes wait meanwhile, labels above all: for each one that changes the firewalls of all nodes write their rules anew.
-func (s *scope) hurries() bool {
-	if s.storedAt.IsZero() || s.now.Sub(s.storedAt) >= hurryFor {
+func (s *scope) onFastPath() bool {
+	if s.storedAt.IsZero() || s.now.Sub(s.storedAt) >= fastPathWindow {
 		return false
 	}
 	ha := s.ha()
-	counted := int(s.said[ha.Primary].Snapshot.GetMarker().GetWaitFor())
+	counted := int(s.observations[ha.Primary].Snapshot.GetMarker().GetWaitFor())
 	// The primary is being changed; a member is to acknowledge from now on; or commits wait for one that was left out.
 	waited := ha.Step != "" || len(ha.Joining) > 0 || counted >= len(ha.InSync)
-	return ha.Bootstrapped && (waited || s.isNewPrimary(ha.Primary))
+	return ha.Bootstrapped && (waited || s.lacksPrimaryLabel(ha.Primary))
 }
 
-// isNewPrimary tells that the labels of the pods name another primary yet.
-func (s *scope) isNewPrimary(name string) bool {
+// lacksPrimaryLabel tells that the labels of the pods name another primary yet.
+func (s *scope) lacksPrimaryLabel(name string) bool {
 	pod, found := s.pods[name]
 	return found && pod.Labels[naming.LabelRole] != naming.RolePrimary
 }

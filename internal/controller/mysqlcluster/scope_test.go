@@ -23,9 +23,9 @@ func TestLabelsWaitForTheClientsOfANewPrimary(t *testing.T) {
 		storedAt time.Time
 		want     bool
 	}{
-		"it was told to open a moment ago":     {label: naming.RoleReplica, storedAt: now.Add(-hurryFor / 2), want: true},
-		"it has been the primary for long":     {label: naming.RolePrimary, storedAt: now.Add(-hurryFor / 2)},
-		"the rest cannot wait longer":          {label: naming.RoleReplica, storedAt: now.Add(-hurryFor)},
+		"it was told to open a moment ago":     {label: naming.RoleReplica, storedAt: now.Add(-fastPathWindow / 2), want: true},
+		"it has been the primary for long":     {label: naming.RolePrimary, storedAt: now.Add(-fastPathWindow / 2)},
+		"the rest cannot wait longer":          {label: naming.RoleReplica, storedAt: now.Add(-fastPathWindow)},
 		"another operator stored, or long ago": {label: naming.RoleReplica},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -33,7 +33,7 @@ func TestLabelsWaitForTheClientsOfANewPrimary(t *testing.T) {
 			ha := &mysqlv1.HAStatus{Bootstrapped: true, Opened: true, Primary: "c-1", InSync: []mysqlv1.MemberStatus{{Name: "c-1"}, {Name: "c-2"}}}
 			s := &scope{now: now, storedAt: tc.storedAt, cluster: withHA(&mysqlv1.MySQLCluster{}, ha)}
 			s.pods = map[string]*corev1.Pod{"c-1": {ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{naming.LabelRole: tc.label}}}}
-			if got := s.hurries(); got != tc.want {
+			if got := s.onFastPath(); got != tc.want {
 				t.Errorf("hurries() = %t, want %t", got, tc.want)
 			}
 		})

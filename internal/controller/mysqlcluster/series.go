@@ -10,10 +10,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
-// otherSeries says what is of another MySQL series than the cluster's data; empty when nothing is. Admission compares
+// seriesMismatch says what is of another MySQL series than the cluster's data; empty when nothing is. Admission compares
 // what two specs say, but the tag of an image may say nothing (latest, a digest, numbers of its own): what such an image
 // holds is known once an instance has it. The instance itself refuses to start; here a person is told.
-func otherSeries(s *scope) string {
+func seriesMismatch(s *scope) string {
 	data := dataSeries(s)
 	if data == "" {
 		return ""
@@ -23,7 +23,7 @@ func otherSeries(s *scope) string {
 		others = append(others, "the spec asks for "+asked)
 	}
 	for _, name := range s.names() {
-		if holds := s.said[name].Snapshot.GetMysqlVersion(); holds != "" && !strings.HasPrefix(holds, data+".") {
+		if holds := s.observations[name].Snapshot.GetMysqlVersion(); holds != "" && !strings.HasPrefix(holds, data+".") {
 			others = append(others, fmt.Sprintf("the image of %s holds %s", name, holds))
 		}
 	}
@@ -37,7 +37,7 @@ func otherSeries(s *scope) string {
 // dataSeries returns the series that the data of the cluster is of, or "" while no instance that has data says it.
 func dataSeries(s *scope) string {
 	for _, name := range s.names() {
-		if m := s.said[name].Snapshot.GetMarker(); m.GetInitialized() && m.GetSeries() != "" {
+		if m := s.observations[name].Snapshot.GetMarker(); m.GetInitialized() && m.GetSeries() != "" {
 			return m.GetSeries()
 		}
 	}

@@ -66,9 +66,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 		b = b.Watches(kind, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
 	}
 	b = b.Watches(&corev1.Node{}, r.toClustersOn(), builder.WithPredicates(nodeChanged()))
-	said := make(chan event.GenericEvent)
-	b = b.WatchesRawSource(source.Channel(said, &handler.EnqueueRequestForObject{}))
-	if err := mgr.Add(r.forwardChanges(said)); err != nil {
+	changes := make(chan event.GenericEvent)
+	b = b.WatchesRawSource(source.Channel(changes, &handler.EnqueueRequestForObject{}))
+	if err := mgr.Add(r.forwardChanges(changes)); err != nil {
 		return fmt.Errorf("watch instances: %w", err)
 	}
 	if err := b.Complete(r); err != nil {

@@ -20,13 +20,13 @@ import (
 // at once for how long the primary has been silent. Otherwise it would have to connect first, and then wait for the failure threshold.
 type standby struct {
 	*Reconciler
-	leads <-chan struct{}
+	elected <-chan struct{}
 }
 
 // Reconcile keeps the streams to the instances of one cluster.
 func (s *standby) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	select {
-	case <-s.leads:
+	case <-s.elected:
 		return ctrl.Result{}, nil
 	default:
 	}
@@ -49,7 +49,7 @@ func (s *standby) listen(ctx context.Context, one *scope) error {
 	if err := s.observe(ctx, one); err != nil {
 		return err
 	}
-	if err := s.findAuthority(ctx, one).Err(); err != nil {
+	if err := s.loadCA(ctx, one).Err(); err != nil {
 		return err
 	}
 	return s.connect(one)

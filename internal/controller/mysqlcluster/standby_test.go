@@ -14,8 +14,8 @@ func TestTheStandbyHearsAllAndWritesNothing(t *testing.T) {
 	e := readyCluster(t, 3)
 	e.restart(0)
 	e.sim.tracked = map[string]types.UID{}
-	leads := make(chan struct{})
-	s := &standby{e.r, leads}
+	elected := make(chan struct{})
+	s := &standby{e.r, elected}
 	request := ctrl.Request{NamespacedName: e.key}
 	if _, err := s.Reconcile(t.Context(), request); err != nil {
 		t.Fatal(err)
@@ -24,7 +24,7 @@ func TestTheStandbyHearsAllAndWritesNothing(t *testing.T) {
 		t.Errorf("it hears %v, as a standby: %t, and has written %d times: %v", e.sim.tracked, e.sim.standby, e.transport.writes, e.transport.log)
 	}
 
-	close(leads)
+	close(elected)
 	e.sim.tracked = map[string]types.UID{}
 	if _, err := s.Reconcile(t.Context(), request); err != nil || len(e.sim.tracked) != 0 {
 		t.Errorf("it goes on beside the reconciler when it leads: %v, %v", e.sim.tracked, err)

@@ -61,26 +61,26 @@ func gatherFacts(s *scope) status.Facts {
 		Why:              map[string]string{},
 		Growing:          s.found.growing,
 		GrowRefused:      s.found.growRefused,
-		SeriesMismatch:   otherSeries(s),
+		SeriesMismatch:   seriesMismatch(s),
 		Failed:           s.found.failed,
 		Invalid:          s.invalid,
 		Certificates:     s.found.certificates,
 		Paused:           s.paused,
-		StatefulSetStale: !isSettled(s.set),
+		StatefulSetStale: !isStatusCurrent(s.set),
 		Deleting:         s.found.deleting,
-		TerminatingPVCs:  s.fleeting(),
+		TerminatingPVCs:  s.withTerminatingPVC(),
 	}
-	f.HA.InSync = s.holders()
+	f.HA.InSync = s.inSyncWithData()
 	for i, name := range s.names() {
 		pod := s.pods[name]
-		f.Why[name] = whyNot(s, name)
-		noteTroubles(&f, s, name)
+		f.Why[name] = instanceWhy(s, name)
+		addHealthFacts(&f, s, name)
 		if isReady(pod) {
 			f.Ready++
 		} else if i < f.Replicas {
 			f.NotReady = append(f.NotReady, name)
 		}
-		if o := findObstacle(pod); o.Message != "" && f.PodFailure.Message == "" {
+		if o := podFailure(pod); o.Message != "" && f.PodFailure.Message == "" {
 			f.PodFailure = status.Problem{Reason: o.Reason, Message: name + ": " + o.Message}
 		}
 		if pod != nil && isOutdated(s.set, pod) {
@@ -90,55 +90,55 @@ func gatherFacts(s *scope) status.Facts {
 	return f
 }
 
-// noteTroubles adds what is wrong with an instance that may be Ready all the same.
-func noteTroubles(f *status.Facts, s *scope, name string) {
-	said := s.said[name].Snapshot
-	if why := hangs(said); why != "" {
+// addHealthFacts adds what is wrong with an instance that may be Ready all the same.
+func addHealthFacts(f *status.Facts, s *scope, name string) {
+	reported := s.observations[name].Snapshot
+	if why := hangMessage(reported); why != "" {
 		f.Hanging = append(f.Hanging, name+" "+why)
 	}
-	if said.GetVolume().GetSlow() {
+	if reported.GetVolume().GetSlow() {
 		f.SlowDisks = append(f.SlowDisks, name)
 	}
-	if why := outOfMemory(s.pods[name], said, s.now); why != "" {
+	if why := outOfMemory(s.pods[name], reported, s.now); why != "" {
 		f.OutOfMemory = append(f.OutOfMemory, name+": "+why)
 	}
 }
 
-// whyNot says why an instance is not as it should be, or was not lately; empty when all is well.
-func whyNot(s *scope, name string) string {
-	parts := []string{"", whyNow(s, name), outOfMemory(s.pods[name], s.said[name].Snapshot, s.now)}
-	if s.isFleeting(name) {
-		parts[0] = whyFleeting
+// instanceWhy says why an instance is not as it should be, or was not lately; empty when all is well.
+func instanceWhy(s *scope, name string) string {
+	parts := []string{"", currentProblem(s, name), outOfMemory(s.pods[name], s.observations[name].Snapshot, s.now)}
+	if s.hasTerminatingPVC(name) {
+		parts[0] = whyPVCTerminating
 	}
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
 }
 
 // hangs says what does not get done by a mysqld that runs; empty unless that lasts.
-func hangs(said *wire.Snapshot) string {
-	if h := said.GetHang(); h.GetMilliseconds() >= planner.FailureThreshold.Milliseconds() {
+func hangMessage(reported *wire.Snapshot) string {
+	if h := reported.GetHang(); h.GetMilliseconds() >= planner.FailureThreshold.Milliseconds() {
 		return "hangs: " + h.GetWhy()
 	}
 	return ""
 }
 
-func whyNow(s *scope, name string) string {
+func currentProblem(s *scope, name string) string {
 	pod := s.pods[name]
-	said := s.said[name]
+	reported := s.observations[name]
 	refused := s.found.decision.Refused[name]
 	fence := wantsFence(s.cluster, name)
-	switch o := findObstacle(pod); {
+	switch o := podFailure(pod); {
 	case pod == nil:
 		return "its pod does not exist; if that lasts, `kubectl describe statefulset " + s.cluster.Name + "` says why"
 	case o.Message != "":
 		return o.Message
-	case whyUnheard(pod, said) != "":
-		return whyUnheard(pod, said)
-	case hangs(said.Snapshot) != "":
-		return hangs(said.Snapshot)
-	case fence && said.Snapshot.GetState() == wire.State_STATE_FENCED:
+	case unreachableMessage(pod, reported) != "":
+		return unreachableMessage(pod, reported)
+	case hangMessage(reported.Snapshot) != "":
+		return hangMessage(reported.Snapshot)
+	case fence && reported.Snapshot.GetState() == wire.State_STATE_FENCED:
 		return "is fenced, because a person wants it so"
-	case said.Snapshot.GetWhy() != "":
-		return said.Snapshot.GetWhy()
+	case reported.Snapshot.GetWhy() != "":
+		return reported.Snapshot.GetWhy()
 	case fence:
 		return "is to be fenced, as soon as the others can do without it"
 	case refused != "":
@@ -147,12 +147,12 @@ func whyNow(s *scope, name string) string {
 	return s.whyNoReads(name)
 }
 
-func whyUnheard(pod *corev1.Pod, said Observation) string {
+func unreachableMessage(pod *corev1.Pod, reported Observation) string {
 	switch {
-	case said.Snapshot != nil:
+	case reported.Snapshot != nil:
 		return ""
-	case said.Err != nil:
-		return "does not answer: " + rootCause(said.Err)
+	case reported.Err != nil:
+		return "does not answer: " + rootCause(reported.Err)
 	case pod.Status.PodIP == "":
 		return "its containers have not started; if that lasts, `kubectl describe pod " + pod.Name + "` says why"
 	}
@@ -171,24 +171,24 @@ func rootCause(err error) string {
 
 func instanceStatuses(s *scope) []mysqlv1.InstanceStatus {
 	ha := s.ha()
-	primary, known := executed(s.said[ha.Primary].Snapshot)
+	primary, known := executed(s.observations[ha.Primary].Snapshot)
 	var out []mysqlv1.InstanceStatus
 	for _, name := range s.names() {
-		pod, said := s.pods[name], s.said[name].Snapshot
+		pod, reported := s.pods[name], s.observations[name].Snapshot
 		instance := mysqlv1.InstanceStatus{
 			Name:    name,
-			Role:    roleOf(ha, name, said),
-			InSync:  isMember(ha.InSync, name, said),
+			Role:    roleOf(ha, name, reported),
+			InSync:  isMember(ha.InSync, name, reported),
 			Ready:   isReady(pod),
 			State:   stateOf(s, name),
-			Version: said.GetMysqlVersion(),
+			Version: reported.GetMysqlVersion(),
 			Node:    s.nodeOf(name),
-			Why:     kube.Truncate(whyNot(s, name), maxWhy),
+			Why:     kube.Truncate(instanceWhy(s, name), maxWhy),
 		}
-		if own, ok := executed(said); ok {
+		if own, ok := executed(reported); ok {
 			text := own.String()
 			if known && name != ha.Primary {
-				text = describeDifference(primary, own, said.GetErrant() != "")
+				text = describeDifference(primary, own, reported.GetErrant() != "")
 			}
 			instance.GTID = kube.Truncate(text, maxGTID)
 		}
@@ -197,11 +197,11 @@ func instanceStatuses(s *scope) []mysqlv1.InstanceStatus {
 	return out
 }
 
-func roleOf(ha mysqlv1.HAStatus, name string, said *wire.Snapshot) string {
+func roleOf(ha mysqlv1.HAStatus, name string, reported *wire.Snapshot) string {
 	switch {
 	case name == ha.Primary && ha.Primary != "":
 		return "primary"
-	case said.GetMarker().GetRole() == wire.Role_ROLE_REPLICA:
+	case reported.GetMarker().GetRole() == wire.Role_ROLE_REPLICA:
 		return "replica"
 	}
 	return ""
@@ -209,41 +209,41 @@ func roleOf(ha mysqlv1.HAStatus, name string, said *wire.Snapshot) string {
 
 // holders returns the members of the in-sync set that have their data, as far as anybody can tell. One whose volume was lost stays in the
 // stored set while there would be too few without it.
-func (s *scope) holders() []mysqlv1.MemberStatus {
+func (s *scope) inSyncWithData() []mysqlv1.MemberStatus {
 	ha := s.ha()
 	return slices.DeleteFunc(slices.Clone(ha.InSync), func(m mysqlv1.MemberStatus) bool {
-		return !isMember(ha.InSync, m.Name, s.said[m.Name].Snapshot)
+		return !isMember(ha.InSync, m.Name, s.observations[m.Name].Snapshot)
 	})
 }
 
 // isMember tells whether the incarnation that runs there is a member; one that says nothing is taken for the stored one.
-func isMember(inSync []mysqlv1.MemberStatus, name string, said *wire.Snapshot) bool {
-	if state := said.GetState(); state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING {
+func isMember(inSync []mysqlv1.MemberStatus, name string, reported *wire.Snapshot) bool {
+	if state := reported.GetState(); state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING {
 		return false
 	}
 	return slices.ContainsFunc(inSync, func(m mysqlv1.MemberStatus) bool {
-		return m.Name == name && (said.GetMarker() == nil || said.GetMarker().GetIncarnation() == m.Incarnation)
+		return m.Name == name && (reported.GetMarker() == nil || reported.GetMarker().GetIncarnation() == m.Incarnation)
 	})
 }
 
 func stateOf(s *scope, name string) string {
-	said := s.said[name]
+	reported := s.observations[name]
 	switch {
 	case s.pods[name] == nil:
 		return ""
 	case s.pods[name].Status.Phase == corev1.PodPending:
 		return string(corev1.PodPending)
-	case !said.recent(s.now):
+	case !reported.isRecent(s.now):
 		return stateUnreachable
 	}
-	return string(convert.State(said.Snapshot.GetState()))
+	return string(convert.State(reported.Snapshot.GetState()))
 }
 
-func executed(said *wire.Snapshot) (gtid.Set, bool) {
-	if said.GetGtid() == nil {
+func executed(reported *wire.Snapshot) (gtid.Set, bool) {
+	if reported.GetGtid() == nil {
 		return gtid.Set{}, false
 	}
-	set, err := gtid.Parse(said.GetGtid().GetExecuted())
+	set, err := gtid.Parse(reported.GetGtid().GetExecuted())
 	return set, err == nil
 }
 

@@ -83,7 +83,7 @@ func TestObstaclesAreTheKubeletsWords(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			got := findObstacle(&corev1.Pod{Status: test.status})
+			got := podFailure(&corev1.Pod{Status: test.status})
 			if got != test.want {
 				t.Errorf("findObstacle() = %+v, want %+v", got, test.want)
 			}
@@ -107,8 +107,8 @@ func TestASidecarDoesNotSilenceAnInstance(t *testing.T) {
 		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
 			{Name: "exporter", State: test.sidecar}, {Name: naming.ContainerMySQL, State: test.mysql},
 		}}}
-		if got := silencing(pod); (got.Message != "") != test.silences || findObstacle(pod).Message == "" {
-			t.Errorf("%s: %q keeps it from reporting, and the status says %q", name, got.Message, findObstacle(pod).Message)
+		if got := reportingFailure(pod); (got.Message != "") != test.silences || podFailure(pod).Message == "" {
+			t.Errorf("%s: %q keeps it from reporting, and the status says %q", name, got.Message, podFailure(pod).Message)
 		}
 	}
 }

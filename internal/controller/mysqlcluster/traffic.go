@@ -20,7 +20,7 @@ import (
 // acknowledged, while whom it names is closed, or about to be, and acknowledges nothing.
 func (r *Reconciler) reconcileTraffic(ctx context.Context, s *scope) kube.Outcome {
 	ha := s.ha()
-	if !ha.Opened && !s.keepsClientsOut(ha.Primary) {
+	if !ha.Opened && !s.isClosedNewPrimary(ha.Primary) {
 		return kube.Done()
 	}
 	want := corev1ac.Service(naming.ServiceRW(s.cluster.Name), s.cluster.Namespace).
@@ -31,9 +31,9 @@ func (r *Reconciler) reconcileTraffic(ctx context.Context, s *scope) kube.Outcom
 	return kube.Done()
 }
 
-// keepsClientsOut tells that an instance has the order to be the primary of a cluster that had one before, and has not opened.
-func (s *scope) keepsClientsOut(name string) bool {
-	said, ha := s.said[name].Snapshot, s.ha()
-	marker := said.GetMarker()
-	return ha.Bootstrapped && marker.GetRole() == wire.Role_ROLE_PRIMARY && marker.GetEpoch() == ha.Epoch && said.GetServer().GetOfflineMode()
+// isClosedNewPrimary tells that an instance has the order to be the primary of a cluster that had one before, and has not opened.
+func (s *scope) isClosedNewPrimary(name string) bool {
+	reported, ha := s.observations[name].Snapshot, s.ha()
+	marker := reported.GetMarker()
+	return ha.Bootstrapped && marker.GetRole() == wire.Role_ROLE_PRIMARY && marker.GetEpoch() == ha.Epoch && reported.GetServer().GetOfflineMode()
 }

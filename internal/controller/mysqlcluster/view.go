@@ -24,7 +24,7 @@ func buildView(s *scope) planner.View {
 		HA:              convert.HAToPlanner(s.ha()),
 		NewUID:          string(uuid.NewUUID()),
 		Request:         readRequest(s.cluster),
-		UnreachableNode: s.cutOff,
+		UnreachableNode: s.partitionedNode,
 	}
 	for _, name := range s.names() {
 		view.Instances = append(view.Instances, viewInstance(s, name))
@@ -62,53 +62,53 @@ func viewInstance(s *scope, name string) planner.Instance {
 		Ordinal: ordinal,
 		// A pod that runs has its volume, whatever the cache says of the claim.
 		PVC:            s.claims[name] != nil || pod != nil && pod.Status.PodIP != "",
-		Pod:            pod != nil || s.lingers[name],
-		StartupFailure: silencing(pod).Message,
+		Pod:            pod != nil || s.liveWithoutPod[name],
+		StartupFailure: reportingFailure(pod).Message,
 		FenceWanted:    wantsFence(s.cluster, name),
 		Report:         s.report(name),
-		Recreated:      s.seen[name].recreated && s.said[name].Snapshot == nil,
+		Recreated:      s.seen[name].recreated && s.observations[name].Snapshot == nil,
 		Unbound:        neverBound(s.claims[name]),
 	}
-	if heard := s.heard(name); !heard.IsZero() {
-		out.Silence = max(0, s.now.Sub(heard))
+	if contact := s.lastContact(name); !contact.IsZero() {
+		out.Silence = max(0, s.now.Sub(contact))
 	}
-	out.Deleting, out.Leaving = s.ends(name)
-	out.Gone = s.nodes[s.nodeOf(name)].out && out.Silence > planner.FailureThreshold // who still speaks is not gone, whatever was declared
+	out.Deleting, out.Leaving = s.terminationState(name)
+	out.Gone = s.nodes[s.nodeOf(name)].outOfService && out.Silence > planner.FailureThreshold // who still speaks is not gone, whatever was declared
 	return out
 }
 
 // ends tells whether the pod of an instance goes now, and whether it is to go some time. One that serves long after its end, and was never told to stop, has a kubelet that
 // does not hear the API server: nobody knows when it goes, and until then it may be the one that is needed.
-func (s *scope) ends(name string) (now, soon bool) {
-	pod, said := s.pods[name], s.said[name]
+func (s *scope) terminationState(name string) (now, soon bool) {
+	pod, reported := s.pods[name], s.observations[name]
 	if pod == nil {
-		return s.lingers[name], false
+		return s.liveWithoutPod[name], false
 	}
 	at := pod.DeletionTimestamp
-	unheeded := at != nil && !s.now.Before(at.Add(stuckAfter)) && said.recent(s.now) && !said.Snapshot.GetStopRequested()
+	ignored := at != nil && !s.now.Before(at.Add(stuckAfter)) && reported.isRecent(s.now) && !reported.Snapshot.GetStopRequested()
 	leaves := s.nodes[s.nodeOf(name)].leaving && pod.Spec.NodeName != ""
-	return at != nil && !unheeded || s.lingers[name], unheeded || leaves
+	return at != nil && !ignored || s.liveWithoutPod[name], ignored || leaves
 }
 
 // report returns what an instance said last.
 func (s *scope) report(name string) planner.Known[planner.Report] {
-	if said := s.said[name].Snapshot; said != nil {
-		return planner.Of(convert.Report(said))
+	if reported := s.observations[name].Snapshot; reported != nil {
+		return planner.Of(convert.Report(reported))
 	}
 	return planner.Known[planner.Report]{}
 }
 
 // heard returns when an instance last said something; when it never did, since when somebody has waited for it. It is zero
 // for one of which nothing is left but a volume.
-func (s *scope) heard(name string) time.Time {
-	said := s.said[name]
+func (s *scope) lastContact(name string) time.Time {
+	reported := s.observations[name]
 	switch {
-	case said.Snapshot != nil:
-		return said.Received
-	case said.Since.IsZero():
+	case reported.Snapshot != nil:
+		return reported.Received
+	case reported.Since.IsZero():
 		return s.seen[name].since // nobody can listen to it
 	}
-	return said.Since
+	return reported.Since
 }
 
 // isReady tells whether a pod is Ready.

@@ -39,16 +39,16 @@ type Migrator struct {
 // Check refuses objects that a newer operator has stored. It is asked before any controller runs: what this operator cannot read
 // would look like a cluster without settings, or like none.
 func (m *Migrator) Check(ctx context.Context) error {
-	definition, err := m.definition(ctx)
+	crd, err := m.crd(ctx)
 	if err != nil {
 		return err
 	}
-	unknown := slices.DeleteFunc(slices.Clone(definition.Status.StoredVersions), func(version string) bool {
-		return m.Client.Scheme().Recognizes(kindIn(definition, version))
+	unknown := slices.DeleteFunc(slices.Clone(crd.Status.StoredVersions), func(version string) bool {
+		return m.Client.Scheme().Recognizes(kindIn(crd, version))
 	})
 	if len(unknown) > 0 {
-		return fmt.Errorf("objects of %s are stored in version %s, which this operator does not know, because a newer one has written them: install the newer operator again, or first go back with it as docs/reference/api-versions.md says",
-			definition.Name, strings.Join(unknown, ", "))
+		return fmt.Errorf("objects of %s are stored in version %s, which this operator does not know, because a newer one has written them: install the newer operator again, or first go back with it as docs/api-versions.md says",
+			crd.Name, strings.Join(unknown, ", "))
 	}
 	return nil
 }
@@ -67,24 +67,24 @@ func (m *Migrator) Start(ctx context.Context) error {
 }
 
 func (m *Migrator) migrate(ctx context.Context) error {
-	definition, err := m.definition(ctx)
+	crd, err := m.crd(ctx)
 	if err != nil {
 		return err
 	}
-	at := slices.IndexFunc(definition.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Storage })
-	if at < 0 || slices.Equal(definition.Status.StoredVersions, []string{definition.Spec.Versions[at].Name}) {
+	at := slices.IndexFunc(crd.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Storage })
+	if at < 0 || slices.Equal(crd.Status.StoredVersions, []string{crd.Spec.Versions[at].Name}) {
 		return nil
 	}
-	storage := definition.Spec.Versions[at].Name
-	log.FromContext(ctx).Info("Writing objects in the storage version", "definition", definition.Name,
-		"storedVersions", definition.Status.StoredVersions, "storageVersion", storage)
-	if err := m.rewriteAll(ctx, kindIn(definition, storage)); err != nil {
+	storage := crd.Spec.Versions[at].Name
+	log.FromContext(ctx).Info("Writing objects in the storage version", "definition", crd.Name,
+		"storedVersions", crd.Status.StoredVersions, "storageVersion", storage)
+	if err := m.rewriteAll(ctx, kindIn(crd, storage)); err != nil {
 		return err
 	}
 	// The definition is still the one that was read, or the API server refuses: another storage version would mean another round.
-	definition.Status.StoredVersions = []string{storage}
-	if err := m.Client.Status().Update(ctx, definition); err != nil {
-		return fmt.Errorf("note that all objects of %s are stored in version %s: %w", definition.Name, storage, err)
+	crd.Status.StoredVersions = []string{storage}
+	if err := m.Client.Status().Update(ctx, crd); err != nil {
+		return fmt.Errorf("note that all objects of %s are stored in version %s: %w", crd.Name, storage, err)
 	}
 	return nil
 }
@@ -110,14 +110,14 @@ func (m *Migrator) rewriteAll(ctx context.Context, kind schema.GroupVersionKind)
 	return nil
 }
 
-func (m *Migrator) definition(ctx context.Context) (*apiextensionsv1.CustomResourceDefinition, error) {
-	definition := &apiextensionsv1.CustomResourceDefinition{}
-	if err := m.Client.Get(ctx, types.NamespacedName{Name: naming.ClusterCRD}, definition); err != nil {
+func (m *Migrator) crd(ctx context.Context) (*apiextensionsv1.CustomResourceDefinition, error) {
+	crd := &apiextensionsv1.CustomResourceDefinition{}
+	if err := m.Client.Get(ctx, types.NamespacedName{Name: naming.ClusterCRD}, crd); err != nil {
 		return nil, fmt.Errorf("read definition %s: %w", naming.ClusterCRD, err)
 	}
-	return definition, nil
+	return crd, nil
 }
 
-func kindIn(definition *apiextensionsv1.CustomResourceDefinition, version string) schema.GroupVersionKind {
-	return schema.GroupVersionKind{Group: definition.Spec.Group, Version: version, Kind: definition.Spec.Names.Kind}
+func kindIn(crd *apiextensionsv1.CustomResourceDefinition, version string) schema.GroupVersionKind {
+	return schema.GroupVersionKind{Group: crd.Spec.Group, Version: version, Kind: crd.Spec.Names.Kind}
 }

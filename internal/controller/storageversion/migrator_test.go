@@ -39,14 +39,14 @@ func TestObjectsOfANewerOperatorAreRefused(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			definition := &apiextensionsv1.CustomResourceDefinition{
+			crd := &apiextensionsv1.CustomResourceDefinition{
 				ObjectMeta: metav1.ObjectMeta{Name: naming.ClusterCRD},
 				Spec: apiextensionsv1.CustomResourceDefinitionSpec{
 					Group: mysqlv1.GroupVersion.Group, Names: apiextensionsv1.CustomResourceDefinitionNames{Kind: "MySQLCluster"},
 				},
 				Status: apiextensionsv1.CustomResourceDefinitionStatus{StoredVersions: test.stored},
 			}
-			m := &Migrator{Client: fake.NewClientBuilder().WithScheme(kubeapi.Scheme(t)).WithObjects(definition).Build()}
+			m := &Migrator{Client: fake.NewClientBuilder().WithScheme(kubeapi.Scheme(t)).WithObjects(crd).Build()}
 			err := m.Check(t.Context())
 			if (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
 				t.Errorf("Check() gave %v, want an error that says %q", err, test.want)
@@ -78,14 +78,14 @@ func newCluster(t *testing.T, c client.Client, namespace string) *mysqlv1.MySQLC
 func storeIn(t *testing.T, c client.Client, namespace, version string) {
 	t.Helper()
 	err := retry.RetryOnConflict(retry.DefaultRetry, func() error {
-		definition := &apiextensionsv1.CustomResourceDefinition{}
-		if err := c.Get(t.Context(), client.ObjectKey{Name: naming.ClusterCRD}, definition); err != nil {
+		crd := &apiextensionsv1.CustomResourceDefinition{}
+		if err := c.Get(t.Context(), client.ObjectKey{Name: naming.ClusterCRD}, crd); err != nil {
 			return err
 		}
-		for i := range definition.Spec.Versions {
-			definition.Spec.Versions[i].Storage = definition.Spec.Versions[i].Name == version
+		for i := range crd.Spec.Versions {
+			crd.Spec.Versions[i].Storage = crd.Spec.Versions[i].Name == version
 		}
-		return c.Update(t.Context(), definition)
+		return c.Update(t.Context(), crd)
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -97,11 +97,11 @@ func storeIn(t *testing.T, c client.Client, namespace, version string) {
 
 func storedVersions(t *testing.T, c client.Client) []string {
 	t.Helper()
-	definition := &apiextensionsv1.CustomResourceDefinition{}
-	if err := c.Get(t.Context(), client.ObjectKey{Name: naming.ClusterCRD}, definition); err != nil {
+	crd := &apiextensionsv1.CustomResourceDefinition{}
+	if err := c.Get(t.Context(), client.ObjectKey{Name: naming.ClusterCRD}, crd); err != nil {
 		t.Fatal(err)
 	}
-	return definition.Status.StoredVersions
+	return crd.Status.StoredVersions
 }
 
 func TestObjectsAreStoredAnewOnceTheStorageVersionHasChanged(t *testing.T) {
@@ -154,15 +154,15 @@ func TestNothingIsStoredAnewWhileNobodyConverts(t *testing.T) {
 	storeIn(t, c, namespace, "v1alpha1")
 	old := newCluster(t, c, namespace)
 	storeIn(t, c, namespace, "v1")
-	definition := &apiextensionsv1.CustomResourceDefinition{}
-	if err := c.Get(t.Context(), client.ObjectKey{Name: naming.ClusterCRD}, definition); err != nil {
+	crd := &apiextensionsv1.CustomResourceDefinition{}
+	if err := c.Get(t.Context(), client.ObjectKey{Name: naming.ClusterCRD}, crd); err != nil {
 		t.Fatal(err)
 	}
-	converted := definition.Spec.Conversion
+	converted := crd.Spec.Conversion
 	// What the API server shows follows a change of the definition a moment later.
 	convert := func(ctx context.Context, conversion *apiextensionsv1.CustomResourceConversion, whole bool) {
-		definition.Spec.Conversion = conversion
-		if err := c.Update(ctx, definition); err != nil {
+		crd.Spec.Conversion = conversion
+		if err := c.Update(ctx, crd); err != nil {
 			t.Fatal(err)
 		}
 		gomega.NewWithT(t).Eventually(func() bool {

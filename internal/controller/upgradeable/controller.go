@@ -56,17 +56,17 @@ func (r *Reconciler) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result
 		return kube.Retry(fmt.Errorf("list clusters: %w", err)).Result()
 	}
 	is := r.Condition.Get(ctx)
-	want, again := decide(r.Clock.Now(), is, clusters.Items)
+	want, requeueAfter := decide(r.Clock.Now(), is, clusters.Items)
 	if !same(want, is) {
 		log.FromContext(ctx).Info("Telling OLM whether to upgrade the operator", "upgradeable", want.Status, "reason", want.Reason, "message", want.Message)
 		if err := r.Condition.Set(ctx, want); err != nil {
 			return kube.Retry(err).Result()
 		}
 	}
-	if again == 0 {
+	if requeueAfter == 0 {
 		return kube.Done().Result()
 	}
-	return kube.Wait(again, mysqlv1.Reason(want.Reason)).Result()
+	return kube.Wait(requeueAfter, mysqlv1.Reason(want.Reason)).Result()
 }
 
 // SetupWithManager registers the reconciler with the manager.
@@ -79,7 +79,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	})
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("upgradeable").
-		Watches(&mysqlv1.MySQLCluster{}, handler.EnqueueRequestsFromMapFunc(one), builder.WithPredicates(otherwiseBusy())).
+		Watches(&mysqlv1.MySQLCluster{}, handler.EnqueueRequestsFromMapFunc(one), builder.WithPredicates(blockingChanged())).
 		WatchesRawSource(first).
 		Complete(r)
 	if err != nil {
@@ -88,11 +88,11 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return nil
 }
 
-// otherwiseBusy lets through the changes of a cluster that make a difference to an upgrade.
-func otherwiseBusy() predicate.Predicate {
+// blockingChanged lets through the changes of a cluster that make a difference to an upgrade.
+func blockingChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*mysqlv1.MySQLCluster)
 		after, also := e.ObjectNew.(*mysqlv1.MySQLCluster)
-		return ok && also && disturbs(before) != disturbs(after)
+		return ok && also && blockingOperation(before) != blockingOperation(after)
 	}}
 }

@@ -119,7 +119,7 @@ func TestCrashingOperatorLetsItsCureIn(t *testing.T) {
 		is   metav1.Condition
 		want []string
 	}{
-		"False for too long":         {told(metav1.Condition{Status: metav1.ConditionFalse}, longest), []string{"True WaitedLongEnough"}},
+		"False for too long":         {told(metav1.Condition{Status: metav1.ConditionFalse}, maxBlock), []string{"True WaitedLongEnough"}},
 		"False since a moment":       {told(metav1.Condition{Status: metav1.ConditionFalse}, time.Minute), nil},
 		"True, or never set, is let": {metav1.Condition{}, nil},
 	}

@@ -17,9 +17,9 @@ import (
 const (
 	// longest is how long an upgrade waits at most, whatever goes on and in how many clusters: one that is broken for ever, or a
 	// thousand of which one is always busy, would else keep the operator as it is for ever.
-	longest = time.Hour
+	maxBlock = time.Hour
 	// chance is how long the condition stays True at least. OLM looks every ten seconds, and may miss less.
-	chance = time.Minute
+	minUpgradeable = time.Minute
 )
 
 // Reasons of the condition.
@@ -42,7 +42,7 @@ const (
 //   - Volumes grow, and the file systems in them.
 //
 // ADR 0022 says what is no such operation.
-func disturbs(cluster *mysqlv1.MySQLCluster) metav1.Condition {
+func blockingOperation(cluster *mysqlv1.MySQLCluster) metav1.Condition {
 	conditions, progressing := cluster.Status.Conditions, meta.IsStatusConditionTrue(cluster.Status.Conditions, string(mysqlv1.ConditionProgressing))
 	upToDate := meta.FindStatusCondition(conditions, string(mysqlv1.ConditionUpToDate))
 	switch {
@@ -75,10 +75,10 @@ func yes(reason, message string) metav1.Condition {
 }
 
 // decide returns what the condition is to be, of which it was is, and when to look again although nothing changes; 0: never.
-func decide(now time.Time, is metav1.Condition, clusters []mysqlv1.MySQLCluster) (want metav1.Condition, again time.Duration) {
+func decide(now time.Time, is metav1.Condition, clusters []mysqlv1.MySQLCluster) (want metav1.Condition, requeueAfter time.Duration) {
 	var busy []metav1.Condition
 	for i := range clusters {
-		if d := disturbs(&clusters[i]); d.Status != "" {
+		if d := blockingOperation(&clusters[i]); d.Status != "" {
 			busy = append(busy, d)
 		}
 	}
@@ -87,17 +87,17 @@ func decide(now time.Time, is metav1.Condition, clusters []mysqlv1.MySQLCluster)
 	case len(busy) == 0:
 		return yes(reasonIdle, "The operator may be upgraded"), 0
 	case isOverdue(now, is):
-		return overdue(), chance
-	case is.Status == metav1.ConditionTrue && since < chance:
-		return is, chance - since
+		return overdue(), minUpgradeable
+	case is.Status == metav1.ConditionTrue && since < minUpgradeable:
+		return is, minUpgradeable - since
 	case is.Status != metav1.ConditionFalse:
-		return busy[0], longest
+		return busy[0], maxBlock
 	}
 	// What it says stays as long as it is so: a lost node keeps many clusters busy, and each would be a write.
 	if i := slices.IndexFunc(busy, func(b metav1.Condition) bool { return same(b, is) }); i >= 0 {
-		return is, longest - since
+		return is, maxBlock - since
 	}
-	return busy[0], longest - since
+	return busy[0], maxBlock - since
 }
 
 func same(a, b metav1.Condition) bool {
@@ -106,9 +106,9 @@ func same(a, b metav1.Condition) bool {
 
 // isOverdue tells that an upgrade has waited long enough.
 func isOverdue(now time.Time, is metav1.Condition) bool {
-	return is.Status == metav1.ConditionFalse && now.Sub(is.LastTransitionTime.Time) >= longest
+	return is.Status == metav1.ConditionFalse && now.Sub(is.LastTransitionTime.Time) >= maxBlock
 }
 
 func overdue() metav1.Condition {
-	return yes(reasonOverdue, fmt.Sprintf("An upgrade has waited for %v, which is long enough: clusters are still busy", longest))
+	return yes(reasonOverdue, fmt.Sprintf("An upgrade has waited for %v, which is long enough: clusters are still busy", maxBlock))
 }

@@ -80,7 +80,7 @@ func TestWhatAnUpgradeDisturbs(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			if got := disturbs(&test.cluster); got.Reason != test.want {
+			if got := blockingOperation(&test.cluster); got.Reason != test.want {
 				t.Errorf("disturbs() = %+v, want the reason %q", got, test.want)
 			}
 		})
@@ -97,35 +97,35 @@ func TestDecide(t *testing.T) {
 	const cloningShopB = "An instance of MySQLCluster shop/b is being cloned"
 	idle, waits, clones := newCluster("a"), newCluster("a", closed, progressing), newCluster("b", cloning)
 	free := yes(reasonIdle, "The operator may be upgraded")
-	aWaits, bClones := disturbs(&waits), no(reasonCloning, "An instance of MySQLCluster %s/%s is being cloned", &clones)
+	aWaits, bClones := blockingOperation(&waits), no(reasonCloning, "An instance of MySQLCluster %s/%s is being cloned", &clones)
 	if bClones.Message != cloningShopB {
 		t.Errorf("people read %q, want %q", bClones.Message, cloningShopB)
 	}
 	tests := map[string]struct {
-		is       metav1.Condition
-		clusters []mysqlv1.MySQLCluster
-		want     metav1.Condition
-		again    time.Duration
+		is           metav1.Condition
+		clusters     []mysqlv1.MySQLCluster
+		want         metav1.Condition
+		requeueAfter time.Duration
 	}{
 		"without clusters nothing is disturbed":            {want: free},
-		"an operation begins":                              {told(free, time.Hour), []mysqlv1.MySQLCluster{idle, clones}, bClones, longest},
-		"an operation is under way when the operator does": {metav1.Condition{}, []mysqlv1.MySQLCluster{clones}, bClones, longest},
+		"an operation begins":                              {told(free, time.Hour), []mysqlv1.MySQLCluster{idle, clones}, bClones, maxBlock},
+		"an operation is under way when the operator does": {metav1.Condition{}, []mysqlv1.MySQLCluster{clones}, bClones, maxBlock},
 		"the last operation has ended":                     {told(bClones, time.Second), []mysqlv1.MySQLCluster{idle}, free, 0},
-		"one of two has ended":                             {told(bClones, time.Second), []mysqlv1.MySQLCluster{waits}, aWaits, longest - time.Second},
-		"another one begins, which is no news":             {told(bClones, time.Second), []mysqlv1.MySQLCluster{waits, clones}, told(bClones, time.Second), longest - time.Second},
-		"one begins before OLM saw that there was none":    {told(free, time.Second), []mysqlv1.MySQLCluster{clones}, told(free, time.Second), chance - time.Second},
-		"one cluster is broken for ever":                   {told(bClones, longest), []mysqlv1.MySQLCluster{clones}, overdue(), chance},
-		"OLM has its chance":                               {told(overdue(), time.Second), []mysqlv1.MySQLCluster{clones}, told(overdue(), time.Second), chance - time.Second},
-		"there was nothing to upgrade to":                  {told(overdue(), chance), []mysqlv1.MySQLCluster{clones}, bClones, longest},
+		"one of two has ended":                             {told(bClones, time.Second), []mysqlv1.MySQLCluster{waits}, aWaits, maxBlock - time.Second},
+		"another one begins, which is no news":             {told(bClones, time.Second), []mysqlv1.MySQLCluster{waits, clones}, told(bClones, time.Second), maxBlock - time.Second},
+		"one begins before OLM saw that there was none":    {told(free, time.Second), []mysqlv1.MySQLCluster{clones}, told(free, time.Second), minUpgradeable - time.Second},
+		"one cluster is broken for ever":                   {told(bClones, maxBlock), []mysqlv1.MySQLCluster{clones}, overdue(), minUpgradeable},
+		"OLM has its chance":                               {told(overdue(), time.Second), []mysqlv1.MySQLCluster{clones}, told(overdue(), time.Second), minUpgradeable - time.Second},
+		"there was nothing to upgrade to":                  {told(overdue(), minUpgradeable), []mysqlv1.MySQLCluster{clones}, bClones, maxBlock},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			got, again := decide(now, test.is, test.clusters)
+			got, requeueAfter := decide(now, test.is, test.clusters)
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("decide() mismatch (-want +got):\n%s", diff)
 			}
-			if again != test.again {
-				t.Errorf("it is looked at again after %v, want %v", again, test.again)
+			if requeueAfter != test.requeueAfter {
+				t.Errorf("it is looked at again after %v, want %v", requeueAfter, test.requeueAfter)
 			}
 		})
 	}

@@ -65,9 +65,9 @@ func (c content) renewal() (time.Time, error) {
 	if err != nil {
 		return time.Time{}, fmt.Errorf("read certificate of the webhooks: %w", err)
 	}
-	own, authority := pki.RenewalTime(cert), pki.RenewalTime(c.ca.Certificate())
-	if authority.Before(own) {
-		return authority, nil
+	own, ca := pki.RenewalTime(cert), pki.RenewalTime(c.ca.Certificate())
+	if ca.Before(own) {
+		return ca, nil
 	}
 	return own, nil
 }

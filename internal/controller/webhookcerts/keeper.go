@@ -37,7 +37,7 @@ type Keeper struct {
 	Served *pki.Store
 
 	// authority is the one that signed what is served.
-	authority []byte
+	caPEM []byte
 }
 
 var (
@@ -63,17 +63,17 @@ func Serve(from pki.Source) func(*tls.Config) {
 
 // Look puts everything in order, and returns when that has to be done again. It is called once before the manager starts:
 // caches may need the conversion webhook to be filled.
-func (k *Keeper) Look(ctx context.Context) (time.Time, error) {
-	want, err := k.keepSecret(ctx)
+func (k *Keeper) Reconcile(ctx context.Context) (time.Time, error) {
+	want, err := k.ensureSecret(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
-	err = k.spread(ctx, want.bundle)
-	if err == nil || k.authority == nil || bytes.Equal(k.authority, want.ca.CertPEM()) {
+	err = k.injectAll(ctx, want.bundle)
+	if err == nil || k.caPEM == nil || bytes.Equal(k.caPEM, want.ca.CertPEM()) {
 		if setErr := k.Served.Set(want.pair, want.bundle); setErr != nil {
 			return time.Time{}, errors.Join(err, fmt.Errorf("serve new certificate: %w", setErr))
 		}
-		k.authority = want.ca.CertPEM()
+		k.caPEM = want.ca.CertPEM()
 	}
 	if err != nil {
 		return time.Time{}, err
@@ -81,18 +81,18 @@ func (k *Keeper) Look(ctx context.Context) (time.Time, error) {
 	return want.renewal()
 }
 
-// keepSecret returns what the Secret holds after it was made, or renewed if need be. Of two replicas that write at once one
+// ensureSecret returns what the Secret holds after it was made, or renewed if need be. Of two replicas that write at once one
 // is refused, and takes what the other wrote.
-func (k *Keeper) keepSecret(ctx context.Context) (want content, err error) {
+func (k *Keeper) ensureSecret(ctx context.Context) (want content, err error) {
 	isTaken := func(err error) bool { return apierrors.IsAlreadyExists(err) || apierrors.IsConflict(err) }
 	err = retry.OnError(retry.DefaultRetry, isTaken, func() error {
-		want, err = k.tryKeepSecret(ctx)
+		want, err = k.tryEnsureSecret(ctx)
 		return err
 	})
 	return want, err
 }
 
-func (k *Keeper) tryKeepSecret(ctx context.Context) (content, error) {
+func (k *Keeper) tryEnsureSecret(ctx context.Context) (content, error) {
 	live := &corev1.Secret{}
 	key := types.NamespacedName{Namespace: k.Namespace, Name: naming.WebhookSecret}
 	err := k.Client.Get(ctx, key, live)
@@ -156,7 +156,7 @@ func (k *Keeper) Start(ctx context.Context) error {
 
 // pause looks, and returns how long to wait for a change before looking again.
 func (k *Keeper) pause(ctx context.Context) time.Duration {
-	next, err := k.Look(ctx)
+	next, err := k.Reconcile(ctx)
 	if err == nil {
 		return next.Sub(k.Clock.Now())
 	}

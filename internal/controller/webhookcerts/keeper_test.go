@@ -61,11 +61,11 @@ func served(t *testing.T, k *Keeper) []byte {
 func trusted(t *testing.T, c client.Client) [][]byte {
 	t.Helper()
 	var out [][]byte
-	for _, truster := range trusters() {
-		if err := c.Get(t.Context(), types.NamespacedName{Name: truster.name}, truster.object); err != nil {
+	for _, bundleHolder := range bundleHolders() {
+		if err := c.Get(t.Context(), types.NamespacedName{Name: bundleHolder.name}, bundleHolder.object); err != nil {
 			t.Fatal(err)
 		}
-		for _, bundle := range truster.bundles() {
+		for _, bundle := range bundleHolder.bundles() {
 			out = append(out, *bundle)
 		}
 	}
@@ -92,7 +92,7 @@ func TestReplicasAgreeOnOneAuthority(t *testing.T) {
 		k := newKeeper(c, namespace, clock.RealClock{})
 		keepers = append(keepers, k)
 		go func() {
-			_, err := k.Look(t.Context())
+			_, err := k.Reconcile(t.Context())
 			ended <- err
 		}()
 	}
@@ -164,7 +164,7 @@ func TestWithoutPrivilegesItStillServes(t *testing.T) {
 		},
 	})
 	k := newKeeper(forbidding, namespace, clock.RealClock{})
-	if _, err := k.Look(t.Context()); !apierrors.IsForbidden(err) {
+	if _, err := k.Reconcile(t.Context()); !apierrors.IsForbidden(err) {
 		t.Errorf("Look() = %v, want what the API server forbids", err)
 	}
 	served(t, k)
@@ -186,7 +186,7 @@ func TestNothingIsServedBeforeItIsTrusted(t *testing.T) {
 	})
 	fake := clocktesting.NewFakeClock(start())
 	k := newKeeper(c, namespace, fake)
-	next, err := k.Look(t.Context())
+	next, err := k.Reconcile(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -196,14 +196,14 @@ func TestNothingIsServedBeforeItIsTrusted(t *testing.T) {
 	first := served(t, k)
 	fake.SetTime(start().Add(7 * 365 * day))
 	fails = true
-	if _, err := k.Look(t.Context()); !errors.Is(err, broken) {
+	if _, err := k.Reconcile(t.Context()); !errors.Is(err, broken) {
 		t.Fatalf("Look() = %v, want %v", err, broken)
 	}
 	if !bytes.Equal(first, served(t, k)) {
 		t.Error("a certificate is served whose authority nobody trusts yet")
 	}
 	fails = false
-	if _, err := k.Look(t.Context()); err != nil {
+	if _, err := k.Reconcile(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if bytes.Equal(first, served(t, k)) {

@@ -22,18 +22,18 @@ import (
 // provides certificates, the operator has no business with these objects.
 
 // truster is an object that tells the API server whom to trust.
-type truster struct {
+type bundleHolder struct {
 	name   string
 	object client.Object
 	// bundles returns where in the object it does.
 	bundles func() []*[]byte
 }
 
-func trusters() []truster {
+func bundleHolders() []bundleHolder {
 	mutating := &admissionregistrationv1.MutatingWebhookConfiguration{}
 	validating := &admissionregistrationv1.ValidatingWebhookConfiguration{}
-	definition := &apiextensionsv1.CustomResourceDefinition{}
-	return []truster{
+	crd := &apiextensionsv1.CustomResourceDefinition{}
+	return []bundleHolder{
 		{naming.WebhookMutating, mutating, func() (fields []*[]byte) {
 			for i := range mutating.Webhooks {
 				fields = append(fields, &mutating.Webhooks[i].ClientConfig.CABundle)
@@ -46,9 +46,9 @@ func trusters() []truster {
 			}
 			return fields
 		}},
-		{naming.ClusterCRD, definition, func() []*[]byte {
+		{naming.ClusterCRD, crd, func() []*[]byte {
 			// A definition without a conversion webhook is one that somebody installed alone, for development.
-			if c := definition.Spec.Conversion; c != nil && c.Webhook != nil && c.Webhook.ClientConfig != nil {
+			if c := crd.Spec.Conversion; c != nil && c.Webhook != nil && c.Webhook.ClientConfig != nil {
 				return []*[]byte{&c.Webhook.ClientConfig.CABundle}
 			}
 			return nil
@@ -57,19 +57,19 @@ func trusters() []truster {
 }
 
 // spread writes the bundle wherever the API server looks it up. Another replica may do the same right now.
-func (k *Keeper) spread(ctx context.Context, bundle []byte) error {
+func (k *Keeper) injectAll(ctx context.Context, bundle []byte) error {
 	var errs []error
-	for i := range trusters() {
+	for i := range bundleHolders() {
 		errs = append(errs, retry.RetryOnConflict(retry.DefaultRetry, func() error {
 			// An empty object each time: what an answer leaves out would stay as it was tried before.
-			return k.trust(ctx, trusters()[i], bundle)
+			return k.inject(ctx, bundleHolders()[i], bundle)
 		}))
 	}
 	return errors.Join(errs...)
 }
 
 // trust writes the bundle into one object if it has another. An object that does not exist needs none.
-func (k *Keeper) trust(ctx context.Context, t truster, bundle []byte) error {
+func (k *Keeper) inject(ctx context.Context, t bundleHolder, bundle []byte) error {
 	err := k.Client.Get(ctx, types.NamespacedName{Name: t.name}, t.object)
 	if apierrors.IsNotFound(err) {
 		return nil

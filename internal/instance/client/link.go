@@ -25,16 +25,16 @@ const (
 	// orderTimeout bounds one order: storing it is one fsync, everything else converges afterwards.
 	orderTimeout = 5 * time.Second
 	// silence is five missed heartbeats: the connection leads to something that is gone.
-	silence = 5 * time.Second
+	idleTimeout = 5 * time.Second
 	// dialTimeout is short because the address may be that of a pod that was replaced.
 	dialTimeout = 2 * time.Second
 	backoffMin  = 100 * time.Millisecond
 	backoffMax  = 2 * time.Second
 	// progressEvery bounds how often mere GTID progress wakes the operator.
 	progressEvery = time.Second
-	// eagerFor is how long after an order it does so at once: a switchover waits until the others have what the old primary
+	// eagerWindow is how long after an order it does so at once: a switchover waits until the others have what the old primary
 	// has, and clients wait for the switchover.
-	eagerFor = 2 * time.Second
+	eagerWindow = 2 * time.Second
 )
 
 var errSilent = errors.New("stream is silent")
@@ -48,11 +48,11 @@ type link struct {
 	cancel   context.CancelFunc
 	next     *link // has newer certificates, or is the first as leader; takes over when it is up; the pool's lock guards it
 
-	mu     sync.Mutex
-	obs    Observation
-	conn   *grpc.ClientConn // nil while not dialled
-	told   *wire.Snapshot   // what the last notification was about
-	toldAt time.Time
+	mu         sync.Mutex
+	obs        Observation
+	conn       *grpc.ClientConn // nil while not dialled
+	notified   *wire.Snapshot   // what the last notification was about
+	notifiedAt time.Time
 	// ordered is when the instance last took an order.
 	ordered time.Time
 }
@@ -69,16 +69,16 @@ func (l *link) stop() {
 	}
 }
 
-// leadsTo tells that the newest stream is one to e.
-func (l *link) leadsTo(e Endpoint) bool {
+// targets tells that the newest stream is one to e.
+func (l *link) targets(e Endpoint) bool {
 	if l.next != nil {
-		return l.next.leadsTo(e)
+		return l.next.targets(e)
 	}
 	return l.endpoint.Address == e.Address && l.endpoint.Version == e.Version && l.endpoint.Standby == e.Standby
 }
 
 // follow makes next the stream that takes over.
-func (l *link) follow(next *link) {
+func (l *link) setNext(next *link) {
 	if l.next != nil {
 		l.next.stop()
 	}
@@ -101,9 +101,9 @@ func (l *link) observation() Observation {
 func (l *link) run() {
 	wait := backoffMin
 	for l.ctx.Err() == nil {
-		heard, err := l.once()
+		connected, err := l.once()
 		l.down(err)
-		if heard {
+		if connected {
 			wait = backoffMin
 		}
 		timer := time.NewTimer(wait/2 + rand.N(wait)) //nolint:gosec // jitter, not a secret
@@ -117,7 +117,7 @@ func (l *link) run() {
 }
 
 // once dials, streams until the stream ends or falls silent, and hangs up.
-func (l *link) once() (heard bool, err error) {
+func (l *link) once() (connected bool, err error) {
 	conn, err := l.dial()
 	if err != nil {
 		return false, fmt.Errorf("dial %s: %w", l.endpoint.Address, err)
@@ -133,21 +133,21 @@ func (l *link) once() (heard bool, err error) {
 	}()
 	ctx, cancel := context.WithCancelCause(l.ctx)
 	defer cancel(nil)
-	watchdog := time.AfterFunc(silence, func() { cancel(errSilent) })
+	watchdog := time.AfterFunc(idleTimeout, func() { cancel(errSilent) })
 	defer watchdog.Stop()
 	stream, err := wire.NewInstanceClient(conn).Watch(ctx, &wire.WatchRequest{Standby: l.endpoint.Standby})
 	for err == nil {
 		var s *wire.Snapshot
 		if s, err = stream.Recv(); err == nil {
-			heard = true
-			watchdog.Reset(silence)
-			l.heard(s)
+			connected = true
+			watchdog.Reset(idleTimeout)
+			l.received(s)
 		}
 	}
 	if cause := context.Cause(ctx); errors.Is(cause, errSilent) {
 		err = cause
 	}
-	return heard, fmt.Errorf("watch %s: %w", l.endpoint.Address, err)
+	return connected, fmt.Errorf("watch %s: %w", l.endpoint.Address, err)
 }
 
 func (l *link) dial() (*grpc.ClientConn, error) {
@@ -165,12 +165,12 @@ func (l *link) dial() (*grpc.ClientConn, error) {
 }
 
 // heard takes in a snapshot from the stream.
-func (l *link) heard(s *wire.Snapshot) {
+func (l *link) received(s *wire.Snapshot) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	news := !l.obs.Connected
+	reconnected := !l.obs.Connected
 	l.obs.Connected, l.obs.Err = true, nil
-	l.accept(s, news)
+	l.accept(s, reconnected)
 }
 
 // replied takes in a snapshot from the reply to an order.
@@ -182,7 +182,7 @@ func (l *link) replied(s *wire.Snapshot) {
 
 // accept keeps the newer of two snapshots and tells of changes. News is measured against what was last told, so that
 // progress which was held back is told with a later heartbeat.
-func (l *link) accept(s *wire.Snapshot, news bool) {
+func (l *link) accept(s *wire.Snapshot, reconnected bool) {
 	old, now := l.obs.Snapshot, time.Now()
 	l.obs.Received = now
 	if old != nil && old.GetManagerId() == s.GetManagerId() && old.GetSequence() > s.GetSequence() {
@@ -190,16 +190,16 @@ func (l *link) accept(s *wire.Snapshot, news bool) {
 	}
 	l.obs.Snapshot = s
 	switch {
-	case news, !onlyProgress(l.told, s), !sameGTIDs(l.told, s) && l.tellsProgress(now):
+	case reconnected, !onlyProgress(l.notified, s), !sameGTIDs(l.notified, s) && l.shouldNotifyProgress(now):
 	default:
 		return
 	}
-	l.told, l.toldAt = s, now
+	l.notified, l.notifiedAt = s, now
 	l.notify()
 }
 
-func (l *link) tellsProgress(now time.Time) bool {
-	return now.Sub(l.toldAt) >= progressEvery || now.Sub(l.ordered) < eagerFor
+func (l *link) shouldNotifyProgress(now time.Time) bool {
+	return now.Sub(l.notifiedAt) >= progressEvery || now.Sub(l.ordered) < eagerWindow
 }
 
 func (l *link) down(err error) {

@@ -87,7 +87,7 @@ func (p *Pool) Ensure(key Key, e Endpoint) {
 		return
 	}
 	old := p.links[key]
-	if old != nil && old.leadsTo(e) {
+	if old != nil && old.targets(e) {
 		return
 	}
 	l := newLink(p.ctx, key, e, func() { p.notifier.add(key) })
@@ -95,7 +95,7 @@ func (p *Pool) Ensure(key Key, e Endpoint) {
 	case old == nil:
 		p.links[key] = l
 	case old.endpoint.Address == e.Address:
-		old.follow(l)
+		old.setNext(l)
 	default:
 		old.stop()
 		l.inherit(old)

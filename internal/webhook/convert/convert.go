@@ -21,7 +21,7 @@ const Path = "/convert"
 
 // largest is the largest request that is read, in bytes. A client of v1alpha1 may have all clusters converted at once; a thousand take
 // some 10 MB. The API server shows no certificate, so anybody who reaches the port could send one without an end.
-const largest = 16 << 20
+const maxRequestBytes = 16 << 20
 
 // Handler converts objects between their versions. It reads them as JSON, not as Go's types (see package conversion).
 func Handler() (http.Handler, error) {
@@ -32,7 +32,7 @@ func Handler() (http.Handler, error) {
 	if err := registry.RegisterConverter(clusters.GroupKind(), mysqlCluster{}); err != nil {
 		return nil, fmt.Errorf("register converter of MySQLCluster: %w", err)
 	}
-	return http.MaxBytesHandler(webhookconversion.NewWebhookHandler(scheme, registry), largest), nil
+	return http.MaxBytesHandler(webhookconversion.NewWebhookHandler(scheme, registry), maxRequestBytes), nil
 }
 
 type mysqlCluster struct{}

@@ -33,7 +33,7 @@ func kind() schema.GroupVersionKind { return mysqlv1.GroupVersion.WithKind("MySQ
 func SetupMySQLCluster(mgr ctrl.Manager) error {
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(kind())
-	validator := judged{Validator{Claims: mgr.GetAPIReader()}}
+	validator := unstructuredValidator{Validator{Claims: mgr.GetAPIReader()}}
 	if err := ctrl.NewWebhookManagedBy(mgr, object).WithDefaulter(Defaulter{}).WithValidator(validator).Complete(); err != nil {
 		return fmt.Errorf("build webhooks of MySQLCluster: %w", err)
 	}
@@ -62,7 +62,7 @@ var _ admission.Validator[*mysqlv1.MySQLCluster] = Validator{}
 func (v Validator) ValidateCreate(ctx context.Context, cluster *mysqlv1.MySQLCluster) (admission.Warnings, error) {
 	errs := validation.ValidateCreate(cluster)
 	if len(errs) == 0 {
-		errs = v.refuseGrowth(ctx, "maxSize", &cluster.Spec.Storage.Size, cluster.Spec.Storage.MaxSize, cluster)
+		errs = v.validateExpansion(ctx, "maxSize", &cluster.Spec.Storage.Size, cluster.Spec.Storage.MaxSize, cluster)
 	}
 	return validation.Warnings(cluster), refuse(cluster.Name, errs)
 }
@@ -71,14 +71,14 @@ func (v Validator) ValidateCreate(ctx context.Context, cluster *mysqlv1.MySQLClu
 func (v Validator) ValidateUpdate(ctx context.Context, old, updated *mysqlv1.MySQLCluster) (admission.Warnings, error) {
 	errs := validation.ValidateUpdate(old, updated)
 	if before, after := old.Spec.Storage, updated.Spec.Storage; len(errs) == 0 {
-		errs = append(v.refuseGrowth(ctx, "size", &before.Size, &after.Size, updated), v.refuseGrowth(ctx, "maxSize", before.MaxSize, after.MaxSize, updated)...)
+		errs = append(v.validateExpansion(ctx, "size", &before.Size, &after.Size, updated), v.validateExpansion(ctx, "maxSize", before.MaxSize, after.MaxSize, updated)...)
 	}
 	return validation.NewWarnings(old, updated), refuse(updated.Name, errs)
 }
 
-// refuseGrowth refuses a larger size where the volumes stay as they are. A size cannot be set back, so whoever raised it would have been told for ever that it
+// validateExpansion refuses a larger size where the volumes stay as they are. A size cannot be set back, so whoever raised it would have been told for ever that it
 // was refused; and whoever lets volumes grow by themselves would hear of it when they are full. What cannot be found out now the operator finds out later.
-func (v Validator) refuseGrowth(ctx context.Context, name string, from, to *resource.Quantity, cluster *mysqlv1.MySQLCluster) field.ErrorList {
+func (v Validator) validateExpansion(ctx context.Context, name string, from, to *resource.Quantity, cluster *mysqlv1.MySQLCluster) field.ErrorList {
 	if to == nil || from != nil && to.Cmp(*from) <= 0 {
 		return nil
 	}
@@ -94,7 +94,7 @@ func (v Validator) refuseGrowth(ctx context.Context, name string, from, to *reso
 	if asked := claim.Spec.Resources.Requests[corev1.ResourceStorage]; asked.Cmp(*to) >= 0 {
 		return nil // it was adopted, and is as large
 	}
-	if why, err := kube.GrowthRefusal(ctx, v.Claims, claim); err == nil && why != "" {
+	if why, err := kube.ExpansionBlocker(ctx, v.Claims, claim); err == nil && why != "" {
 		return field.ErrorList{field.Invalid(field.NewPath("spec", "storage", name), to.String(), why)}
 	}
 	return nil

@@ -108,8 +108,8 @@ func durableCondition(f Facts) kube.Condition {
 		return no(t, mysqlv1.ReasonSingleInstance, "a single instance has no copy; set replicas to 3 for one that survives the loss of two")
 	case n < need:
 		return no(t, mysqlv1.ReasonTooFewInSync, message)
-	case lasting(f) < need:
-		return no(t, mysqlv1.ReasonVolumeClaimDeleted, fleetingMessage(f))
+	case durableMembers(f) < need:
+		return no(t, mysqlv1.ReasonVolumeClaimDeleted, terminatingPVCMessage(f))
 	}
 	return yes(t, mysqlv1.ReasonInSync, message)
 }
@@ -173,7 +173,7 @@ func degradedCondition(f Facts, durable kube.Condition) kube.Condition {
 	const t = mysqlv1.ConditionDegraded
 	switch {
 	case len(f.TerminatingPVCs) > 0:
-		return yes(t, mysqlv1.ReasonVolumeClaimDeleted, fleetingMessage(f))
+		return yes(t, mysqlv1.ReasonVolumeClaimDeleted, terminatingPVCMessage(f))
 	case !isTrue(durable) && durable.Reason != mysqlv1.ReasonSingleInstance:
 		return yes(t, durable.Reason, durable.Message)
 	case f.Ready < f.Replicas:
@@ -243,7 +243,7 @@ func Phase(f Facts, list []kube.Condition) string {
 }
 
 // lasting counts the members of the in-sync set that are not fleeting.
-func lasting(f Facts) int {
+func durableMembers(f Facts) int {
 	n := 0
 	for _, m := range f.HA.InSync {
 		if !slices.Contains(f.TerminatingPVCs, m.Name) {
@@ -253,7 +253,7 @@ func lasting(f Facts) int {
 	return n
 }
 
-func fleetingMessage(f Facts) string {
+func terminatingPVCMessage(f Facts) string {
 	message := "volume claims are being deleted, and go with their pods: " + strings.Join(f.TerminatingPVCs, ", ")
 	if f.Replicas == 1 {
 		return message + ". That is the only copy: set replicas to 3 before its pod ends"

@@ -16,7 +16,7 @@ import (
 )
 
 // fine are the facts of a cluster of three with nothing wrong.
-func fine() Facts {
+func healthyFacts() Facts {
 	return Facts{
 		Replicas: 3, Ready: 3, MinInSync: 2, Why: map[string]string{},
 		HA: mysqlv1.HAStatus{
@@ -144,7 +144,7 @@ func TestConditionsSayWhatTheirContractsSay(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			f := fine()
+			f := healthyFacts()
 			test.change(&f)
 			want := map[mysqlv1.ConditionType]string{
 				"Ready": "True AllInstancesReady", "Available": "True PrimaryOpen", "Durable": "True InSync",
@@ -169,7 +169,7 @@ func TestConditionsSayWhatTheirContractsSay(t *testing.T) {
 
 // An error before the plan was taken for a primary that does not answer.
 func TestWithoutADecisionNothingIsSaidThatRestsOnOne(t *testing.T) {
-	f := fine()
+	f := healthyFacts()
 	f.Decision, f.Planned = planner.Decision{}, false
 	for _, c := range Conditions(f) {
 		if c.Type == mysqlv1.ConditionReady || c.Type == mysqlv1.ConditionAvailable || c.Type == mysqlv1.ConditionProgressing {
@@ -196,7 +196,7 @@ func TestTheClusterIsDegradedByWhatItSurvives(t *testing.T) {
 		mysqlv1.ReasonDiskSlow:      func(f *Facts) { f.SlowDisks = []string{"c-0"} },
 		mysqlv1.ReasonInstanceHangs: func(f *Facts) { f.Hanging = []string{"c-0 hangs: mysqld does not answer"} },
 	} {
-		f := fine()
+		f := healthyFacts()
 		change(&f)
 		is := map[mysqlv1.ConditionType]kube.Condition{}
 		for _, c := range Conditions(f) {
@@ -221,7 +221,7 @@ func TestWhyNotIsSaidOnce(t *testing.T) {
 
 // TestTheOnlyCopyIsNotRestarted: it is what is advised where others are in sync.
 func TestTheOnlyCopyIsNotRestarted(t *testing.T) {
-	f := fine()
+	f := healthyFacts()
 	f.Replicas, f.Ready, f.MinInSync, f.HA.InSync, f.TerminatingPVCs = 1, 1, 1, f.HA.InSync[:1], []string{"c-0"}
 	for _, c := range Conditions(f) {
 		if c.Type == mysqlv1.ConditionReady && (isTrue(c) || !strings.Contains(c.Message, "set replicas to 3")) {

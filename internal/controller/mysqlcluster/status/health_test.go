@@ -20,7 +20,7 @@ import (
 // TestStatusesThatDeploymentToolsRead writes the statuses that test/gitops shows to the health checks of Argo CD and Flux,
 // so that these are tried on what the operator really says.
 func TestStatusesThatDeploymentToolsRead(t *testing.T) {
-	const folder = "testdata/health"
+	const directory = "testdata/health"
 	written := map[string]bool{}
 	for name, change := range map[string]func(*Facts){
 		"ready": func(*Facts) {},
@@ -52,18 +52,18 @@ func TestStatusesThatDeploymentToolsRead(t *testing.T) {
 		"single instance":             func(f *Facts) { f.Replicas, f.Ready, f.MinInSync, f.HA.InSync = 1, 1, 1, f.HA.InSync[:1] },
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := fine()
+			f := healthyFacts()
 			change(&f)
 			text, err := yaml.Marshal(clusterWith(f))
 			if err != nil {
 				t.Fatal(err)
 			}
-			file := filepath.Join(folder, strings.ReplaceAll(name, " ", "-")+".golden.yaml")
+			file := filepath.Join(directory, strings.ReplaceAll(name, " ", "-")+".golden.yaml")
 			written[file] = true
 			golden.Compare(t, file, text)
 		})
 	}
-	golden.NoOrphans(t, folder, written)
+	golden.NoOrphans(t, directory, written)
 }
 
 // clusterWith returns what a client reads when the facts are these.

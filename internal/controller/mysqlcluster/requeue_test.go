@@ -27,12 +27,12 @@ func TestAFailureHoldsUpNothingThatWaits(t *testing.T) {
 	t.Parallel()
 	r, failed := &Reconciler{Retries: workqueue.DefaultTypedControllerRateLimiter[ctrl.Request]()}, kube.Retry(errors.New("a policy denies the Service"))
 	for n := range 30 {
-		result, err := r.again(t.Context(), ctrl.Request{}, failed.Merge(kube.Wait(time.Second, "")))
+		result, err := r.requeue(t.Context(), ctrl.Request{}, failed.Merge(kube.Wait(time.Second, "")))
 		if err != nil || result.RequeueAfter <= 0 || result.RequeueAfter > 2*time.Second {
 			t.Fatalf("after failure %d it comes back in %v, with error %v; want a second at most, and no error", n, result.RequeueAfter, err)
 		}
 	}
-	if _, err := r.again(t.Context(), ctrl.Request{}, failed); err == nil {
+	if _, err := r.requeue(t.Context(), ctrl.Request{}, failed); err == nil {
 		t.Error("a failure beside which nothing waits is not told")
 	}
 }
@@ -94,9 +94,9 @@ func TestAWebhookThatHangsHoldsUpNoFailover(t *testing.T) {
 	}
 	upgrade()
 	hung = 0
-	e.sim.kill(e.reigned())
+	e.sim.kill(e.rememberPrimary())
 	rounds := 0
-	for ha := e.get().Status.HA; ha.Primary == e.deposed || !ha.Opened; ha = e.get().Status.HA {
+	for ha := e.get().Status.HA; ha.Primary == e.formerPrimary || !ha.Opened; ha = e.get().Status.HA {
 		rounds++
 		if _, err := e.round(); err != nil || hung > 1 || rounds > 30 {
 			t.Fatalf("the primary was lost %d rounds ago, and %d writes were waited for (%v): want that of the Service, which names the next", rounds, hung, err)

@@ -25,8 +25,8 @@ import (
 // disturbance is something that makes an operator's life hard.
 type disturbance struct {
 	// shake is called before each round, calm at the end of it all.
-	shake func(e *env, random *rand.Rand)
-	calm  func(e *env)
+	inject func(e *env, random *rand.Rand)
+	stop   func(e *env)
 }
 
 // TestLaggingCachesDoNoHarm: a decision from an old object must come to nothing.
@@ -36,8 +36,8 @@ func TestLaggingCachesDoNoHarm(t *testing.T) {
 		lagging := &laggingClient{Client: e.r.Client, namespace: e.key.Namespace, old: map[schema.GroupVersionKind][]runtime.Object{}}
 		e.r.Client = kube.NewClient(lagging, e.api)
 		return disturbance{
-			shake: func(e *env, random *rand.Rand) { e.must(lagging.lag(e.t.Context(), random)) },
-			calm:  func(*env) { lagging.catchUp() },
+			inject: func(e *env, random *rand.Rand) { e.must(lagging.lag(e.t.Context(), random)) },
+			stop:   func(*env) { lagging.catchUp() },
 		}
 	})
 }
@@ -47,7 +47,7 @@ func TestFailingAPIServerDoesNoHarm(t *testing.T) {
 	t.Parallel()
 	disturbed(t, func(*env) disturbance {
 		return disturbance{
-			shake: func(e *env, random *rand.Rand) {
+			inject: func(e *env, random *rand.Rand) {
 				e.transport.disturb = func(request *http.Request) fault {
 					const often = 5 // one request in so many
 					if random.IntN(often) > 0 {
@@ -60,7 +60,7 @@ func TestFailingAPIServerDoesNoHarm(t *testing.T) {
 					return []fault{faultBusy, faultInternal, faultAnswerLost, faultConflict}[random.IntN(4)]
 				}
 			},
-			calm: func(e *env) { e.transport.disturb = nil },
+			stop: func(e *env) { e.transport.disturb = nil },
 		}
 	})
 }
@@ -87,7 +87,7 @@ func live(e *env, d disturbance, random *rand.Rand) {
 	e.t.Helper()
 	var secrets map[string]map[string][]byte
 	var pods map[string]types.UID
-	wishes := []struct {
+	changes := []struct {
 		replicas int
 		ask      func()
 	}{
@@ -95,12 +95,12 @@ func live(e *env, d disturbance, random *rand.Rand) {
 		{3, func() { e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Replicas = new(int32(3)) }) }},
 		{3, func() { e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Storage.Size = gibibytes(2) }) }},
 	}
-	for i, wish := range wishes {
-		wish.ask()
-		e.shaken(d, random)
+	for i, change := range changes {
+		change.ask()
+		e.runWithFaults(d, random)
 		e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
 		e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionTrue, mysqlv1.ReasonAllUpToDate)
-		e.endState(wish.replicas)
+		e.endState(change.replicas)
 		if i > 0 {
 			if diff := cmp.Diff(secrets, e.passwords()); diff != "" {
 				e.t.Errorf("after wish %d the passwords are others", i)
@@ -117,25 +117,25 @@ func live(e *env, d disturbance, random *rand.Rand) {
 		e.t.Errorf("smaller than asked for are %v", small)
 	}
 	e.must(e.api.Delete(e.t.Context(), e.get()))
-	e.shaken(d, random)
+	e.runWithFaults(d, random)
 	if diff := cmp.Diff([]string{"c-app", "c-internal", "data-c-0", "data-c-1", "data-c-2"}, e.kept()); diff != "" {
 		e.t.Errorf("what is left mismatch (-want +got):\n%s", diff)
 	}
 }
 
 // shaken runs disturbed rounds, and then lets the cluster settle.
-func (e *env) shaken(d disturbance, random *rand.Rand) {
+func (e *env) runWithFaults(d disturbance, random *rand.Rand) {
 	e.t.Helper()
 	const rounds = 25
 	for range rounds {
-		d.shake(e, random)
+		d.inject(e, random)
 		// That it fails is no wonder; that it would break an invariant is.
 		if _, err := e.round(); err != nil && strings.Contains(err.Error(), "check decision") {
 			e.t.Fatal(err)
 		}
 		e.commit()
 	}
-	d.calm(e)
+	d.stop(e)
 	e.mustSettle()
 }
 

@@ -17,11 +17,11 @@ import (
 
 // silencing is the obstacle that keeps an instance from reporting. While its own container runs, that of a sidecar does not: one that crashed again and
 // again passed for proof that mysqld does not run, and the pod was made anew in the middle of a clone.
-func silencing(pod *corev1.Pod) status.Problem {
+func reportingFailure(pod *corev1.Pod) status.Problem {
 	if pod != nil && runsMySQL(pod) {
 		return status.Problem{}
 	}
-	return findObstacle(pod)
+	return podFailure(pod)
 }
 
 func runsMySQL(pod *corev1.Pod) bool {
@@ -30,8 +30,8 @@ func runsMySQL(pod *corev1.Pod) bool {
 	})
 }
 
-// findObstacle looks at what Kubernetes says of a pod.
-func findObstacle(pod *corev1.Pod) status.Problem {
+// podFailure looks at what Kubernetes says of a pod.
+func podFailure(pod *corev1.Pod) status.Problem {
 	if pod == nil {
 		return status.Problem{}
 	}
@@ -41,31 +41,31 @@ func findObstacle(pod *corev1.Pod) status.Problem {
 		}
 	}
 	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		if o := containerObstacle(c); o.Message != "" {
+		if o := containerFailure(c); o.Message != "" {
 			return o
 		}
 	}
 	return status.Problem{}
 }
 
-func containerObstacle(c corev1.ContainerStatus) status.Problem {
+func containerFailure(c corev1.ContainerStatus) status.Problem {
 	waiting := c.State.Waiting
 	if waiting == nil {
 		return status.Problem{}
 	}
 	switch waiting.Reason {
 	case "ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "RegistryUnavailable", "ImageInspectError":
-		return status.Problem{Reason: mysqlv1.ReasonImagePullFailed, Message: sentence(c.Name, waiting.Reason, waiting.Message)}
+		return status.Problem{Reason: mysqlv1.ReasonImagePullFailed, Message: containerMessage(c.Name, waiting.Reason, waiting.Message)}
 	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
-		return status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: sentence(c.Name, waiting.Reason, waiting.Message)}
+		return status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: containerMessage(c.Name, waiting.Reason, waiting.Message)}
 	case "CrashLoopBackOff":
 		// The message of the wait itself holds a growing delay; how the container ended says more, and stays.
-		return status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: sentence(c.Name, waiting.Reason, ending(c.LastTerminationState.Terminated))}
+		return status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: containerMessage(c.Name, waiting.Reason, describeExit(c.LastTerminationState.Terminated))}
 	}
 	return status.Problem{}
 }
 
-func ending(t *corev1.ContainerStateTerminated) string {
+func describeExit(t *corev1.ContainerStateTerminated) string {
 	if t == nil {
 		return ""
 	}
@@ -76,14 +76,14 @@ func ending(t *corev1.ContainerStateTerminated) string {
 	return text
 }
 
-// outOfMemoryFor is for how long an instance says that it ran out of memory: it comes back by itself, until next time.
-const outOfMemoryFor = time.Hour
+// outOfMemoryWindow is for how long an instance says that it ran out of memory: it comes back by itself, until next time.
+const outOfMemoryWindow = time.Hour
 
 // outOfMemory says which container ran out of memory lately, and what to do; empty when none did. The kernel kills all of it, which the
 // kubelet tells, or only its mysqld, which the instance does.
-func outOfMemory(pod *corev1.Pod, said *wire.Snapshot, now time.Time) string {
+func outOfMemory(pod *corev1.Pod, reported *wire.Snapshot, now time.Time) string {
 	container, last := naming.ContainerMySQL, time.Time{}
-	if at := said.GetOutOfMemoryAt(); at != 0 {
+	if at := reported.GetOutOfMemoryAt(); at != 0 {
 		last = time.Unix(at, 0)
 	}
 	if pod != nil {
@@ -95,14 +95,14 @@ func outOfMemory(pod *corev1.Pod, said *wire.Snapshot, now time.Time) string {
 			}
 		}
 	}
-	if last.IsZero() || now.Sub(last) >= outOfMemoryFor {
+	if last.IsZero() || now.Sub(last) >= outOfMemoryWindow {
 		return ""
 	}
 	return fmt.Sprintf("container %s ran out of memory at %s: raise spec.resources.limits.memory, or give it less to do",
 		container, last.UTC().Format("15:04 UTC"))
 }
 
-func sentence(container, reason, message string) string {
+func containerMessage(container, reason, message string) string {
 	text := fmt.Sprintf("container %s: %s", container, reason)
 	if message != "" {
 		text += ": " + message

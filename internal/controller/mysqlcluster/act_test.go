@@ -34,16 +34,16 @@ func (stalledInstance) Send(ctx context.Context, key instances.Key, _ any) error
 // until it had not stored its order.
 func TestFailoverDoesNotWaitForAStalledDisk(t *testing.T) {
 	s := replicaBehind(0, "")
-	s.said["c-0"].Snapshot.Hang = &wire.Hang{Kind: wire.HangKind_HANG_KIND_DISK}
-	mustNotWait(t, s, stallPatience)
+	s.observations["c-0"].Snapshot.Hang = &wire.Hang{Kind: wire.HangKind_HANG_KIND_DISK}
+	mustNotWait(t, s, shortOrderTimeout)
 }
 
 // TestFailoverDoesNotWaitForWhoDiedWithThePrimary: a zone lost its power, and the heartbeats of its instances were not of one moment.
 // The election began when the first was silent for long enough, and stood still for the order to the other.
 func TestFailoverDoesNotWaitForWhoDiedWithThePrimary(t *testing.T) {
 	s := replicaBehind(0, "")
-	s.said["c-0"] = Observation{Snapshot: s.said["c-0"].Snapshot, Received: s.now.Add(-planner.FailureThreshold + time.Millisecond)}
-	mustNotWait(t, s, stallPatience)
+	s.observations["c-0"] = Observation{Snapshot: s.observations["c-0"].Snapshot, Received: s.now.Add(-planner.FailureThreshold + time.Millisecond)}
+	mustNotWait(t, s, shortOrderTimeout)
 }
 
 // TestElectionDoesNotWaitForWhoIsSilentSinceAMoment: a replica was cut off, and the primary killed a moment later. The others had answered, and the only order left was
@@ -51,17 +51,17 @@ func TestFailoverDoesNotWaitForWhoDiedWithThePrimary(t *testing.T) {
 func TestElectionDoesNotWaitForWhoIsSilentSinceAMoment(t *testing.T) {
 	s := replicaBehind(0, "")
 	s.cluster.Status.HA = &mysqlv1.HAStatus{Bootstrapped: true, Opened: true, Step: "Elect", Primary: "c-1"}
-	mustNotWait(t, s, stallPatience)
+	mustNotWait(t, s, shortOrderTimeout)
 }
 
 // TestPlannedChangeDoesNotWaitForWhoHasJustEnded: the next change of the primary came when the container of the last one had ended a moment ago.
 func TestPlannedChangeDoesNotWaitForWhoHasJustEnded(t *testing.T) {
-	mustNotWait(t, replicaBehind(0, ""), stallPatience, "c-1")
+	mustNotWait(t, replicaBehind(0, ""), shortOrderTimeout, "c-1")
 }
 
 // TestAnOrderToAPrimaryThatHasJustDiedIsGivenUp: a replica had been lost a moment before, and the only order was one to the primary, about that.
 func TestAnOrderToAPrimaryThatHasJustDiedIsGivenUp(t *testing.T) {
-	mustNotWait(t, replicaBehind(0, ""), beatLate)
+	mustNotWait(t, replicaBehind(0, ""), heartbeatTimeout)
 }
 
 // mustNotWait fails when c-0, which does not answer, holds up a step for more than longest. The step has orders for c-0 and for these others, who

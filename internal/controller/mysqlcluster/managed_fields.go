@@ -13,10 +13,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// forgetVersions takes away the notes of who set which field in another version of the API. While there is one, the API server
+// pruneManagedFields takes away the notes of who set which field in another version of the API. While there is one, the API server
 // converts the object at each of our writes: a failover would wait for the conversion webhook, and while that is down no condition
 // could be written. Whoever applies the object again is noted again, until the next pass.
-func (r *Reconciler) forgetVersions(ctx context.Context, s *scope) kube.Outcome {
+func (r *Reconciler) pruneManagedFields(ctx context.Context, s *scope) kube.Outcome {
 	notes := slices.DeleteFunc(slices.Clone(s.cluster.ManagedFields), func(note metav1.ManagedFieldsEntry) bool {
 		return note.APIVersion != mysqlv1.GroupVersion.String()
 	})

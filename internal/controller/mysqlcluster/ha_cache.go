@@ -16,37 +16,37 @@ const (
 	// cacheDelay is by when the cache shows what was written. After it the cache alone counts: somebody may have taken the
 	// status away, and that must be seen.
 	cacheDelay = time.Second
-	// hurryFor is how long after a step for which clients wait nothing else is done for the cluster: the next one can come at any
+	// fastPathWindow is how long after a step for which clients wait nothing else is done for the cluster: the next one can come at any
 	// moment.
-	hurryFor = time.Second
+	fastPathWindow = time.Second
 )
 
 // stored remembers the state that this operator stored last for each cluster. What an instance says in answer comes sooner
 // than the watch: a decision made from the state before would be in vain, and a failover would wait for it.
-type stored struct {
+type haCache struct {
 	mu       sync.Mutex
-	clusters map[types.NamespacedName]storedState
+	clusters map[types.NamespacedName]cachedHA
 }
 
-type storedState struct {
+type cachedHA struct {
 	uid types.UID
 	ha  mysqlv1.HAStatus
 	at  time.Time
 }
 
 // note remembers what was stored, and returns the cluster with it.
-func (m *stored) note(cluster *mysqlv1.MySQLCluster, ha *mysqlv1.HAStatus, now time.Time) *mysqlv1.MySQLCluster {
+func (m *haCache) note(cluster *mysqlv1.MySQLCluster, ha *mysqlv1.HAStatus, now time.Time) *mysqlv1.MySQLCluster {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.clusters == nil {
-		m.clusters = map[types.NamespacedName]storedState{}
+		m.clusters = map[types.NamespacedName]cachedHA{}
 	}
-	m.clusters[client.ObjectKeyFromObject(cluster)] = storedState{uid: cluster.UID, ha: *ha.DeepCopy(), at: now}
+	m.clusters[client.ObjectKeyFromObject(cluster)] = cachedHA{uid: cluster.UID, ha: *ha.DeepCopy(), at: now}
 	return withHA(cluster, ha)
 }
 
 // newest returns the cluster with the newest state that is known; since is when it was stored here, if it was.
-func (m *stored) newest(cluster *mysqlv1.MySQLCluster, now time.Time) (newest *mysqlv1.MySQLCluster, since time.Time) {
+func (m *haCache) newest(cluster *mysqlv1.MySQLCluster, now time.Time) (newest *mysqlv1.MySQLCluster, since time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	last, known := m.clusters[client.ObjectKeyFromObject(cluster)]
@@ -62,7 +62,7 @@ func (m *stored) newest(cluster *mysqlv1.MySQLCluster, now time.Time) (newest *m
 	return withHA(cluster, last.ha.DeepCopy()), last.at
 }
 
-func (m *stored) forget(name types.NamespacedName) {
+func (m *haCache) forget(name types.NamespacedName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.clusters, name)

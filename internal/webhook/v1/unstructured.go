@@ -17,12 +17,12 @@ import (
 
 // judged reads objects for a Validator. It gets them as JSON, not as Go's types: any pod that reaches the port may send what the definition
 // refuses, and the first quantity that takes hours would take both replicas of the operator, one request after the other.
-type judged struct{ Validator }
+type unstructuredValidator struct{ Validator }
 
-var _ admission.Validator[*unstructured.Unstructured] = judged{}
+var _ admission.Validator[*unstructured.Unstructured] = unstructuredValidator{}
 
 // ValidateCreate judges a new cluster.
-func (j judged) ValidateCreate(ctx context.Context, object *unstructured.Unstructured) (admission.Warnings, error) {
+func (j unstructuredValidator) ValidateCreate(ctx context.Context, object *unstructured.Unstructured) (admission.Warnings, error) {
 	cluster, err := read(object)
 	if err != nil {
 		return nil, err
@@ -31,7 +31,7 @@ func (j judged) ValidateCreate(ctx context.Context, object *unstructured.Unstruc
 }
 
 // ValidateUpdate judges a change. A spec that cannot be read may stay, so that its object can lose its finalizer, and may be repaired.
-func (j judged) ValidateUpdate(ctx context.Context, old, updated *unstructured.Unstructured) (admission.Warnings, error) {
+func (j unstructuredValidator) ValidateUpdate(ctx context.Context, old, updated *unstructured.Unstructured) (admission.Warnings, error) {
 	before, err := read(old)
 	switch {
 	case err != nil && equality.Semantic.DeepEqual(old.Object["spec"], updated.Object["spec"]):
@@ -47,7 +47,7 @@ func (j judged) ValidateUpdate(ctx context.Context, old, updated *unstructured.U
 }
 
 // ValidateDelete refuses nothing.
-func (judged) ValidateDelete(context.Context, *unstructured.Unstructured) (admission.Warnings, error) {
+func (unstructuredValidator) ValidateDelete(context.Context, *unstructured.Unstructured) (admission.Warnings, error) {
 	return nil, nil
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 // again tells controller-runtime when to come back. After an error it would do so by its rate limiter alone, and forget what waits.
-func (r *Reconciler) again(ctx context.Context, request ctrl.Request, out kube.Outcome) (ctrl.Result, error) {
+func (r *Reconciler) requeue(ctx context.Context, request ctrl.Request, out kube.Outcome) (ctrl.Result, error) {
 	result, err := out.Result()
 	if due := out.Due(); due > 0 {
 		retry := r.Retries.When(request)

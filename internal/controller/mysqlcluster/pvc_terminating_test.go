@@ -55,8 +55,8 @@ func TestDeletedVolumeClaimsAreToldBeforeTheyGo(t *testing.T) {
 
 // warnings drains the events, and counts those that warn of volume claims.
 func warnings(e *env) (n int) {
-	for _, told := range drainEvents(e) {
-		if strings.Contains(told, "VolumeClaimDeleted Volume claims") {
+	for _, recorded := range drainEvents(e) {
+		if strings.Contains(recorded, "VolumeClaimDeleted Volume claims") {
 			n++
 		}
 	}

@@ -75,30 +75,30 @@ func scenarios() map[string]scenario {
 		},
 		"a primary that is lost": {
 			begin: threeOnce,
-			ask:   func(e *env, _ int) { e.sim.kill(e.reigned()) },
-			end:   func(e *env) any { return e.reign() },
+			ask:   func(e *env, _ int) { e.sim.kill(e.rememberPrimary()) },
+			end:   func(e *env) any { return e.topologyState() },
 			least: 8,
 		},
 		"another primary that is asked for": {
 			begin: threeOnce,
 			ask: func(e *env, k int) {
-				n, _ := naming.Ordinal(clusterName, e.reigned())
+				n, _ := naming.Ordinal(clusterName, e.rememberPrimary())
 				next := naming.Instance(clusterName, (n+1)%3)
 				e.ask(mysqlv1.PromoteRequest{ID: fmt.Sprint("r", k), Object: string(e.get().UID), Instance: next})
 			},
-			end:   func(e *env) any { return e.reign() },
+			end:   func(e *env) any { return e.topologyState() },
 			least: 8,
 		},
 		"a replica that is lost and returns": {
 			begin: threeOnce,
 			ask:   func(e *env, _ int) { e.sim.kill(aReplica) },
-			end:   func(e *env) any { return e.sameReign() },
+			end:   func(e *env) any { return e.unchangedTopologyState() },
 			least: 3, // it leaves the set, is waited for, and is in sync
 		},
 		"a replica that is lost with its volume": {
 			begin: threeOnce,
 			ask:   func(e *env, _ int) { e.wipe(aReplica) },
-			end:   func(e *env) any { return e.sameReign() },
+			end:   func(e *env) any { return e.unchangedTopologyState() },
 			least: 3, // it leaves the set, is waited for, and is in sync
 		},
 		"deletion that keeps the data": deletion(mysqlv1.DeletionRetain),
@@ -182,15 +182,15 @@ func (s scenario) run(t *testing.T) {
 }
 
 // reigned notes the primary, which is about to be another, and returns it.
-func (e *env) reigned() string {
+func (e *env) rememberPrimary() string {
 	e.t.Helper()
-	e.deposed = e.get().Status.HA.Primary
-	return e.deposed
+	e.formerPrimary = e.get().Status.HA.Primary
+	return e.formerPrimary
 }
 
 // reign is how a cluster of three is led in the end, and that its clients are led to the new primary. An operator that died may
 // have needed one election more.
-func (e *env) reign() map[string]any {
+func (e *env) topologyState() map[string]any {
 	e.t.Helper()
 	status := e.get().Status
 	if err := e.sim.commit(convert.HAToPlanner(*status.HA)); err != nil {
@@ -201,8 +201,8 @@ func (e *env) reign() map[string]any {
 		members = append(members, m.Name)
 	}
 	slices.Sort(members)
-	if status.HA.Primary == e.deposed {
-		e.t.Errorf("%s is still the primary", e.deposed)
+	if status.HA.Primary == e.formerPrimary {
+		e.t.Errorf("%s is still the primary", e.formerPrimary)
 	}
 	e.checkTraffic(status.HA.Primary)
 	return map[string]any{
@@ -214,11 +214,11 @@ func (e *env) reign() map[string]any {
 // aReplica is one of a cluster of three that nobody has given another primary.
 const aReplica = "c-1"
 
-// sameReign is reign, of a cluster that has lost a replica only: that is no reason to elect anybody.
-func (e *env) sameReign() []any {
+// unchangedTopologyState is reign, of a cluster that has lost a replica only: that is no reason to elect anybody.
+func (e *env) unchangedTopologyState() []any {
 	e.t.Helper()
 	ha := e.get().Status.HA
-	return []any{e.reign(), ha.Primary, ha.Epoch}
+	return []any{e.topologyState(), ha.Primary, ha.Epoch}
 }
 
 // endState is what a cluster of n is in the end, whatever happened on the way.

@@ -19,8 +19,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// makesFirstData tells whether a decision leads to a datadir made from scratch.
-func makesFirstData(s *scope, d planner.Decision) bool {
+// initializesData tells whether a decision leads to a datadir made from scratch.
+func initializesData(s *scope, d planner.Decision) bool {
 	begins := d.Persist != nil && d.Persist.Bootstrapping != "" && s.ha().Bootstrapping == ""
 	for _, o := range d.Orders {
 		begins = begins || o.Kind == planner.OrderInitialize
@@ -28,9 +28,9 @@ func makesFirstData(s *scope, d planner.Decision) bool {
 	return begins
 }
 
-// confirmClaims reads the volume claims as the API server has them, by name alone. A claim that somebody restored or
+// refreshPVCs reads the volume claims as the API server has them, by name alone. A claim that somebody restored or
 // copied has no label of ours and is not in the cache; an instance would be initialised beside data that exists.
-func (r *Reconciler) confirmClaims(ctx context.Context, s *scope) error {
+func (r *Reconciler) refreshPVCs(ctx context.Context, s *scope) error {
 	list := &corev1.PersistentVolumeClaimList{}
 	if err := r.Uncached.List(ctx, list, client.InNamespace(s.cluster.Namespace)); err != nil {
 		return fmt.Errorf("list volume claims: %w", err)
@@ -38,14 +38,14 @@ func (r *Reconciler) confirmClaims(ctx context.Context, s *scope) error {
 	s.claims = claimsByInstance(s.cluster.Name, list)
 	var failed error
 	for _, claim := range s.claims {
-		failed = errors.Join(failed, r.adopt(ctx, s, claim))
+		failed = errors.Join(failed, r.adoptPVC(ctx, s, claim))
 	}
 	return failed
 }
 
-// adoptClaims gives our label to the claims that pods use and the cache does not have: a volume that was put under
+// adoptPVCs gives our label to the claims that pods use and the cache does not have: a volume that was put under
 // the name of an instance is that instance's, and what is not seen would count as lost.
-func (r *Reconciler) adoptClaims(ctx context.Context, s *scope) error {
+func (r *Reconciler) adoptPVCs(ctx context.Context, s *scope) error {
 	var failed error
 	for name := range s.pods {
 		if s.claims[name] != nil {
@@ -58,7 +58,7 @@ func (r *Reconciler) adoptClaims(ctx context.Context, s *scope) error {
 			failed = errors.Join(failed, fmt.Errorf("get volume claim: %w", err))
 		case err == nil:
 			s.claims[name] = claim
-			failed = errors.Join(failed, r.adopt(ctx, s, claim))
+			failed = errors.Join(failed, r.adoptPVC(ctx, s, claim))
 		}
 	}
 	return failed
@@ -73,14 +73,14 @@ func neverBound(claim *corev1.PersistentVolumeClaim) bool {
 
 // adopt gives our label to a volume claim that has the name of an instance's, and notes that nobody knows yet whose data it holds. Deleted with the
 // cluster by its label alone, one that a Helm release had left was gone.
-func (r *Reconciler) adopt(ctx context.Context, s *scope, claim *corev1.PersistentVolumeClaim) error {
+func (r *Reconciler) adoptPVC(ctx context.Context, s *scope, claim *corev1.PersistentVolumeClaim) error {
 	adopted := claim.DeepCopy()
 	metav1.SetMetaDataAnnotation(&adopted.ObjectMeta, naming.AnnotationUnconfirmed, "true")
-	return r.label(ctx, s, claim, adopted)
+	return r.addClusterLabels(ctx, s, claim, adopted)
 }
 
-// recognizeClaims takes that note away where an instance tells that it has the cluster's data.
-func (r *Reconciler) recognizeClaims(ctx context.Context, s *scope) error {
+// confirmPVCs takes that note away where an instance tells that it has the cluster's data.
+func (r *Reconciler) confirmPVCs(ctx context.Context, s *scope) error {
 	var failed error
 	for name, claim := range s.claims {
 		if !isUnconfirmed(claim) || !s.holdsData(name) {
@@ -103,12 +103,12 @@ func isUnconfirmed(claim *corev1.PersistentVolumeClaim) bool {
 
 // holdsData tells that the pod of an instance has found the cluster's data on its volume. What an earlier pod said may be of another claim.
 func (s *scope) holdsData(instance string) bool {
-	marker := s.said[instance].Snapshot.GetMarker()
-	return !s.lingers[instance] && marker.GetInitialized() && marker.GetClusterUid() == s.ha().ClusterUID
+	marker := s.observations[instance].Snapshot.GetMarker()
+	return !s.liveWithoutPod[instance] && marker.GetInitialized() && marker.GetClusterUid() == s.ha().ClusterUID
 }
 
 // label gives our label to an object that a person made for the cluster. labelled is a copy, which may have other changes.
-func (r *Reconciler) label(ctx context.Context, s *scope, object, labelled client.Object) error {
+func (r *Reconciler) addClusterLabels(ctx context.Context, s *scope, object, labelled client.Object) error {
 	if object.GetLabels()[naming.LabelCluster] == s.cluster.Name {
 		return nil
 	}
