@@ -13,7 +13,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// Event is one thing that happened. It is collected once it has, so that no event tells of what did not happen.
+// Event is a Kubernetes event. Create it only after the action that it describes has succeeded.
 type Event struct {
 	Type   string // corev1.EventTypeNormal or Warning
 	Reason mysqlv1.Reason
@@ -21,7 +21,7 @@ type Event struct {
 	Note   string
 }
 
-// Reasons of events that are no reasons of conditions.
+// Reasons that are used only by events.
 const (
 	ReasonPrimaryChanged      mysqlv1.Reason = "PrimaryChanged"
 	ReasonBootstrapping       mysqlv1.Reason = "Bootstrapping"
@@ -40,7 +40,7 @@ const (
 	ReasonRequestRefused      mysqlv1.Reason = "RequestRefused"
 )
 
-// ReasonVolumeClaimDeleted is that of the conditions.
+// ReasonVolumeClaimDeleted is shared with the conditions.
 const ReasonVolumeClaimDeleted = mysqlv1.ReasonVolumeClaimDeleted
 
 func normal(reason mysqlv1.Reason, action, format string, args ...any) Event {
@@ -51,111 +51,114 @@ func warning(reason mysqlv1.Reason, action, format string, args ...any) Event {
 	return Event{Type: corev1.EventTypeWarning, Reason: reason, Action: action, Note: fmt.Sprintf(format, args...)}
 }
 
-// PrimaryChanged tells that the primary of record is another one. The epoch tells one change from the next between the same
-// two: the same event is not said twice.
+// PrimaryChanged is recorded when another instance becomes the primary. The epoch distinguishes repeated changes
+// between the same two instances.
 func PrimaryChanged(from, to string, epoch int64, because []string) Event {
 	if from == "" {
 		return normal(ReasonPrimaryChanged, "Elect", "Primary is %s (epoch %d)%s", to, epoch, facts(because))
 	}
-	return normal(ReasonPrimaryChanged, "Elect", "Primary was %s and is %s now (epoch %d)%s", from, to, epoch, facts(because))
+	return normal(ReasonPrimaryChanged, "Elect", "Primary changed from %s to %s (epoch %d)%s", from, to, epoch, facts(because))
 }
 
-// Bootstrapping tells that the first instance was chosen to make the first data.
+// Bootstrapping is recorded when an instance is chosen to initialize the cluster's data.
 func Bootstrapping(instance string) Event {
-	return normal(ReasonBootstrapping, "Bootstrap", "Making the first data on %s", instance)
+	return normal(ReasonBootstrapping, "Bootstrap", "Initializing the data directory on %s", instance)
 }
 
-// Bootstrapped tells that data exists: from here on nothing is initialised from scratch again.
+// Bootstrapped is recorded when the cluster has data. The operator never initializes the cluster again after this.
 func Bootstrapped(instance string) Event {
-	return normal(ReasonBootstrapped, "Bootstrap", "%s has the cluster's first data", instance)
+	return normal(ReasonBootstrapped, "Bootstrap", "The cluster's data is initialized on %s", instance)
 }
 
-// Opened tells that the primary was let open for the first time in this epoch.
+// Opened is recorded when the primary is first allowed to accept writes in an epoch.
 func Opened(primary string, epoch int64) Event {
 	return normal(ReasonOpened, "Open", "%s accepts writes (epoch %d)", primary, epoch)
 }
 
-// InSyncChanged tells who joined and who left the in-sync set.
+// InSyncChanged is recorded when an instance joins or leaves the in-sync set.
 func InSyncChanged(joined, left []string) []Event {
 	var out []Event
 	for _, name := range slices.Sorted(slices.Values(joined)) {
-		out = append(out, normal(ReasonJoinedInSync, "Grow", "%s holds every acknowledged write from now on", name))
+		out = append(out, normal(ReasonJoinedInSync, "Grow", "%s joined the in-sync set", name))
 	}
 	for _, name := range slices.Sorted(slices.Values(left)) {
-		out = append(out, warning(ReasonLeftInSync, "Shrink", "%s is no longer in sync", name))
+		out = append(out, warning(ReasonLeftInSync, "Shrink", "%s left the in-sync set", name))
 	}
 	return out
 }
 
-// ReplicaLagging tells that a replica serves no reads any more until it has caught up.
+// ReplicaLagging is recorded when a replica is removed from the read-only Service until it catches up.
 func ReplicaLagging(instance, service string, rejoinLag time.Duration) Event {
-	return warning(ReasonReplicaLagging, "Route", "%s lags, and serves reads through %s once it is less than %s behind", instance, service, rejoinLag)
+	return warning(ReasonReplicaLagging, "Route", "%s is lagging; it will serve reads through %s when it is less than %s behind", instance, service, rejoinLag)
 }
 
-// PodReplaced tells that a pod was deleted that could not start, or not on its node, so that it starts anew with the present template.
+// PodReplaced is recorded when the operator deletes a pod that cannot start, or is stuck on a node that is not ready,
+// so that it is recreated from the current template.
 func PodReplaced(pod, cause string) Event {
 	why := ""
 	if cause != "" {
 		why = ": " + cause
 	}
-	return normal(ReasonPodReplaced, "ReplacePod", "Starting pod %s anew%s", pod, why)
+	return normal(ReasonPodReplaced, "ReplacePod", "Recreating pod %s%s", pod, why)
 }
 
-// VolumeGrows tells that a volume is made larger than storage.size: it fills up, and storage.maxSize allows it, or the others are.
+// VolumeGrows is recorded when a PVC is expanded beyond storage.size, because it is filling up and storage.maxSize
+// allows it, or to match the other volumes.
 func VolumeGrows(claim, from, to string) Event {
-	return normal(ReasonVolumeGrows, "Grow", "Volume claim %s grows from %s to %s, so that its data have room", claim, from, to)
+	return normal(ReasonVolumeGrows, "Grow", "Expanding PVC %s from %s to %s", claim, from, to)
 }
 
-// VolumesKept tells which volume claims were not deleted with their cluster although deletionPolicy is Delete.
+// VolumesKept is recorded when PVCs are retained although deletionPolicy is Delete.
 func VolumesKept(claims []string) Event {
 	return warning(ReasonVolumesKept, "Delete",
-		"Volume claims %s stay: the operator did not make them, and no instance has found data of this cluster on them", strings.Join(claims, ", "))
+		"Retained PVCs %s: the operator did not create them, and no instance found this cluster's data on them", strings.Join(claims, ", "))
 }
 
-// VolumeClaimDeleted tells of instances whose volume goes with their pod, since somebody deleted its claim.
+// VolumeClaimDeleted is recorded when the PVC of a running instance is deleted. The data is lost when the pod is
+// deleted.
 func VolumeClaimDeleted(instances []string) Event {
 	return warning(ReasonVolumeClaimDeleted, "Observe",
-		"Volume claims of %s are being deleted, and go with their pods: the condition Degraded says what to do", strings.Join(instances, ", "))
+		"PVC deletion is pending for %s; each PVC will be removed with its pod. See the Degraded condition for what to do", strings.Join(instances, ", "))
 }
 
-// SecretRegenerated tells that a Secret that was lost has new content.
+// SecretRegenerated is recorded when the operator generates new passwords for a Secret that was deleted or emptied.
 func SecretRegenerated(name string) Event {
 	return warning(ReasonSecretRegenerated, "Regenerate",
-		"Secret %s was lost and has new content; instances take it within minutes, and applications that use it must read it again", name)
+		"Secret %s was missing and has been regenerated; instances apply it within minutes, and applications that use it must reload it", name)
 }
 
-// CertificatesRenewed tells for which instances certificates were issued.
+// CertificatesRenewed is recorded when instance certificates are issued or renewed.
 func CertificatesRenewed(instances []string) Event {
-	return normal(ReasonCertificatesRenewed, "IssueCertificates", "Issued certificates of %s", strings.Join(instances, ", "))
+	return normal(ReasonCertificatesRenewed, "IssueCertificates", "Issued certificates for %s", strings.Join(instances, ", "))
 }
 
-// OrderRefused tells that an instance refused an order.
+// OrderRefused is recorded when an instance rejects a command from the operator.
 func OrderRefused(instance, kind string, err error) Event {
-	return warning(ReasonOrderRefused, "Order", "%s refused %s: %v", instance, kind, err)
+	return warning(ReasonOrderRefused, "Order", "%s rejected the %s command: %v", instance, kind, err)
 }
 
-// RequestDone tells that the instance that a person asked for is the primary of record. The ID tells whoever waits which
-// request is meant, and makes the same question a new one.
+// RequestDone is recorded when the instance named in a promote request has become the primary. The ID identifies the
+// request.
 func RequestDone(id, instance string) Event {
 	return normal(ReasonRequestDone, "Answer", "Request %s: %s is the primary", id, instance)
 }
 
-// RequestRefused tells that what a person asked for was not done, or was given up, and why.
+// RequestRefused is recorded when a promote request is rejected or aborted.
 func RequestRefused(id, instance string, because []string) Event {
-	return warning(ReasonRequestRefused, "Answer", "Request %s: %s was not made the primary%s", id, instance, facts(because))
+	return warning(ReasonRequestRefused, "Answer", "Request %s: %s was not promoted%s", id, instance, facts(because))
 }
 
-// ConditionFalse tells that a condition became False, or False for another reason.
+// ConditionFalse is recorded when a condition becomes False, or stays False with a new reason that needs user action.
 func ConditionFalse(condition mysqlv1.ConditionType, reason mysqlv1.Reason, message string) Event {
 	return warning(reason, "Observe", "Not %s: %s", condition, strings.TrimPrefix(message, "not "+string(condition)+": "))
 }
 
-// ConditionUnknown tells that nobody can tell any more how a condition is.
+// ConditionUnknown is recorded when a condition changes from True to Unknown.
 func ConditionUnknown(condition mysqlv1.ConditionType, reason mysqlv1.Reason, message string) Event {
-	return warning(reason, "Observe", "Cannot tell whether %s: %s", condition, message)
+	return warning(reason, "Observe", "%s is unknown: %s", condition, message)
 }
 
-// ConditionTrue tells that a condition is True again.
+// ConditionTrue is recorded when a condition becomes True again.
 func ConditionTrue(condition mysqlv1.ConditionType, reason mysqlv1.Reason, message string) Event {
 	return normal(reason, "Observe", "%s again: %s", condition, message)
 }

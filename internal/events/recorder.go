@@ -15,19 +15,19 @@ import (
 )
 
 const (
-	// quiet is how long the same event of the same cluster is said a few times at most. Said once only, an instance that failed soon after the first start
-	// had left the in-sync set for good, as far as anybody could read.
+	// rateWindow is the period in which an identical event is recorded at most maxPerWindow times. With a limit of one, an
+	// instance that leaves and rejoins the in-sync set soon after it first joined would appear not to have rejoined.
 	rateWindow   = 5 * time.Minute
 	maxPerWindow = 3
-	// moment is for how long it is not said again: a cache may be behind, and make the same change look new.
+	// minInterval is the minimum time between identical events. A stale cache can make the same change look new.
 	minInterval = 5 * time.Second
-	// remembered bounds the memory of what was said: 1,000 clusters with four events each.
+	// maxTracked limits the history to about 1,000 clusters with four events each.
 	maxTracked = 4096
-	// maxNote is the longest note the API server takes (events.k8s.io/v1).
+	// maxNote is the longest note that the API server accepts (events.k8s.io/v1).
 	maxNote = 1024
 )
 
-// Recorder publishes events, each at most a few times in a while.
+// Recorder publishes events and rate-limits duplicates.
 type Recorder struct {
 	sink  events.EventRecorder
 	clock clock.PassiveClock
@@ -36,13 +36,13 @@ type Recorder struct {
 	history map[key]history
 }
 
-// said is how often the same was said since first.
+// history counts the identical events since first.
 type history struct {
 	first, last time.Time
 	times       int
 }
 
-// key is what makes two events the same.
+// key identifies identical events.
 type key struct {
 	cluster types.UID
 	event   Event
@@ -53,7 +53,7 @@ func NewRecorder(sink events.EventRecorder, c clock.PassiveClock) *Recorder {
 	return &Recorder{sink: sink, clock: c, history: map[key]history{}}
 }
 
-// Publish publishes the events of one cluster that were not published lately.
+// Publish publishes a cluster's events, except those that exceed the rate limit.
 func (r *Recorder) Publish(cluster *mysqlv1.MySQLCluster, list []Event) {
 	for _, e := range list {
 		if r.allow(key{cluster.UID, e}) {
@@ -80,7 +80,8 @@ func (r *Recorder) allow(k key) bool {
 	return true
 }
 
-// forget drops what is older than quiet, or everything: saying something twice is better than growing for ever.
+// forget drops the entries older than rateWindow, or all entries if that is not enough. A duplicate event is better
+// than unbounded memory use.
 func (r *Recorder) forget(now time.Time) {
 	for k, before := range r.history {
 		if now.Sub(before.first) >= rateWindow {

@@ -131,7 +131,7 @@ func TestPromoteTellsTheOutcome(t *testing.T) {
 func TestPromoteTellsWhyItWasRefused(t *testing.T) {
 	refuses := operator(t, func(ha *mysqlv1.HAStatus, r mysqlv1.PromoteRequest) string {
 		ha.Answered = r.ID
-		return "orders-2 was not made the primary: it does not answer"
+		return "orders-2 was not promoted: it does not answer"
 	})
 	r := run(t, refuses, []client.Object{healthy()}, "", "promote", "orders", "orders-2")
 	if r.err == nil {

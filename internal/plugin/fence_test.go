@@ -60,14 +60,14 @@ func TestFenceThatMustWaitSaysWhyAndHowToTakeItBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		waits := interceptor.Funcs{Patch: func(ctx context.Context, api client.WithWatch, o client.Object, _ client.Patch, _ ...client.PatchOption) error {
 			c := o.(*mysqlv1.MySQLCluster)
-			c.Status.Instances[2].Why = "is to be fenced, as soon as the others can do without it"
+			c.Status.Instances[2].Why = "will be fenced as soon as the other instances can continue without it"
 			return api.Status().Update(ctx, c)
 		}}
 		r := run(t, waits, []client.Object{healthy()}, "", "fence", "orders", "orders-2")
 		if r.err == nil {
 			t.Fatal("an instance that runs is no success")
 		}
-		mustContain(t, r.reported, "orders-2: is to be fenced, as soon as the others can do without it\n")
+		mustContain(t, r.reported, "orders-2: will be fenced as soon as the other instances can continue without it\n")
 		mustContain(t, r.err.Error(), "kubectl mysql unfence -n shop orders orders-2")
 	})
 }
@@ -76,12 +76,12 @@ func TestUnfenceDoesNotTellWhatWasSaidBefore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := healthy()
 		c.Annotations = map[string]string{naming.AnnotationFence("orders-2"): string(c.UID)}
-		c.Status.Instances[2].State, c.Status.Instances[2].Why = stateFenced, "is fenced, because a person wants it so"
+		c.Status.Instances[2].State, c.Status.Instances[2].Why = stateFenced, "fenced by request"
 		r := run(t, interceptor.Funcs{}, []client.Object{c}, "", "unfence", "orders", "orders-2")
-		if r.err == nil || strings.Contains(r.reported, "orders-2: is fenced") {
+		if r.err == nil || strings.Contains(r.reported, "orders-2: fenced") {
 			t.Fatalf("told %q, error %v", r.reported, r.err)
 		}
-		mustContain(t, r.err.Error(), "is not in sync yet (Fenced: is fenced")
+		mustContain(t, r.err.Error(), "is not in sync yet (Fenced: fenced")
 	})
 }
 

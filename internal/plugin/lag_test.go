@@ -48,7 +48,7 @@ func TestWhenAReplicaWillHaveCaughtUp(t *testing.T) {
 // lagging is a cluster of which orders-1 serves no reads, since it lags.
 func lagging() *mysqlv1.MySQLCluster {
 	c := healthy()
-	c.Status.Instances[1].Why = "lags, and serves reads through orders-ro once it is less than 5s behind"
+	c.Status.Instances[1].Why = "lagging; will serve reads through orders-ro when it is less than 5s behind"
 	return c
 }
 

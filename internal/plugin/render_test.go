@@ -46,12 +46,12 @@ func healthy() *mysqlv1.MySQLCluster {
 		},
 	}
 	set(c, mysqlv1.ConditionAvailable, metav1.ConditionTrue, "PrimaryOpen", "orders-0 accepts writes")
-	set(c, mysqlv1.ConditionDegraded, metav1.ConditionFalse, "AllInstancesReady", "every instance is healthy")
-	set(c, mysqlv1.ConditionDurable, metav1.ConditionTrue, "InSync", "3 in sync, 2 needed: orders-0, orders-1, orders-2")
-	set(c, mysqlv1.ConditionPaused, metav1.ConditionFalse, "NotPaused", "the operator looks after the cluster")
-	set(c, mysqlv1.ConditionProgressing, metav1.ConditionFalse, "Steady", "nothing is to be done")
+	set(c, mysqlv1.ConditionDegraded, metav1.ConditionFalse, "AllInstancesReady", "all instances are healthy")
+	set(c, mysqlv1.ConditionDurable, metav1.ConditionTrue, "InSync", "3 in sync, 2 required: orders-0, orders-1, orders-2")
+	set(c, mysqlv1.ConditionPaused, metav1.ConditionFalse, "NotPaused", "the operator is reconciling the cluster")
+	set(c, mysqlv1.ConditionProgressing, metav1.ConditionFalse, "Steady", "no changes are in progress")
 	set(c, mysqlv1.ConditionReady, metav1.ConditionTrue, "AllInstancesReady", "3 of 3 instances are Ready")
-	set(c, mysqlv1.ConditionUpToDate, metav1.ConditionTrue, "AllUpToDate", "every instance runs what the spec says")
+	set(c, mysqlv1.ConditionUpToDate, metav1.ConditionTrue, "AllUpToDate", "all instances match the spec")
 	return c
 }
 
@@ -115,7 +115,7 @@ func lost() *mysqlv1.MySQLCluster {
 	set(c, mysqlv1.ConditionAvailable, metav1.ConditionFalse, "PrimaryLost", message)
 	set(c, mysqlv1.ConditionReady, metav1.ConditionFalse, "PrimaryLost", message)
 	set(c, mysqlv1.ConditionProgressing, metav1.ConditionFalse, "PrimaryLost", message)
-	set(c, mysqlv1.ConditionDurable, metav1.ConditionFalse, "TooFewInSync", "1 in sync, 2 needed: orders-0")
+	set(c, mysqlv1.ConditionDurable, metav1.ConditionFalse, "TooFewInSync", "1 in sync, 2 required: orders-0")
 	return c
 }
 
@@ -129,7 +129,7 @@ func event(age time.Duration, kind, reason, message string) corev1.Event {
 func TestWhatPeopleAreShown(t *testing.T) {
 	events := []corev1.Event{
 		event(time.Hour, "Normal", "Opened", "orders-0 accepts writes"),
-		event(2*time.Minute, "Warning", "LeftInSync", "orders-2 is no longer in sync"),
+		event(2*time.Minute, "Warning", "LeftInSync", "orders-2 left the in-sync set"),
 	}
 	clusters := map[string]*mysqlv1.MySQLCluster{
 		"healthy": healthy(), "switching": switching(), "lost": lost(),

@@ -15,8 +15,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// ConfigMap returns the ConfigMap with the MySQL settings. The instance renders my.cnf from it, since only it knows
-// the version of the mysqld it has.
+// ConfigMap returns the ConfigMap with the MySQL settings. The instance renders my.cnf from it, because only the
+// instance knows its exact mysqld version.
 func ConfigMap(in Input) (*corev1ac.ConfigMapApplyConfiguration, error) {
 	text, err := settings(in.Cluster)
 	if err != nil {
@@ -28,7 +28,7 @@ func ConfigMap(in Input) (*corev1ac.ConfigMapApplyConfiguration, error) {
 		WithData(map[string]string{naming.SettingsKey: string(text)}), nil
 }
 
-// settings returns the content of the ConfigMap. Keys come out sorted, so the same settings give the same text.
+// settings returns the content of the ConfigMap. Keys are sorted, so equal settings produce equal text.
 func settings(cluster *mysqlv1.MySQLCluster) ([]byte, error) {
 	text, err := json.Marshal(mycnf.Settings{Version: cluster.Spec.Version, Config: cluster.Spec.MySQL.Config})
 	if err != nil {
@@ -37,13 +37,13 @@ func settings(cluster *mysqlv1.MySQLCluster) ([]byte, error) {
 	return text, nil
 }
 
-// configHash is what makes a changed setting a changed pod template.
+// configHash returns a hash of the settings, so that a changed setting changes the pod template.
 func configHash(cluster *mysqlv1.MySQLCluster) (string, error) {
 	text, err := settings(cluster)
 	if err != nil {
 		return "", err
 	}
-	const enough = 8 // bytes; it tells versions of one cluster's settings apart
+	const enough = 8 // bytes; it only has to distinguish versions of one cluster's settings
 	sum := sha256.Sum256(text)
 	return hex.EncodeToString(sum[:enough]), nil
 }

@@ -14,27 +14,27 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// Platform is what the operator knows of the place it runs in.
+// Platform describes the environment in which the operator runs.
 type Platform struct {
 	// OperatorImage is the operator's own image: the init container copies the manager binary from it.
 	OperatorImage string
-	// MySQLRepository is what spec.version is a tag of.
+	// MySQLRepository is the image repository in which spec.version is a tag.
 	MySQLRepository string
-	// MySQLImages are images of single versions, which win over the repository. OLM names them by digest, so that a mirror
-	// for a cluster without the Internet holds the very image that is started.
+	// MySQLImages maps MySQL versions to images and takes precedence over MySQLRepository. OLM sets them by digest, so
+	// that the mirror of an air-gapped cluster contains exactly the image that is used.
 	MySQLImages map[string]string
-	// OperatorNamespace is where the operator's pods are; empty when it runs outside the cluster.
+	// OperatorNamespace is the namespace of the operator's pods. It is empty if the operator runs outside the cluster.
 	OperatorNamespace string
-	// AssignsUsers is true where the platform gives each namespace its own UIDs (OpenShift's SecurityContextConstraints):
-	// a pod that names a UID is refused there.
+	// AssignsUsers is true if the platform assigns UIDs per namespace and rejects pods that set one, as OpenShift's
+	// SecurityContextConstraints do.
 	AssignsUsers bool
 }
 
-// Input is what the builders build from.
+// Input is the input of all builders.
 type Input struct {
 	Cluster  *mysqlv1.MySQLCluster
 	Platform Platform
-	// BlockEviction tells that whoever is evicted now would take data along that others lack.
+	// BlockEviction is true if an eviction could delete data that the other instances do not have.
 	BlockEviction bool
 }
 
@@ -49,7 +49,7 @@ func (in Input) Image() string {
 	return in.Platform.MySQLRepository + ":" + in.Cluster.Spec.Version
 }
 
-// Replicas returns the number of instances asked for.
+// Replicas returns the desired number of instances.
 func Replicas(cluster *mysqlv1.MySQLCluster) int32 {
 	if cluster.Spec.Replicas == nil {
 		return mysqlv1.DefaultReplicas
@@ -86,8 +86,8 @@ func Selector(cluster *mysqlv1.MySQLCluster) map[string]string {
 	return map[string]string{naming.LabelCluster: cluster.Name}
 }
 
-// InstanceSelector returns the labels that select the pod of one instance. It has them from the first moment, also while no operator runs
-// that could give it any.
+// InstanceSelector returns the labels that select one instance's pod. The StatefulSet controller sets them when it
+// creates the pod, so they are present even while the operator is down.
 func InstanceSelector(cluster *mysqlv1.MySQLCluster, instance string) map[string]string {
 	labels := Selector(cluster)
 	labels[appsv1.StatefulSetPodNameLabel] = instance
@@ -96,8 +96,8 @@ func InstanceSelector(cluster *mysqlv1.MySQLCluster, instance string) map[string
 
 // Labels returns the labels of every object of a cluster.
 //
-// app.kubernetes.io/instance is not among them: by that Argo CD takes an object for one of the Application of this name. It would delete the
-// volume claims and the Secrets, which have no owner, because they are not in Git.
+// It omits app.kubernetes.io/instance, which Argo CD uses to assign objects to an Application. Argo CD would prune the
+// PVCs and Secrets, because they have no owner and are not in Git.
 func Labels(cluster *mysqlv1.MySQLCluster) map[string]string {
 	return map[string]string{
 		naming.LabelCluster:      cluster.Name,
@@ -107,7 +107,7 @@ func Labels(cluster *mysqlv1.MySQLCluster) map[string]string {
 	}
 }
 
-// podLabels returns the labels of the pods: the cluster's, and the user's where they do not contradict.
+// podLabels returns the pod labels: the user's, overridden by the cluster's.
 func podLabels(cluster *mysqlv1.MySQLCluster) map[string]string {
 	labels := map[string]string{}
 	if cluster.Spec.PodTemplate != nil {
@@ -117,8 +117,8 @@ func podLabels(cluster *mysqlv1.MySQLCluster) map[string]string {
 	return labels
 }
 
-// Owner returns the owner reference to a cluster. What has it is deleted with the cluster; volumes and the Secrets
-// that belong to their content never have it, so that no garbage collector can take data away.
+// Owner returns the owner reference to a cluster. PVCs and the Secrets for their data never have it, so that the
+// garbage collector cannot delete data.
 func Owner(cluster *mysqlv1.MySQLCluster) *metav1ac.OwnerReferenceApplyConfiguration {
 	return metav1ac.OwnerReference().
 		WithAPIVersion(mysqlv1.GroupVersion.String()).
@@ -129,7 +129,7 @@ func Owner(cluster *mysqlv1.MySQLCluster) *metav1ac.OwnerReferenceApplyConfigura
 		WithBlockOwnerDeletion(true)
 }
 
-// convert turns a value into another type of the same JSON: an API type into its apply configuration.
+// convert converts a value through JSON, for example an API type to its apply configuration.
 func convert[T any](from any) (*T, error) {
 	text, err := json.Marshal(from)
 	if err != nil {

@@ -15,9 +15,9 @@ import (
 // labelNamespaceName is the label that the API server puts on every namespace.
 const labelNamespaceName = "kubernetes.io/metadata.name"
 
-// NetworkPolicy lets anybody reach MySQL and the metrics, and only the cluster's own pods and the operator reach the
-// managers. MySQL is open because accounts and TLS guard it and the operator cannot know who the applications are. The
-// port of the probes is in no rule: they come from the pod's own node, which policies do not bind.
+// NetworkPolicy allows all traffic to the MySQL and metrics ports, and restricts the manager port to the cluster's pods
+// and the operator. MySQL is unrestricted because accounts and TLS protect it and the operator does not know the
+// clients. The probe port needs no rule, because policies do not apply to traffic from the pod's own node.
 func NetworkPolicy(in Input) *networkingv1ac.NetworkPolicyApplyConfiguration {
 	public := networkingv1ac.NetworkPolicyIngressRule().
 		WithPorts(policyPort(naming.PortMySQL), policyPort(naming.PortMetrics))
@@ -33,7 +33,7 @@ func NetworkPolicy(in Input) *networkingv1ac.NetworkPolicyApplyConfiguration {
 func managerRule(in Input) *networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration {
 	rule := networkingv1ac.NetworkPolicyIngressRule().WithPorts(policyPort(naming.PortManager))
 	if in.Platform.OperatorNamespace == "" {
-		// The operator runs outside the cluster and has no label to name; mutual TLS still guards the port.
+		// The operator runs outside the cluster and cannot be selected by label. Mutual TLS still protects the port.
 		return rule
 	}
 	own := networkingv1ac.NetworkPolicyPeer().

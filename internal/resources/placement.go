@@ -12,11 +12,11 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// preferWeight is the weight of the default preference; only its being there matters.
+// preferWeight is the weight of the default anti-affinity term. Its value is arbitrary.
 const preferWeight = 100
 
-// podAffinity returns the user's affinity, or the preference for a node of its own for each instance, and the
-// requirement of it where that is asked for.
+// podAffinity returns the user's affinity or, by default, a preferred anti-affinity between instances. With
+// requireSeparateNodes it adds a required anti-affinity.
 func podAffinity(cluster *mysqlv1.MySQLCluster) (*corev1ac.AffinityApplyConfiguration, error) {
 	term := corev1.PodAffinityTerm{
 		LabelSelector: &metav1.LabelSelector{MatchLabels: Selector(cluster)},
@@ -65,13 +65,14 @@ func addPlacement(cluster *mysqlv1.MySQLCluster, spec *corev1ac.PodSpecApplyConf
 	return nil
 }
 
-// tolerations returns the user's and, where they say nothing of it, those that let a pod stay on a node which Kubernetes does not hear, or which says that it is not ready. By
-// default such a pod is to go after five minutes. Of a node that is not heard that starts no other: a StatefulSet waits until the pod is gone. But the node hears of it when it is
-// back, and two nodes that had only lost the API server stopped two healthy instances at once. Two whose network plugin was being replaced would do so at once.
+// tolerations returns the user's tolerations and, unless they cover these taints, unlimited tolerations for unreachable
+// and NotReady nodes. By default Kubernetes evicts such pods after five minutes. On an unreachable node that does not
+// help, because the StatefulSet waits until the old pod is gone. It also does harm: nodes that only lost the API
+// server, or whose network plugin is being replaced, would stop several healthy instances at once.
 func tolerations(given []corev1.Toleration) []corev1.Toleration {
 	all := slices.Clone(given)
 	for _, taint := range []string{corev1.TaintNodeUnreachable, corev1.TaintNodeNotReady} {
-		tolerates := func(t corev1.Toleration) bool { // as Kubernetes looks for them before it adds its own
+		tolerates := func(t corev1.Toleration) bool { // the same test as in Kubernetes' admission plugin
 			return (t.Key == taint || t.Key == "") && (t.Effect == corev1.TaintEffectNoExecute || t.Effect == "")
 		}
 		if !slices.ContainsFunc(given, tolerates) {

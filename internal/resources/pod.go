@@ -14,13 +14,13 @@ import (
 const (
 	// userID is the UID and GID of mysql in the official images.
 	userID = 999
-	// gracePeriod is how long an instance may take to stop: a primary waits until another has taken over, a replica until
-	// it is dropped from the in-sync set, and mysqld flushes what is dirty in its buffer pool.
+	// gracePeriod is the time in seconds that an instance has to stop. A primary waits for a switchover, a replica waits
+	// until it is removed from the in-sync set, and mysqld flushes its buffer pool.
 	gracePeriod = 300
-	// runSize bounds the memory volume of socket, my.cnf, init file and TLS copies, which counts as the container's
-	// memory.
+	// runSize limits the memory-backed volume for the socket, my.cnf, the init file and TLS copies. It counts toward the
+	// container's memory.
 	runSize = "16Mi"
-	// binSize bounds the copy of the manager binary.
+	// binSize limits the volume for the manager binary.
 	binSize = "256Mi"
 )
 
@@ -50,8 +50,8 @@ func podSpec(in Input) (*corev1ac.PodSpecApplyConfiguration, error) {
 	return mergeTemplate(in.Cluster, spec)
 }
 
-// podSecurity satisfies the restricted Pod Security Standard. OnRootMismatch: changing the owner of every file of a
-// large volume at each start takes minutes.
+// podSecurity satisfies the restricted Pod Security Standard. It uses OnRootMismatch because changing the owner of
+// every file on a large volume would add minutes to each start.
 func podSecurity(platform Platform) *corev1ac.PodSecurityContextApplyConfiguration {
 	security := corev1ac.PodSecurityContext().
 		WithRunAsNonRoot(true).
@@ -70,9 +70,9 @@ func containerSecurity() *corev1ac.SecurityContextApplyConfiguration {
 		WithCapabilities(corev1ac.Capabilities().WithDrop("ALL"))
 }
 
-// addContainers adds the init container, which brings the manager binary and freezes the settings this pod runs
-// with, and the container mysql. Both ask for the same resources: a pod needs the larger of the two, so that costs
-// nothing, and it keeps the quality of service and any quota as the user meant them.
+// addContainers adds the mysql container, and the init container that copies the manager binary and the settings into
+// the pod. Both request the same resources. That costs nothing, because a pod needs only the larger of the two, and it
+// preserves the QoS class and quota usage that the user intended.
 func addContainers(in Input, spec *corev1ac.PodSpecApplyConfiguration) error {
 	resources, err := convert[corev1ac.ResourceRequirementsApplyConfiguration](in.Cluster.Spec.Resources)
 	if err != nil {
@@ -112,8 +112,9 @@ func containerPort(name string, port int32) *corev1ac.ContainerPortApplyConfigur
 	return corev1ac.ContainerPort().WithName(name).WithContainerPort(port).WithProtocol(corev1.ProtocolTCP)
 }
 
-// environment tells the manager who it is. Without a memory limit or request the manager gets "0" and takes small
-// defaults: the downward API would give the whole node's memory, and three instances on a node would not fit.
+// environment returns the manager's identity and memory size. Without a memory limit or request, the size is "0" and
+// the manager uses small defaults. The downward API would report the node's memory, which several instances on one node
+// would overcommit.
 func environment(cluster *mysqlv1.MySQLCluster) []*corev1ac.EnvVarApplyConfiguration {
 	memory := corev1ac.EnvVar().WithName(naming.EnvMemoryLimit).WithValue("0")
 	if from := memorySource(cluster.Spec.Resources); from != "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// PodMonitor tells a Prometheus operator to scrape the instances.
+// PodMonitor returns the PodMonitor that scrapes the instances.
 func PodMonitor(in Input) *unstructured.Unstructured {
 	return monitoringObject(in, "PodMonitor", naming.PodMonitor(in.Cluster.Name), map[string]any{
 		"selector":            map[string]any{"matchLabels": anyMap(Selector(in.Cluster))},
@@ -18,8 +18,8 @@ func PodMonitor(in Input) *unstructured.Unstructured {
 	})
 }
 
-// monitoringObject returns an object of the Prometheus operator that belongs to a cluster. Its types are not ours to import, so it is
-// built as plain data.
+// monitoringObject returns a Prometheus operator object owned by the cluster. It is unstructured to avoid a dependency
+// on that operator's types.
 func monitoringObject(in Input, kind, name string, spec map[string]any) *unstructured.Unstructured {
 	owner := Owner(in.Cluster)
 	out := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}

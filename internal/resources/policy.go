@@ -13,8 +13,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// PodDisruptionBudget lets one instance at a time be evicted: two at once could be the primary and the only other
-// member in sync. One that is not Ready serves nobody, and keeps no node from being drained unless it may hold the only data that last.
+// PodDisruptionBudget allows one eviction at a time, because two could remove the primary and the only other in-sync
+// member. A pod that is not Ready may always be evicted, unless it could hold the last durable copy of the data.
 func PodDisruptionBudget(in Input) *policyv1ac.PodDisruptionBudgetApplyConfiguration {
 	most, unhealthy := evictable(in.Cluster), policyv1.AlwaysAllow
 	if in.BlockEviction {
@@ -29,9 +29,9 @@ func PodDisruptionBudget(in Input) *policyv1ac.PodDisruptionBudgetApplyConfigura
 			WithSelector(metav1ac.LabelSelector().WithMatchLabels(Selector(in.Cluster))))
 }
 
-// evictable returns how many instances may be evicted. A replica that came back from one drain is Ready before it is in sync
-// again; the next drain must not take the last other copy meanwhile, or writes wait for it. Where there are no more instances
-// than every write needs, each eviction lets writes wait, and refusing all of them would only keep nodes from being drained.
+// evictable returns how many instances may be evicted. After a drain a replica is Ready before it is in sync again, and
+// evicting another copy in that time would block writes. If every write needs all instances, any eviction blocks
+// writes, so one is allowed; otherwise nodes could never be drained.
 func evictable(cluster *mysqlv1.MySQLCluster) int32 {
 	ha, need := cluster.Status.HA, MinInSync(cluster)
 	if cluster.Spec.Replication.DataDurability == mysqlv1.DurabilityPreferred {
@@ -43,7 +43,7 @@ func evictable(cluster *mysqlv1.MySQLCluster) int32 {
 	return 1
 }
 
-// ServiceAccount is what the instances run as. It mounts no token: an instance has no business with the API.
+// ServiceAccount returns the instances' ServiceAccount. It mounts no token, because instances do not use the API.
 func ServiceAccount(in Input) *corev1ac.ServiceAccountApplyConfiguration {
 	return corev1ac.ServiceAccount(naming.ServiceAccount(in.Cluster.Name), in.Cluster.Namespace).
 		WithLabels(Labels(in.Cluster)).

@@ -13,12 +13,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// OwnedSecret returns a Secret that is deleted with the cluster: what it holds can be made again.
+// OwnedSecret returns a Secret that is deleted with the cluster. Use it only for content that can be regenerated.
 func OwnedSecret(in Input, name string, data map[string][]byte) *corev1ac.SecretApplyConfiguration {
 	return secret(in, name, data).WithOwnerReferences(Owner(in.Cluster))
 }
 
-// RetainedSecret returns a Secret that belongs to the data on the volumes and outlives the cluster with them.
+// RetainedSecret returns a Secret that belongs to the data on the volumes and is retained with them.
 func RetainedSecret(in Input, name string, data map[string][]byte) *corev1ac.SecretApplyConfiguration {
 	return secret(in, name, data)
 }
@@ -30,7 +30,7 @@ func secret(in Input, name string, data map[string][]byte) *corev1ac.SecretApply
 		WithData(data)
 }
 
-// AppData returns the content of the application's Secret: everything that a program needs to connect.
+// AppData returns the content of the application's Secret: everything that a client needs to connect.
 func AppData(in Input, password, caCert []byte) map[string][]byte {
 	db := InitDB(in.Cluster)
 	host := naming.ServiceHost(in.Cluster.Namespace, naming.ServiceRW(in.Cluster.Name))

@@ -10,7 +10,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// Services returns the Services of a cluster: the headless one first, since pods have no names without it.
+// Services returns the Services of a cluster. The headless Service is first, because pods have no DNS names without it.
 func Services(in Input) []*corev1ac.ServiceApplyConfiguration {
 	name, traffic := in.Cluster.Name, Selector(in.Cluster)
 	traffic[naming.LabelTraffic] = naming.TrafficRO
@@ -22,8 +22,8 @@ func Services(in Input) []*corev1ac.ServiceApplyConfiguration {
 	}
 }
 
-// writes has no selector here: whoever moves traffic names the primary. Whether that is Ready makes no difference, since nobody
-// else takes writes; the kubelet would say it up to two seconds after a primary has opened.
+// writes returns the -rw Service without a selector; the traffic step sets it to the primary. Readiness is ignored: no
+// other instance accepts writes, and the kubelet would report it up to two seconds after the primary opens.
 func writes(in Input) *corev1ac.ServiceApplyConfiguration {
 	s := service(in, naming.ServiceRW(in.Cluster.Name), nil)
 	s.Spec.WithPublishNotReadyAddresses(true)
@@ -40,7 +40,8 @@ func service(in Input, name string, selector map[string]string) *corev1ac.Servic
 			WithPorts(servicePort(naming.PortNameMySQL, naming.PortMySQL)))
 }
 
-// headless gives every instance a DNS name, Ready or not: instances find each other before any of them is Ready.
+// headless gives every instance a DNS name even if it is not Ready, because instances connect to each other before
+// then.
 func headless(in Input) *corev1ac.ServiceApplyConfiguration {
 	return corev1ac.Service(naming.Headless(in.Cluster.Name), in.Cluster.Namespace).
 		WithLabels(Labels(in.Cluster)).

@@ -15,8 +15,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// StatefulSet returns the StatefulSet of a cluster; live is the one that exists, or nil. OnDelete: the operator alone decides which instance restarts
-// when; Parallel: a repair never waits for an instance with a lower number (I7).
+// StatefulSet returns the StatefulSet of a cluster. live is the existing one, or nil. With OnDelete, only the operator
+// decides when an instance restarts. With Parallel, a repair never waits for an instance with a lower ordinal (HA rule
+// I7).
 func StatefulSet(in Input, live *appsv1.StatefulSet) (*appsv1ac.StatefulSetApplyConfiguration, error) {
 	pod, err := podSpec(in)
 	if err != nil {
@@ -55,8 +56,8 @@ func StatefulSet(in Input, live *appsv1.StatefulSet) (*appsv1ac.StatefulSetApply
 			WithVolumeClaimTemplates(claims...)), nil
 }
 
-// claimTemplates returns the templates of the volume claims: those of a StatefulSet that exists as they are, since they can never be changed. Made from the
-// spec they were refused, with all else, where a webhook had added something when the StatefulSet was made.
+// claimTemplates returns the volumeClaimTemplates. They are immutable, so those of an existing StatefulSet are copied.
+// If they were built from the spec, every update would be rejected once a webhook had modified them at creation.
 func claimTemplates(cluster *mysqlv1.MySQLCluster, live *appsv1.StatefulSet) ([]*corev1ac.PersistentVolumeClaimApplyConfiguration, error) {
 	if live == nil {
 		return []*corev1ac.PersistentVolumeClaimApplyConfiguration{claimTemplate(cluster)}, nil
@@ -72,8 +73,8 @@ func claimTemplates(cluster *mysqlv1.MySQLCluster, live *appsv1.StatefulSet) ([]
 	return out, nil
 }
 
-// claimTemplate is the template of the volume claims. They have no owner: data outlives its cluster unless deletionPolicy
-// says Delete, and then the operator itself deletes it.
+// claimTemplate returns the PVC template. The PVCs have no owner: data is retained unless deletionPolicy is Delete, in
+// which case the operator deletes it.
 func claimTemplate(cluster *mysqlv1.MySQLCluster) *corev1ac.PersistentVolumeClaimApplyConfiguration {
 	spec := corev1ac.PersistentVolumeClaimSpec().
 		WithAccessModes(corev1.ReadWriteOnce).
@@ -81,7 +82,7 @@ func claimTemplate(cluster *mysqlv1.MySQLCluster) *corev1ac.PersistentVolumeClai
 		WithResources(corev1ac.VolumeResourceRequirements().
 			WithRequests(corev1.ResourceList{corev1.ResourceStorage: cluster.Spec.Storage.Size}))
 	spec.StorageClassName = cluster.Spec.Storage.StorageClassName
-	// The API server fills in the status of a template too, and the list of templates is compared as a whole.
+	// The API server also defaults the status of a template, and the list of templates is compared as a whole.
 	status := corev1ac.PersistentVolumeClaimStatus().WithPhase(corev1.ClaimPending)
 	template := &corev1ac.PersistentVolumeClaimApplyConfiguration{}
 	return template.

@@ -16,7 +16,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// mergeTemplate merges podTemplate.spec over base by strategic merge, and puts back what the operator owns.
+// mergeTemplate applies podTemplate.spec to base as a strategic merge patch, and restores the fields that the operator
+// owns.
 func mergeTemplate(cluster *mysqlv1.MySQLCluster, base *corev1ac.PodSpecApplyConfiguration) (*corev1ac.PodSpecApplyConfiguration, error) {
 	template := cluster.Spec.PodTemplate
 	if template == nil || template.Spec == nil || len(template.Spec.Raw) == 0 {
@@ -40,8 +41,9 @@ func mergeTemplate(cluster *mysqlv1.MySQLCluster, base *corev1ac.PodSpecApplyCon
 	return protect(merged, base), nil
 }
 
-// moveTmp puts mysqld's temporary files where podTemplate.spec wants them: a large transaction filled the node's disk, and the kubelet evicted the instance.
-// The source is replaced, not merged, or the volume would have two. Only those are taken that give each pod a volume of its own.
+// moveTmp uses the tmp volume source from podTemplate.spec, so that a large transaction need not fill the node's disk
+// and get the pod evicted. The source is replaced rather than merged, because a volume can have only one. Only sources
+// that give each pod its own volume are accepted.
 func moveTmp(base *corev1ac.PodSpecApplyConfiguration, template []byte) error {
 	given := &corev1ac.PodSpecApplyConfiguration{}
 	if err := json.Unmarshal(template, given); err != nil {
@@ -58,8 +60,8 @@ func moveTmp(base *corev1ac.PodSpecApplyConfiguration, template []byte) error {
 	return nil
 }
 
-// protect puts back into merged what the operator owns. Without its volumes, command, ports or identity an instance
-// would run without the manager, or with somebody else's data.
+// protect restores the operator's fields in merged. Without its volumes, command, ports or identity, an instance would
+// run without the manager or with another instance's data.
 func protect(merged, base *corev1ac.PodSpecApplyConfiguration) *corev1ac.PodSpecApplyConfiguration {
 	merged.ServiceAccountName = base.ServiceAccountName
 	merged.AutomountServiceAccountToken = base.AutomountServiceAccountToken
@@ -72,7 +74,7 @@ func protect(merged, base *corev1ac.PodSpecApplyConfiguration) *corev1ac.PodSpec
 	return merged
 }
 
-// protectMySQL returns the container mysql as the user changed it, with what the operator owns put back.
+// protectMySQL returns the user's version of the mysql container with the operator's fields restored.
 func protectMySQL(merged, base *corev1ac.PodSpecApplyConfiguration) []corev1ac.ContainerApplyConfiguration {
 	own := base.Containers[0]
 	at := slices.IndexFunc(merged.Containers, func(c corev1ac.ContainerApplyConfiguration) bool {

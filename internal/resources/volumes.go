@@ -12,7 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// volumes returns the pod's volumes; that of VolumeData comes from the claim template.
+// volumes returns the pod's volumes, except the data volume, which comes from the PVC template.
 func volumes(cluster *mysqlv1.MySQLCluster) []*corev1ac.VolumeApplyConfiguration {
 	name := cluster.Name
 	return []*corev1ac.VolumeApplyConfiguration{
@@ -29,9 +29,9 @@ func volumes(cluster *mysqlv1.MySQLCluster) []*corev1ac.VolumeApplyConfiguration
 }
 
 const (
-	// readable is the mode of files anybody in the pod may read.
+	// readable is the mode of files that any user in the pod may read.
 	readable = 0o444
-	// secret files are readable by the pod's group (fsGroup), which every UID there has.
+	// groupReadable is the mode of secret files. Every user in the pod is in its group (fsGroup).
 	groupReadable = 0o440
 )
 
@@ -44,8 +44,8 @@ func secretVolume(name, secret string) *corev1ac.VolumeApplyConfiguration {
 		WithSecret(corev1ac.SecretVolumeSource().WithSecretName(secret).WithDefaultMode(groupReadable))
 }
 
-// internalVolume has the passwords that instances log in with, and not the replication key: whoever has that one can
-// make the password of any member, and acknowledge writes in its name.
+// internalVolume mounts the instances' passwords but not the replication key. With that key an instance could derive
+// any member's password and acknowledge writes in its name.
 func internalVolume(cluster string) *corev1ac.VolumeApplyConfiguration {
 	volume := secretVolume(naming.VolumeInternal, naming.SecretInternal(cluster))
 	for _, key := range []string{naming.KeyManagerPassword, naming.KeyClonePassword, naming.KeyCatchupPassword} {
@@ -58,8 +58,8 @@ func mount(volume, path string) *corev1ac.VolumeMountApplyConfiguration {
 	return corev1ac.VolumeMount().WithName(volume).WithMountPath(path)
 }
 
-// mounts are those of the container mysql. Secrets and settings are mounted as whole folders, never by subPath,
-// which would not follow a renewed certificate.
+// mounts returns the volume mounts of the mysql container. Secrets and settings are mounted as directories, because a
+// subPath mount would not receive a renewed certificate.
 func mounts() []*corev1ac.VolumeMountApplyConfiguration {
 	return []*corev1ac.VolumeMountApplyConfiguration{
 		mount(naming.VolumeData, naming.PathData),
@@ -70,13 +70,14 @@ func mounts() []*corev1ac.VolumeMountApplyConfiguration {
 		mount(naming.VolumeInternal, naming.PathInternal).WithReadOnly(true),
 		mount(naming.VolumeApp, naming.PathApp).WithReadOnly(true),
 		mount(naming.VolumeTLS, naming.PathTLS).WithReadOnly(true),
-		// The manager writes over this one, and never replaces it.
+		// The manager overwrites this file in place, so subPath is safe.
 		mount(naming.VolumeRun, naming.PathHosts).WithSubPath(naming.FileHosts).WithReadOnly(true),
 	}
 }
 
-// Probe periods in seconds. The manager answers them, and never says "dead" of a mysqld that recovers, clones or
-// waits (I8); readiness is asked every two seconds because that is what a client waits for after a change.
+// Probe settings; periods are in seconds. The manager answers the probes and never fails liveness while mysqld
+// recovers, clones or waits (HA rule I8). Readiness is probed every two seconds, because clients wait for it after a
+// change.
 const (
 	startupPeriod   = 1
 	startupFailures = 120

@@ -81,7 +81,7 @@ func TestPlugin(t *testing.T) {
 		}},
 		{"it stops a replica and lets it run again", noGap, func(t *testing.T, _, replica string) {
 			p.shows(t, []string{replica + " is stopped"}, "fence", replica)
-			p.shows(t, []string{"because a person wants it so"}, "status")
+			p.shows(t, []string{"fenced by request"}, "status")
 			p.shows(t, []string{replica + " is in sync again"}, "unfence", replica)
 		}},
 		{"it stops the primary and lets it run again", time.Second, func(t *testing.T, primary, _ string) {

@@ -28,24 +28,24 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-var errNoKey = errors.New("the replication key is not known, so members cannot be given their passwords")
+var errNoKey = errors.New("the replication key is not available, so member passwords cannot be derived")
 
-// act carries out the decision: it stores a new state, or sends the orders that follow from the stored one. Never both:
-// an order whose state was not stored could be contradicted by the next leader.
+// act executes the decision: it either stores a new HA state or sends the orders that follow from the stored state. It
+// never does both, because the next leader could contradict an order whose state was not stored.
 func (r *Reconciler) act(ctx context.Context, s *scope) kube.Outcome {
 	d := s.found.decision
 	log := logr.FromContextOrDiscard(ctx)
 	log.V(1).Info("Decided", naming.LogReason, d.Reason, naming.LogFacts, d.Because, "orders", len(d.Orders), "stores", d.Persist != nil)
 	if err := planner.Check(s.view, d); err != nil {
-		// A bug of ours: doing nothing is the only safe answer, and a person must know. It is looked at again, because with a
-		// dead primary nothing else would wake us.
-		s.found.failed = append(s.found.failed, fmt.Sprintf("decision %s breaks an invariant: %v", d.Reason, err))
+		// This is an operator bug. The only safe response is to do nothing and report it. Retry, because no other event would
+		// trigger a reconcile while the primary is down.
+		s.found.failed = append(s.found.failed, fmt.Sprintf("decision %s violates an invariant: %v", d.Reason, err))
 		return kube.Retry(fmt.Errorf("check decision %s: %w", d.Reason, err))
 	}
 	var out kube.Outcome
 	switch {
 	case d.Persist != nil:
-		// Clients may be kept out until it is stored, and nobody has more to say that would wake us.
+		// Retry soon: clients may be blocked until the state is stored, and no instance will send a new snapshot meanwhile.
 		if out = r.persist(ctx, s); out.Err() != nil {
 			out = out.Merge(kube.Wait(kube.OrderRetryInterval, mysqlv1.Reason(d.Reason)))
 		}
@@ -60,7 +60,7 @@ func (r *Reconciler) act(ctx context.Context, s *scope) kube.Outcome {
 
 // +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlclusters/status,verbs=patch;update
 
-// persist stores the state decided on.
+// persist stores the HA state of the decision.
 func (r *Reconciler) persist(ctx context.Context, s *scope) kube.Outcome {
 	d := s.found.decision
 	before := s.ha()
@@ -81,8 +81,8 @@ func (r *Reconciler) persist(ctx context.Context, s *scope) kube.Outcome {
 	return kube.Done()
 }
 
-// answerEvents tells a person what came of a request. A refusal leaves no other trace: the cluster is as it was, and so
-// are its conditions.
+// answerEvents returns the event for the result of a promote request. A refusal changes neither the cluster nor its
+// conditions, so the event is its only record.
 func answerEvents(before, after mysqlv1.HAStatus, r planner.Request, because []string) []events.Event {
 	switch {
 	case r.ID == "" || after.Answered != r.ID || before.Answered == r.ID:
@@ -93,7 +93,7 @@ func answerEvents(before, after mysqlv1.HAStatus, r planner.Request, because []s
 	return []events.Event{events.RequestRefused(r.ID, r.Promote, because)}
 }
 
-// haEvents tells what happened between two stored states.
+// haEvents returns the events for the differences between two stored HA states.
 func haEvents(before, after mysqlv1.HAStatus, because []string) []events.Event {
 	var out []events.Event
 	if after.Bootstrapping != "" && before.Bootstrapping == "" {
@@ -133,23 +133,24 @@ func memberChanges(before, after []mysqlv1.MemberStatus) (joined, left []string)
 }
 
 const (
-	// shortOrderTimeout bounds an order to an instance that is not likely to answer, or that has not while another one has: each step of a failover
-	// would wait for it. An order that arrives is stored all the same.
+	// shortOrderTimeout is the timeout for an order to an instance that is unlikely to answer, or that has not answered
+	// although another instance has. Without it, each step of a failover would wait for that instance. An instance still
+	// stores an order that arrives after the timeout.
 	shortOrderTimeout = time.Second / 2
-	// heartbeatTimeout is how old the last word of an instance is when a heartbeat of one a second is missing. No order is waited for longer: by then
-	// the missing heartbeat tells more.
+	// heartbeatTimeout is the snapshot age at which an instance has missed one of its one-second heartbeats. It is also
+	// the longest wait for an order, because by then the missed heartbeat is the better signal.
 	heartbeatTimeout = 3 * time.Second / 2
 )
 
-// stalls tells that an instance cannot store an order, since its disk hangs, or has missed a heartbeat: it may have died together
-// with the primary.
+// isStalled reports whether an instance cannot store an order because its disk hangs, or has missed a heartbeat and may
+// have failed together with the primary.
 func (s *scope) isStalled(instance string) bool {
 	reported := s.observations[instance]
 	return reported.Snapshot.GetHang().GetKind() == wire.HangKind_HANG_KIND_DISK || s.now.Sub(reported.Received) > heartbeatTimeout
 }
 
-// order sends the orders side by side: one instance that does not answer must not hold up the others. It returns
-// when all have been answered or given up. One whose container had just ended held up a planned change for two seconds.
+// order sends the orders concurrently and returns when all have been answered or have timed out. An instance that does
+// not answer, such as one whose container just exited, must not delay the others.
 func (r *Reconciler) order(ctx context.Context, s *scope) kube.Outcome {
 	orders := s.found.decision.Orders
 	messages, results := make([]any, len(orders)), make([]error, len(orders))
@@ -172,7 +173,7 @@ func (r *Reconciler) order(ctx context.Context, s *scope) kube.Outcome {
 			return nil
 		})
 	}
-	_ = group.Wait() // the results are in results
+	_ = group.Wait() // errors are collected in results
 	if slices.Contains(results, nil) {
 		r.Metrics.Decided(string(s.found.decision.Reason))
 	}
@@ -183,8 +184,9 @@ func (r *Reconciler) order(ctx context.Context, s *scope) kube.Outcome {
 	return out
 }
 
-// send gives an order up after heartbeatTimeout, and sooner where others wait for it: while the primary is changed each next look may find enough
-// without this instance. A primary died a moment after a replica, and the order to it about that replica held up the next decision for five seconds.
+// send sends one order. The timeout is shorter while the primary is changing, because the next reconcile may be able to
+// proceed without this instance. With a long timeout, an order to a primary that has just failed would delay the
+// failover.
 func (r *Reconciler) send(ctx context.Context, s *scope, instance string, message any) error {
 	timeout := heartbeatTimeout
 	if s.isStalled(instance) || s.changesPrimary() {
@@ -195,23 +197,23 @@ func (r *Reconciler) send(ctx context.Context, s *scope, instance string, messag
 	return r.Instances.Send(ctx, r.key(s, instance), message)
 }
 
-// ordered records the answer to an order. A refusal is not an error of ours: the instance knows better, and its
-// stream says what; an order that did not arrive is sent again.
+// recordOrderResult records the reply to an order. A refusal is not an operator error: the instance has newer
+// information, which its next snapshot reports. An order that did not arrive is retried.
 func (r *Reconciler) recordOrderResult(ctx context.Context, s *scope, o planner.Order, err error) kube.Outcome {
 	r.Metrics.Ordered(string(o.Kind), err)
 	log := logr.FromContextOrDiscard(ctx).WithValues(naming.LogInstance, o.Instance, naming.LogKind, o.Kind)
 	if err == nil {
-		log.Info("Sent order", naming.LogReason, s.found.decision.Reason, naming.LogEpoch, s.ha().Epoch, naming.LogRevision, s.ha().Revision)
+		log.Info("Sent command", naming.LogReason, s.found.decision.Reason, naming.LogEpoch, s.ha().Epoch, naming.LogRevision, s.ha().Revision)
 		return kube.Done()
 	}
-	log.Info("Sending order had no effect", naming.LogReason, err.Error())
+	log.Info("Command failed", naming.LogReason, err.Error())
 	if code := status.Code(err); code == codes.FailedPrecondition || code == codes.Aborted {
 		s.found.events = append(s.found.events, events.OrderRefused(o.Instance, string(o.Kind), errors.New(status.Convert(err).Message())))
 	}
 	return kube.Wait(kube.OrderRetryInterval, mysqlv1.Reason(s.found.decision.Reason))
 }
 
-// buildOrder makes the message. Its header is the stored state that the decision was made from.
+// buildOrder builds the wire message for an order. Its header is the stored state that the decision was based on.
 func buildOrder(s *scope, o planner.Order) (any, error) {
 	ha := s.ha()
 	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.addresses()}
@@ -260,13 +262,13 @@ func buildRole(s *scope, header *wire.Order, o planner.Order) (*wire.RoleOrder, 
 	case planner.RoleFenced:
 		order.Role = wire.Role_ROLE_FENCED
 	case planner.RoleNone:
-		return nil, errors.New("an order must name a role")
+		return nil, errors.New("the command has no role")
 	}
 	return order, nil
 }
 
-// addReplicaPassword gives an acknowledging replica the password of its present incarnation. One that catches up has
-// that of its account in a Secret.
+// addReplicaPassword adds the password of an acknowledging replica's current incarnation. A replica that is catching up
+// reads its password from a Secret instead.
 func addReplicaPassword(s *scope, o planner.Order, order *wire.RoleOrder) error {
 	if !o.Acking {
 		return nil
@@ -282,7 +284,7 @@ func addReplicaPassword(s *scope, o planner.Order, order *wire.RoleOrder) error 
 			return nil
 		}
 	}
-	return fmt.Errorf("the incarnation of %s is not known", o.Instance)
+	return fmt.Errorf("the incarnation of %s is unknown", o.Instance)
 }
 
 func fromMembers(list []planner.Member, key []byte) []*wire.Member {
@@ -297,16 +299,16 @@ func fromMembers(list []planner.Member, key []byte) []*wire.Member {
 	return out
 }
 
-// memberPassword is the password of one incarnation of an instance: an earlier incarnation of the same name cannot
-// log in with what it knows, and acknowledge writes that it will not keep (ha-rules F4). It has 192 bits in 32
-// characters, the most that CHANGE REPLICATION SOURCE takes.
+// memberPassword derives the password of one incarnation of an instance. An earlier incarnation with the same name
+// therefore cannot log in and acknowledge writes that it will not keep (HA rule F4). The password has 192 bits in 32
+// characters, the maximum that CHANGE REPLICATION SOURCE accepts.
 func memberPassword(key []byte, m planner.Member) string {
 	mac := hmac.New(sha256.New, key)
 	mac.Write([]byte(m.Name + "/" + m.Incarnation))
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:24])
 }
 
-// addresses are those of the instances' pods. An instance that is to follow another one need not ask DNS for it.
+// addresses returns the pod IPs by instance, so that a replica can connect to its source without DNS.
 func (s *scope) addresses() map[string]string {
 	out := map[string]string{}
 	for name, pod := range s.pods {

@@ -254,7 +254,7 @@ func TestDamagedAuthorityIsToldByARestartedOperator(t *testing.T) {
 	clear(e.sim.tracked)
 	_ = e.reconcile() // what it says is in the condition
 	c := e.mustBe(mysqlv1.ConditionCertificatesValid, metav1.ConditionFalse, mysqlv1.ReasonCertificateInvalid)
-	if !strings.Contains(c.Message, "delete it and a new authority is made") {
+	if !strings.Contains(c.Message, "delete it to have a new CA created") {
 		t.Errorf("message %q does not say what to do", c.Message)
 	}
 	e.must(e.api.Delete(t.Context(), secret))

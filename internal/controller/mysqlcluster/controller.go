@@ -23,23 +23,23 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// Reconciler brings MySQL clusters to what their specs ask for.
+// Reconciler reconciles MySQLCluster objects.
 type Reconciler struct {
 	// Client reads from the cache.
 	Client *kube.Client
-	// Uncached reads from the API server: for compare-and-swap, and for what the cache does not select.
+	// Uncached reads from the API server, for compare-and-swap and for objects that the cache does not select.
 	Uncached  client.Reader
 	Instances Instances
 	Platform  resources.Platform
-	// Monitoring tells whether the API has PodMonitors now, and Alerting whether it has PrometheusRules.
+	// Monitoring reports whether the PodMonitor API is installed, and Alerting whether the PrometheusRule API is.
 	Monitoring, Alerting func() bool
 	Events               *events.Recorder
 	Metrics              *metrics.Operator
 	Clock                clock.PassiveClock
-	// Plan decides; it is planner.Plan but in tests.
+	// Plan is planner.Plan, except in tests.
 	Plan func(planner.View) planner.Decision
-	// Retries spaces the passes of a cluster for which something fails while something else waits. It is not the queue's own limiter,
-	// which forgets a failure as soon as a pass returns no error.
+	// Retries provides the backoff for a reconcile that both failed and has a requeue due. The work queue's own limiter
+	// cannot be used, because it resets as soon as a reconcile returns no error.
 	Retries workqueue.TypedRateLimiter[ctrl.Request]
 
 	credentials credentials
@@ -53,8 +53,8 @@ type step struct {
 	run  func(context.Context, *scope) kube.Outcome
 }
 
-// children are the steps that write the cluster's objects, in the order in which a new cluster needs them: pods wait
-// for Secrets and settings that do not exist, and have no names without the headless Service.
+// children returns the steps that write the cluster's child objects, in the order that a new cluster needs: pods cannot
+// start without their Secrets and ConfigMap, and have no DNS names without the headless Service.
 func (r *Reconciler) children() []step {
 	return []step{
 		{"certificates", r.reconcileCertificates},
@@ -68,7 +68,7 @@ func (r *Reconciler) children() []step {
 	}
 }
 
-// topology are the steps that decide and act. They run even if a child failed.
+// topology returns the steps that follow the HA decision. They run even if a child object could not be written.
 func (r *Reconciler) topology() []step {
 	return []step{
 		{"traffic", r.reconcileTraffic},
@@ -79,7 +79,7 @@ func (r *Reconciler) topology() []step {
 	}
 }
 
-// Reconcile brings one cluster nearer to its spec.
+// Reconcile reconciles one cluster.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	started := r.Clock.Now()
 	ctx, requests := kube.WithRequests(ctx)
@@ -101,7 +101,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	return r.requeue(ctx, request, out)
 }
 
-// run does everything between load and report.
+// run performs all steps between load and report.
 func (r *Reconciler) run(ctx context.Context, s *scope) kube.Outcome {
 	if err := r.observe(ctx, s); err != nil {
 		return kube.Retry(err)
@@ -125,8 +125,8 @@ func (r *Reconciler) run(ctx context.Context, s *scope) kube.Outcome {
 	return out.Merge(r.runSteps(ctx, s, r.topology()))
 }
 
-// sequence returns what is done in which order. A new cluster needs its objects first. In one that serves clients they can wait,
-// while a lost instance keeps commits waiting.
+// sequence returns the main steps in order. A new cluster needs its child objects first. In a bootstrapped cluster HA
+// comes first, because a failed instance blocks commits.
 func (r *Reconciler) sequence(s *scope) []step {
 	if s.ha().Bootstrapped {
 		return []step{{"authority", r.loadCA}, {"instances", r.reconcileHA}, {"objects", r.writeChildren}}
@@ -134,7 +134,7 @@ func (r *Reconciler) sequence(s *scope) []step {
 	return []step{{"objects", r.writeChildren}, {"instances", r.reconcileHA}}
 }
 
-// steer hears the instances, decides and acts.
+// reconcileHA reads the state of the instances, runs the planner and executes its decision.
 func (r *Reconciler) reconcileHA(ctx context.Context, s *scope) kube.Outcome {
 	if err := r.connect(s); err != nil {
 		return kube.Retry(err)
@@ -151,11 +151,11 @@ func (r *Reconciler) reconcileHA(ctx context.Context, s *scope) kube.Outcome {
 	return out
 }
 
-// maxPersistsPerPass bounds the states that one pass stores, so that decisions which go round in circles leave time for others.
+// maxPersistsPerPass limits the HA states that one reconcile stores, so that a planner loop cannot monopolize a worker.
 const maxPersistsPerPass = 5
 
-// pursue decides and acts until nothing more is to be stored. The orders that follow from a stored state are sent at
-// once: clients wait for them when a primary is lost.
+// planAndApply plans and acts until there is no new state to store. The orders that follow from a stored state are sent
+// in the same reconcile, because clients are waiting for them during a failover.
 func (r *Reconciler) planAndApply(ctx context.Context, s *scope) kube.Outcome {
 	out := kube.Done()
 	for range maxPersistsPerPass {
@@ -168,7 +168,7 @@ func (r *Reconciler) planAndApply(ctx context.Context, s *scope) kube.Outcome {
 		}
 		acted, stored := r.act(inPhase(ctx, "act"), s), s.ha().Revision != before
 		if stored || s.changesPrimary() {
-			// A Service that cannot be written must not keep the orders from whom they are for.
+			// A failure to write the Service must not stop the orders from being sent.
 			out = out.Merge(r.runSteps(ctx, s, []step{{"traffic", r.reconcileTraffic}}))
 		}
 		if !stored {
@@ -178,8 +178,8 @@ func (r *Reconciler) planAndApply(ctx context.Context, s *scope) kube.Outcome {
 	return out.Merge(kube.Wait(kube.SoonInterval, mysqlv1.Reason(s.found.decision.Reason)))
 }
 
-// decide plans. A decision that leads to the first data is made a second time, from volume claims that no cache can be
-// behind with.
+// decide runs the planner. A decision to initialize a data directory is made again with PVCs read from the API server,
+// because the cache may be stale.
 func (r *Reconciler) decide(ctx context.Context, s *scope) error {
 	s.view = buildView(s)
 	decision := r.Plan(s.view)
@@ -194,7 +194,7 @@ func (r *Reconciler) decide(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// writeChildren writes the objects, or only reads what the steps after it need of them.
+// writeChildren writes the child objects. If they must not change, it only loads the CA and renews certificates.
 func (r *Reconciler) writeChildren(ctx context.Context, s *scope) kube.Outcome {
 	if !s.mayChange() {
 		return r.loadCA(ctx, s).Merge(r.renewCertificates(ctx, s))
@@ -206,15 +206,16 @@ func (r *Reconciler) writeChildren(ctx context.Context, s *scope) kube.Outcome {
 	return r.runSteps(ctx, s, r.children())
 }
 
-// childWriteWindow is for how long a pass begins to write the objects of a living cluster. Behind a webhook that hangs each write takes ten seconds:
-// a primary that dies meanwhile waited for all of them. None is cut short, or a certificate would never be renewed there.
+// childWriteWindow limits how long one reconcile keeps starting writes to the child objects of a bootstrapped cluster.
+// Behind a hanging admission webhook each write takes ten seconds, and a failover would wait for all of them. A write
+// in progress is not canceled; otherwise certificates could never be renewed behind such a webhook.
 const childWriteWindow = 5 * time.Second
 
-// mayChange tells whether the objects of the cluster may be written. A spec that cannot be carried out leaves them
-// as they are, but the cluster is looked after.
+// mayChange reports whether the child objects may be written. With an invalid spec they are left unchanged, but HA is
+// still reconciled.
 func (s *scope) mayChange() bool { return !s.paused && s.invalid == nil }
 
-// runSteps runs all steps, also those after one that failed, and remembers the failures for the report.
+// runSteps runs all steps, even after one fails, and records the failures for the status.
 func (r *Reconciler) runSteps(ctx context.Context, s *scope, steps []step) kube.Outcome {
 	out := kube.Done()
 	for _, step := range steps {

@@ -20,8 +20,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
-// credentials are the operator's own client certificates, one for each cluster. They live in memory only: whoever has
-// the authority's key can make them, and nobody else needs them.
+// credentials holds the operator's client certificates, one for each cluster. They are kept only in memory, because
+// they can be reissued from the CA key and no other component needs them.
 type credentials struct {
 	mu       sync.Mutex
 	clusters map[types.NamespacedName]*credential
@@ -29,13 +29,13 @@ type credentials struct {
 
 type credential struct {
 	store   pki.Store
-	version string // of the authority and bundle it was made with
+	version string // hash of the CA and bundle that it was issued with
 	cert    *x509.Certificate
 }
 
-// get returns the source of the operator's certificate for a cluster, and a text that tells one authority from
-// another. It issues a new certificate when the authority changed, or the old one has little time left or is not valid yet: an operator whose clock was
-// ahead when it started was refused by every instance until its clock had caught up.
+// get returns the operator's certificate source for a cluster, and a version string that identifies the CA. It issues a
+// new certificate if the CA changed, or if the current one expires soon or is not valid yet. Without the last case, a
+// certificate issued while the clock was ahead would be rejected by every instance after the clock is corrected.
 func (c *credentials) get(name types.NamespacedName, a clusterCA, now time.Time) (pki.Source, string, error) {
 	sum := sha256.Sum256(append(a.ca.CertPEM(), a.bundle...))
 	version := hex.EncodeToString(sum[:])
@@ -46,7 +46,7 @@ func (c *credentials) get(name types.NamespacedName, a clusterCA, now time.Time)
 	}
 	have := c.clusters[name]
 	if have == nil || have.version != version {
-		// The one before stays as it is: streams use it until the instance has the new authority, and may have to dial again.
+		// Leave the previous credential unchanged: existing streams reconnect with it until the instance has the new CA.
 		have = &credential{version: version}
 		c.clusters[name] = have
 	}
@@ -74,7 +74,8 @@ func (c *credentials) forget(name types.NamespacedName) {
 	delete(c.clusters, name)
 }
 
-// track keeps the stream to the instance in a pod, by the pod's address: its name may lead to the pod before it.
+// track maintains the stream to an instance. It dials the pod IP, because the DNS name may still resolve to the
+// previous pod.
 func (r *Reconciler) track(s *scope, instance string, pod *corev1.Pod) error {
 	if !s.secrets.clusterCA.isKnown() {
 		return nil

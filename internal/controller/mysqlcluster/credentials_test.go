@@ -159,7 +159,7 @@ func TestAPasswordThatIsTooLongIsTold(t *testing.T) {
 	e.must(e.api.Update(t.Context(), secret))
 	_ = e.settle() // the error is what tells somebody
 	for _, c := range e.get().Status.Conditions {
-		if strings.Contains(c.Message, "257 bytes, and MySQL takes up to 256") {
+		if strings.Contains(c.Message, "257 bytes, but MySQL accepts at most 256") {
 			return
 		}
 	}

@@ -26,11 +26,11 @@ import (
 // +kubebuilder:rbac:groups="",resources=secrets,verbs=delete;get;list;watch
 // +kubebuilder:rbac:groups=apps,resources=statefulsets,verbs=delete;get;list;watch
 
-// finalize ends a cluster: the pods stop first, so that nobody writes to a volume that is deleted or handed to a new
-// cluster of the same name; then volumes and the Secrets that belong to them go, if deletionPolicy says so. All else
-// has an owner reference and goes with the MySQLCluster.
+// finalize deletes a cluster. The pods stop first, so that nothing writes to a volume that is deleted or reused by a
+// new cluster with the same name. Then the PVCs and their Secrets are deleted, if deletionPolicy is Delete. All other
+// objects have an owner reference and are garbage-collected.
 func (r *Reconciler) finalize(ctx context.Context, s *scope) kube.Outcome {
-	s.found.deleting = "the cluster is being deleted" // whatever goes wrong below
+	s.found.deleting = "the cluster is being deleted" // reported even if a step below fails
 	if err := r.deleteSet(ctx, s); err != nil {
 		return kube.Retry(err)
 	}
@@ -56,13 +56,14 @@ func (r *Reconciler) finalize(ctx context.Context, s *scope) kube.Outcome {
 	return kube.Done()
 }
 
-// deleteSet deletes the StatefulSet, also one that has lost our label: it made new pods, and the cluster waited for their end for ever.
+// deleteSet deletes the StatefulSet, even if it has lost the cluster label. Otherwise it would keep recreating the pods
+// that the deletion is waiting for.
 func (r *Reconciler) deleteSet(ctx context.Context, s *scope) error {
 	set := s.set
 	if set == nil {
 		set = &appsv1.StatefulSet{}
 		err := r.Client.Find(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: naming.StatefulSet(s.cluster.Name)}, set)
-		if err != nil || !metav1.IsControlledBy(set, s.cluster) { // somebody else's may have our name
+		if err != nil || !metav1.IsControlledBy(set, s.cluster) { // an unrelated StatefulSet may have the same name
 			return client.IgnoreNotFound(err)
 		}
 	}
@@ -73,8 +74,8 @@ func (r *Reconciler) deleteSet(ctx context.Context, s *scope) error {
 	return err
 }
 
-// deleteOrphans deletes the pods that nothing else would: somebody had deleted the StatefulSet with --cascade=orphan, and a cluster that was deleted
-// before there was a new one waited for its pods for ever.
+// deleteOrphans deletes pods that have no controller, which happens when the StatefulSet is deleted with
+// --cascade=orphan. Otherwise the deletion would wait for them forever.
 func (r *Reconciler) deleteOrphans(ctx context.Context, s *scope) error {
 	if s.set != nil {
 		return nil
@@ -90,10 +91,10 @@ func (r *Reconciler) deleteOrphans(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// gone is what a deletion says when nothing is left to wait for: there is no status to report to any more.
+// deletionComplete is the value of found.deleting once the finalizer is removed and there is no status left to write.
 const deletionComplete = "gone"
 
-// deleteData deletes the volume claims and the Secrets that belong to their content.
+// deleteData deletes the PVCs and the Secrets that hold the passwords for their data.
 func (r *Reconciler) deleteData(ctx context.Context, s *scope) error {
 	if err := r.deleteClaims(ctx, s); err != nil {
 		return err
@@ -114,8 +115,8 @@ func (r *Reconciler) deleteData(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// deleteClaims deletes the claims that the operator made, or on which an instance found the cluster's data. One that merely has a fitting name is
-// somebody else's, and a person is told of it.
+// deleteClaims deletes the PVCs that the operator created or on which an instance found the cluster's data. A PVC that
+// only has a matching name is retained and reported in an event.
 func (r *Reconciler) deleteClaims(ctx context.Context, s *scope) error {
 	var left []string
 	for _, claim := range s.claims {

@@ -12,23 +12,23 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// firstSeen remembers since when this operator has known of the pod of each instance, or that there is none. The API keeps nothing of a pod
-// that is gone, and tells the age of one by another clock: an operator whose own was an hour behind waited for so long for a primary whose
-// new pod found no volume. One that was restarted begins to count anew, which only makes it wait longer.
+// firstSeen records when this operator first saw each instance's current pod, or its absence. The API cannot provide
+// this: it keeps nothing about a deleted pod, and its timestamps come from another clock, so clock skew would delay a
+// failover. After an operator restart the times start again, which only makes the operator wait longer.
 type firstSeen struct {
 	mu       sync.Mutex
 	clusters map[types.NamespacedName]map[string]seen
 }
 
-// seen is the pod of an instance, or that it has none.
+// seen describes an instance's pod. The UID is empty if there is no pod.
 type seen struct {
 	tracked
 
-	// recreated tells that it was seen with another pod before, or without one.
+	// recreated is true if the instance was seen earlier with another pod or without one.
 	recreated bool
 }
 
-// note takes in the pods of a cluster by their instances, and returns what is known of each, which must not be changed.
+// note records the current pods of a cluster, by instance. The caller must not modify the result.
 func (f *firstSeen) note(cluster types.NamespacedName, pods map[string]types.UID, now time.Time) map[string]seen {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -53,8 +53,8 @@ func (f *firstSeen) forget(cluster types.NamespacedName) {
 	delete(f.clusters, cluster)
 }
 
-// podUIDs returns the pods by their instances; it is empty for one that the spec asks for and that has none. A volume that is left over from
-// a larger cluster has none either: nobody waits for it to say anything.
+// podUIDs returns the pod UIDs by instance, with an empty UID for a desired instance that has no pod. A PVC left over
+// from a larger cluster gets no entry, because no report is expected from it.
 func (s *scope) podUIDs() map[string]types.UID {
 	out := map[string]types.UID{}
 	for i := range int(resources.Replicas(s.cluster)) {

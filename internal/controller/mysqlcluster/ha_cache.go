@@ -13,16 +13,17 @@ import (
 )
 
 const (
-	// cacheDelay is by when the cache shows what was written. After it the cache alone counts: somebody may have taken the
-	// status away, and that must be seen.
+	// cacheDelay is the time allowed for a write to appear in the informer cache. After that only the informer cache is
+	// used, so that the operator notices if the status was removed.
 	cacheDelay = time.Second
-	// fastPathWindow is how long after a step for which clients wait nothing else is done for the cluster: the next one can come at any
-	// moment.
+	// fastPathWindow is how long other writes are deferred after storing a step that clients are waiting for. The next
+	// step can follow at any moment.
 	fastPathWindow = time.Second
 )
 
-// stored remembers the state that this operator stored last for each cluster. What an instance says in answer comes sooner
-// than the watch: a decision made from the state before would be in vain, and a failover would wait for it.
+// haCache holds the HA state that this operator last stored for each cluster. An instance's reply arrives before the
+// watch event does. Without this cache, the next decision would be based on the previous state and be rejected, which
+// would delay a failover.
 type haCache struct {
 	mu       sync.Mutex
 	clusters map[types.NamespacedName]cachedHA
@@ -34,7 +35,7 @@ type cachedHA struct {
 	at  time.Time
 }
 
-// note remembers what was stored, and returns the cluster with it.
+// note records the stored state and returns a copy of the cluster that has it.
 func (m *haCache) note(cluster *mysqlv1.MySQLCluster, ha *mysqlv1.HAStatus, now time.Time) *mysqlv1.MySQLCluster {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -45,7 +46,7 @@ func (m *haCache) note(cluster *mysqlv1.MySQLCluster, ha *mysqlv1.HAStatus, now 
 	return withHA(cluster, ha)
 }
 
-// newest returns the cluster with the newest state that is known; since is when it was stored here, if it was.
+// newest returns the cluster with the latest known HA state, and the time at which this operator stored it, if it did.
 func (m *haCache) newest(cluster *mysqlv1.MySQLCluster, now time.Time) (newest *mysqlv1.MySQLCluster, since time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -75,7 +76,7 @@ func haOf(cluster *mysqlv1.MySQLCluster) mysqlv1.HAStatus {
 	return *cluster.Status.HA
 }
 
-// withHA returns a copy that shares all but the state: the cluster is the cache's.
+// withHA returns a shallow copy with the given HA state, because cluster belongs to the informer cache.
 func withHA(cluster *mysqlv1.MySQLCluster, ha *mysqlv1.HAStatus) *mysqlv1.MySQLCluster {
 	out := *cluster
 	out.Status.HA = ha

@@ -18,53 +18,52 @@ import (
 
 // Instances is the operator's connection to the instances of all clusters.
 type Instances interface {
-	// Track keeps a stream to the instance in that pod. What an earlier pod of the same name said is forgotten. It
-	// returns at once.
+	// Track maintains a stream to the instance in the target pod, and discards the state reported by an earlier pod with
+	// the same name. It does not block.
 	Track(key client.Key, target Target)
-	// Observe returns the newest that the instance said; Observation.Snapshot is nil when it said nothing yet.
+	// Observe returns the instance's latest state. Observation.Snapshot is nil if it has not reported yet.
 	Observe(key client.Key) Observation
-	// Forget ends the streams to all instances of a cluster but those named.
+	// Forget closes the streams to all instances of a cluster except those in keep.
 	Forget(namespace, cluster string, keep map[string]bool)
-	// Send sends one order (a message of wire whose name ends in Order) and returns the instance's
-	// refusal as a gRPC status. It takes at most a few seconds.
+	// Send sends one order (a wire.*Order message) and returns a refusal as a gRPC status. It takes at most a few seconds.
 	Send(ctx context.Context, key client.Key, order any) error
-	// Changes delivers the key of each instance about which something changed.
+	// Changes delivers the key of each instance whose state changed.
 	Changes() <-chan client.Key
 }
 
-// Target is the pod in which an instance is reached.
+// Target identifies the pod of an instance and how to connect to it.
 type Target struct {
 	PodUID  types.UID
 	Address string
 	TLS     *tls.Config
-	// Version tells one TLS from another.
+	// Version identifies the TLS configuration.
 	Version string
-	// Standby tells that this operator only listens.
+	// Standby is true if this operator is not the leader.
 	Standby bool
 }
 
-// Observation is the newest that an instance said.
+// Observation is the latest state that an instance reported.
 type Observation struct {
 	Snapshot *wire.Snapshot
 	Received time.Time
-	// Since is when somebody began to listen to the instance in its present pod.
+	// Since is when the operator started to track the instance's current pod.
 	Since time.Time
-	// Err is why the stream is not up.
+	// Err is the reason why the stream is down.
 	Err error
 }
 
-// recent tells that the instance was heard a moment ago.
+// isRecent reports whether the last snapshot arrived within the failure threshold.
 func (o Observation) isRecent(now time.Time) bool {
 	return o.Snapshot != nil && now.Sub(o.Received) <= planner.FailureThreshold
 }
 
-// speaks tells that it was, on a stream that is still up. One that was killed with its pod was asked to hand over, and
-// its answer waited for.
+// isLive reports whether the snapshot is recent and the stream is still up. Without the second check, the operator
+// would start a switchover on a primary that was just killed with its pod, and wait for its reply.
 func (o Observation) isLive(now time.Time) bool {
 	return o.isRecent(now) && o.Err == nil
 }
 
-// Pool is the Instances of a running operator.
+// Pool implements Instances with gRPC streams.
 type Pool struct {
 	pool  *client.Pool
 	clock clock.PassiveClock
@@ -72,7 +71,7 @@ type Pool struct {
 	pods  map[client.Key]tracked
 }
 
-// tracked is the pod of an instance, and since when it is listened to or known.
+// tracked identifies an instance's pod and when it was first tracked or seen.
 type tracked struct {
 	uid   types.UID
 	since time.Time
@@ -80,7 +79,7 @@ type tracked struct {
 
 var _ Instances = (*Pool)(nil)
 
-// NewPool returns the Instances that uses the streams of pool.
+// NewPool returns a Pool that uses the streams of pool.
 func NewPool(pool *client.Pool, c clock.PassiveClock) *Pool {
 	return &Pool{pool: pool, clock: c, pods: map[client.Key]tracked{}}
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// Limits of a decision in the journal, as the API's markers say them. An entry that the API server refuses would keep the
-// decision itself from being stored.
+// Limits of a journal entry, which must match the API's validation markers. If the API server rejected the entry, the
+// decision itself would not be stored.
 const (
 	maxFacts = 16
 	maxFact  = 512
 )
 
-// journalEntry tells of a decision, and of what it was made from.
+// journalEntry describes a decision and the instance states that it was based on.
 func journalEntry(v planner.View, d planner.Decision) mysqlv1.DecisionStatus {
 	entry := mysqlv1.DecisionStatus{
 		Time: metav1.NewMicroTime(v.Now), Reason: string(d.Reason), Epoch: d.Persist.Epoch, Primary: d.Persist.Primary,
@@ -39,7 +39,7 @@ func journalEntry(v planner.View, d planner.Decision) mysqlv1.DecisionStatus {
 	return entry
 }
 
-// summarizeInstance is what an instance said, in one line.
+// summarizeInstance describes an instance's reported state in one line.
 func summarizeInstance(v planner.View, i planner.Instance) string {
 	report, known := i.Report.Get()
 	switch {
@@ -53,10 +53,10 @@ func summarizeInstance(v planner.View, i planner.Instance) string {
 		text += fmt.Sprintf(" as %s of epoch %d", marker.Role, marker.Epoch)
 	}
 	if i.Silence > planner.FailureThreshold {
-		text += ", silent for " + i.Silence.Round(time.Second).String()
+		text += ", unreachable for " + i.Silence.Round(time.Second).String()
 	}
 	if report.Hang.Kind != planner.HangNone {
-		text += ", hangs"
+		text += ", hung"
 	}
 	if sets, ok := report.GTID.Get(); ok {
 		text += ", GTIDs " + summarizeGTIDs(v, i.Name, sets)
@@ -64,7 +64,7 @@ func summarizeInstance(v planner.View, i planner.Instance) string {
 	return text
 }
 
-// summarizeGTIDs compares what an instance has with what the primary of record had when it last said so.
+// summarizeGTIDs compares an instance's GTIDs with those last reported by the recorded primary.
 func summarizeGTIDs(v planner.View, name string, sets planner.GTIDs) string {
 	for _, i := range v.Instances {
 		report, _ := i.Report.Get()

@@ -20,8 +20,8 @@ import (
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;patch;watch
 
-// reconcileLabels labels each pod with its part, and with whether it serves reads, by which -ro selects. Labels are taken
-// away before any is given, so that two pods are never both the primary's.
+// reconcileLabels sets each pod's role label and the traffic label that the -ro Service selects. The primary label is
+// added last, so that two pods never have it at the same time.
 func (r *Reconciler) reconcileLabels(ctx context.Context, s *scope) kube.Outcome {
 	wanted := map[string]map[string]string{}
 	for name, pod := range s.pods {
@@ -38,7 +38,7 @@ func (r *Reconciler) reconcileLabels(ctx context.Context, s *scope) kube.Outcome
 			}
 		}
 		if failed != nil {
-			return kube.Retry(failed) // the old primary's label may still be there: give it to nobody else
+			return kube.Retry(failed) // the old primary may still have the label
 		}
 	}
 	return s.watchLag()
@@ -56,15 +56,16 @@ func (r *Reconciler) applyLabels(ctx context.Context, s *scope, name string, lab
 	return err
 }
 
-// isReplaced tells that an object was refused because another one has taken its name meanwhile. The API server says that its UID is immutable.
+// isReplaced reports whether a write failed because the object was replaced by another with the same name. The API
+// server reports this as a change to the immutable UID.
 func isReplaced(err error) bool {
 	refusal, ok := errors.AsType[*apierrors.StatusError](err)
 	return ok && refusal.ErrStatus.Details != nil &&
 		slices.ContainsFunc(refusal.ErrStatus.Details.Causes, func(c metav1.StatusCause) bool { return c.Field == "metadata.uid" })
 }
 
-// podLabels is the kind Pod with the UID in what is extracted: an apply without it would make a pod of nothing but
-// labels if this one is gone by now.
+// podLabels returns the Pod kind with the UID added to the extracted fields. Without the UID, an apply would try to
+// create a pod that has only labels if this pod has been deleted.
 func podLabels(pod *corev1.Pod) kube.Kind[*corev1.Pod, *corev1ac.PodApplyConfiguration] {
 	kind := kube.Pods()
 	extract := kind.Extract
@@ -78,8 +79,8 @@ func podLabels(pod *corev1.Pod) kube.Kind[*corev1.Pod, *corev1ac.PodApplyConfigu
 	return kind
 }
 
-// wantedLabels returns the labels of a pod that tell its part. An instance that does not say what it is keeps the
-// labels it has, unless another one is primary of record now: silence alone moves no traffic.
+// wantedLabels returns the role and traffic labels for a pod. An instance that is not reporting keeps its labels unless
+// another instance has become the primary, so that unreachability alone does not move traffic.
 func wantedLabels(s *scope, name string, pod *corev1.Pod) map[string]string {
 	labels := map[string]string{naming.LabelInstance: name}
 	reported := s.observations[name].Snapshot
@@ -90,7 +91,7 @@ func wantedLabels(s *scope, name string, pod *corev1.Pod) map[string]string {
 	case name == ha.Primary && ha.Opened && reported.GetServer().GetOpen():
 		labels[naming.LabelRole] = naming.RolePrimary
 	case reported.GetReady() || pod.Labels[naming.LabelRole] != "":
-		// Being Ready once is what the label says besides the role: see cannotStart.
+		// The role label also records that the pod has been Ready; see rollout.Pod.WasReady.
 		labels[naming.LabelRole] = naming.RoleReplica
 		if servesReads(s, name, pod) {
 			labels[naming.LabelTraffic] = naming.TrafficRO
@@ -99,8 +100,9 @@ func wantedLabels(s *scope, name string, pod *corev1.Pod) map[string]string {
 	return labels
 }
 
-// reads tells whether a replica serves reads. While the primary is being replaced they stay where they are: nobody is behind
-// a primary that is gone, and a change of kube-proxy's rules now would hold up that of the writes (ADR 0015).
+// servesReads reports whether a replica should be in the -ro Service. Reads are not moved while the primary is
+// changing: lag behind a failed primary has no meaning, and a kube-proxy update for reads would delay the update for
+// writes (ADR 0015).
 func servesReads(s *scope, name string, pod *corev1.Pod) bool {
 	if s.changesPrimary() {
 		return pod.Labels[naming.LabelTraffic] == naming.TrafficRO
@@ -111,12 +113,12 @@ func servesReads(s *scope, name string, pod *corev1.Pod) bool {
 
 func (s *scope) changesPrimary() bool { return convert.HAToPlanner(s.ha()).ChangesPrimary() }
 
-// isReplica tells that an instance runs as a replica.
+// isReplica reports whether an instance is running as a replica.
 func isReplica(reported *wire.Snapshot) bool {
 	return reported.GetState() == wire.State_STATE_RUNNING && reported.GetMarker().GetRole() == wire.Role_ROLE_REPLICA
 }
 
-// keepLabels keeps what an instance had while it does not say what it is.
+// keepLabels copies the current labels of an instance that is not reporting.
 func keepLabels(labels map[string]string, pod *corev1.Pod, mayBePrimary bool) { //nolint:revive // a fact, not a switch
 	for _, key := range []string{naming.LabelRole, naming.LabelTraffic} {
 		if value, ok := pod.Labels[key]; ok {

@@ -23,12 +23,12 @@ func maxLagOf(cluster *mysqlv1.MySQLCluster) time.Duration {
 	return maxLag
 }
 
-// rejoinLag is how far behind a replica may be to serve reads again.
+// rejoinLag is the lag below which a replica serves reads again.
 func rejoinLag(cluster *mysqlv1.MySQLCluster) time.Duration { return maxLagOf(cluster) / 2 }
 
-// lagOf returns how old the newest is that a replica shows its readers; it is not known while its applier does not run. One
-// that does not hear an open primary has applied all it has received, and grows old all the same. Without an open primary, or
-// before it was up, there was nothing newer to show.
+// lagOf returns how stale a replica's data is. It is unknown while the applier is not running. A replica that is
+// disconnected from an open primary reports no lag but still becomes stale, so the disconnected time counts as lag, up
+// to the primary's uptime.
 func lagOf(replica, primary *wire.Snapshot) (lag time.Duration, known bool) {
 	server, source := replica.GetServer(), primary.GetServer()
 	lag = milliseconds(server.GetLagMilliseconds())
@@ -38,8 +38,8 @@ func lagOf(replica, primary *wire.Snapshot) (lag time.Duration, known bool) {
 	return lag, server.GetLagMilliseconds() >= 0
 }
 
-// lags tells that a replica is too far behind to serve reads through -ro. One that was taken off must have caught up by half
-// before it returns: at the limit it would come and go, and each time connections end.
+// lags reports whether a replica is too far behind to be in the -ro Service. A replica that was removed returns at half
+// the limit. Without this hysteresis it would flap at the limit and drop connections each time.
 func (s *scope) lags(name string) bool {
 	limit := maxLagOf(s.cluster)
 	if s.pods[name].Labels[naming.LabelTraffic] == "" {
@@ -49,16 +49,16 @@ func (s *scope) lags(name string) bool {
 	return !known || lag > limit
 }
 
-// whyNoReads says why a replica that runs serves no reads; empty when it does, or when it is not one. It holds no number that
-// grows: the status would be written with every second.
+// whyNoReads explains why a running replica serves no reads, or returns "". The message omits the current lag, which
+// would cause a status write every second.
 func (s *scope) whyNoReads(name string) string {
 	if s.pods[name] == nil || s.changesPrimary() || !isReplica(s.observations[name].Snapshot) || !s.lags(name) {
 		return ""
 	}
-	return fmt.Sprintf("lags, and serves reads through %s once it is less than %s behind", naming.ServiceRO(s.cluster.Name), rejoinLag(s.cluster))
+	return fmt.Sprintf("lagging; will serve reads through %s when it is less than %s behind", naming.ServiceRO(s.cluster.Name), rejoinLag(s.cluster))
 }
 
-// recordLagEvent remembers for the report that a replica was taken off the reads because it lags.
+// recordLagEvent adds an event if a replica was just removed from the -ro Service because of lag.
 func (s *scope) recordLagEvent(name string, labels map[string]string) {
 	served := s.pods[name].Labels[naming.LabelTraffic] != ""
 	if served && labels[naming.LabelTraffic] == "" && s.whyNoReads(name) != "" {
@@ -66,7 +66,7 @@ func (s *scope) recordLagEvent(name string, labels map[string]string) {
 	}
 }
 
-// watchLag looks again while a replica has something left to apply: a lag that only grows is no event.
+// watchLag requeues while a replica has transactions to apply, because growing lag does not trigger a reconcile.
 func (s *scope) watchLag() kube.Outcome {
 	for _, i := range s.view.Instances {
 		report, _ := i.Report.Get()

@@ -118,7 +118,7 @@ func TestLaggingReplicaLeavesTheReadsAndReturns(t *testing.T) {
 	if serving() {
 		t.Error("a replica that is a minute behind serves reads")
 	}
-	want := "Warning ReplicaLagging c-1 lags, and serves reads through c-ro once it is less than 5s behind"
+	want := "Warning ReplicaLagging c-1 is lagging; it will serve reads through c-ro when it is less than 5s behind"
 	if recorded := drainEvents(e); !slices.Equal(recorded, []string{want}) {
 		t.Errorf("events are %q, want %q", recorded, want)
 	}

@@ -284,7 +284,7 @@ func TestAnImageThatHoldsAnotherSeriesIsTold(t *testing.T) {
 	e.deletePod("c-2")
 	e.mustSettle()
 	c := e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonSeriesRefused)
-	if want := "the data is of MySQL 9.7, but the image of c-2 holds 8.4.6"; !strings.HasPrefix(c.Message, want) {
+	if want := "the data belongs to MySQL 9.7, but the image of c-2 contains 8.4.6"; !strings.HasPrefix(c.Message, want) {
 		t.Errorf("message is %q, want one that begins with %q", c.Message, want)
 	}
 	if recorded := drainEvents(e); !slices.ContainsFunc(recorded, func(s string) bool { return strings.Contains(s, "SeriesRefused") }) {
@@ -296,7 +296,7 @@ func TestAnImageThatHoldsAnotherSeriesIsTold(t *testing.T) {
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Version, c.Spec.Image = "8.4.6", "" })
 	e.mustSettle()
 	c = e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonSeriesRefused)
-	if want := "the spec asks for 8.4"; !strings.Contains(c.Message, want) {
+	if want := "the spec requests 8.4"; !strings.Contains(c.Message, want) {
 		t.Errorf("message is %q, want one that says %q", c.Message, want)
 	}
 

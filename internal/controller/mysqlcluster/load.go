@@ -22,7 +22,7 @@ import (
 // +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlclusters,verbs=get;list;patch;watch
 // +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlclusters/finalizers,verbs=update
 
-// load reads the cluster and guards it with the finalizer. The scope is nil when there is nothing to do.
+// load reads the cluster and adds the finalizer. It returns a nil scope if there is nothing to do.
 func (r *Reconciler) load(ctx context.Context, request ctrl.Request) (*scope, error) {
 	cluster := &mysqlv1.MySQLCluster{}
 	switch err := r.Client.Get(ctx, request.NamespacedName, cluster); {
@@ -52,13 +52,13 @@ func (r *Reconciler) load(ctx context.Context, request ctrl.Request) (*scope, er
 		in:       resources.Input{Cluster: cluster, Platform: r.Platform},
 		now:      now,
 		storedAt: storedAt,
-		// Nobody would be primary until the end of a pause that began in the middle.
+		// A pause takes effect only after a primary change has finished; otherwise the cluster would have no primary.
 		paused:  cluster.Annotations[naming.AnnotationPaused] == "true" && !convert.HAToPlanner(haOf(cluster)).ChangeEndsSoon(now),
 		invalid: validation.Validate(cluster).ToAggregate(),
 	}, nil
 }
 
-// forget drops what is remembered of a cluster that is gone.
+// forget drops the in-memory state of a deleted cluster.
 func (r *Reconciler) forget(request ctrl.Request) {
 	r.Instances.Forget(request.Namespace, request.Name, nil)
 	r.credentials.forget(request.NamespacedName)

@@ -13,14 +13,15 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// pruneManagedFields takes away the notes of who set which field in another version of the API. While there is one, the API server
-// converts the object at each of our writes: a failover would wait for the conversion webhook, and while that is down no condition
-// could be written. Whoever applies the object again is noted again, until the next pass.
+// pruneManagedFields removes the managedFields entries of other API versions. While such an entry exists, the API
+// server converts the object on every write, so a failover would wait for the conversion webhook, and no status could
+// be written while the webhook is down. A client that applies the object again gets a new entry, until the next
+// reconcile.
 func (r *Reconciler) pruneManagedFields(ctx context.Context, s *scope) kube.Outcome {
 	notes := slices.DeleteFunc(slices.Clone(s.cluster.ManagedFields), func(note metav1.ManagedFieldsEntry) bool {
 		return note.APIVersion != mysqlv1.GroupVersion.String()
 	})
-	// Without any note the API server would keep them all. Ours, of the finalizer, is always there.
+	// The API server ignores an empty list. The operator's entry for the finalizer is always present.
 	if len(notes) == len(s.cluster.ManagedFields) || len(notes) == 0 {
 		return kube.Done()
 	}

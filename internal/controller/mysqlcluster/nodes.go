@@ -23,23 +23,24 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// drainTaints mark a node that is about to be emptied. `kubectl drain` cordons it first; those who scale a cluster only
-// taint it, and evict at once.
+// drainTaints returns the taints of a node that is about to be drained. `kubectl drain` cordons the node first; node
+// autoscalers only taint it and evict immediately.
 func drainTaints() []string {
 	return []string{
 		corev1.TaintNodeUnschedulable, "ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted", "karpenter.sh/disruption",
 	}
 }
 
-// nodeState is what matters of a node. The zero value is one that stays.
+// nodeState is the part of a node's state that affects instances. The zero value is a healthy node.
 type nodeState struct {
-	// leaving: its pods are to go.
+	// leaving is true if the node is cordoned or about to be drained.
 	leaving bool
-	// out: somebody has declared that it does not run, and that its volumes may be attached elsewhere.
+	// outOfService is true if the node has been declared shut down, so its volumes may be attached elsewhere.
 	outOfService bool
-	// silent: Kubernetes does not hear it, and what ran there may go on. So it is with one that was deleted.
+	// unreachable is true if Kubernetes cannot reach the node, or the Node was deleted. Its pods may still be running.
 	unreachable bool
-	// unreadySince is since when Kubernetes hears it, and it starts nothing: its network or its container runtime does not work. After a power cut that is so for a moment.
+	// unreadySince is when the node became reachable but NotReady: its network or container runtime is not working, so it
+	// starts no containers. Nodes pass through this state briefly after a power failure.
 	unreadySince time.Time
 }
 
@@ -56,11 +57,11 @@ func stateOfNode(node *corev1.Node) nodeState {
 	return state
 }
 
-// TrimNode leaves of a node what the cache needs: a node lists every image it holds, and says twice a minute how it is.
+// TrimNode reduces a Node to the fields that the cache needs. A Node's status lists all its images and changes often.
 func TrimNode(object any) (any, error) {
 	node, ok := object.(*corev1.Node)
 	if !ok {
-		return object, nil // the cache also passes what it knows of a node that went while it was not looking
+		return object, nil // the cache also passes tombstones of deleted nodes
 	}
 	return &corev1.Node{
 		TypeMeta:   node.TypeMeta,
@@ -69,7 +70,7 @@ func TrimNode(object any) (any, error) {
 	}, nil
 }
 
-// nodeChanged lets through a node that is to go, or is not any more.
+// nodeChanged passes the node events that change its nodeState.
 func nodeChanged() predicate.Predicate {
 	of := func(object client.Object) nodeState {
 		if node, ok := object.(*corev1.Node); ok {
@@ -90,7 +91,7 @@ func (r *Reconciler) toClustersOn() handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, node client.Object) []reconcile.Request {
 		list := &corev1.PodList{}
 		if err := r.Client.List(ctx, list, client.HasLabels{naming.LabelCluster}, client.UnsafeDisableDeepCopy); err != nil {
-			return nil // the cache is closed: nobody reconciles any more
+			return nil // the cache has stopped, so the operator is shutting down
 		}
 		var out []reconcile.Request
 		for i := range list.Items {
@@ -106,7 +107,7 @@ func (r *Reconciler) toClustersOn() handler.EventHandler {
 
 // +kubebuilder:rbac:groups="",resources=nodes,verbs=list;watch
 
-// observeNodes reads the state of the nodes on which instances run, or ran last.
+// observeNodes reads the state of the nodes on which instances run or last ran.
 func (r *Reconciler) observeNodes(ctx context.Context, s *scope) error {
 	s.nodes = map[string]nodeState{}
 	var failed error
@@ -131,8 +132,8 @@ func (r *Reconciler) observeNodes(ctx context.Context, s *scope) error {
 	return failed
 }
 
-// findPartitionedNode looks for a node on which a server may go on unheard: one on which an instance ran last, or any other. A pod that was deleted by force
-// has left no trace of where it ran.
+// findPartitionedNode looks for an unreachable node on which mysqld may still be running. It checks all nodes, because
+// a force-deleted pod leaves no record of where it ran.
 func (r *Reconciler) findPartitionedNode(ctx context.Context, s *scope) error {
 	list := &corev1.NodeList{}
 	if err := r.Client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
@@ -151,8 +152,8 @@ func (r *Reconciler) findPartitionedNode(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// nodeOf returns the node of an instance. While it has no pod, or one that no node has taken yet, that is the one on which it
-// ran last: mysqld may still run there.
+// nodeOf returns the node of an instance. If the instance has no scheduled pod, it returns the node on which it last
+// ran, because mysqld may still be running there.
 func (s *scope) nodeOf(instance string) string {
 	if pod := s.pods[instance]; pod != nil && pod.Spec.NodeName != "" {
 		return pod.Spec.NodeName

@@ -60,13 +60,13 @@ func (r *Reconciler) observePods(ctx context.Context, s *scope) error {
 func (r *Reconciler) observeClaims(ctx context.Context, s *scope) error {
 	list := &corev1.PersistentVolumeClaimList{}
 	if err := r.Client.List(ctx, list, client.InNamespace(s.cluster.Namespace), client.MatchingLabels(resources.Selector(s.cluster))); err != nil {
-		return fmt.Errorf("list volume claims: %w", err)
+		return fmt.Errorf("list PVCs: %w", err)
 	}
 	s.claims = claimsByInstance(s.cluster.Name, list)
 	return nil
 }
 
-// claimsByInstance returns the claims whose name is that of an instance's.
+// claimsByInstance returns the PVCs whose names match an instance of the cluster.
 func claimsByInstance(cluster string, list *corev1.PersistentVolumeClaimList) map[string]*corev1.PersistentVolumeClaim {
 	out := map[string]*corev1.PersistentVolumeClaim{}
 	prefix := naming.PVC("")
@@ -80,8 +80,8 @@ func claimsByInstance(cluster string, list *corev1.PersistentVolumeClaimList) ma
 	return out
 }
 
-// connect keeps streams to exactly the pods that exist, and reads what their instances said. One whose pod was deleted by
-// force is heard until it falls silent, or its stream ends: it serves, and can hand over, while Kubernetes knows nothing of it any more.
+// connect maintains a stream to each existing pod and reads the latest snapshots. The stream to a force-deleted pod is
+// kept until it times out or closes, because the instance still serves clients and can take part in a switchover.
 func (r *Reconciler) connect(s *scope) error {
 	keep := map[string]bool{}
 	s.observations, s.liveWithoutPod = map[string]Observation{}, map[string]bool{}
@@ -94,7 +94,7 @@ func (r *Reconciler) connect(s *scope) error {
 			}
 			s.observations[name] = r.Instances.Observe(r.key(s, name))
 		} else if reported := r.Instances.Observe(r.key(s, name)); reported.isRecent(s.now) {
-			keep[name] = true // a stream that broke may be up again in a moment
+			keep[name] = true // a broken stream may reconnect shortly
 			if reported.isLive(s.now) {
 				s.liveWithoutPod[name], s.observations[name] = true, reported
 			}

@@ -15,8 +15,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// silencing is the obstacle that keeps an instance from reporting. While its own container runs, that of a sidecar does not: one that crashed again and
-// again passed for proof that mysqld does not run, and the pod was made anew in the middle of a clone.
+// reportingFailure returns the pod failure that stops an instance from reporting. A failing sidecar does not count
+// while the mysql container is running. Otherwise a crash-looping sidecar would be taken as proof that mysqld is down,
+// and the pod could be recreated during a clone.
 func reportingFailure(pod *corev1.Pod) status.Problem {
 	if pod != nil && runsMySQL(pod) {
 		return status.Problem{}
@@ -30,7 +31,7 @@ func runsMySQL(pod *corev1.Pod) bool {
 	})
 }
 
-// podFailure looks at what Kubernetes says of a pod.
+// podFailure returns why a pod cannot start, as reported by the scheduler or the kubelet.
 func podFailure(pod *corev1.Pod) status.Problem {
 	if pod == nil {
 		return status.Problem{}
@@ -59,7 +60,7 @@ func containerFailure(c corev1.ContainerStatus) status.Problem {
 	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
 		return status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: containerMessage(c.Name, waiting.Reason, waiting.Message)}
 	case "CrashLoopBackOff":
-		// The message of the wait itself holds a growing delay; how the container ended says more, and stays.
+		// The waiting message contains the growing backoff delay. The last termination is more useful and does not change.
 		return status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: containerMessage(c.Name, waiting.Reason, describeExit(c.LastTerminationState.Terminated))}
 	}
 	return status.Problem{}
@@ -69,18 +70,19 @@ func describeExit(t *corev1.ContainerStateTerminated) string {
 	if t == nil {
 		return ""
 	}
-	text := fmt.Sprintf("ended with exit code %d (%s)", t.ExitCode, t.Reason)
+	text := fmt.Sprintf("exited with code %d (%s)", t.ExitCode, t.Reason)
 	if t.Message != "" {
 		text += ": " + t.Message
 	}
 	return text
 }
 
-// outOfMemoryWindow is for how long an instance says that it ran out of memory: it comes back by itself, until next time.
+// outOfMemoryWindow is how long an OOM kill is reported. The instance restarts automatically, but is likely to be
+// killed again.
 const outOfMemoryWindow = time.Hour
 
-// outOfMemory says which container ran out of memory lately, and what to do; empty when none did. The kernel kills all of it, which the
-// kubelet tells, or only its mysqld, which the instance does.
+// outOfMemory describes a recent OOM kill and its remedy, or returns "". The kernel kills either the whole container,
+// which the kubelet reports, or only mysqld, which the instance reports.
 func outOfMemory(pod *corev1.Pod, reported *wire.Snapshot, now time.Time) string {
 	container, last := naming.ContainerMySQL, time.Time{}
 	if at := reported.GetOutOfMemoryAt(); at != 0 {
@@ -98,7 +100,7 @@ func outOfMemory(pod *corev1.Pod, reported *wire.Snapshot, now time.Time) string
 	if last.IsZero() || now.Sub(last) >= outOfMemoryWindow {
 		return ""
 	}
-	return fmt.Sprintf("container %s ran out of memory at %s: raise spec.resources.limits.memory, or give it less to do",
+	return fmt.Sprintf("container %s ran out of memory at %s: raise spec.resources.limits.memory or reduce the load",
 		container, last.UTC().Format("15:04 UTC"))
 }
 

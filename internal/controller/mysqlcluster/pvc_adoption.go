@@ -19,7 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// initializesData tells whether a decision leads to a datadir made from scratch.
+// initializesData reports whether a decision leads to initializing a new data directory.
 func initializesData(s *scope, d planner.Decision) bool {
 	begins := d.Persist != nil && d.Persist.Bootstrapping != "" && s.ha().Bootstrapping == ""
 	for _, o := range d.Orders {
@@ -28,12 +28,12 @@ func initializesData(s *scope, d planner.Decision) bool {
 	return begins
 }
 
-// refreshPVCs reads the volume claims as the API server has them, by name alone. A claim that somebody restored or
-// copied has no label of ours and is not in the cache; an instance would be initialised beside data that exists.
+// refreshPVCs reads the PVCs from the API server and matches them by name only. A restored or copied PVC has no cluster
+// label and is not in the cache, so the cluster would otherwise be initialized although data exists.
 func (r *Reconciler) refreshPVCs(ctx context.Context, s *scope) error {
 	list := &corev1.PersistentVolumeClaimList{}
 	if err := r.Uncached.List(ctx, list, client.InNamespace(s.cluster.Namespace)); err != nil {
-		return fmt.Errorf("list volume claims: %w", err)
+		return fmt.Errorf("list PVCs: %w", err)
 	}
 	s.claims = claimsByInstance(s.cluster.Name, list)
 	var failed error
@@ -43,8 +43,8 @@ func (r *Reconciler) refreshPVCs(ctx context.Context, s *scope) error {
 	return failed
 }
 
-// adoptPVCs gives our label to the claims that pods use and the cache does not have: a volume that was put under
-// the name of an instance is that instance's, and what is not seen would count as lost.
+// adoptPVCs labels the PVCs that pods use but that are not in the cache. A PVC with an instance's name belongs to that
+// instance, and its data would otherwise be considered lost.
 func (r *Reconciler) adoptPVCs(ctx context.Context, s *scope) error {
 	var failed error
 	for name := range s.pods {
@@ -55,7 +55,7 @@ func (r *Reconciler) adoptPVCs(ctx context.Context, s *scope) error {
 		err := r.Uncached.Get(ctx, types.NamespacedName{Namespace: s.cluster.Namespace, Name: naming.PVC(name)}, claim)
 		switch {
 		case client.IgnoreNotFound(err) != nil:
-			failed = errors.Join(failed, fmt.Errorf("get volume claim: %w", err))
+			failed = errors.Join(failed, fmt.Errorf("get PVC: %w", err))
 		case err == nil:
 			s.claims[name] = claim
 			failed = errors.Join(failed, r.adoptPVC(ctx, s, claim))
@@ -64,22 +64,23 @@ func (r *Reconciler) adoptPVCs(ctx context.Context, s *scope) error {
 	return failed
 }
 
-// neverBound tells that a claim has no volume yet, and will get an empty one. Only a claim that was never bound is Pending: one whose
-// volume was lost is Lost. One that a person made for a volume that exists, or from a snapshot, is Pending too for a while.
+// neverBound reports whether a PVC has no volume yet and will get an empty one. Only a PVC that was never bound is
+// Pending; one whose volume disappeared is Lost. A PVC for an existing volume or a snapshot is also Pending at first,
+// so it is excluded.
 func neverBound(claim *corev1.PersistentVolumeClaim) bool {
 	return claim != nil && claim.Status.Phase == corev1.ClaimPending &&
 		claim.Spec.VolumeName == "" && claim.Spec.DataSource == nil && claim.Spec.DataSourceRef == nil
 }
 
-// adopt gives our label to a volume claim that has the name of an instance's, and notes that nobody knows yet whose data it holds. Deleted with the
-// cluster by its label alone, one that a Helm release had left was gone.
+// adoptPVC labels a PVC that has an instance's name, and marks it as unconfirmed. Without the mark, an unrelated PVC,
+// such as one left by a Helm release, would be deleted with the cluster.
 func (r *Reconciler) adoptPVC(ctx context.Context, s *scope, claim *corev1.PersistentVolumeClaim) error {
 	adopted := claim.DeepCopy()
 	metav1.SetMetaDataAnnotation(&adopted.ObjectMeta, naming.AnnotationUnconfirmed, "true")
 	return r.addClusterLabels(ctx, s, claim, adopted)
 }
 
-// confirmPVCs takes that note away where an instance tells that it has the cluster's data.
+// confirmPVCs removes the unconfirmed mark from PVCs on which an instance has found the cluster's data.
 func (r *Reconciler) confirmPVCs(ctx context.Context, s *scope) error {
 	var failed error
 	for name, claim := range s.claims {
@@ -101,13 +102,15 @@ func isUnconfirmed(claim *corev1.PersistentVolumeClaim) bool {
 	return claim.Annotations[naming.AnnotationUnconfirmed] != ""
 }
 
-// holdsData tells that the pod of an instance has found the cluster's data on its volume. What an earlier pod said may be of another claim.
+// holdsData reports whether the instance's current pod has found the cluster's data on its volume. A report from an
+// earlier pod may describe another PVC.
 func (s *scope) holdsData(instance string) bool {
 	marker := s.observations[instance].Snapshot.GetMarker()
 	return !s.liveWithoutPod[instance] && marker.GetInitialized() && marker.GetClusterUid() == s.ha().ClusterUID
 }
 
-// label gives our label to an object that a person made for the cluster. labelled is a copy, which may have other changes.
+// addClusterLabels labels an object that a user created for the cluster. labelled is a copy of object and may contain
+// other changes.
 func (r *Reconciler) addClusterLabels(ctx context.Context, s *scope, object, labelled client.Object) error {
 	if object.GetLabels()[naming.LabelCluster] == s.cluster.Name {
 		return nil

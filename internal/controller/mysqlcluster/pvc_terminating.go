@@ -11,10 +11,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// whyPVCTerminating is what the status says of a fleeting instance.
-const whyPVCTerminating = "its volume claim is being deleted, and goes with its pod"
+// whyPVCTerminating starts status.instances[].why for an instance whose PVC is terminating.
+const whyPVCTerminating = "its PVC is being deleted and will be removed with its pod"
 
-// hasTerminatingPVC tells that somebody deleted the volume claim of an instance that runs. Kubernetes keeps it for the pod, be it for weeks, and deletes it with that.
+// hasTerminatingPVC reports whether the instance's PVC has been deleted while its pod is still running. Kubernetes
+// keeps the PVC for as long as the pod exists, possibly for weeks, and removes it with the pod.
 func (s *scope) hasTerminatingPVC(name string) bool {
 	claim, pod := s.claims[name], s.pods[name]
 	return claim != nil && claim.DeletionTimestamp != nil && pod != nil && pod.DeletionTimestamp == nil
@@ -24,7 +25,8 @@ func (s *scope) withTerminatingPVC() []string {
 	return slices.DeleteFunc(s.names(), func(name string) bool { return !s.hasTerminatingPVC(name) })
 }
 
-// blocksEviction tells that no instance may be evicted: one that is fleeting would lose its data while another one lacks them.
+// blocksEviction reports whether all evictions must be blocked, because an instance with a terminating PVC would lose
+// its data while another instance has no complete copy.
 func (s *scope) blocksEviction() bool {
 	if !s.ha().Bootstrapped || len(s.withTerminatingPVC()) == 0 {
 		return false
@@ -38,7 +40,7 @@ func (s *scope) blocksEviction() bool {
 	return copies < max(2, int(resources.Replicas(s.cluster)))
 }
 
-// terminatingPVCEvents warns of instances of which the status did not say so before.
+// terminatingPVCEvents returns a warning for the instances whose status newly reports a terminating PVC.
 func terminatingPVCEvents(before, after []mysqlv1.InstanceStatus) []events.Event {
 	var names []string
 	for _, i := range after {

@@ -25,7 +25,7 @@ func TestDeletedVolumeClaimsAreToldBeforeTheyGo(t *testing.T) {
 	e.must(e.api.DeleteAllOf(t.Context(), &corev1.PersistentVolumeClaim{}, client.InNamespace(e.key.Namespace)))
 	e.mustSettle()
 	for _, i := range e.get().Status.Instances {
-		if !i.Ready || !strings.Contains(i.Why, "its volume claim is being deleted") {
+		if !i.Ready || !strings.Contains(i.Why, "its PVC is being deleted") {
 			t.Errorf("%s: ready %v, %q: want that it goes with its pod", i.Name, i.Ready, i.Why)
 		}
 	}
@@ -56,7 +56,7 @@ func TestDeletedVolumeClaimsAreToldBeforeTheyGo(t *testing.T) {
 // warnings drains the events, and counts those that warn of volume claims.
 func warnings(e *env) (n int) {
 	for _, recorded := range drainEvents(e) {
-		if strings.Contains(recorded, "VolumeClaimDeleted Volume claims") {
+		if strings.Contains(recorded, "VolumeClaimDeleted PVC deletion is pending") {
 			n++
 		}
 	}

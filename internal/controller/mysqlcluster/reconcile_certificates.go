@@ -21,8 +21,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// authority is a cluster's certificate authority, and the bundle that everybody trusts: it holds an earlier
-// authority too, so that instances which have not taken new certificates yet are still understood.
+// clusterCA is a cluster's CA and its trust bundle. The bundle also contains the previous CA, so that instances that
+// have not loaded their new certificates are still trusted.
 type clusterCA struct {
 	ca     pki.CA
 	bundle []byte
@@ -30,7 +30,7 @@ type clusterCA struct {
 
 func (a clusterCA) isKnown() bool { return len(a.bundle) > 0 }
 
-// reconcileCertificates keeps the authority, made once, and a certificate for every instance, issued again in time.
+// reconcileCertificates creates the CA once, and issues and renews a certificate for each instance.
 func (r *Reconciler) reconcileCertificates(ctx context.Context, s *scope) kube.Outcome {
 	ca, out := r.ensureCA(ctx, s)
 	if out.Name() != kube.Done().Name() {
@@ -52,8 +52,8 @@ func (r *Reconciler) reconcileCertificates(ctx context.Context, s *scope) kube.O
 	return r.storeCertificates(ctx, s, data, issued)
 }
 
-// renewCertificates does only that, for a cluster whose objects are left alone: a pause was forgotten, and after three months replicas and clients were
-// refused.
+// renewCertificates only renews existing certificates, for a cluster that is paused or has an invalid spec. Without it,
+// the certificates would expire within three months, and replicas and clients could no longer connect.
 func (r *Reconciler) renewCertificates(ctx context.Context, s *scope) kube.Outcome {
 	live, err := r.findSecret(ctx, s, naming.SecretTLS(s.cluster.Name))
 	if err != nil || !s.secrets.clusterCA.isKnown() {
@@ -79,7 +79,7 @@ func (r *Reconciler) storeCertificates(ctx context.Context, s *scope, data map[s
 	return kube.Done()
 }
 
-// issueAll returns the content of the Secret: what is still good in it, and new certificates for the rest of the instances.
+// issueAll returns the data for the TLS Secret. It keeps the valid certificates and issues the others.
 func issueAll(s *scope, instances []string, live *corev1.Secret) (data map[string][]byte, issued []string, err error) {
 	data = map[string][]byte{naming.KeyCACert: s.secrets.clusterCA.bundle}
 	for _, name := range instances {
@@ -96,16 +96,17 @@ func issueAll(s *scope, instances []string, live *corev1.Secret) (data map[strin
 	return data, issued, nil
 }
 
-// bundleOf returns what is trusted: the authority, and the one before it for as long as somebody needs it. One that leaked was trusted for all its life.
+// bundleOf returns the trust bundle: the current CA, and the previous CA until the rotation is complete. The previous
+// CA is then dropped, so that a leaked CA is not trusted until it expires.
 func bundleOf(s *scope, ca pki.CA, live *corev1.Secret) ([]byte, error) {
 	own := ca.CertPEM()
 	before := live.Data[naming.KeyCACert]
 	if _, err := pki.ParseRoots(before); err != nil || rotationComplete(s, ca, live) {
-		before = own // the other is absent, edited into something that is none, or done with
+		before = own // the previous bundle is missing, invalid or no longer needed
 	}
 	bundle, err := pki.Bundle(s.now, own, before)
 	if err != nil {
-		return nil, fmt.Errorf("join authorities: %w", err)
+		return nil, fmt.Errorf("build CA bundle: %w", err)
 	}
 	return bundle, nil
 }
@@ -119,7 +120,7 @@ func rotationComplete(s *scope, ca pki.CA, live *corev1.Secret) bool {
 	return true
 }
 
-// ensureCA returns the cluster's authority, and makes it if there is none.
+// ensureCA returns the cluster's CA, and creates it if it does not exist.
 func (r *Reconciler) ensureCA(ctx context.Context, s *scope) (pki.CA, kube.Outcome) {
 	name := naming.SecretCA(s.cluster.Name)
 	live, err := r.findSecret(ctx, s, name)
@@ -137,7 +138,7 @@ func (r *Reconciler) ensureCA(ctx context.Context, s *scope) (pki.CA, kube.Outco
 	}
 	ca, err := pki.ParseCA(live.Data[naming.KeyCACert], live.Data[naming.KeyCAKey])
 	if err != nil {
-		err = fmt.Errorf("read Secret %s: %w; delete it and a new authority is made", name, err)
+		err = fmt.Errorf("read Secret %s: %w; delete it to have a new CA created", name, err)
 		s.found.certificates = status.Problem{Reason: mysqlv1.ReasonCertificateInvalid, Message: err.Error()}
 		return pki.CA{}, kube.Stop(err, mysqlv1.ReasonCertificateInvalid)
 	}
@@ -151,17 +152,17 @@ func (r *Reconciler) ensureCA(ctx context.Context, s *scope) (pki.CA, kube.Outco
 	return ca, kube.From(err)
 }
 
-// caValidityProblem says what is wrong with the age of an authority.
+// caValidityProblem reports a CA that is not valid yet or expires soon.
 func caValidityProblem(ca pki.CA, secret string, now time.Time) status.Problem {
 	cert := ca.Certificate()
 	switch {
 	case now.Before(cert.NotBefore):
 		return status.Problem{Reason: mysqlv1.ReasonCertificateInvalid, Message: fmt.Sprintf(
-			"the authority in Secret %s is valid only from %s on: the operator's clock was ahead when it was made; delete the Secret and a new one is made",
+			"the CA in Secret %s is not valid before %s, because the operator's clock was ahead when it was created; delete the Secret to have a new CA created",
 			secret, cert.NotBefore.Format(time.RFC3339))}
 	case pki.NeedsRenewal(cert, now):
 		return status.Problem{Reason: mysqlv1.ReasonExpiring, Message: fmt.Sprintf(
-			"the authority in Secret %s ends on %s; delete the Secret and a new one is made, which instances use after a day",
+			"the CA in Secret %s expires on %s; delete the Secret to have a new CA created, which the instances start to use after one day",
 			secret, cert.NotAfter.Format("2006-01-02"))}
 	}
 	return status.Problem{}
@@ -170,11 +171,11 @@ func caValidityProblem(ca pki.CA, secret string, now time.Time) status.Problem {
 func (r *Reconciler) createCA(ctx context.Context, s *scope, name string) (*corev1.Secret, error) {
 	ca, err := pki.NewCA(s.now)
 	if err != nil {
-		return nil, fmt.Errorf("make authority: %w", err)
+		return nil, fmt.Errorf("create CA: %w", err)
 	}
 	key, err := ca.KeyPEM()
 	if err != nil {
-		return nil, fmt.Errorf("write authority: %w", err)
+		return nil, fmt.Errorf("encode CA key: %w", err)
 	}
 	data := map[string][]byte{naming.KeyCACert: ca.CertPEM(), naming.KeyCAKey: key}
 	if err := r.createSecret(ctx, s, name, data); err != nil {
@@ -183,8 +184,8 @@ func (r *Reconciler) createCA(ctx context.Context, s *scope, name string) (*core
 	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: data}, nil
 }
 
-// loadCA reads the authority without writing anything, for a cluster whose objects are left alone. The key that orders need comes first: with a
-// damaged authority nobody could be made the primary, although every instance was still heard.
+// loadCA reads the CA and the replication key without writing anything. The key is read first: orders need it, so a
+// corrupt CA would otherwise prevent a failover even though the existing streams still work.
 func (r *Reconciler) loadCA(ctx context.Context, s *scope) kube.Outcome {
 	internal, err := r.findSecret(ctx, s, naming.SecretInternal(s.cluster.Name))
 	if err != nil {

@@ -48,7 +48,7 @@ func (r *Reconciler) reconcileServices(ctx context.Context, s *scope) kube.Outco
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=create;get;list;patch;watch
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=create;get;list;patch;watch
 
-// reconcilePolicies writes what limits the pods: the identity they run as, who may reach them, how many may be evicted.
+// reconcilePolicies writes the ServiceAccount, the NetworkPolicy and the PodDisruptionBudget.
 func (r *Reconciler) reconcilePolicies(ctx context.Context, s *scope) kube.Outcome {
 	s.in.BlockEviction = s.blocksEviction()
 	_, _, account := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.ServiceAccounts(), resources.ServiceAccount(s.in))
@@ -59,7 +59,7 @@ func (r *Reconciler) reconcilePolicies(ctx context.Context, s *scope) kube.Outco
 
 // +kubebuilder:rbac:groups=apps,resources=statefulsets,verbs=create;get;list;patch;watch
 
-// reconcileStatefulSet writes the StatefulSet. One that somebody deletes is made anew when it is gone.
+// reconcileStatefulSet writes the StatefulSet. If it is being deleted, it is recreated once the deletion has finished.
 func (r *Reconciler) reconcileStatefulSet(ctx context.Context, s *scope) kube.Outcome {
 	if s.set != nil && s.set.DeletionTimestamp != nil {
 		return kube.Wait(kube.DeletionInterval, mysqlv1.ReasonDeleting)
@@ -71,15 +71,15 @@ func (r *Reconciler) reconcileStatefulSet(ctx context.Context, s *scope) kube.Ou
 	live, wrote, err := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.StatefulSets(), want)
 	switch {
 	case apierrors.IsInvalid(err):
-		// What the API server finds wrong with a pod template (say, in podTemplate.spec) only a person can change.
+		// Retrying cannot fix an invalid pod template (for example from podTemplate.spec); the user must change it.
 		return kube.Stop(err, mysqlv1.ReasonApplyFailed)
 	case err != nil:
 		return kube.Retry(err)
 	}
-	// What is judged from here on is the set as it is now: the pods of the one before a write look up to date.
+	// Later steps must see the new generation. Compared with the old one, the pods would look up to date.
 	s.set = live
 	if wrote {
-		s.set.Generation = ptr.Deref(want.Generation, 0) // the API server's answer is in want
+		s.set.Generation = ptr.Deref(want.Generation, 0) // want holds the API server's response
 	}
 	return kube.Done()
 }
@@ -87,8 +87,8 @@ func (r *Reconciler) reconcileStatefulSet(ctx context.Context, s *scope) kube.Ou
 // +kubebuilder:rbac:groups=monitoring.coreos.com,resources=podmonitors,verbs=create;get;list;patch;watch
 // +kubebuilder:rbac:groups=monitoring.coreos.com,resources=prometheusrules,verbs=create;get;list;patch;watch
 
-// reconcileMonitoring writes what the Prometheus operator takes, where the API has its kinds. A cluster that comes up for the first time
-// wakes nobody: its alerts begin when it lets clients in, and stay.
+// reconcileMonitoring writes the PodMonitor and the PrometheusRule, if their APIs are installed. The alerts are created
+// when the primary first opens, so that a new cluster pages no one while it bootstraps.
 func (r *Reconciler) reconcileMonitoring(ctx context.Context, s *scope) kube.Outcome {
 	var failed error
 	if r.Monitoring() {
@@ -122,13 +122,14 @@ func (r *Reconciler) applyMonitoring(ctx context.Context, want *unstructured.Uns
 	return nil
 }
 
-// sameMonitor tells whether live has what we want. Fields that the API fills in are ignored: we know no schema. People add labels, since many
-// a Prometheus takes only objects that have its own.
+// sameMonitor reports whether live contains the desired spec and labels. Extra fields are ignored because the API
+// server may default them. Extra labels are ignored because users add them to match their Prometheus selectors.
 func sameMonitor(want, live *unstructured.Unstructured) bool {
 	return containsFields(live.Object["spec"], want.Object["spec"]) && equality.Semantic.DeepDerivative(want.GetLabels(), live.GetLabels())
 }
 
-// holds tells whether live has all fields of want. A list may have nothing else, or an alert that a release dropped would stay for ever.
+// containsFields reports whether live has all fields of want. Lists must match exactly; otherwise an alert that a
+// release removed would never be deleted.
 func containsFields(live, want any) bool {
 	switch want := want.(type) {
 	case map[string]any:
@@ -146,8 +147,8 @@ func containsFields(live, want any) bool {
 	return equality.Semantic.DeepEqual(live, want)
 }
 
-// withoutForeignItems leaves out what has a name that nothing of ours has. Groups of alerts are such: the API merges them by name, so that
-// those of others stay whatever we write.
+// withoutForeignItems removes the named items that do not occur in ours. The API server merges rule groups by name, so
+// groups added by others remain regardless of what the operator applies.
 func withoutForeignItems(live, ours []any) []any {
 	name := func(item any) any {
 		fields, _ := item.(map[string]any)

@@ -23,8 +23,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// reconcileSecrets keeps the passwords: made once, and made again only when they are lost. The instances set their
-// accounts to what the Secrets say at each start of mysqld.
+// reconcileSecrets generates the passwords once, and again only if they are lost. The instances set their accounts to
+// the passwords in the Secrets each time mysqld starts.
 func (r *Reconciler) reconcileSecrets(ctx context.Context, s *scope) kube.Outcome {
 	return kube.From(errors.Join(r.ensureInternalSecret(ctx, s), r.ensureAppSecret(ctx, s)))
 }
@@ -41,25 +41,25 @@ func (r *Reconciler) ensureInternalSecret(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// ensureAppSecret keeps the application's Secret. The password is the user's, if the user made the Secret before or changes
-// it; the rest says how to connect.
+// ensureAppSecret maintains the application's Secret. A password that the user provided or changed is kept. The other
+// keys hold the connection details.
 func (r *Reconciler) ensureAppSecret(ctx context.Context, s *scope) error {
 	if !s.secrets.clusterCA.isKnown() {
-		return nil // certificates failed and say so; without them this would take ca.crt away from the application
+		return nil // the certificates step reports this; continuing would remove ca.crt from the Secret
 	}
 	data, err := r.ensureSecret(ctx, s, naming.SecretApp(s.cluster.Name), []string{naming.KeyAppPassword}, func(kept map[string][]byte) *corev1ac.SecretApplyConfiguration {
 		data := resources.AppData(s.in, kept[naming.KeyAppPassword], s.secrets.clusterCA.bundle)
 		return resources.RetainedSecret(s.in, naming.SecretApp(s.cluster.Name), data)
 	})
 	if n := len(data[naming.KeyAppPassword]); n > naming.MaxPassword {
-		return fmt.Errorf("the password in Secret %s has %d bytes, and MySQL takes up to %d: the one before stays in use until there is a shorter one",
+		return fmt.Errorf("the password in Secret %s has %d bytes, but MySQL accepts at most %d; the previous password stays in use until you set a shorter one",
 			naming.SecretApp(s.cluster.Name), n, naming.MaxPassword)
 	}
 	return err
 }
 
-// ensureSecret keeps what a Secret has under keys, draws what is missing, and applies what build makes of that. Space around a password goes, since the
-// instances give the accounts those without.
+// ensureSecret keeps the existing values of keys, generates the missing ones, and applies the result of build. It trims
+// whitespace around passwords, because the instances do so when they set the accounts.
 func (r *Reconciler) ensureSecret(ctx context.Context, s *scope, name string, keys []string, build func(map[string][]byte) *corev1ac.SecretApplyConfiguration) (map[string][]byte, error) {
 	live, err := r.findSecret(ctx, s, name)
 	if err != nil {
@@ -89,7 +89,7 @@ func (r *Reconciler) ensureSecret(ctx context.Context, s *scope, name string, ke
 
 // +kubebuilder:rbac:groups="",resources=secrets,verbs=create;get;list;patch;watch
 
-// findSecret returns a Secret; one without a name when there is none.
+// findSecret returns a Secret, or an empty Secret with no name if it does not exist.
 func (r *Reconciler) findSecret(ctx context.Context, s *scope, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 	switch err := r.Client.Find(ctx, types.NamespacedName{Namespace: s.cluster.Namespace, Name: name}, secret); {
@@ -101,8 +101,8 @@ func (r *Reconciler) findSecret(ctx context.Context, s *scope, name string) (*co
 	return secret, nil
 }
 
-// adoptSecret takes over a Secret that a person made before the cluster, to choose what is under keys. One that holds anything else belongs
-// to another application: it would be overwritten, and perhaps deleted with the cluster.
+// adoptSecret adopts a Secret that a user created in advance to choose the values of keys. A Secret with any other key
+// belongs to another application and is refused, because it would be overwritten and possibly deleted with the cluster.
 func (r *Reconciler) adoptSecret(ctx context.Context, s *scope, secret *corev1.Secret, keys []string) error {
 	if secret.Name == "" || kube.IsManaged(secret, naming.OwnerCluster) {
 		return nil
@@ -115,7 +115,7 @@ func (r *Reconciler) adoptSecret(ctx context.Context, s *scope, secret *corev1.S
 	return r.addClusterLabels(ctx, s, secret, secret.DeepCopy())
 }
 
-// createSecret creates a Secret and fails if it exists: an apply would let the second of two leaders replace the
+// createSecret creates a Secret and fails if it exists. With an apply, the second of two leaders could replace the
 // passwords that the first has already given to the instances.
 func (r *Reconciler) createSecret(ctx context.Context, s *scope, name string, data map[string][]byte) error {
 	secret := &corev1.Secret{

@@ -26,8 +26,8 @@ import (
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=create;get;list;patch;watch
 // +kubebuilder:rbac:groups=storage.k8s.io,resources=storageclasses,verbs=get
 
-// reconcileStorage asks for larger volumes, where the StorageClass allows it: as large as the spec says or, with storage.maxSize, as each one needs. A volume that is
-// larger than asked for, say one that was kept from before, stays so.
+// reconcileStorage expands the PVCs, if their StorageClass allows it, to storage.size or, with storage.maxSize, to the
+// size that each one needs. A PVC that is already larger, such as a retained one, is left unchanged.
 func (r *Reconciler) reconcileStorage(ctx context.Context, s *scope) kube.Outcome {
 	failed := errors.Join(r.adoptPVCs(ctx, s), r.confirmPVCs(ctx, s))
 	for _, name := range s.names() {
@@ -46,23 +46,25 @@ func (r *Reconciler) reconcileStorage(ctx context.Context, s *scope) kube.Outcom
 	return out
 }
 
-// growAtPercent is how much of a volume is used when it grows. The alert MySQLVolumeFillsUp waits for more, since it is for volumes that cannot.
+// growAtPercent is the usage at which a volume is expanded. The MySQLVolumeFillsUp alert has a higher threshold,
+// because it is meant for volumes that cannot be expanded.
 const growAtPercent = 80
 
-// wantedSize is what the spec asks for or, where volumes may grow by themselves, what this one needs. Each grows by its own use (ADR 0035).
+// wantedSize returns storage.size or, with automatic expansion, the size that this volume needs. Each volume grows
+// according to its own usage (ADR 0035).
 func (s *scope) wantedSize(instance string, claim *corev1.PersistentVolumeClaim) resource.Quantity {
 	want, reported := s.cluster.Spec.Storage.Size, s.observations[instance].Snapshot
 	if asked := claim.Spec.Resources.Requests[corev1.ResourceStorage]; asked.Cmp(want) > 0 {
 		want = asked
 	}
-	// The StatefulSet makes volumes as the cluster had them at first. One that is to be cloned onto must have room for what the others have by now.
+	// The StatefulSet creates PVCs with the cluster's original size. A clone target needs room for the current data.
 	if state := reported.GetState(); state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING {
 		if others := s.newVolumeSize(); others.Cmp(want) > 0 {
 			return others
 		}
 	}
-	// A file system that is larger than its volume is the node's own or a shared one, and full for other reasons. Or it has just grown, and the claim does
-	// not say so yet.
+	// A file system larger than its PVC is the node's own or a shared one, and its usage is not only ours. It may also
+	// have just been expanded, before the PVC status is updated.
 	most, capacity := s.cluster.Spec.Storage.MaxSize, claim.Status.Capacity[corev1.ResourceStorage]
 	if most == nil || reported.GetVolume().GetSizeBytes() > capacity.Value() {
 		return want
@@ -70,7 +72,8 @@ func (s *scope) wantedSize(instance string, claim *corev1.PersistentVolumeClaim)
 	return expandedSize(want, reported.GetVolume().GetUsedBytes(), *most)
 }
 
-// roomier returns a size with enough room for what is used, and most at most. A step is by half: a provider may let a volume grow a few times a day only.
+// expandedSize returns a size with enough room for used, up to most. Each step adds 50%, because some providers allow
+// only a few expansions a day.
 func expandedSize(size resource.Quantity, used int64, most resource.Quantity) resource.Quantity {
 	for size.Cmp(most) < 0 && used >= size.Value()/100*growAtPercent {
 		size = *resource.NewQuantity(size.Value()/2*3, resource.BinarySI)
@@ -91,7 +94,7 @@ func (r *Reconciler) growClaim(ctx context.Context, s *scope, claim *corev1.Pers
 		}
 		return nil
 	case claim.Status.Phase != corev1.ClaimBound:
-		return nil // it can grow when it is bound
+		return nil // only a bound PVC can be expanded
 	}
 	refusal, err := kube.ExpansionBlocker(ctx, r.Uncached, claim)
 	if err != nil {
@@ -123,11 +126,12 @@ func describeExpansion(claim *corev1.PersistentVolumeClaim, from, to resource.Qu
 	return strings.Join(parts, " ")
 }
 
-// createPVCs makes the volume claims of instances that are to come, where the StatefulSet would make smaller ones: its template keeps the
-// size that the cluster began with. A StatefulSet with another template would have to be deleted and made anew around its pods. Whoever
-// let a volume grow twice in a second lost all pods at once: the garbage collector did not know yet whose they were by then.
+// createPVCs creates the PVCs of new instances if the StatefulSet would create them too small. Its volumeClaimTemplates
+// are immutable and keep the cluster's original size. Recreating the StatefulSet with orphaned pods is not safe: if
+// that happens twice in quick succession, the garbage collector can delete all pods.
 //
-// Where volumes cannot grow nothing is made: one larger volume among smaller ones would hide until the small ones are full.
+// Nothing is created if the volumes cannot be expanded, because one larger volume would hide the problem until the
+// smaller ones are full.
 func (r *Reconciler) createPVCs(ctx context.Context, s *scope) error {
 	size := s.newVolumeSize()
 	if s.set == nil || s.found.growRefused != "" || size.Cmp(templateSize(s.set)) <= 0 {
@@ -144,17 +148,18 @@ func (r *Reconciler) createPVCs(ctx context.Context, s *scope) error {
 			Spec:       claimTemplate(s.set).Spec,
 		}
 		claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: size}
-		// One that exists without our label, or was made by the StatefulSet a moment ago, is found by the next look.
+		// A PVC that already exists, without the label or just created by the StatefulSet, is found by the next reconcile.
 		if err := r.Client.Create(ctx, claim, client.FieldOwner(naming.OwnerCluster)); err != nil && !apierrors.IsAlreadyExists(err) {
-			failed = errors.Join(failed, fmt.Errorf("create volume claim %s: %w", claim.Name, err))
+			failed = errors.Join(failed, fmt.Errorf("create PVC %s: %w", claim.Name, err))
 		}
 	}
 	return failed
 }
 
-// newVolumeSize is the largest that a volume of the cluster has: the data of the others are to fit. It may be less than what the spec asks for, which a driver
-// may never get to: it makes no new volume of such a size either, and no instance could be added or cloned anew. A new volume grows with the others. What a
-// volume has beyond its claim does not count: a claim for 100Gi may be bound to a disk of 368Gi, and there is no second one.
+// newVolumeSize returns the largest actual size of the cluster's volumes, so that a clone fits. This may be less than
+// storage.size: if the driver cannot expand to that size, it cannot provision it either, and no instance could be added
+// or re-cloned. The new volume is then expanded with the others. Capacity beyond a PVC's request is ignored, because a
+// PVC for 100Gi may be bound to the only disk of 368Gi.
 func (s *scope) newVolumeSize() resource.Quantity {
 	var largest resource.Quantity
 	for _, claim := range s.claims {
@@ -173,7 +178,7 @@ func templateSize(set *appsv1.StatefulSet) resource.Quantity {
 	return claimTemplate(set).Spec.Resources.Requests[corev1.ResourceStorage]
 }
 
-// claimTemplate returns a copy of the template of volume claims.
+// claimTemplate returns a copy of the PVC template for the data volume.
 func claimTemplate(set *appsv1.StatefulSet) *corev1.PersistentVolumeClaim {
 	for i := range set.Spec.VolumeClaimTemplates {
 		if template := &set.Spec.VolumeClaimTemplates[i]; template.Name == naming.VolumeData {

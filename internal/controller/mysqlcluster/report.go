@@ -22,12 +22,13 @@ import (
 
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 
-// report tells what was done, writes the status if it changed, and then, not before, tells how the conditions changed.
-// What was done has happened whether or not the status can be written, and no later reconcile would tell of it.
+// report records the events for this reconcile's actions, writes the status if it changed, and only then records events
+// for changed conditions. The action events come first because no later reconcile would repeat them if the status write
+// fails.
 func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 	r.Events.Publish(s.cluster, s.found.events)
 	if !s.found.observed || s.found.connecting || s.found.fastPath || s.found.deleting == deletionComplete {
-		return kube.Done() // nothing could be observed, there is no time, or there is nothing left to report to
+		return kube.Done() // nothing was observed, a failover has priority, or the object is gone
 	}
 	status := buildStatus(s)
 	if !sameStatus(s.cluster.Status, status) {
@@ -49,7 +50,7 @@ func (r *Reconciler) publish(s *scope, status mysqlv1.MySQLClusterStatus) {
 	r.Metrics.Observe(name, metrics.State{Epoch: ha.Epoch, InSync: len(s.inSyncWithData()), Ready: int(status.ReadyReplicas)})
 }
 
-// needsUserAction tells whether a reason is one that goes away only when somebody does something.
+// needsUserAction reports whether a reason persists until the user intervenes.
 func needsUserAction(reason mysqlv1.Reason) bool {
 	return slices.Contains([]mysqlv1.Reason{
 		mysqlv1.ReasonImagePullFailed, mysqlv1.ReasonPodUnschedulable, mysqlv1.ReasonContainerFailing, mysqlv1.ReasonInvalidSpec,
@@ -57,8 +58,8 @@ func needsUserAction(reason mysqlv1.Reason) bool {
 	}, reason)
 }
 
-// conditionEvents tells what was lost, what came back, and what waits for a person. A cluster that is on its way to
-// its first True says nothing: its own steps have events.
+// conditionEvents returns events for conditions that stopped being True, became True again, or need user action. A new
+// cluster gets no event for conditions that have not been True yet, because the bootstrap has its own events.
 func conditionEvents(before, after []metav1.Condition) []events.Event {
 	recorded := []mysqlv1.ConditionType{
 		mysqlv1.ConditionAvailable, mysqlv1.ConditionReady, mysqlv1.ConditionUpToDate, mysqlv1.ConditionCertificatesValid,
@@ -79,10 +80,10 @@ func conditionEvents(before, after []metav1.Condition) []events.Event {
 	return out
 }
 
-// conditionEvent tells of one condition that changed; was is zero when there was none.
+// conditionEvent returns the event for one changed condition. was is the zero value if the condition is new.
 func conditionEvent(was, is metav1.Condition) []events.Event {
 	t, reason := mysqlv1.ConditionType(is.Type), mysqlv1.Reason(is.Reason)
-	// An edit makes UpToDate Unknown for a moment; what is told is how it was before and what comes of it.
+	// A spec change makes UpToDate Unknown briefly. That state is skipped, and only the result is recorded.
 	passing := was.Reason == string(mysqlv1.ReasonWaitingForStatefulSet)
 	wasTrue := was.Status == metav1.ConditionTrue || passing
 	switch {
@@ -100,7 +101,8 @@ func conditionEvent(was, is metav1.Condition) []events.Event {
 
 func equalStatus(a, b mysqlv1.MySQLClusterStatus) bool { return equality.Semantic.DeepEqual(a, b) }
 
-// statusConfiguration is the whole status but ha: a field left out would be given up, and ha is not ours here.
+// statusConfiguration returns the whole status except ha, which kube.UpdateHA writes. Server-side apply would remove
+// any other field that is omitted here.
 func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClusterStatusApplyConfiguration {
 	out := mysqlv1ac.MySQLClusterStatus().
 		WithObservedGeneration(status.ObservedGeneration).

@@ -12,19 +12,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// maxRequest is the limit of status.ha.answered and status.ha.target, as the API's markers say it.
+// maxRequest is the length limit of status.ha.answered and status.ha.target in the API's validation markers.
 const maxRequest = 64
 
-// wantsFence tells that a person wants an instance of this very object stopped.
+// wantsFence reports whether the user asked to fence an instance. The annotation must contain this object's UID.
 func wantsFence(cluster *mysqlv1.MySQLCluster, instance string) bool {
 	value, wanted := cluster.Annotations[naming.AnnotationFence(instance)]
 	return wanted && value == string(cluster.UID)
 }
 
-// readRequest returns what a person asked for last. One that names another object was copied with a manifest, or restored
-// from a backup, and must not accept the loss of data a second time. What cannot be read asks for nothing: `kubectl mysql
-// promote` writes it, and says what it wrote. So does what the status cannot take: its answer could never be stored, and
-// nothing would be decided any more.
+// readRequest returns the latest promote request. It ignores:
+//   - a request for another UID, which was copied with a manifest or restored from a backup, and must not accept data
+//     loss a second time;
+//   - a request that cannot be parsed;
+//   - a request that is too long for the status, because storing its result would fail and block all other decisions.
 func readRequest(cluster *mysqlv1.MySQLCluster) planner.Request {
 	var r mysqlv1.PromoteRequest
 	if err := json.Unmarshal([]byte(cluster.Annotations[naming.AnnotationPromote]), &r); err != nil || r.Object != string(cluster.UID) {
@@ -36,8 +37,8 @@ func readRequest(cluster *mysqlv1.MySQLCluster) planner.Request {
 	return planner.Request{ID: r.ID, Promote: r.Instance, Force: r.Force, AcceptDataLoss: r.AcceptDataLoss}
 }
 
-// clearAnsweredRequest takes away a request that has been answered. That it was is known from the status alone: were that lost, an accepted
-// loss of data would be carried out a second time.
+// clearAnsweredRequest removes the annotation of an answered promote request. Only the status records that it was
+// answered, so if the status were lost, a request that accepts data loss would be executed again.
 func (r *Reconciler) clearAnsweredRequest(ctx context.Context, s *scope) kube.Outcome {
 	if id := readRequest(s.cluster).ID; id == "" || id != s.ha().Answered {
 		return kube.Done()

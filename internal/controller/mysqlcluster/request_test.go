@@ -46,13 +46,13 @@ func TestEventsTellWhoLeadsAndWhoIsInSync(t *testing.T) {
 		}
 	}
 	e.ask(mysqlv1.PromoteRequest{ID: "r1", Object: string(e.get().UID), Instance: "c-1"})
-	expectEvents("Normal PrimaryChanged Primary was c-0 and is c-1 now (epoch ", "Normal Opened c-1 accepts writes (epoch ")
+	expectEvents("Normal PrimaryChanged Primary changed from c-0 to c-1 (epoch ", "Normal Opened c-1 accepts writes (epoch ")
 	e.edit(func(c *mysqlv1.MySQLCluster) {
 		c.Annotations = map[string]string{naming.AnnotationFence("c-2"): string(c.UID)}
 	})
-	expectEvents("Warning LeftInSync c-2 is no longer in sync")
+	expectEvents("Warning LeftInSync c-2 left the in-sync set")
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Annotations = nil })
-	expectEvents("Normal JoinedInSync c-2 holds every acknowledged write")
+	expectEvents("Normal JoinedInSync c-2 joined the in-sync set")
 }
 
 func TestInstanceIsFencedWhileAPersonWantsItSo(t *testing.T) {
@@ -71,7 +71,7 @@ func TestInstanceIsFencedWhileAPersonWantsItSo(t *testing.T) {
 		t.Errorf("an annotation that was meant for another object changed c-2 to %+v", i)
 	}
 	annotate("c-2", string(e.get().UID))
-	if i := instance(2); i.State != "Fenced" || i.InSync || i.Why != "is fenced, because a person wants it so" {
+	if i := instance(2); i.State != "Fenced" || i.InSync || i.Why != "fenced by request" {
 		t.Errorf("c-2 is %+v, want it fenced", i)
 	}
 	e.mustBe(mysqlv1.ConditionAvailable, metav1.ConditionTrue, mysqlv1.ReasonPrimaryOpen)
@@ -99,12 +99,12 @@ func TestAPersonIsToldWhatCameOfARequest(t *testing.T) {
 		{mysqlv1.PromoteRequest{ID: "r1", Object: uid, Instance: "c-1"}, []string{"Normal RequestDone Request r1: c-1 is the primary"}, "c-1"},
 		{
 			mysqlv1.PromoteRequest{ID: "r2", Object: uid, Instance: "c-7"},
-			[]string{"Warning RequestRefused Request r2: c-7 was not made the primary: there is no instance c-7"},
+			[]string{"Warning RequestRefused Request r2: c-7 was not promoted: there is no instance c-7"},
 			"c-1",
 		},
 		{
 			mysqlv1.PromoteRequest{ID: "r3", Object: uid, Instance: "c-2", AcceptDataLoss: true},
-			[]string{"Warning RequestRefused Request r3: c-2 was not made the primary: c-1 has not failed"},
+			[]string{"Warning RequestRefused Request r3: c-2 was not promoted: c-1 has not failed"},
 			"c-1",
 		},
 		{mysqlv1.PromoteRequest{ID: "r4", Object: "copied with a manifest", Instance: "c-2"}, nil, "c-1"},

@@ -11,19 +11,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 )
 
-// again tells controller-runtime when to come back. After an error it would do so by its rate limiter alone, and forget what waits.
+// requeue converts an outcome to a controller-runtime result. After an error, controller-runtime would use only its
+// rate limiter and ignore a requeue that is due earlier.
 func (r *Reconciler) requeue(ctx context.Context, request ctrl.Request, out kube.Outcome) (ctrl.Result, error) {
 	result, err := out.Result()
 	if due := out.Due(); due > 0 {
 		retry := r.Retries.When(request)
-		if retry < due { // later the conditions tell of it
-			logr.FromContextOrDiscard(ctx).Error(err, "Trying again")
+		if retry < due { // later failures are reported only in the conditions
+			logr.FromContextOrDiscard(ctx).Error(err, "Reconcile failed; retrying")
 		}
 		result, err = ctrl.Result{RequeueAfter: kube.Jitter(min(retry, due))}, nil
 	} else {
 		r.Retries.Forget(request)
 	}
-	// Clusters that were there when the operator began come after all others, and would stay there by their own timers.
+	// Clusters from the initial list get a low queue priority, and would keep it across their own requeues.
 	result.Priority = new(0)
 	return result, err
 }

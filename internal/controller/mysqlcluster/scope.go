@@ -17,28 +17,28 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// scope is what one reconcile knows of one cluster. load and observe fill it; the steps after them read it, and
-// leave what they found in found.
+// scope holds the state of one reconcile of one cluster. load and observe populate it. Later steps read it and record
+// their results in found.
 type scope struct {
-	cluster *mysqlv1.MySQLCluster // from the cache: not to be changed
+	cluster *mysqlv1.MySQLCluster // from the cache; do not modify
 	in      resources.Input
 	now     time.Time
-	// storedAt is when this operator stored the state of the cluster; zero when somebody else did, or long ago.
+	// storedAt is when this operator stored status.ha. It is zero if another operator stored it.
 	storedAt time.Time
 	paused   bool
-	standby  bool  // another operator leads
-	invalid  error // what is wrong with the spec, in sentences
+	standby  bool  // another operator is the leader
+	invalid  error // validation errors of the spec
 
-	set             *appsv1.StatefulSet // nil when there is none
+	set             *appsv1.StatefulSet // nil if it does not exist
 	pods            map[string]*corev1.Pod
 	claims          map[string]*corev1.PersistentVolumeClaim
-	nodes           map[string]nodeState // by the name of the node
-	partitionedNode string               // a node that Kubernetes does not hear, once a person accepts the loss of data
-	seen            map[string]seen      // since when we have known of the pod of an instance, or that it has none
+	nodes           map[string]nodeState // by node name
+	partitionedNode string               // an unreachable node; set only when data loss is accepted
+	seen            map[string]seen      // when each instance's pod, or its absence, was first seen
 
 	secrets        secrets
 	observations   map[string]Observation
-	liveWithoutPod map[string]bool // instances that are heard though their pod is gone
+	liveWithoutPod map[string]bool // instances that still report although their pod is deleted
 	view           planner.View
 
 	found found
@@ -50,25 +50,25 @@ type secrets struct {
 	clusterCA      clusterCA
 }
 
-// found is what the steps of one reconcile leave for its report.
+// found holds the results of the steps, for the report.
 type found struct {
 	decision     planner.Decision
-	events       []events.Event // of what was done in this reconcile
-	failed       []string       // children that could not be written, in sentences
-	growing      []string       // volume claims that are being expanded
-	growRefused  string         // why volumes cannot grow
+	events       []events.Event // actions taken in this reconcile
+	failed       []string       // one message for each step that failed
+	growing      []string       // PVCs that are being expanded
+	growRefused  string         // why the volumes cannot be expanded
 	certificates status.Problem
-	deleting     string // what a deletion waits for
-	observed     bool   // the objects of the cluster were read
-	planned      bool   // a decision was made, so decision is one
-	connecting   bool   // the pass ended before anything was decided
-	fastPath     bool   // the pass left out all but the change of the primary
+	deleting     string // what the deletion is waiting for
+	observed     bool   // the cluster's objects were read
+	planned      bool   // the planner ran, so decision is set
+	connecting   bool   // the reconcile returned early to wait for streams
+	fastPath     bool   // the reconcile skipped everything except HA
 }
 
-// unheard tells that a stream to an instance that had a role was begun and has not come up nor failed yet. An operator
-// that has just started would otherwise report every cluster as unreachable for a moment, and wake whoever watches the
-// conditions. A first attempt ends within the client's dial timeout. Without an authority no stream is begun at all, and
-// waiting for one would go on for ever, with not a word in the status of what is wrong.
+// connecting reports whether the first connection attempt to an instance with a role is still in progress. Without this
+// wait, an operator that has just started would briefly report every cluster as unreachable and trigger alerts. The
+// attempt is bounded by the client's dial timeout. Without a CA no attempt is made, so there is no wait; otherwise the
+// status would never report the CA problem.
 func (s *scope) connecting() bool {
 	if !s.secrets.clusterCA.isKnown() {
 		return false
@@ -81,8 +81,7 @@ func (s *scope) connecting() bool {
 	return false
 }
 
-// names returns the names of the instances, by ordinal: those that the spec asks for, and every other one of which a
-// volume claim or a pod exists.
+// names returns the instance names by ordinal: the desired instances, and any others that have a PVC or a pod.
 func (s *scope) names() []string {
 	ordinals := map[int]bool{}
 	for i := range int(resources.Replicas(s.cluster)) {
@@ -111,23 +110,24 @@ func (s *scope) names() []string {
 	return out
 }
 
-// ha returns the stored state: this reconcile's own write if there was one.
+// ha returns the stored HA state, including this reconcile's own write.
 func (s *scope) ha() mysqlv1.HAStatus { return haOf(s.cluster) }
 
-// hurries tells that clients wait for the next step, or are just coming to a new primary, and that a step was stored a moment ago.
-// The other writes wait meanwhile, labels above all: for each one that changes the firewalls of all nodes write their rules anew.
+// onFastPath reports whether a step was just stored and clients are waiting for the next one, or are reconnecting to a
+// new primary. Other writes are deferred meanwhile, especially labels: each label change makes the network policy agent
+// on every node rewrite its rules.
 func (s *scope) onFastPath() bool {
 	if s.storedAt.IsZero() || s.now.Sub(s.storedAt) >= fastPathWindow {
 		return false
 	}
 	ha := s.ha()
 	counted := int(s.observations[ha.Primary].Snapshot.GetMarker().GetWaitFor())
-	// The primary is being changed; a member is to acknowledge from now on; or commits wait for one that was left out.
+	// The primary is changing, a member is joining, or commits are waiting for a member that was just removed.
 	waited := ha.Step != "" || len(ha.Joining) > 0 || counted >= len(ha.InSync)
 	return ha.Bootstrapped && (waited || s.lacksPrimaryLabel(ha.Primary))
 }
 
-// lacksPrimaryLabel tells that the labels of the pods name another primary yet.
+// lacksPrimaryLabel reports whether the instance's pod is not labeled as the primary yet.
 func (s *scope) lacksPrimaryLabel(name string) bool {
 	pod, found := s.pods[name]
 	return found && pod.Labels[naming.LabelRole] != naming.RolePrimary

@@ -10,9 +10,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
-// seriesMismatch says what is of another MySQL series than the cluster's data; empty when nothing is. Admission compares
-// what two specs say, but the tag of an image may say nothing (latest, a digest, numbers of its own): what such an image
-// holds is known once an instance has it. The instance itself refuses to start; here a person is told.
+// seriesMismatch describes a spec or image whose MySQL series differs from the cluster's data, or returns "". Admission
+// can only compare specs, and an image tag may not identify the series (latest, a digest, a custom version), so the
+// series is known only once an instance runs the image. The instance refuses to start; this reports the reason.
 func seriesMismatch(s *scope) string {
 	data := dataSeries(s)
 	if data == "" {
@@ -20,21 +20,21 @@ func seriesMismatch(s *scope) string {
 	}
 	var others []string
 	if asked := validation.Series(&s.cluster.Spec); asked != "" && asked != data {
-		others = append(others, "the spec asks for "+asked)
+		others = append(others, "the spec requests "+asked)
 	}
 	for _, name := range s.names() {
 		if holds := s.observations[name].Snapshot.GetMysqlVersion(); holds != "" && !strings.HasPrefix(holds, data+".") {
-			others = append(others, fmt.Sprintf("the image of %s holds %s", name, holds))
+			others = append(others, fmt.Sprintf("the image of %s contains %s", name, holds))
 		}
 	}
 	if len(others) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the data is of MySQL %s, but %s: no instance starts with that; %s to %s",
+	return fmt.Sprintf("the data belongs to MySQL %s, but %s; instances cannot start with another series: %s to %s",
 		data, strings.Join(others, ", "), naming.AdviceSeriesBack, data)
 }
 
-// dataSeries returns the series that the data of the cluster is of, or "" while no instance that has data says it.
+// dataSeries returns the MySQL series of the cluster's data, or "" if no instance with data has reported it.
 func dataSeries(s *scope) string {
 	for _, name := range s.names() {
 		if m := s.observations[name].Snapshot.GetMarker(); m.GetInitialized() && m.GetSeries() != "" {

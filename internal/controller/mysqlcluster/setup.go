@@ -25,11 +25,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 )
 
-// Options bounds how hard the controller works.
+// Options configures the controller's concurrency and retries.
 type Options struct {
 	// Concurrency is the number of clusters that are reconciled at once.
 	Concurrency int
-	// RateLimiter spaces the retries of one cluster; nil means the default of controller-runtime.
+	// RateLimiter provides the retry backoff; nil selects the controller-runtime default.
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
 	// SkipNameValidation lets a test run several managers in one process.
 	SkipNameValidation bool
@@ -59,7 +59,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 			RateLimiter:             options.RateLimiter,
 			ReconciliationTimeout:   kube.ReconcileTimeout,
 			SkipNameValidation:      new(options.SkipNameValidation),
-			// The standby has its caches full when it becomes the leader.
+			// Keep the standby's caches synced, so that it can act as soon as it becomes the leader.
 			EnableWarmup: new(true),
 		})
 	for _, kind := range watched() {
@@ -77,7 +77,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 	return (&standby{r, mgr.Elected()}).setup(mgr, options)
 }
 
-// forwardChanges turns what instances say into events of their cluster.
+// forwardChanges triggers a reconcile of a cluster when one of its instances reports a change.
 func (r *Reconciler) forwardChanges(to chan<- event.GenericEvent) manager.Runnable {
 	return manager.RunnableFunc(func(ctx context.Context) error {
 		for {

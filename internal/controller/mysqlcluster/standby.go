@@ -16,14 +16,15 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 )
 
-// standby hears the instances while another operator leads, and writes nothing. When that one is lost together with a primary, this one knows
-// at once for how long the primary has been silent. Otherwise it would have to connect first, and then wait for the failure threshold.
+// standby keeps streams to the instances while another operator is the leader, and writes nothing. If the leader fails
+// together with a primary, the standby already knows how long the primary has been unreachable. Otherwise it would have
+// to connect and then wait for the failure threshold.
 type standby struct {
 	*Reconciler
 	elected <-chan struct{}
 }
 
-// Reconcile keeps the streams to the instances of one cluster.
+// Reconcile maintains the streams to the instances of one cluster.
 func (s *standby) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	select {
 	case <-s.elected:
@@ -44,7 +45,7 @@ func (s *standby) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Res
 	return kube.Wait(kube.StandbyInterval, "").Result()
 }
 
-// listen connects to the instances, with the certificates that the Secrets hold now.
+// listen connects to the instances with the current certificates.
 func (s *standby) listen(ctx context.Context, one *scope) error {
 	if err := s.observe(ctx, one); err != nil {
 		return err
@@ -55,7 +56,7 @@ func (s *standby) listen(ctx context.Context, one *scope) error {
 	return s.connect(one)
 }
 
-// setup registers it beside the reconciler.
+// setup registers the standby controller with the manager.
 func (s *standby) setup(mgr ctrl.Manager, options Options) error {
 	err := ctrl.NewControllerManagedBy(mgr).Named("standby").
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged())).

@@ -19,16 +19,16 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// Limits of the fields, as the API's markers say them.
+// Field length limits, which must match the API's validation markers.
 const (
 	maxGTID = 512
 	maxWhy  = 1024
 )
 
-// stateUnreachable is the state of an instance that says nothing.
+// stateUnreachable is the state of an instance that is not reporting.
 const stateUnreachable = "Unreachable"
 
-// buildStatus computes the whole status but ha.
+// buildStatus computes the whole status except ha.
 func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 	f := gatherFacts(s)
 	list := status.Conditions(f)
@@ -43,7 +43,7 @@ func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 		Conditions:         s.cluster.Status.Conditions,
 	}
 	if !f.Planned && f.Deleting == "" && s.cluster.Status.Phase != "" {
-		out.Phase = s.cluster.Status.Phase // it sums up conditions that were left as they are
+		out.Phase = s.cluster.Status.Phase // it summarizes conditions that were left unchanged
 	}
 	for _, c := range list {
 		out.Conditions = kube.SetCondition(out.Conditions, c, s.cluster.Generation, s.now)
@@ -90,7 +90,7 @@ func gatherFacts(s *scope) status.Facts {
 	return f
 }
 
-// addHealthFacts adds what is wrong with an instance that may be Ready all the same.
+// addHealthFacts adds the problems that an instance can have while it is Ready.
 func addHealthFacts(f *status.Facts, s *scope, name string) {
 	reported := s.observations[name].Snapshot
 	if why := hangMessage(reported); why != "" {
@@ -104,7 +104,7 @@ func addHealthFacts(f *status.Facts, s *scope, name string) {
 	}
 }
 
-// instanceWhy says why an instance is not as it should be, or was not lately; empty when all is well.
+// instanceWhy describes an instance's current and recent problems, or returns "".
 func instanceWhy(s *scope, name string) string {
 	parts := []string{"", currentProblem(s, name), outOfMemory(s.pods[name], s.observations[name].Snapshot, s.now)}
 	if s.hasTerminatingPVC(name) {
@@ -113,7 +113,7 @@ func instanceWhy(s *scope, name string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
 }
 
-// hangs says what does not get done by a mysqld that runs; empty unless that lasts.
+// hangMessage describes a mysqld hang that has lasted for the failure threshold, or returns "".
 func hangMessage(reported *wire.Snapshot) string {
 	if h := reported.GetHang(); h.GetMilliseconds() >= planner.FailureThreshold.Milliseconds() {
 		return "hangs: " + h.GetWhy()
@@ -128,7 +128,7 @@ func currentProblem(s *scope, name string) string {
 	fence := wantsFence(s.cluster, name)
 	switch o := podFailure(pod); {
 	case pod == nil:
-		return "its pod does not exist; if that lasts, `kubectl describe statefulset " + s.cluster.Name + "` says why"
+		return "its pod does not exist; if this persists, check `kubectl describe statefulset " + s.cluster.Name + "`"
 	case o.Message != "":
 		return o.Message
 	case unreachableMessage(pod, reported) != "":
@@ -136,11 +136,11 @@ func currentProblem(s *scope, name string) string {
 	case hangMessage(reported.Snapshot) != "":
 		return hangMessage(reported.Snapshot)
 	case fence && reported.Snapshot.GetState() == wire.State_STATE_FENCED:
-		return "is fenced, because a person wants it so"
+		return "fenced by request"
 	case reported.Snapshot.GetWhy() != "":
 		return reported.Snapshot.GetWhy()
 	case fence:
-		return "is to be fenced, as soon as the others can do without it"
+		return "will be fenced as soon as the other instances can continue without it"
 	case refused != "":
 		return refused
 	}
@@ -152,15 +152,15 @@ func unreachableMessage(pod *corev1.Pod, reported Observation) string {
 	case reported.Snapshot != nil:
 		return ""
 	case reported.Err != nil:
-		return "does not answer: " + rootCause(reported.Err)
+		return "unreachable: " + rootCause(reported.Err)
 	case pod.Status.PodIP == "":
-		return "its containers have not started; if that lasts, `kubectl describe pod " + pod.Name + "` says why"
+		return "its containers have not started; if this persists, check `kubectl describe pod " + pod.Name + "`"
 	}
 	return ""
 }
 
-// rootCause is the last part of an error's text. What comes before it names addresses and source ports, which change
-// with every attempt: a status that quotes them would be written with every attempt.
+// rootCause returns the last part of an error message. The earlier parts contain addresses and source ports that change
+// with each attempt, and would cause a status write each time.
 func rootCause(err error) string {
 	text := err.Error()
 	if at := strings.LastIndex(text, ": "); at >= 0 {
@@ -207,8 +207,8 @@ func roleOf(ha mysqlv1.HAStatus, name string, reported *wire.Snapshot) string {
 	return ""
 }
 
-// holders returns the members of the in-sync set that have their data, as far as anybody can tell. One whose volume was lost stays in the
-// stored set while there would be too few without it.
+// inSyncWithData returns the members of the in-sync set that are not known to have lost their data. A member whose
+// volume was lost stays in the stored set while the set would be too small without it.
 func (s *scope) inSyncWithData() []mysqlv1.MemberStatus {
 	ha := s.ha()
 	return slices.DeleteFunc(slices.Clone(ha.InSync), func(m mysqlv1.MemberStatus) bool {
@@ -216,7 +216,8 @@ func (s *scope) inSyncWithData() []mysqlv1.MemberStatus {
 	})
 }
 
-// isMember tells whether the incarnation that runs there is a member; one that says nothing is taken for the stored one.
+// isMember reports whether the instance's current incarnation is in the in-sync set. An instance that is not reporting
+// is assumed to be the stored incarnation.
 func isMember(inSync []mysqlv1.MemberStatus, name string, reported *wire.Snapshot) bool {
 	if state := reported.GetState(); state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING {
 		return false
@@ -247,8 +248,8 @@ func executed(reported *wire.Snapshot) (gtid.Set, bool) {
 	return set, err == nil
 }
 
-// describeDifference is how a set differs from the primary's: people compare, they do not read. What an instance has more
-// counts only when it says itself that the primary lacks it: the primary's set may have been read a moment earlier.
+// describeDifference formats a GTID set as its difference from the primary's. Extra transactions are shown only if the
+// instance reports them as errant, because the primary's set may have been read slightly earlier.
 func describeDifference(primary, own gtid.Set, errant bool) string { //nolint:revive // a fact, not a switch
 	var parts []string
 	if lacks := primary.Subtract(own); !lacks.IsEmpty() {
@@ -263,8 +264,8 @@ func describeDifference(primary, own gtid.Set, errant bool) string { //nolint:re
 	return strings.Join(parts, " ")
 }
 
-// sameStatus compares two statuses without ha and its journal, which are written elsewhere, and without the GTID sets, which
-// change with every write of the application and are taken along when something else changes.
+// sameStatus compares two statuses. It ignores ha and the journal, which are written elsewhere, and the GTID sets,
+// which change with every transaction and are written only together with other changes.
 func sameStatus(a, b mysqlv1.MySQLClusterStatus) bool {
 	a, b = *a.DeepCopy(), *b.DeepCopy()
 	for _, st := range []*mysqlv1.MySQLClusterStatus{&a, &b} {

@@ -32,7 +32,7 @@ func TestEventsOfConditionsAreSentences(t *testing.T) {
 		want   []string
 	}{
 		"it is lost":                        {[]metav1.Condition{open}, closed, []string{"Not Available: mysqld of c-0 does not run"}},
-		"nobody can tell":                   {[]metav1.Condition{open}, silent, []string{"Cannot tell whether Available: c-0 does not answer"}},
+		"nobody can tell":                   {[]metav1.Condition{open}, silent, []string{"Available is unknown: c-0 does not answer"}},
 		"it comes back":                     {[]metav1.Condition{closed}, open, []string{"Available again: c-0 accepts writes"}},
 		"somebody can tell again":           {[]metav1.Condition{silent}, open, []string{"Available again: c-0 accepts writes"}},
 		"the first time":                    {nil, open, nil},
@@ -72,7 +72,7 @@ func TestObstaclesAreTheKubeletsWords(t *testing.T) {
 		},
 		"a crash loop tells how it ended, not how long it waits": {
 			waiting("CrashLoopBackOff", "back-off 5m0s"),
-			status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: "container mysql: CrashLoopBackOff: ended with exit code 1 (Error)"},
+			status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: "container mysql: CrashLoopBackOff: exited with code 1 (Error)"},
 		},
 		"no node": {
 			corev1.PodStatus{Conditions: []corev1.PodCondition{{

@@ -13,11 +13,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// reconcileTraffic leads writes to the primary: the selector of -rw names it. That is one write of one object, and one
-// change of kube-proxy's rules. Two, as when a label moves from pod to pod, are a second apart: kube-proxy gathers what
-// follows a change for so long (ADR 0015). A new primary is named as soon as it lets nobody in but replicas, so that the
-// way there is ready when it opens. Before that the Service stays as it is: clients would read on it without all that was
-// acknowledged, while whom it names is closed, or about to be, and acknowledges nothing.
+// reconcileTraffic points the selector of the -rw Service at the primary. That takes one write and one kube-proxy
+// update. Moving a label between pods would take two updates, which kube-proxy spaces one second apart (ADR 0015).
+//
+// A new primary is selected as soon as it rejects clients (offline_mode), so that the route is ready when it opens. It
+// is not selected earlier, because clients could read from it before it has applied all acknowledged writes. Until then
+// the Service selects the old primary, which is closed or closing and acknowledges nothing.
 func (r *Reconciler) reconcileTraffic(ctx context.Context, s *scope) kube.Outcome {
 	ha := s.ha()
 	if !ha.Opened && !s.isClosedNewPrimary(ha.Primary) {
@@ -31,7 +32,8 @@ func (r *Reconciler) reconcileTraffic(ctx context.Context, s *scope) kube.Outcom
 	return kube.Done()
 }
 
-// isClosedNewPrimary tells that an instance has the order to be the primary of a cluster that had one before, and has not opened.
+// isClosedNewPrimary reports whether an instance has accepted the primary role for the current epoch of a bootstrapped
+// cluster and still rejects clients.
 func (s *scope) isClosedNewPrimary(name string) bool {
 	reported, ha := s.observations[name].Snapshot, s.ha()
 	marker := reported.GetMarker()

@@ -16,7 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// buildView maps what is known of a cluster to what the planner may know: the whole of what it decides from.
+// buildView builds the planner's only input from the observed state.
 func buildView(s *scope) planner.View {
 	view := planner.View{
 		Now:             s.now,
@@ -60,7 +60,7 @@ func viewInstance(s *scope, name string) planner.Instance {
 	out := planner.Instance{
 		Name:    name,
 		Ordinal: ordinal,
-		// A pod that runs has its volume, whatever the cache says of the claim.
+		// A running pod has its volume, even if the PVC is missing from the cache.
 		PVC:            s.claims[name] != nil || pod != nil && pod.Status.PodIP != "",
 		Pod:            pod != nil || s.liveWithoutPod[name],
 		StartupFailure: reportingFailure(pod).Message,
@@ -73,12 +73,14 @@ func viewInstance(s *scope, name string) planner.Instance {
 		out.Silence = max(0, s.now.Sub(contact))
 	}
 	out.Deleting, out.Leaving = s.terminationState(name)
-	out.Gone = s.nodes[s.nodeOf(name)].outOfService && out.Silence > planner.FailureThreshold // who still speaks is not gone, whatever was declared
+	// An instance that still reports is not gone, even if its node is declared out of service.
+	out.Gone = s.nodes[s.nodeOf(name)].outOfService && out.Silence > planner.FailureThreshold
 	return out
 }
 
-// ends tells whether the pod of an instance goes now, and whether it is to go some time. One that serves long after its end, and was never told to stop, has a kubelet that
-// does not hear the API server: nobody knows when it goes, and until then it may be the one that is needed.
+// terminationState reports whether an instance's pod is terminating now, or will be later. If an instance keeps serving
+// long after its grace period and was never asked to stop, its kubelet cannot reach the API server. The pod then counts
+// as terminating later, because it may be needed as a failover candidate until then.
 func (s *scope) terminationState(name string) (now, soon bool) {
 	pod, reported := s.pods[name], s.observations[name]
 	if pod == nil {
@@ -90,7 +92,7 @@ func (s *scope) terminationState(name string) (now, soon bool) {
 	return at != nil && !ignored || s.liveWithoutPod[name], ignored || leaves
 }
 
-// report returns what an instance said last.
+// report returns the instance's latest report.
 func (s *scope) report(name string) planner.Known[planner.Report] {
 	if reported := s.observations[name].Snapshot; reported != nil {
 		return planner.Of(convert.Report(reported))
@@ -98,20 +100,20 @@ func (s *scope) report(name string) planner.Known[planner.Report] {
 	return planner.Known[planner.Report]{}
 }
 
-// heard returns when an instance last said something; when it never did, since when somebody has waited for it. It is zero
-// for one of which nothing is left but a volume.
+// lastContact returns when an instance last reported or, if it never has, when the operator started waiting for it. It
+// is zero for an instance of which only a PVC is left.
 func (s *scope) lastContact(name string) time.Time {
 	reported := s.observations[name]
 	switch {
 	case reported.Snapshot != nil:
 		return reported.Received
 	case reported.Since.IsZero():
-		return s.seen[name].since // nobody can listen to it
+		return s.seen[name].since // there is no stream to it
 	}
 	return reported.Since
 }
 
-// isReady tells whether a pod is Ready.
+// isReady reports whether a pod is Ready and not terminating.
 func isReady(pod *corev1.Pod) bool {
 	if pod == nil || pod.DeletionTimestamp != nil {
 		return false

@@ -12,7 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// HAToPlanner maps the stored state.
+// HAToPlanner converts status.ha to the planner's type.
 func HAToPlanner(ha mysqlv1.HAStatus) planner.HA {
 	out := planner.HA{
 		ClusterUID:    ha.ClusterUID,
@@ -39,14 +39,14 @@ func HAToPlanner(ha mysqlv1.HAStatus) planner.HA {
 	if ha.Reprovision != nil {
 		out.Reprovision = planner.Member{Name: ha.Reprovision.Name, Incarnation: ha.Reprovision.Incarnation}
 	}
-	// Only the operator writes them, in canonical text. What cannot be read any more only makes fewer GTIDs known as
-	// discarded, which costs a comparison, and fewer as acknowledged, which costs a check; neither costs data.
+	// Only the operator writes these sets, in canonical form. An unparsable set is treated as empty, which costs an extra
+	// comparison (Discarded) or skips a check (Watermark), but loses no data.
 	out.Discarded, _ = gtid.Parse(ha.Discarded)
 	out.Watermark, _ = gtid.Parse(ha.Watermark)
 	return out
 }
 
-// HAFromPlanner maps the state to store.
+// HAFromPlanner converts the planner's state to status.ha.
 func HAFromPlanner(ha planner.HA) mysqlv1.HAStatus {
 	out := mysqlv1.HAStatus{
 		ClusterUID:    ha.ClusterUID,
@@ -101,7 +101,7 @@ func timeToPlanner(t *metav1.MicroTime) time.Time {
 	return t.Time
 }
 
-// timeFromPlanner keeps fractions of a second: patience is measured against these times.
+// timeFromPlanner keeps fractions of a second, because timeouts are measured against these times.
 func timeFromPlanner(t time.Time) *metav1.MicroTime {
 	if t.IsZero() {
 		return nil

@@ -62,7 +62,8 @@ func toHang(h *wire.Hang) planner.Hang {
 	return planner.Hang{Kind: kind, For: milliseconds(h.GetMilliseconds()), Why: h.GetWhy()}
 }
 
-// State maps states by name; an unknown one (from a newer manager) becomes the empty State, which no rule matches.
+// State converts an instance state. An unknown state from a newer instance manager becomes the empty State, which no
+// planner rule matches.
 func State(s wire.State) planner.State {
 	states := map[wire.State]planner.State{
 		wire.State_STATE_EMPTY:        planner.StateEmpty,
@@ -123,8 +124,8 @@ func Members(list []*wire.Member) []planner.Member {
 	return out
 }
 
-// toGTIDs reads the sets; one that cannot be read makes all of them unknown, never empty: a decision from an empty
-// set would take an instance for one that has nothing.
+// toGTIDs parses the GTID sets. If one cannot be parsed, all are unknown rather than empty: with an empty set the
+// planner would treat the instance as having no transactions.
 func toGTIDs(g *wire.GTIDs) (planner.GTIDs, bool) {
 	if g == nil {
 		return planner.GTIDs{}, false
@@ -185,7 +186,7 @@ func toPeerStatus(h *wire.Hearsay) planner.Known[planner.PeerStatus] {
 	return planner.Of(planner.PeerStatus{Lacking: h.GetLacking(), BarrierHeld: h.GetBarrierHeld()})
 }
 
-// toLag leaves a lag unknown while the applier does not run.
+// toLag returns an unknown lag while the applier is not running.
 func toLag(milli int64) planner.Known[time.Duration] {
 	if milli < 0 {
 		return planner.Known[time.Duration]{}
@@ -193,8 +194,8 @@ func toLag(milli int64) planner.Known[time.Duration] {
 	return planner.Of(milliseconds(milli))
 }
 
-// toConnectedReplicas returns the instances whose own accounts have a dump thread on an instance. Its name tells the
-// cluster's; the shared account of those that catch up tells nobody's.
+// toConnectedReplicas returns the instances whose own accounts have a binlog dump thread on instance. The cluster name is
+// derived from the instance name. The shared catch-up account identifies no instance and is ignored.
 func toConnectedReplicas(instance string, accounts []string) []string {
 	cluster := instance[:max(0, strings.LastIndexByte(instance, '-'))]
 	var out []string

@@ -15,9 +15,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// Conditions computes the conditions; their contracts are the comments in api/v1/conditions.go. Where nothing was
-// planned, those that rest on a decision are left as they are: "nothing decided" is not "nobody answers", and an error of
-// the operator's own would otherwise wake whoever watches Available.
+// Conditions computes the conditions, as specified by the comments in api/v1/conditions.go. If the planner did not run,
+// the conditions that depend on its decision are omitted and so stay unchanged. Otherwise an operator error would be
+// reported as an unreachable primary and trigger alerts on Available.
 func Conditions(f Facts) []kube.Condition {
 	durable := durableCondition(f)
 	list := []kube.Condition{
@@ -48,8 +48,8 @@ func unknown(t mysqlv1.ConditionType, reason mysqlv1.Reason, message string) kub
 	return kube.Condition{Type: t, Status: metav1.ConditionUnknown, Reason: reason, Message: message}
 }
 
-// readyCondition: an obstacle that Kubernetes reports comes first, since nothing else can be right before it is gone.
-// A single instance is never durable, and that is what was asked for.
+// readyCondition reports a pod startup failure first, because it must be fixed before anything else can recover. A
+// single instance is Ready although it is not durable, because that is what the spec requests.
 func readyCondition(f Facts, available, durable kube.Condition) kube.Condition {
 	const t = mysqlv1.ConditionReady
 	switch {
@@ -92,7 +92,7 @@ func availableCondition(f Facts) kube.Condition {
 	return no(t, reasonOf(f.Decision), decisionMessage(f.Decision))
 }
 
-// durableCondition speaks of the stored in-sync set: that is what holds every acknowledged write.
+// durableCondition is based on the stored in-sync set, whose members hold every acknowledged write.
 func durableCondition(f Facts) kube.Condition {
 	const t = mysqlv1.ConditionDurable
 	n, need := len(f.HA.InSync), max(f.MinInSync, min(f.Replicas, 2))
@@ -100,12 +100,12 @@ func durableCondition(f Facts) kube.Condition {
 	for _, m := range f.HA.InSync {
 		names = append(names, m.Name)
 	}
-	message := fmt.Sprintf("%d in sync, %d needed: %s", n, f.MinInSync, strings.Join(slices.Sorted(slices.Values(names)), ", "))
+	message := fmt.Sprintf("%d in sync, %d required: %s", n, f.MinInSync, strings.Join(slices.Sorted(slices.Values(names)), ", "))
 	switch {
 	case !f.HA.Bootstrapped:
-		return unknown(t, mysqlv1.ReasonNotBootstrapped, "the cluster has no data yet, or has not taken it over")
+		return unknown(t, mysqlv1.ReasonNotBootstrapped, "the cluster has not initialized or adopted its data yet")
 	case f.Replicas == 1 && len(f.TerminatingPVCs) == 0:
-		return no(t, mysqlv1.ReasonSingleInstance, "a single instance has no copy; set replicas to 3 for one that survives the loss of two")
+		return no(t, mysqlv1.ReasonSingleInstance, "a single instance has no redundant copy; set replicas to 3 for high availability")
 	case n < need:
 		return no(t, mysqlv1.ReasonTooFewInSync, message)
 	case durableMembers(f) < need:
@@ -123,7 +123,7 @@ func progressingCondition(f Facts) kube.Condition {
 		return yes(t, reasonOf(f.Decision), decisionMessage(f.Decision))
 	}
 	if f.Decision.Reason == planner.ReasonHealthy || f.Decision.Reason == "" {
-		return no(t, mysqlv1.ReasonSteady, "nothing is to be done")
+		return no(t, mysqlv1.ReasonSteady, "no changes are in progress")
 	}
 	return no(t, reasonOf(f.Decision), decisionMessage(f.Decision))
 }
@@ -142,15 +142,15 @@ func upToDateCondition(f Facts) kube.Condition {
 	case len(f.Growing) > 0:
 		return no(t, mysqlv1.ReasonStorageGrowing, "growing "+strings.Join(f.Growing, ", "))
 	case f.StatefulSetStale:
-		return unknown(t, mysqlv1.ReasonWaitingForStatefulSet, "the StatefulSet controller has not looked at the newest pod template yet")
+		return unknown(t, mysqlv1.ReasonWaitingForStatefulSet, "the StatefulSet controller has not observed the latest pod template yet")
 	case len(f.Outdated) > 0:
 		return no(t, mysqlv1.ReasonRestartPending,
-			"run with older settings or pod template until they are restarted: "+strings.Join(f.Outdated, ", "))
+			"restart required to apply the new settings or pod template: "+strings.Join(f.Outdated, ", "))
 	case f.Paused:
-		// Pods are compared with the objects as they were before the pause, so an edit since then would look done.
-		return unknown(t, mysqlv1.ReasonPausedByUser, "the cluster is paused, and is not compared with its spec until that ends")
+		// Pods are compared with the objects from before the pause, so a later spec change would appear to be applied.
+		return unknown(t, mysqlv1.ReasonPausedByUser, "the cluster is paused; it will be compared with its spec when it is resumed")
 	}
-	return yes(t, mysqlv1.ReasonAllUpToDate, "every instance runs what the spec says")
+	return yes(t, mysqlv1.ReasonAllUpToDate, "all instances match the spec")
 }
 
 func certificatesCondition(f Facts) kube.Condition {
@@ -158,15 +158,15 @@ func certificatesCondition(f Facts) kube.Condition {
 	if f.Certificates.Reason != "" {
 		return no(t, f.Certificates.Reason, f.Certificates.Message)
 	}
-	return yes(t, mysqlv1.ReasonCertificatesValid, "certificates are valid and renewed in time")
+	return yes(t, mysqlv1.ReasonCertificatesValid, "certificates are valid and are renewed automatically")
 }
 
 func pausedCondition(f Facts) kube.Condition {
 	const t = mysqlv1.ConditionPaused
 	if f.Paused {
-		return yes(t, mysqlv1.ReasonPausedByUser, "annotation mysql.keelson.dev/paused is \"true\": nothing is changed, but for certificates that would end")
+		return yes(t, mysqlv1.ReasonPausedByUser, "annotation mysql.keelson.dev/paused is \"true\": the operator makes no changes except renewing certificates")
 	}
-	return no(t, mysqlv1.ReasonNotPaused, "the operator looks after the cluster")
+	return no(t, mysqlv1.ReasonNotPaused, "the operator is reconciling the cluster")
 }
 
 func degradedCondition(f Facts, durable kube.Condition) kube.Condition {
@@ -185,7 +185,7 @@ func degradedCondition(f Facts, durable kube.Condition) kube.Condition {
 	case len(f.OutOfMemory) > 0:
 		return yes(t, mysqlv1.ReasonOutOfMemory, strings.Join(f.OutOfMemory, "; "))
 	}
-	return no(t, mysqlv1.ReasonAllInstancesReady, "every instance is healthy")
+	return no(t, mysqlv1.ReasonAllInstancesReady, "all instances are healthy")
 }
 
 func reasonOf(d planner.Decision) mysqlv1.Reason {
@@ -195,12 +195,12 @@ func reasonOf(d planner.Decision) mysqlv1.Reason {
 	return mysqlv1.Reason(d.Reason)
 }
 
-// decisionMessage is what the planner saw, and why it used none of those it did not use.
+// decisionMessage joins the planner's evidence and its reason for rejecting each candidate.
 func decisionMessage(d planner.Decision) string {
 	parts := slices.Clone(d.Because)
 	names := make([]string, 0, len(d.Refused))
 	for name, why := range d.Refused {
-		if !slices.Contains(d.Because, why) { // said once is enough
+		if !slices.Contains(d.Because, why) { // avoid repeating a reason
 			names = append(names, name)
 		}
 	}
@@ -211,7 +211,7 @@ func decisionMessage(d planner.Decision) string {
 	return strings.Join(parts, "; ")
 }
 
-// Phases, for people.
+// Values of status.phase.
 const (
 	PhasePending      = "Pending"
 	PhaseInitializing = "Initializing"
@@ -221,7 +221,7 @@ const (
 	PhaseDeleting     = "Deleting"
 )
 
-// Phase sums the conditions up in one word; nothing decides from it.
+// Phase summarizes the conditions in one word. It is for display only.
 func Phase(f Facts, list []kube.Condition) string {
 	is := func(t mysqlv1.ConditionType) bool {
 		return slices.ContainsFunc(list, func(c kube.Condition) bool { return c.Type == t && isTrue(c) })
@@ -242,7 +242,7 @@ func Phase(f Facts, list []kube.Condition) string {
 	return PhaseUnavailable
 }
 
-// lasting counts the members of the in-sync set that are not fleeting.
+// durableMembers counts the members of the in-sync set whose PVC is not terminating.
 func durableMembers(f Facts) int {
 	n := 0
 	for _, m := range f.HA.InSync {
@@ -254,9 +254,9 @@ func durableMembers(f Facts) int {
 }
 
 func terminatingPVCMessage(f Facts) string {
-	message := "volume claims are being deleted, and go with their pods: " + strings.Join(f.TerminatingPVCs, ", ")
+	message := "PVC deletion is pending for " + strings.Join(f.TerminatingPVCs, ", ")
 	if f.Replicas == 1 {
-		return message + ". That is the only copy: set replicas to 3 before its pod ends"
+		return message + "; the PVC will be removed when its pod is deleted. This is the only copy of the data: set replicas to 3 before the pod is deleted"
 	}
-	return message + ". Restart these instances one at a time, while the others are in sync, and each is cloned onto a new volume"
+	return message + "; each PVC will be removed when its pod is deleted. Restart these instances one at a time while the other instances are in sync. Each will be re-cloned onto a new volume"
 }

@@ -30,7 +30,7 @@ func TestStatusesThatDeploymentToolsRead(t *testing.T) {
 		},
 		"first data is made": func(f *Facts) {
 			f.HA, f.Ready, f.NotReady = mysqlv1.HAStatus{Bootstrapping: "c-0", Epoch: 1}, 0, []string{"c-0", "c-1", "c-2"}
-			f.Decision = planner.Decision{Reason: planner.ReasonBootstrapping, Available: planner.Of(false), Progressing: true, Because: []string{"c-0 makes the first data"}}
+			f.Decision = planner.Decision{Reason: planner.ReasonBootstrapping, Available: planner.Of(false), Progressing: true, Because: []string{"c-0 is initializing the data directory"}}
 		},
 		"failover": func(f *Facts) {
 			f.Ready, f.NotReady = 2, []string{"c-0"}
