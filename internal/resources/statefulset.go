@@ -16,8 +16,8 @@ import (
 )
 
 // StatefulSet returns the StatefulSet of a cluster. live is the existing one, or nil. With OnDelete, only the operator
-// decides when an instance restarts. With Parallel, a repair never waits for an instance with a lower ordinal (HA rule
-// I7).
+// decides when an instance restarts. With Parallel, a repair never waits for an instance with a lower ordinal
+// (invariant I7).
 func StatefulSet(in Input, live *appsv1.StatefulSet) (*appsv1ac.StatefulSetApplyConfiguration, error) {
 	pod, err := podSpec(in)
 	if err != nil {

@@ -76,7 +76,7 @@ func mounts() []*corev1ac.VolumeMountApplyConfiguration {
 }
 
 // Probe settings; periods are in seconds. The manager answers the probes and never fails liveness while mysqld
-// recovers, clones or waits (HA rule I8). Readiness is probed every two seconds, because clients wait for it after a
+// recovers, clones or waits (invariant I8). Readiness is probed every two seconds, because clients wait for it after a
 // change.
 const (
 	startupPeriod   = 1

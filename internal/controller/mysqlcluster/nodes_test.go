@@ -18,6 +18,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -165,9 +166,9 @@ func TestWhoseKubeletIsLostMayStillLead(t *testing.T) {
 		deleting, leaving bool
 	}{
 		"it has time left to end":          {-time.Second, Observation{Snapshot: &wire.Snapshot{}, Received: now}, true, false},
-		"it should have ended long ago":    {stuckAfter, Observation{Snapshot: &wire.Snapshot{}, Received: now}, false, true},
-		"it was told, and ends late":       {stuckAfter, Observation{Snapshot: &wire.Snapshot{StopRequested: true}, Received: now}, true, false},
-		"nobody has heard it for a minute": {stuckAfter, Observation{Snapshot: &wire.Snapshot{}, Received: now.Add(-time.Minute)}, true, false},
+		"it should have ended long ago":    {rollout.StuckAfter, Observation{Snapshot: &wire.Snapshot{}, Received: now}, false, true},
+		"it was told, and ends late":       {rollout.StuckAfter, Observation{Snapshot: &wire.Snapshot{StopRequested: true}, Received: now}, true, false},
+		"nobody has heard it for a minute": {rollout.StuckAfter, Observation{Snapshot: &wire.Snapshot{}, Received: now.Add(-time.Minute)}, true, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := onNode(now)

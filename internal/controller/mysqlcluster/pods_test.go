@@ -13,6 +13,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -73,38 +74,38 @@ func TestPodToReplace(t *testing.T) {
 			s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_DOWN}}}
 		}, "c-1"},
 		// The memory limit was too low, and when it was raised nobody started those that had served once.
-		"not the next, when the container of that one has ended again and again for long since it was Ready": {func(s *scope) { loops(s, failsAfter) }, "c-1"},
+		"not the next, when the container of that one has ended again and again for long since it was Ready": {func(s *scope) { loops(s, rollout.FailureGrace) }, "c-1"},
 		// A setting that waited for a restart was wrong. One crash at night brought it to an instance, and the load of that to the next one.
 		"the next, when that one has just begun to end":      {func(s *scope) { loops(s, time.Minute) }, "c-2"},
-		"the next, when one fails with the present template": {func(s *scope) { loops(s, failsAfter); s.pods["c-0"].Status = s.pods["c-1"].Status }, "c-2"},
+		"the next, when one fails with the present template": {func(s *scope) { loops(s, rollout.FailureGrace); s.pods["c-0"].Status = s.pods["c-1"].Status }, "c-2"},
 		// Its container had ended, and the kubelet starts none while the network of its node does not work.
-		"one with the present template that is down on a node that is not ready": {func(s *scope) { strands(s, failsAfter) }, "c-0"},
+		"one with the present template that is down on a node that is not ready": {func(s *scope) { strands(s, rollout.FailureGrace) }, "c-0"},
 		"not one that has just ended there":                                      {func(s *scope) { strands(s, time.Minute) }, "c-1"},
 		// The power was back, and each node was not ready for a moment: pods that were about to start were deleted.
 		"not one that was down before its node was not ready": {func(s *scope) {
-			strands(s, failsAfter)
+			strands(s, rollout.FailureGrace)
 			s.nodes["n"] = nodeState{unreadySince: s.now.Add(-time.Second)}
 		}, "c-1"},
 		// In a new pod it was in doubt, and the last copy could not lead.
 		"not one that may have to take over there": {func(s *scope) {
 			s.now = time.Unix(1e9, 0) // nobody has heard the primary
-			strands(s, failsAfter)
+			strands(s, rollout.FailureGrace)
 			s.pods["c-0"].Status.ContainerStatuses[0].RestartCount = 1
 			s.cluster.Status.HA = following("c-2")
 		}, "c-1"},
 		"one that has never run there": {func(s *scope) {
 			s.now = time.Unix(1e9, 0)
-			strands(s, failsAfter)
+			strands(s, rollout.FailureGrace)
 			s.cluster.Status.HA = following("c-2")
 		}, "c-0"},
-		"the primary there":         {func(s *scope) { strands(s, failsAfter); s.cluster.Status.HA = following("c-0") }, "c-0"},
-		"nor one that serves there": {func(s *scope) { strands(s, failsAfter); runs(s) }, "c-1"},
+		"the primary there":         {func(s *scope) { strands(s, rollout.FailureGrace); s.cluster.Status.HA = following("c-0") }, "c-0"},
+		"nor one that serves there": {func(s *scope) { strands(s, rollout.FailureGrace); runs(s) }, "c-1"},
 		// The network of its node had failed, and it was away until somebody mended that.
-		"one that runs there, and was not heard for long": {func(s *scope) { strands(s, failsAfter); runs(s); s.now = s.now.Add(failsAfter) }, "c-0"},
+		"one that runs there, and was not heard for long": {func(s *scope) { strands(s, rollout.FailureGrace); runs(s); s.now = s.now.Add(rollout.FailureGrace) }, "c-0"},
 		"not one that others count on": {func(s *scope) {
-			strands(s, failsAfter)
+			strands(s, rollout.FailureGrace)
 			runs(s)
-			s.now = s.now.Add(failsAfter)
+			s.now = s.now.Add(rollout.FailureGrace)
 			s.cluster.Status.HA = following("c-0")
 			s.cluster.Status.HA.InSync = []mysqlv1.MemberStatus{{Name: "c-0"}}
 		}, "c-1"},
@@ -117,11 +118,11 @@ func TestPodToReplace(t *testing.T) {
 		"none while another one goes":            {func(s *scope) { s.pods["c-0"].DeletionTimestamp = new(metav1.Now()) }, ""},
 		"the first, while another one should have gone long ago": {func(s *scope) {
 			s.now = time.Unix(1e9, 0)
-			s.pods["c-0"].DeletionTimestamp = new(metav1.NewTime(s.now.Add(-stuckAfter)))
+			s.pods["c-0"].DeletionTimestamp = new(metav1.NewTime(s.now.Add(-rollout.StuckAfter)))
 		}, "c-1"},
 		"the next, when that one should have gone long ago itself": {func(s *scope) {
 			s.now = time.Unix(1e9, 0)
-			s.pods["c-1"].DeletionTimestamp = new(metav1.NewTime(s.now.Add(-stuckAfter)))
+			s.pods["c-1"].DeletionTimestamp = new(metav1.NewTime(s.now.Add(-rollout.StuckAfter)))
 		}, "c-2"},
 		"none while the StatefulSet controller must look": {func(s *scope) { s.set.Generation++ }, ""},
 		"none without a StatefulSet":                      {func(s *scope) { s.set = nil }, ""},
@@ -144,8 +145,8 @@ func TestPodToReplace(t *testing.T) {
 				}}
 			}
 			test.change(s)
-			if got := podToReplace(s); got != test.want {
-				t.Errorf("podToReplace() = %q, want %q", got, test.want)
+			if got := rollout.Next(rolloutView(s)).Instance; got != test.want {
+				t.Errorf("the pod to recreate is %q, want %q", got, test.want)
 			}
 		})
 	}

@@ -4,8 +4,8 @@ package mysqlcluster
 
 import (
 	"context"
+	"fmt"
 	"slices"
-	"time"
 
 	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
@@ -15,152 +15,115 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=delete;get;list;watch
 
-// reconcilePods starts pods anew that cannot start and have an older template, or a node that starts nothing, one at a time: it is how a
-// corrected spec heals them. All others keep what they run with until they are restarted
-// (condition UpToDate, RestartPending); a later release restarts them in order.
+// reconcilePods executes the next step of internal/rollout.
 func (r *Reconciler) reconcilePods(ctx context.Context, s *scope) kube.Outcome {
-	name := podToReplace(s)
-	if name == "" {
-		return kube.Done()
+	view := rolloutView(s)
+	next := rollout.Next(view)
+	if err := rollout.Check(view, next); err != nil {
+		return kube.Retry(fmt.Errorf("check step %s for %s: %w", next.Action, next.Instance, err))
 	}
-	pod := s.pods[name]
-	logr.FromContextOrDiscard(ctx).Info("Replacing pod", naming.LogInstance, name)
-	deleted, err := kube.DeleteExact(ctx, r.Client, pod)
+	switch next.Action {
+	case rollout.ActionRecreate:
+		return r.deletePod(ctx, s, next, events.PodReplaced(next.Instance, recreateCause(s, next)))
+	case rollout.ActionNone:
+	}
+	return kube.Done()
+}
+
+// deletePod deletes the pod of a step and records the event. The StatefulSet controller recreates the pod.
+func (r *Reconciler) deletePod(ctx context.Context, s *scope, next rollout.Step, event events.Event) kube.Outcome {
+	logr.FromContextOrDiscard(ctx).Info("Deleting pod", naming.LogInstance, next.Instance, naming.LogReason, next.Reason)
+	deleted, err := kube.DeleteExact(ctx, r.Client, s.pods[next.Instance])
 	if err != nil {
 		return kube.Retry(err)
 	}
 	if deleted {
-		s.found.events = append(s.found.events, events.PodReplaced(name, whyReplaced(s, pod)))
+		s.found.events = append(s.found.events, event)
 	}
 	return kube.Wait(kube.ImageInterval, mysqlv1.ReasonRestartPending)
 }
 
-// stuckAfter is how long a pod may take to go after the end of its grace period. One whose node is dead never goes, and kept the others from being healed by a
-// spec that was put right.
-const stuckAfter = time.Minute
-
-// podToReplace returns the pod to start anew, or "". While one goes, no other does (I6); its going wakes us.
-func podToReplace(s *scope) string {
-	if !s.mayChange() {
-		return ""
-	}
-	for _, pod := range s.pods {
-		if at := pod.DeletionTimestamp; at != nil && s.now.Before(at.Add(stuckAfter)) {
-			return ""
-		}
-	}
-	for _, name := range s.names() {
-		// All three could not start, and each was made anew without its volume. A person decides whether the others have the data.
-		if s.ha().Bootstrapped && s.hasTerminatingPVC(name) {
-			continue
-		}
-		if pod := s.pods[name]; pod != nil && helpsToReplace(s, pod) {
-			return name
-		}
-	}
-	return ""
-}
-
-func helpsToReplace(s *scope, pod *corev1.Pod) bool {
-	return isOutdated(s.set, pod) && cannotStart(s, pod) || isStranded(s, pod)
-}
-
-// whyReplaced is empty for one that merely does not get on.
-func whyReplaced(s *scope, pod *corev1.Pod) string {
-	if why := podFailure(pod).Message; why != "" || !isStranded(s, pod) {
-		return why
+// recreateCause describes why a pod is recreated. It is empty for a pod that is only making no progress.
+func recreateCause(s *scope, next rollout.Step) string {
+	if cause := podFailure(s.pods[next.Instance]).Message; cause != "" || next.Reason != rollout.ReasonNodeNotReady {
+		return cause
 	}
 	return "its node is not ready"
 }
 
-// cannotStart tells whether a pod does not serve, and will not by itself.
-func cannotStart(s *scope, pod *corev1.Pod) bool {
-	switch {
-	case isReady(pod) || pod.DeletionTimestamp != nil:
-		return false
-	case pod.Labels[naming.LabelRole] != "": // it was Ready once, and that stays
-		return failsForGood(s, pod)
-	case reportingFailure(pod).Message != "":
-		return true
+// rolloutView builds the input of internal/rollout from the observed state.
+func rolloutView(s *scope) rollout.View {
+	ha := s.ha()
+	view := rollout.View{Paused: s.paused, SpecInvalid: s.invalid != nil, Bootstrapped: ha.Bootstrapped, Primary: ha.Primary}
+	working := []wire.State{
+		wire.State_STATE_INITIALIZING, wire.State_STATE_CLONING, wire.State_STATE_STARTING, wire.State_STATE_RUNNING,
 	}
-	return !s.observations[pod.Name].Snapshot.GetReady() && !progresses(s, pod)
-}
-
-// isStranded tells that a pod on a node that starts nothing is of no use there. Kubernetes would delete all pods of such nodes, also those that serve, and so they
-// stay (resources.tolerations); but one that is down, or that nobody hears and nobody counts, would be so until somebody mended the node.
-func isStranded(s *scope, pod *corev1.Pod) bool {
-	since := s.nodes[pod.Spec.NodeName].unreadySince
-	if since.IsZero() || s.now.Sub(since) < failsAfter || pod.DeletionTimestamp != nil || isReserve(s, pod) {
-		return false
+	for _, name := range s.names() {
+		reported := s.observations[name]
+		view.Instances = append(view.Instances, rollout.Instance{
+			Name:           name,
+			Pod:            rolloutPod(s, s.pods[name]),
+			InSync:         isMember(ha.InSync, name, nil),
+			PVCTerminating: s.hasTerminatingPVC(name),
+			Reachable:      reported.isRecent(s.now),
+			LastContactAge: s.now.Sub(s.lastContact(name)),
+			ReportsReady:   reported.Snapshot.GetReady(),
+			Working:        slices.Contains(working, reported.Snapshot.GetState()),
+		})
 	}
-	if runsMySQL(pod) {
-		return !isMember(s.ha().InSync, pod.Name, nil) && s.now.Sub(s.lastContact(pod.Name)) >= failsAfter
+	return view
+}
+
+func rolloutPod(s *scope, pod *corev1.Pod) rollout.Pod {
+	if pod == nil {
+		return rollout.Pod{}
 	}
-	return isDown(s, pod)
-}
-
-// isReserve tells that a pod may have to take over from a primary that is not heard. Its last container was killed, and could not sync the volume: in a new pod the last
-// copy would be in doubt, and nobody could lead any more (ADR 0032). One that never had a container changes nothing.
-func isReserve(s *scope, pod *corev1.Pod) bool {
-	primary := s.ha().Primary
-	ran := slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
-		return c.Name == naming.ContainerMySQL && (c.State.Waiting == nil || c.RestartCount > 0 || c.LastTerminationState.Terminated != nil)
-	})
-	return ran && primary != "" && pod.Name != primary && !s.observations[primary].isRecent(s.now)
-}
-
-// isDown tells that a pod has not been Ready for long.
-func isDown(s *scope, pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue && s.now.Sub(c.LastTransitionTime.Time) >= failsAfter
-	})
-}
-
-// failsAfter is how long a pod that was Ready once may fail: its container comes back by itself after most accidents.
-const failsAfter = 5 * time.Minute
-
-// failsForGood tells that a pod which was Ready once has failed for long, and that nobody fails with the present template. A crash at night would apply a change that waits for
-// somebody to watch it, to one instance after the other.
-func failsForGood(s *scope, pod *corev1.Pod) bool {
-	for _, other := range s.pods {
-		if !isOutdated(s.set, other) && reportingFailure(other).Message != "" {
-			return false
+	out := rollout.Pod{
+		Exists:           true,
+		Outdated:         isOutdated(s.set, pod),
+		Running:          pod.Status.Phase == corev1.PodRunning,
+		Ready:            isReady(pod),
+		WasReady:         pod.Labels[naming.LabelRole] != "",
+		Failing:          reportingFailure(pod).Message != "",
+		ContainerRunning: runsMySQL(pod),
+		ContainerStarted: hasStartedMySQL(pod),
+	}
+	if at := pod.DeletionTimestamp; at != nil {
+		out.Terminating, out.PastGracePeriod = true, s.now.Sub(at.Time)
+	}
+	if since := s.nodes[pod.Spec.NodeName].unreadySince; !since.IsZero() {
+		out.NodeNotReadyFor = s.now.Sub(since)
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue {
+			out.NotReadyFor = s.now.Sub(c.LastTransitionTime.Time)
 		}
 	}
-	return reportingFailure(pod).Message != "" && isDown(s, pod)
+	return out
 }
 
-// unheardFor is how long an instance that runs may be silent before its pod is taken for one that only a new template helps.
-const unheardFor = time.Minute
-
-// progresses tells that an instance gets on with what would begin anew in another pod: a clone may take hours, and so may recovery. One that
-// runs and is not heard may be at it as well: an operator that was just upgraded finds all pods outdated, and has heard none yet.
-func progresses(s *scope, pod *corev1.Pod) bool {
-	reported := s.observations[pod.Name]
-	if !reported.isRecent(s.now) {
-		return pod.Status.Phase == corev1.PodRunning && s.now.Sub(s.lastContact(pod.Name)) < unheardFor
-	}
-	return slices.Contains([]wire.State{
-		wire.State_STATE_INITIALIZING, wire.State_STATE_CLONING, wire.State_STATE_STARTING, wire.State_STATE_RUNNING,
-	}, reported.Snapshot.GetState())
+// hasStartedMySQL reports whether the pod's mysql container has run at some time.
+func hasStartedMySQL(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
+		started := c.State.Waiting == nil || c.RestartCount > 0 || c.LastTerminationState.Terminated != nil
+		return c.Name == naming.ContainerMySQL && started
+	})
 }
 
-// isStatusCurrent tells whether the StatefulSet controller has looked at the newest template.
+// isStatusCurrent reports whether the StatefulSet controller has observed the latest template.
 func isStatusCurrent(set *appsv1.StatefulSet) bool {
 	return set != nil && set.DeletionTimestamp == nil &&
 		set.Status.ObservedGeneration == set.Generation && set.Status.UpdateRevision != ""
 }
 
-// isOutdated tells whether a pod was made from an older template than the StatefulSet's present one. While the
-// StatefulSet controller has not looked at the newest spec, nobody can tell, and nothing is outdated.
+// isOutdated reports whether a pod was created from an older template than the StatefulSet's current one. It is false
+// until the StatefulSet controller has observed the latest template.
 func isOutdated(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	if !isStatusCurrent(set) {
-		return false
-	}
-	return pod.Labels[appsv1.ControllerRevisionHashLabelKey] != set.Status.UpdateRevision
+	return isStatusCurrent(set) && pod.Labels[appsv1.ControllerRevisionHashLabelKey] != set.Status.UpdateRevision
 }

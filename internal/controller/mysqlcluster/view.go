@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
 )
 
 // buildView builds the planner's only input from the observed state.
@@ -87,7 +88,7 @@ func (s *scope) terminationState(name string) (now, soon bool) {
 		return s.liveWithoutPod[name], false
 	}
 	at := pod.DeletionTimestamp
-	ignored := at != nil && !s.now.Before(at.Add(stuckAfter)) && reported.isRecent(s.now) && !reported.Snapshot.GetStopRequested()
+	ignored := at != nil && !s.now.Before(at.Add(rollout.StuckAfter)) && reported.isRecent(s.now) && !reported.Snapshot.GetStopRequested()
 	leaves := s.nodes[s.nodeOf(name)].leaving && pod.Spec.NodeName != ""
 	return at != nil && !ignored || s.liveWithoutPod[name], ignored || leaves
 }

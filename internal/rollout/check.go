@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// Check returns an error if a step violates a safety invariant. The controller calls it before each step, so that a
+// bug in Next deletes no pod.
+func Check(v View, step Step) error {
+	switch step.Action {
+	case ActionNone:
+		return nil
+	case ActionRecreate:
+		return errors.Join(checkDeletion(v, step), checkRecreate(v, step))
+	}
+	return fmt.Errorf("unknown action %q", step.Action)
+}
+
+// checkDeletion checks the invariants of every step that deletes a pod.
+func checkDeletion(v View, step Step) error {
+	switch pod := v.instance(step.Instance).Pod; {
+	case v.Paused:
+		return errors.New("the cluster is paused")
+	case !pod.Exists || pod.Terminating:
+		return fmt.Errorf("%s has no pod to delete", step.Instance)
+	case slices.ContainsFunc(v.Instances, isTerminating):
+		return errors.New("another pod is terminating")
+	}
+	return nil
+}
+
+func checkRecreate(v View, step Step) error {
+	switch i := v.instance(step.Instance); {
+	case v.SpecInvalid:
+		return errors.New("the spec is invalid")
+	case v.Bootstrapped && i.PVCTerminating:
+		return fmt.Errorf("the data of %s would be deleted with its pod", i.Name)
+	}
+	return nil
+}

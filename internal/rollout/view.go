@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import "time"
+
+// View is the complete input of a decision.
+type View struct {
+	// Paused is true if the user has paused reconciliation.
+	Paused bool
+	// SpecInvalid is true if the spec fails validation, so the pod template may not reflect it.
+	SpecInvalid bool
+	// Bootstrapped is true once the cluster has data.
+	Bootstrapped bool
+	// Primary is the recorded primary, or empty.
+	Primary string
+	// Instances lists the desired instances and any others that have a pod or a PVC, by ordinal.
+	Instances []Instance
+}
+
+// Instance is the state of one instance.
+type Instance struct {
+	Name string
+	Pod  Pod
+	// InSync is true if the instance is in the stored in-sync set.
+	InSync bool
+	// PVCTerminating is true if the instance's PVC will be removed with its pod.
+	PVCTerminating bool
+	// Reachable is true if the instance has reported within the failure threshold.
+	Reachable bool
+	// LastContactAge is the time since its last report, or since the operator started waiting for the first one.
+	LastContactAge time.Duration
+	// ReportsReady is true if its last report said that it is ready. The pod condition may lag behind.
+	ReportsReady bool
+	// Working is true if its last report said that it is initializing, cloning, starting or running.
+	Working bool
+}
+
+// Pod is the state of an instance's pod. The zero value means that there is none.
+type Pod struct {
+	Exists bool
+	// Terminating is true if the pod has a deletion timestamp.
+	Terminating bool
+	// PastGracePeriod is the time since a terminating pod's grace period ended. It is negative until then.
+	PastGracePeriod time.Duration
+	// Outdated is true if the pod was created from an older template.
+	Outdated bool
+	// Running is true if the pod phase is Running.
+	Running bool
+	// Ready is true if the pod is Ready and not terminating.
+	Ready bool
+	// WasReady is true if the pod has been Ready at some time.
+	WasReady bool
+	// NotReadyFor is how long the pod's Ready condition has not been True.
+	NotReadyFor time.Duration
+	// Failing is true if the mysql container cannot be scheduled, pulled or started, or is crash-looping.
+	Failing bool
+	// ContainerRunning is true if the mysql container is running.
+	ContainerRunning bool
+	// ContainerStarted is true if the mysql container has run at some time.
+	ContainerStarted bool
+	// NodeNotReadyFor is how long the pod's node has been reachable but NotReady.
+	NodeNotReadyFor time.Duration
+}
+
+// instance returns the named instance, or the zero value.
+func (v View) instance(name string) Instance {
+	for _, i := range v.Instances {
+		if i.Name == name {
+			return i
+		}
+	}
+	return Instance{}
+}
