@@ -199,7 +199,7 @@ func TestRunbooksExist(t *testing.T) {
 	for name, r := range rules(t) {
 		_, anchor, _ := strings.Cut(r.Annotations["runbook_url"], "docs/troubleshooting.md#")
 		if !headings[anchor] {
-			t.Errorf("%s leads to %q, and docs/troubleshooting.md has no such heading", name, r.Annotations["runbook_url"])
+			t.Errorf("%s links to %q, and docs/troubleshooting.md has no such heading", name, r.Annotations["runbook_url"])
 		}
 	}
 }

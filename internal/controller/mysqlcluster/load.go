@@ -28,14 +28,14 @@ func (r *Reconciler) load(ctx context.Context, request ctrl.Request) (*scope, er
 	switch err := r.Client.Get(ctx, request.NamespacedName, cluster); {
 	case apierrors.IsNotFound(err):
 		r.forget(request)
-		return nil, nil //nolint:nilnil // nothing to do and nothing wrong
+		return nil, nil //nolint:nilnil // the cluster was deleted
 	case err != nil:
 		return nil, fmt.Errorf("get MySQLCluster: %w", err)
 	}
 	hasFinalizer := controllerutil.ContainsFinalizer(cluster, naming.Finalizer)
 	if cluster.DeletionTimestamp != nil && !hasFinalizer {
 		r.forget(request)
-		return nil, nil //nolint:nilnil // somebody else's finalizer keeps the object; our part is done
+		return nil, nil //nolint:nilnil // only another controller's finalizer is left
 	}
 	if !hasFinalizer {
 		guarded := cluster.DeepCopy()

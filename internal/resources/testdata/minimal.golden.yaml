@@ -504,7 +504,7 @@ spec:
     rules:
     - alert: MySQLClusterNotWritable
       annotations:
-        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#fewer-than-mininsync-instances-are-left
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlclusternotwritable
         summary: No instance of shop/db is known to accept writes.
       expr: (max(mysql_instance_open{job="shop/db"}) or vector(0)) == 0
       for: 1m
@@ -514,9 +514,9 @@ spec:
         severity: critical
     - alert: MySQLWritesHang
       annotations:
-        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#fewer-than-mininsync-instances-are-left
-        summary: Commits on {{ $labels.pod }} of shop/db wait for replicas that do
-          not answer.
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlwriteshang
+        summary: Commits on {{ $labels.pod }} of shop/db are waiting for replicas
+          that do not acknowledge.
       expr: mysql_instance_semisync_waiting_commits{job="shop/db"} > 0 and delta(mysql_instance_gtid_executed_transactions{job="shop/db"}[2m])
         == 0
       for: 1m
@@ -526,7 +526,7 @@ spec:
         severity: critical
     - alert: MySQLInstancesMissing
       annotations:
-        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#fewer-than-mininsync-instances-are-left
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlinstancesmissing
         summary: Only {{ $value }} of 3 instances of shop/db are ready.
       expr: (sum(mysql_instance_ready{job="shop/db"}) or vector(0)) < 3
       for: 10m
@@ -536,8 +536,9 @@ spec:
         severity: warning
     - alert: MySQLOperatorMissing
       annotations:
-        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#instances-do-not-hear-each-other-or-the-operator
-        summary: 'No operator hears {{ $labels.pod }} of shop/db: there is no failover.'
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqloperatormissing
+        summary: 'No operator is connected to {{ $labels.pod }} of shop/db: automatic
+          failover is unavailable.'
       expr: mysql_instance_watched{job="shop/db"} == 0
       for: 10m
       labels:
@@ -546,7 +547,7 @@ spec:
         severity: warning
     - alert: MySQLVolumeFillsUp
       annotations:
-        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#a-volume-is-full
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlvolumefillsup
         summary: The volume of {{ $labels.pod }} of shop/db has {{ $value | humanizePercentage
           }} left.
       expr: mysql_instance_disk_free_bytes{job="shop/db"} / mysql_instance_disk_size_bytes{job="shop/db"}
@@ -558,7 +559,7 @@ spec:
         severity: warning
     - alert: MySQLDiskIsSlow
       annotations:
-        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#a-disk-is-slow
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqldiskisslow
         summary: The disk of {{ $labels.pod }} of shop/db takes {{ $value | humanizeDuration
           }} for a small write.
       expr: quantile_over_time(0.5, mysql_instance_disk_write_seconds{job="shop/db"}[5m])
@@ -570,9 +571,9 @@ spec:
         severity: warning
     - alert: MySQLServerKeepsEnding
       annotations:
-        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#an-instance-is-killed-for-want-of-memory
-        summary: mysqld of {{ $labels.pod }} of shop/db ended by itself, or was killed,
-          several times within an hour.
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlserverkeepsending
+        summary: mysqld of {{ $labels.pod }} of shop/db exited unexpectedly or was
+          killed several times in the last hour.
       expr: increase(mysql_instance_mysqld_ends_total{job="shop/db"}[1h]) + changes(process_start_time_seconds{job="shop/db"}[1h])
         > 3
       for: 0m

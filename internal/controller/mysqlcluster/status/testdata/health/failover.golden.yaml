@@ -13,7 +13,7 @@ status:
     status: "False"
     type: Available
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: certificates are valid and renewed in time
+    message: certificates are valid and are renewed automatically
     observedGeneration: 2
     reason: Valid
     status: "True"
@@ -25,13 +25,13 @@ status:
     status: "True"
     type: Degraded
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: '3 in sync, 2 needed: c-0, c-1, c-2'
+    message: '3 in sync, 2 required: c-0, c-1, c-2'
     observedGeneration: 2
     reason: InSync
     status: "True"
     type: Durable
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: the operator looks after the cluster
+    message: the operator is reconciling the cluster
     observedGeneration: 2
     reason: NotPaused
     status: "False"
@@ -49,7 +49,7 @@ status:
     status: "False"
     type: Ready
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: every instance runs what the spec says
+    message: all instances match the spec
     observedGeneration: 2
     reason: AllUpToDate
     status: "True"

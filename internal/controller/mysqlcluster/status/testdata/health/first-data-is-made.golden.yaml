@@ -7,49 +7,49 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: c-0 makes the first data
+    message: c-0 is initializing the data directory
     observedGeneration: 2
     reason: Bootstrapping
     status: "False"
     type: Available
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: certificates are valid and renewed in time
+    message: certificates are valid and are renewed automatically
     observedGeneration: 2
     reason: Valid
     status: "True"
     type: CertificatesValid
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: the cluster has no data yet, or has not taken it over
+    message: the cluster has not initialized or adopted its data yet
     observedGeneration: 2
     reason: NotBootstrapped
     status: "True"
     type: Degraded
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: the cluster has no data yet, or has not taken it over
+    message: the cluster has not initialized or adopted its data yet
     observedGeneration: 2
     reason: NotBootstrapped
     status: Unknown
     type: Durable
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: the operator looks after the cluster
+    message: the operator is reconciling the cluster
     observedGeneration: 2
     reason: NotPaused
     status: "False"
     type: Paused
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: c-0 makes the first data
+    message: c-0 is initializing the data directory
     observedGeneration: 2
     reason: Bootstrapping
     status: "True"
     type: Progressing
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: c-0 makes the first data
+    message: c-0 is initializing the data directory
     observedGeneration: 2
     reason: Bootstrapping
     status: "False"
     type: Ready
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: every instance runs what the spec says
+    message: all instances match the spec
     observedGeneration: 2
     reason: AllUpToDate
     status: "True"

@@ -13,32 +13,32 @@ status:
     status: "True"
     type: Available
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: certificates are valid and renewed in time
+    message: certificates are valid and are renewed automatically
     observedGeneration: 2
     reason: Valid
     status: "True"
     type: CertificatesValid
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: every instance is healthy
+    message: all instances are healthy
     observedGeneration: 2
     reason: AllInstancesReady
     status: "False"
     type: Degraded
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: '3 in sync, 2 needed: c-0, c-1, c-2'
+    message: '3 in sync, 2 required: c-0, c-1, c-2'
     observedGeneration: 2
     reason: InSync
     status: "True"
     type: Durable
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: 'annotation mysql.keelson.dev/paused is "true": nothing is changed, but
-      for certificates that would end'
+    message: 'annotation mysql.keelson.dev/paused is "true": the operator makes no
+      changes except renewing certificates'
     observedGeneration: 2
     reason: PausedByUser
     status: "True"
     type: Paused
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: nothing is to be done
+    message: no changes are in progress
     observedGeneration: 2
     reason: Steady
     status: "False"
@@ -50,7 +50,7 @@ status:
     status: "True"
     type: Ready
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: the cluster is paused, and is not compared with its spec until that ends
+    message: the cluster is paused; it will be compared with its spec when it is resumed
     observedGeneration: 2
     reason: PausedByUser
     status: Unknown

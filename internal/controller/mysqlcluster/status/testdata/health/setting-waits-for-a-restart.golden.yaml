@@ -13,31 +13,31 @@ status:
     status: "True"
     type: Available
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: certificates are valid and renewed in time
+    message: certificates are valid and are renewed automatically
     observedGeneration: 2
     reason: Valid
     status: "True"
     type: CertificatesValid
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: every instance is healthy
+    message: all instances are healthy
     observedGeneration: 2
     reason: AllInstancesReady
     status: "False"
     type: Degraded
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: '3 in sync, 2 needed: c-0, c-1, c-2'
+    message: '3 in sync, 2 required: c-0, c-1, c-2'
     observedGeneration: 2
     reason: InSync
     status: "True"
     type: Durable
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: the operator looks after the cluster
+    message: the operator is reconciling the cluster
     observedGeneration: 2
     reason: NotPaused
     status: "False"
     type: Paused
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: nothing is to be done
+    message: no changes are in progress
     observedGeneration: 2
     reason: Steady
     status: "False"
@@ -49,8 +49,8 @@ status:
     status: "True"
     type: Ready
   - lastTransitionTime: "2027-01-15T08:00:00Z"
-    message: 'run with older settings or pod template until they are restarted: c-0,
-      c-1, c-2'
+    message: 'restart required to apply the new settings or pod template: c-0, c-1,
+      c-2'
     observedGeneration: 2
     reason: RestartPending
     status: "False"
