@@ -55,6 +55,18 @@ type MySQLClusterStatus struct {
 	// +optional
 	Decisions []DecisionStatus `json:"decisions,omitempty"`
 
+	// backup summarizes the backups and the recoverable range.
+	// +optional
+	Backup *ClusterBackupStatus `json:"backup,omitempty"`
+
+	// restore is the progress of the most recent restore.
+	// +optional
+	Restore *ClusterRestoreStatus `json:"restore,omitempty"`
+
+	// origin describes the restore that the current data came from.
+	// +optional
+	Origin *OriginStatus `json:"origin,omitempty"`
+
 	// conditions of the cluster; their contracts are the comments of the ConditionType constants.
 	// +listType=map
 	// +listMapKey=type

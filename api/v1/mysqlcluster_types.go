@@ -138,6 +138,11 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="First database",order=6,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Bootstrap *BootstrapSpec `json:"bootstrap,omitempty"`
 
+	// backup configures scheduled backups and the binlog archive for point-in-time recovery.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Backup",order=6
+	Backup *BackupSpec `json:"backup,omitempty"`
+
 	// podTemplate overrides parts of the instances' pods.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Pod template",order=11,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
@@ -150,15 +155,16 @@ type MySQLClusterSpec struct {
 
 	// deletionPolicy is what happens to the volumes and to the Secrets <name>-internal and <name>-app when the
 	// MySQLCluster is deleted. Retain keeps them, and a MySQLCluster of the same name takes them over again.
+	// BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
 	// +kubebuilder:default=Retain
 	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="When the cluster is deleted",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:select:Retain","urn:alm:descriptor:com.tectonic.ui:select:Delete"}
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="When the cluster is deleted",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:select:Retain","urn:alm:descriptor:com.tectonic.ui:select:Delete","urn:alm:descriptor:com.tectonic.ui:select:BackupThenDelete"}
 	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`
 }
 
 // DeletionPolicy is what happens to data when a cluster is deleted.
 //
-// +kubebuilder:validation:Enum=Retain;Delete
+// +kubebuilder:validation:Enum=Retain;Delete;BackupThenDelete
 type DeletionPolicy string
 
 const (
@@ -166,6 +172,8 @@ const (
 	DeletionRetain DeletionPolicy = "Retain"
 	// DeletionDelete deletes both, together.
 	DeletionDelete DeletionPolicy = "Delete"
+	// DeletionBackupThenDelete deletes both after a final backup has completed, and keeps them otherwise.
+	DeletionBackupThenDelete DeletionPolicy = "BackupThenDelete"
 )
 
 // StorageSpec is the volume of each instance.
@@ -302,6 +310,11 @@ type BootstrapSpec struct {
 	// +kubebuilder:default={}
 	// +optional
 	InitDB *InitDBSpec `json:"initdb,omitempty"`
+
+	// recovery restores the data from backups, and takes precedence over initdb. It has no effect if the PVCs already
+	// hold data.
+	// +optional
+	Recovery *RecoverySpec `json:"recovery,omitempty"`
 }
 
 // InitDBSpec is the application's first database and its owner.

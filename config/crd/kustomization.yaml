@@ -1,5 +1,8 @@
 resources:
 - bases/mysql.keelson.dev_mysqlclusters.yaml
+- bases/mysql.keelson.dev_mysqlbackups.yaml
+- bases/mysql.keelson.dev_mysqlbackupschedules.yaml
+- bases/mysql.keelson.dev_mysqlrestores.yaml
 # +kubebuilder:scaffold:crdkustomizeresource
 
 patches:

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1
+
+const (
+	// ConditionBackedUp reports whether backups work. It is set on a MySQLCluster with spec.backup and on a
+	// MySQLBackupSchedule.
+	// True: the most recent backup succeeded and the next is not overdue. Reason BackupCompleted.
+	// False: NoBackupYet, BackupFailed, BackupOverdue, RestartRequired, SecretMissing or InvalidSpec.
+	ConditionBackedUp ConditionType = "BackedUp"
+	// ConditionBinlogsArchived reports whether committed transactions reach the storage path.
+	// True: they do. Reason Archiving.
+	// False: ArchiveLagging, ArchiveGap, ArchiveFailed, RestartRequired or SecretMissing.
+	// Unknown: the archiver has not started or is unreachable. Reason ArchiverUnavailable.
+	ConditionBinlogsArchived ConditionType = "BinlogsArchived"
+	// ConditionBackupVerified reports the result of the most recent restore drill.
+	// True: it succeeded. Reason DrillSucceeded.
+	// False: it failed. Reason DrillFailed.
+	// Unknown: no drill has finished. Reason NoDrillYet.
+	ConditionBackupVerified ConditionType = "BackupVerified"
+	// ConditionComplete reports whether a MySQLBackup or MySQLRestore has succeeded.
+	// True: it has. Reason BackupCompleted or RestoreCompleted.
+	// False: it is waiting (WaitingForCluster, WaitingForBackup, RestartRequired, SecretMissing), is in progress
+	// (BackupRunning, Restoring), or has failed (BackupFailed, RestoreFailed, InvalidSpec).
+	ConditionComplete ConditionType = "Complete"
+	// ConditionExpired reports that retention has deleted the data of a MySQLBackup.
+	// True: it has. Reason RetentionEnded.
+	ConditionExpired ConditionType = "Expired"
+	// ConditionScheduled reports whether a MySQLBackupSchedule will start backups.
+	// True: it will. Reason ScheduleActive.
+	// False: Suspended, SecretMissing or InvalidSpec.
+	ConditionScheduled ConditionType = "Scheduled"
+)
+
+// Reasons of backups and restores.
+const (
+	// ReasonBackupCompleted means that a backup was stored and its manifest written.
+	ReasonBackupCompleted Reason = "BackupCompleted"
+	// ReasonBackupRunning means that a backup Job is running or waiting for a retry.
+	ReasonBackupRunning Reason = "BackupRunning"
+	// ReasonBackupFailed means that a backup failed and will not be retried. The message gives the cause.
+	ReasonBackupFailed Reason = "BackupFailed"
+	// ReasonBackupOverdue means that a scheduled backup has not completed in time.
+	ReasonBackupOverdue Reason = "BackupOverdue"
+	// ReasonNoBackupYet means that the current data has no completed backup.
+	ReasonNoBackupYet Reason = "NoBackupYet"
+	// ReasonRestartRequired means that instance pods were created by release 0.2.0 or earlier and cannot serve
+	// backups. Restart each instance once.
+	ReasonRestartRequired Reason = "RestartRequired"
+	// ReasonSecretMissing means that a Secret, or a key in it, does not exist. The message names it.
+	ReasonSecretMissing Reason = "SecretMissing"
+	// ReasonWaitingForCluster means that the MySQLCluster does not exist, has no open primary, or is being restored.
+	ReasonWaitingForCluster Reason = "WaitingForCluster"
+	// ReasonWaitingForBackup means that another backup must finish first.
+	ReasonWaitingForBackup Reason = "WaitingForBackup"
+	// ReasonRetentionEnded means that the retention period of a backup has ended and its data was deleted.
+	ReasonRetentionEnded Reason = "RetentionEnded"
+	// ReasonScheduleActive means that the schedule is valid and not suspended.
+	ReasonScheduleActive Reason = "ScheduleActive"
+	// ReasonSuspended means that spec.suspend is true.
+	ReasonSuspended Reason = "Suspended"
+	// ReasonArchiving means that the archiver is connected to the primary and up to date.
+	ReasonArchiving Reason = "Archiving"
+	// ReasonArchiveLagging means that committed transactions have been waiting for upload for more than a minute.
+	ReasonArchiveLagging Reason = "ArchiveLagging"
+	// ReasonArchiveGap means that binlogs were purged before they were archived. The operator takes a full backup,
+	// which starts a new recoverable range.
+	ReasonArchiveGap Reason = "ArchiveGap"
+	// ReasonArchiveFailed means that the archiver cannot read from the primary or write to the storage path.
+	ReasonArchiveFailed Reason = "ArchiveFailed"
+	// ReasonArchiverUnavailable means that the archiver pod is not running or does not answer.
+	ReasonArchiverUnavailable Reason = "ArchiverUnavailable"
+	// ReasonDrillSucceeded means that the latest point was restored from the storage path and every table checked.
+	ReasonDrillSucceeded Reason = "DrillSucceeded"
+	// ReasonDrillFailed means that a restore drill failed. The message gives the cause.
+	ReasonDrillFailed Reason = "DrillFailed"
+	// ReasonNoDrillYet means that no restore drill has finished.
+	ReasonNoDrillYet Reason = "NoDrillYet"
+	// ReasonRestoring means that a restore is in progress.
+	ReasonRestoring Reason = "Restoring"
+	// ReasonRestoreCompleted means that the cluster accepts writes on the restored data.
+	ReasonRestoreCompleted Reason = "RestoreCompleted"
+	// ReasonRestoreFailed means that a restore failed before any data was replaced. The message gives the cause.
+	ReasonRestoreFailed Reason = "RestoreFailed"
+)
