@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package plan defines the stored backup format and decides, without I/O, what a restore needs and what retention may
+// delete.
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+)
+
+// FormatVersion is the version of the stored format. Every record carries it, and a reader refuses a higher one.
+const FormatVersion = 1
+
+// Timeline is one history of a cluster. Each creation and each restore starts a new one.
+type Timeline struct {
+	Format int `json:"format"`
+	// ID is the cluster UID of the data.
+	ID      string    `json:"id"`
+	Created time.Time `json:"created"`
+	// Parent is the timeline that the data was restored from, and Fork the GTID set that was restored.
+	Parent string   `json:"parent,omitempty"`
+	Fork   gtid.Set `json:"fork,omitzero"`
+}
+
+// Method is how a backup is stored.
+type Method string
+
+const (
+	// Physical backups are a tar archive of a data directory after a clean shutdown.
+	Physical Method = "physical"
+	// Logical backups are the output of mysqldump.
+	Logical Method = "logical"
+	// Incremental backups are a binlog file with the transactions that follow the parent backup.
+	Incremental Method = "incremental"
+)
+
+// Manifest describes a backup. It is written last and is the only proof that the backup exists.
+type Manifest struct {
+	Format   int    `json:"format"`
+	ID       string `json:"id"`
+	Timeline string `json:"timeline"`
+	Method   Method `json:"method"`
+	// Parent is the backup that an incremental backup continues.
+	Parent string `json:"parent,omitempty"`
+	// Name is the MySQLBackup, and Schedule the MySQLBackupSchedule, that asked for the backup.
+	Name     string `json:"name,omitempty"`
+	Schedule string `json:"schedule,omitempty"`
+	// Time is a moment by which every transaction in GTIDSet had been committed.
+	Time time.Time `json:"time"`
+	// Expires is the end of the retention period. It is zero for a backup that is retained by count.
+	Expires time.Time `json:"expires,omitzero"`
+	// Epoch is that of the open primary which confirmed that GTIDSet is committed.
+	Epoch        int64    `json:"epoch,omitempty"`
+	GTIDSet      gtid.Set `json:"gtidSet"`
+	MySQLVersion string   `json:"mysqlVersion"`
+	// Settings are server variables that the restored server must share with the source.
+	Settings map[string]string `json:"settings,omitempty"`
+	// Database and Owner are the application's database and account.
+	Database string `json:"database,omitempty"`
+	Owner    string `json:"owner,omitempty"`
+	// Recipient is the age public key that the parts are encrypted to. It is empty if they are not encrypted.
+	Recipient string `json:"recipient,omitempty"`
+	// DataSize is the length of the stream before compression.
+	DataSize int64 `json:"dataSize"`
+	// Parts, decrypted, decompressed and concatenated in order, are the stream.
+	Parts []Part `json:"parts"`
+	// Warnings name what the backup does not contain.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// Full reports whether the backup can be restored without another one.
+func (m Manifest) Full() bool { return m.Method != Incremental }
+
+// Size returns the number of stored bytes.
+func (m Manifest) Size() int64 {
+	var size int64
+	for _, part := range m.Parts {
+		size += part.Size
+	}
+	return size
+}
+
+// Part is one object of a backup.
+type Part struct {
+	// Key is relative to the timeline's directory.
+	Key string `json:"key"`
+	// Size and SHA256 describe the object as stored.
+	Size   int64  `json:"size"`
+	SHA256 string `json:"sha256"`
+}
+
+// Run is an unbroken sequence of archive segments that one archiver process read from one primary.
+type Run struct {
+	Format  int       `json:"format"`
+	Epoch   int64     `json:"epoch"`
+	Created time.Time `json:"created"`
+	Primary string    `json:"primary"`
+	// PrimarySet is gtid_executed of the open primary when the run began. Transactions of earlier epochs outside this
+	// set were discarded by a failover and are never restored.
+	PrimarySet gtid.Set `json:"primarySet"`
+	// Start is the set that the first segment continues from.
+	Start gtid.Set `json:"start"`
+}
+
+// ID returns the name of the run. Names sort by epoch, then by time.
+func (r Run) ID() string { return fmt.Sprintf("%010d-%d", r.Epoch, r.Created.UnixMicro()) }
+
+// Segment is an archived binlog file, as far as its key describes it.
+type Segment struct {
+	// Key is relative to the timeline's directory.
+	Key string
+	// Sequence numbers the segments of a run from 1, without holes.
+	Sequence int64
+	// Last is the latest commit time in the segment.
+	Last time.Time
+}
+
+// SegmentHeader is stored at the start of a segment.
+type SegmentHeader struct {
+	Format int `json:"format"`
+	// Before is the run's Start together with the transactions of its earlier segments.
+	Before gtid.Set `json:"before"`
+	// GTIDs are the transactions in the segment.
+	GTIDs gtid.Set `json:"gtids"`
+	// First and Last are the earliest and the latest commit time in the segment.
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
+}
+
+// After returns the set that the next segment continues from.
+func (h SegmentHeader) After() gtid.Set { return h.Before.Union(h.GTIDs) }
+
+// Transaction identifies one transaction of a binlog.
+type Transaction struct {
+	// GTID is written as UUID:NUMBER or UUID:TAG:NUMBER.
+	GTID string
+	// Committed is the original commit timestamp.
+	Committed time.Time
+}
+
+// ArchivedRun is a run and the segments of it that are stored, in order.
+type ArchivedRun struct {
+	Run
+	Segments []Segment
+	// Begin is the set before the first stored segment and End the set after the last. Both are Start if there is no
+	// segment.
+	Begin, End gtid.Set
+	// Unreadable is why segments at the end of the run were left out. It is nil if there are none.
+	Unreadable error
+}
+
+// History is everything that is stored for one timeline. Backups are sorted by time and runs by ID.
+type History struct {
+	Timeline Timeline
+	Backups  []Manifest
+	Runs     []ArchivedRun
+}
+
+// Range is the span of time that can be restored. It is zero if there is no full backup.
+type Range struct {
+	From time.Time `json:"from,omitzero"`
+	To   time.Time `json:"to,omitzero"`
+	// Gap is true if the archive cannot be reached from any full backup.
+	Gap bool `json:"gap,omitempty"`
+}

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package repository reads and writes the backups and the binlog archive of one cluster in an object store.
+// docs/reference/backup-format.md describes the layout.
+package repository
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+)
+
+// Directories below the directory of a cluster (dirTimelines) and of a timeline (all others).
+const (
+	dirTimelines = "timelines"
+	dirBackups   = "backups"
+	dirData      = "data"
+	dirPending   = "pending"
+	dirRuns      = "runs"
+	dirBinlogs   = "binlogs"
+)
+
+// parallelReads bounds concurrent requests for records.
+const parallelReads = 8
+
+// Repository is the directory of one cluster in one store.
+type Repository struct {
+	store objectstore.Store
+	root  string
+	keys  Keys
+}
+
+// New returns the repository of a source cluster. It does no I/O.
+func New(store objectstore.Store, namespace, source string, keys Keys) *Repository {
+	return &Repository{store: store, root: path.Join(namespace, source), keys: keys}
+}
+
+// String returns the location, for messages.
+func (r *Repository) String() string { return strings.TrimSuffix(r.store.String(), "/") + "/" + r.root }
+
+// Recipient returns the public key that new data is encrypted to, or "" without encryption.
+func (r *Repository) Recipient() string { return r.keys.Recipient() }
+
+func (r *Repository) key(elements ...string) string {
+	return path.Join(r.root, path.Join(elements...))
+}
+
+// Timelines returns the timelines, oldest first.
+func (r *Repository) Timelines(ctx context.Context) ([]plan.Timeline, error) {
+	timelines, err := readAll[plan.Timeline](ctx, r, r.key(dirTimelines))
+	slices.SortStableFunc(timelines, func(a, b plan.Timeline) int { return a.Created.Compare(b.Created) })
+	return timelines, err
+}
+
+// EnsureTimeline records a timeline unless it is recorded, and returns the stored record.
+func (r *Repository) EnsureTimeline(ctx context.Context, timeline plan.Timeline) (plan.Timeline, error) {
+	key := r.key(dirTimelines, timeline.ID+".json")
+	stored, err := read[plan.Timeline](ctx, r, key)
+	if !errors.Is(err, objectstore.ErrNotFound) {
+		return stored, err
+	}
+	timeline.Format = plan.FormatVersion
+	return timeline, r.write(ctx, key, timeline)
+}
+
+// BackupKeys lists the manifests of a timeline without reading them. It is a cheap way to notice a new backup.
+func (r *Repository) BackupKeys(ctx context.Context, timeline string) ([]objectstore.Object, error) {
+	return r.store.List(ctx, r.key(timeline, dirBackups))
+}
+
+// Backups returns the manifests of a timeline, oldest first.
+func (r *Repository) Backups(ctx context.Context, timeline string) ([]plan.Manifest, error) {
+	backups, err := readAll[plan.Manifest](ctx, r, r.key(timeline, dirBackups))
+	slices.SortStableFunc(backups, func(a, b plan.Manifest) int { return a.Time.Compare(b.Time) })
+	return backups, err
+}
+
+// History reads everything that is stored for a timeline.
+func (r *Repository) History(ctx context.Context, timeline plan.Timeline) (plan.History, error) {
+	backups, err := r.Backups(ctx, timeline.ID)
+	if err != nil {
+		return plan.History{}, err
+	}
+	runs, err := r.Runs(ctx, timeline.ID)
+	return plan.History{Timeline: timeline, Backups: backups, Runs: runs}, err
+}
+
+func (r *Repository) write(ctx context.Context, key string, record any) error {
+	text, err := json.MarshalIndent(record, "", "  ")
+	if err != nil {
+		return fmt.Errorf("encode %s: %w", key, err)
+	}
+	return r.put(ctx, key, append(text, '\n'))
+}
+
+func (r *Repository) put(ctx context.Context, key string, content []byte) error {
+	return r.store.Put(ctx, key, bytes.NewReader(content), int64(len(content)))
+}
+
+// get appends an object to a buffer.
+func (r *Repository) get(ctx context.Context, key string, into *bytes.Buffer) error {
+	body, err := r.store.Get(ctx, key)
+	if err != nil {
+		return err
+	}
+	if _, err = io.Copy(into, body); err != nil {
+		err = fmt.Errorf("read %s from %s: %w", key, r.store, err)
+	}
+	return errors.Join(err, body.Close())
+}
+
+func read[T any](ctx context.Context, r *Repository, key string) (T, error) {
+	var record T
+	var text bytes.Buffer
+	if err := r.get(ctx, key, &text); err != nil {
+		return record, err
+	}
+	err := decode(key, text.Bytes(), &record)
+	return record, err
+}
+
+// decode checks the format version first, because a newer format may not decode at all.
+func decode(key string, text []byte, record any) error {
+	var version struct {
+		Format int `json:"format"`
+	}
+	if err := json.Unmarshal(text, &version); err != nil {
+		return corrupt(key, err)
+	}
+	if version.Format > plan.FormatVersion {
+		return task.Permanent(fmt.Errorf("%s has backup format %d, but this release reads formats up to %d; "+
+			"upgrade the operator", key, version.Format, plan.FormatVersion))
+	}
+	if version.Format < 1 {
+		return corrupt(key, errors.New("it has no format version"))
+	}
+	if err := json.Unmarshal(text, record); err != nil {
+		return corrupt(key, err)
+	}
+	return nil
+}
+
+// readAll reads the records in a directory, in key order. A record that is deleted meanwhile is omitted.
+func readAll[T any](ctx context.Context, r *Repository, directory string) ([]T, error) {
+	objects, err := r.store.List(ctx, directory)
+	if err != nil {
+		return nil, err
+	}
+	records := make([]*T, len(objects))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelReads)
+	for i, object := range objects {
+		if path.Ext(object.Key) != ".json" {
+			continue
+		}
+		group.Go(func() error {
+			record, err := read[T](ctx, r, object.Key)
+			if errors.Is(err, objectstore.ErrNotFound) {
+				return nil
+			}
+			records[i] = &record
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	var found []T
+	for _, record := range records {
+		if record != nil {
+			found = append(found, *record)
+		}
+	}
+	return found, nil
+}
+
+// ErrDamaged marks an object that is corrupt, or that is missing although a record names it.
+var ErrDamaged = errors.New("backup data is damaged")
+
+func corrupt(key string, cause error) error {
+	return task.Permanent(fmt.Errorf("%w: object %s is corrupt (%w); restore the object from another copy, "+
+		"or choose another backup or an earlier target", ErrDamaged, key, cause))
+}
+
+// missing turns ErrNotFound for an object that a record names into a permanent error.
+func missing(key string, err error) error {
+	if !errors.Is(err, objectstore.ErrNotFound) {
+		return err
+	}
+	return task.Permanent(fmt.Errorf("%w: object %s is missing (%w); restore the object from another copy, "+
+		"or choose another backup or an earlier target", ErrDamaged, key, objectstore.ErrNotFound))
+}

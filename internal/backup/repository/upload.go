@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package repository
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+)
+
+// pendingRecord announces data that has no manifest: an upload in progress, or a backup that is being deleted. Without
+// it, the parts that a killed process leaves could never be identified as ours.
+type pendingRecord struct {
+	Format  int       `json:"format"`
+	ID      string    `json:"id"`
+	Started time.Time `json:"started"`
+}
+
+// Upload is one attempt to store a backup in one or more repositories.
+type Upload struct {
+	copies       []*Repository
+	timeline, id string
+	// directory is unique to the attempt, so that an earlier attempt that still runs cannot overwrite a part.
+	directory string
+}
+
+// BeginUpload announces an attempt in every copy. All copies must use the same keys.
+func BeginUpload(ctx context.Context, copies []*Repository, timeline, id string, now time.Time) (*Upload, error) {
+	const attemptLength = 8
+	attempt := strings.ToLower(rand.Text()[:attemptLength])
+	for _, repo := range copies {
+		if err := repo.markPending(ctx, timeline, id, now); err != nil {
+			return nil, err
+		}
+	}
+	return &Upload{copies: copies, timeline: timeline, id: id, directory: path.Join(dirData, id, attempt)}, nil
+}
+
+func (r *Repository) markPending(ctx context.Context, timeline, id string, now time.Time) error {
+	record := pendingRecord{Format: plan.FormatVersion, ID: id, Started: now.UTC()}
+	return r.write(ctx, r.key(timeline, dirPending, id+".json"), record)
+}
+
+// Commit writes the manifest. The first copy is written last, so its manifest proves that all copies are complete.
+func (u *Upload) Commit(ctx context.Context, manifest plan.Manifest) (plan.Manifest, error) {
+	manifest.Format, manifest.ID, manifest.Timeline = plan.FormatVersion, u.id, u.timeline
+	manifest.Recipient = u.copies[0].Recipient()
+	for _, repo := range slices.Backward(u.copies) {
+		if err := repo.write(ctx, repo.manifestKey(u.timeline, u.id), manifest); err != nil {
+			return manifest, err
+		}
+	}
+	return manifest, nil
+}
+
+// Close deletes the parts of this and earlier attempts that no manifest names. Call it after success and after failure.
+func (u *Upload) Close(ctx context.Context) error {
+	var errs []error
+	for _, repo := range u.copies {
+		errs = append(errs, repo.deleteUnnamed(ctx, u.timeline, u.id))
+	}
+	return errors.Join(errs...)
+}
+
+func (r *Repository) manifestKey(timeline, id string) string {
+	return r.key(timeline, dirBackups, id+".json")
+}
+
+// Backup returns one manifest, or objectstore.ErrNotFound.
+func (r *Repository) Backup(ctx context.Context, timeline, id string) (plan.Manifest, error) {
+	return read[plan.Manifest](ctx, r, r.manifestKey(timeline, id))
+}
+
+// deleteUnnamed deletes the data of a pending backup, except the parts that its manifest names, and then the record.
+func (r *Repository) deleteUnnamed(ctx context.Context, timeline, id string) error {
+	if id == "" || id != path.Base(id) || strings.HasPrefix(id, ".") {
+		return corrupt(r.key(timeline, dirPending), errors.New("a record has an invalid ID"))
+	}
+	manifest, err := r.Backup(ctx, timeline, id)
+	if err != nil && !errors.Is(err, objectstore.ErrNotFound) {
+		return err
+	}
+	named := map[string]bool{}
+	for _, part := range manifest.Parts {
+		named[r.key(timeline, part.Key)] = true
+	}
+	objects, err := r.store.List(ctx, r.key(timeline, dirData, id))
+	if err != nil {
+		return err
+	}
+	var keys []string
+	for _, object := range objects {
+		if !named[object.Key] && strings.Contains(path.Base(object.Key), suffixCompressed) {
+			keys = append(keys, object.Key)
+		}
+	}
+	if err := r.store.Delete(ctx, keys...); err != nil {
+		return err
+	}
+	return r.store.Delete(ctx, r.key(timeline, dirPending, id+".json"))
+}
+
+// DeleteBackup deletes the manifest first, so that an interrupted deletion never leaves a backup with missing parts.
+func (r *Repository) DeleteBackup(ctx context.Context, timeline, id string, now time.Time) error {
+	if err := r.markPending(ctx, timeline, id, now); err != nil {
+		return err
+	}
+	if err := r.store.Delete(ctx, r.manifestKey(timeline, id)); err != nil {
+		return err
+	}
+	return r.deleteUnnamed(ctx, timeline, id)
+}
+
+// DeleteAbandoned finishes the cleanup of uploads and deletions that began before a time and never ended.
+func (r *Repository) DeleteAbandoned(ctx context.Context, timeline string, before time.Time) error {
+	records, err := readAll[pendingRecord](ctx, r, r.key(timeline, dirPending))
+	for _, record := range records {
+		if record.Started.Before(before) {
+			err = errors.Join(err, r.deleteUnnamed(ctx, timeline, record.ID))
+		}
+	}
+	return err
+}
+
+// DeleteSegments deletes archived binlogs.
+func (r *Repository) DeleteSegments(ctx context.Context, timeline string, segments []plan.Segment) error {
+	keys := make([]string, len(segments))
+	for i, segment := range segments {
+		keys[i] = r.key(timeline, segment.Key)
+	}
+	return r.store.Delete(ctx, keys...)
+}
+
+// DeleteRun deletes the record of a run whose segments have been deleted.
+func (r *Repository) DeleteRun(ctx context.Context, timeline string, run plan.Run) error {
+	return r.store.Delete(ctx, r.key(timeline, dirRuns, run.ID()+".json"))
+}

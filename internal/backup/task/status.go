@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package task
+
+import (
+	"encoding/json"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+)
+
+// Stages of a task.
+const (
+	StageStarting    = "Starting"
+	StageCloning     = "Cloning"
+	StageChecking    = "Checking"
+	StageUploading   = "Uploading"
+	StageDownloading = "Downloading"
+	StageReplaying   = "Replaying"
+	StagePruning     = "Pruning"
+	// StageServing means that a restore is verified and can be cloned.
+	StageServing = "Serving"
+)
+
+// Status is what a pod reports.
+type Status struct {
+	Progress
+
+	// Error is why the task failed. Permanent is true if a retry cannot help.
+	Error     string `json:"error,omitempty"`
+	Permanent bool   `json:"permanent,omitempty"`
+
+	Backup  *BackupResult  `json:"backup,omitempty"`
+	Restore *RestoreResult `json:"restore,omitempty"`
+	Archive *ArchiveStatus `json:"archive,omitempty"`
+	// Range is the recoverable range of the first store, as a backup or the archiver last saw it.
+	Range *plan.Range `json:"range,omitempty"`
+}
+
+// Progress is the state of the current stage.
+type Progress struct {
+	Stage string `json:"stage,omitempty"`
+	Bytes int64  `json:"bytes,omitempty"`
+	// Total and SecondsLeft are zero if they are unknown.
+	Total       int64 `json:"total,omitempty"`
+	SecondsLeft int64 `json:"secondsLeft,omitempty"`
+}
+
+// BackupResult describes a completed backup, or the outcome of KindDelete.
+type BackupResult struct {
+	ID      string `json:"id"`
+	GTIDSet string `json:"gtidSet,omitempty"`
+	// Size is the number of stored bytes of one copy.
+	Size     int64    `json:"size,omitempty"`
+	Copies   int      `json:"copies,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`
+	// Deleted lists the IDs of the backups that were deleted from the first store.
+	Deleted []string `json:"deleted,omitempty"`
+}
+
+// RestoreResult describes verified data.
+type RestoreResult struct {
+	Timeline   string `json:"timeline"`
+	SnapshotID string `json:"snapshotID"`
+	GTIDSet    string `json:"gtidSet"`
+	Database   string `json:"database,omitempty"`
+	Owner      string `json:"owner,omitempty"`
+	DataBytes  int64  `json:"dataBytes"`
+	// Tables is the number of tables that a drill checked.
+	Tables int `json:"tables,omitempty"`
+}
+
+// ArchiveStatus is the state of the archiver.
+type ArchiveStatus struct {
+	Timeline string `json:"timeline"`
+	// Primary is the instance that is being read. It is empty while the archiver is not connected.
+	Primary string `json:"primary,omitempty"`
+	// GTIDSet is the set that the archive ends with.
+	GTIDSet string `json:"gtidSet"`
+	// LagSeconds is the time since the archive last held everything that the primary had committed.
+	LagSeconds float64 `json:"lagSeconds"`
+	// Error is the most recent error, until an attempt succeeds.
+	Error string `json:"error,omitempty"`
+}
+
+// maxTerminationMessage is the share of the kubelet's limit of 4096 bytes that a Status may use.
+const maxTerminationMessage = 4000
+
+// TerminationMessage encodes a final status, shortening its variable parts until the kubelet will keep all of it.
+func (s Status) TerminationMessage() []byte {
+	for limit := maxTerminationMessage; ; limit /= 2 {
+		text, err := json.Marshal(s.shortened(limit))
+		if err != nil || len(text) <= maxTerminationMessage || limit == 0 {
+			return text
+		}
+	}
+}
+
+func (s Status) shortened(limit int) Status {
+	const bytesPerItem = 40
+	s.Error, s.Archive = truncate(s.Error, limit), nil
+	if s.Backup != nil {
+		b := *s.Backup
+		b.GTIDSet = truncate(b.GTIDSet, limit)
+		b.Deleted = b.Deleted[:min(len(b.Deleted), limit/bytesPerItem)]
+		if len(b.Warnings) > 0 {
+			b.Warnings = []string{truncate(strings.Join(b.Warnings, "; "), limit)}
+		}
+		s.Backup = &b
+	}
+	if s.Restore != nil {
+		r := *s.Restore
+		r.GTIDSet = truncate(r.GTIDSet, limit)
+		s.Restore = &r
+	}
+	return s
+}
+
+func truncate(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	return strings.ToValidUTF8(text[:limit], "") + "..."
+}
+
+// ParseStatus reads a termination message or an HTTP response. ok is false for any other text, such as the log lines
+// of a container that was killed.
+func ParseStatus(text []byte) (s Status, ok bool) {
+	err := json.Unmarshal(text, &s)
+	return s, err == nil
+}
+
+type permanentError struct{ error }
+
+func (e permanentError) Unwrap() error { return e.error }
+
+// Permanent marks an error that a retry cannot fix. It returns nil for nil.
+func Permanent(err error) error {
+	if err == nil {
+		return nil
+	}
+	return permanentError{err}
+}
+
+// IsPermanent reports whether Permanent marked the error.
+func IsPermanent(err error) bool {
+	_, ok := errors.AsType[permanentError](err)
+	return ok
+}
+
+// estimate returns the seconds that the rest of a stage takes at the rate so far.
+func estimate(p Progress, elapsed time.Duration) int64 {
+	if p.Bytes <= 0 || p.Total <= p.Bytes {
+		return 0
+	}
+	return int64(elapsed.Seconds()*float64(p.Total-p.Bytes)/float64(p.Bytes)) + 1
+}

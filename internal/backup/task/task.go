@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package task is the contract between the operator and its backup pods. A pod has no access to the Kubernetes API: it
+// receives a Task in its environment, serves its Status over HTTP, and leaves the final Status as its termination
+// message.
+package task
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+)
+
+const (
+	// Command is the subcommand of the manager binary that runs a task.
+	Command = "task"
+	// Env is the environment variable that holds the encoded Task.
+	Env = "KEELSON_TASK"
+	// StatusPort and StatusPath are where a pod serves its Status.
+	StatusPort = 8080
+	StatusPath = "/status"
+)
+
+// Kind selects what a pod does.
+type Kind string
+
+const (
+	// KindBackup takes a backup, then applies retention.
+	KindBackup Kind = "backup"
+	// KindDelete deletes the backup Backup.ID, unless it is the last full backup or the parent of another.
+	KindDelete Kind = "delete"
+	// KindArchive archives binlogs until it is stopped.
+	KindArchive Kind = "archive"
+	// KindRestore restores into the work directory and offers the result as a clone donor until it is stopped.
+	KindRestore Kind = "restore"
+	// KindDrill restores into the work directory, checks every table and exits.
+	KindDrill Kind = "drill"
+)
+
+// ExternalTimeline is the timeline of the dumps of an external server.
+const ExternalTimeline = "external"
+
+// ExternalSource returns the source name of a schedule's dumps. It cannot collide with a cluster name, which has no dot.
+func ExternalSource(schedule string) string { return schedule + ".external" }
+
+// Task is the work of one pod. It holds no secrets, only the paths at which they are mounted.
+type Task struct {
+	Kind Kind `json:"kind"`
+	// Stores are the storage paths. A backup writes a copy to each; the other kinds except KindDelete use the first.
+	Stores []Store `json:"stores"`
+	// Namespace and Source name the directory in each store. Source is a cluster name or an ExternalSource.
+	Namespace string `json:"namespace"`
+	Source    string `json:"source"`
+	// Timeline is written to by a backup and the archiver. For a restore or a drill only ID is used, and an empty ID
+	// selects the timeline by the target.
+	Timeline plan.Timeline `json:"timeline,omitzero"`
+	// IdentityFile holds the age identities. It is empty if there is no encryption.
+	IdentityFile string `json:"identityFile,omitempty"`
+	// WorkDir is a writable directory. For a physical backup, a restore and a drill it must have room for the data.
+	WorkDir string `json:"workDir"`
+
+	// Cluster is the cluster to read from, or for KindRestore the cluster to restore into.
+	Cluster  *Cluster  `json:"cluster,omitempty"`
+	External *External `json:"external,omitempty"`
+	Backup   *Backup   `json:"backup,omitempty"`
+	Restore  *Restore  `json:"restore,omitempty"`
+}
+
+// Store is one storage path.
+type Store struct {
+	// Path is the storage path as the user wrote it.
+	Path string `json:"path"`
+	// Mount is where the PVC of a local:// path, or the export of an nfs:// path, is mounted.
+	Mount string `json:"mount,omitempty"`
+	// CredentialsDir is where the S3 Secret is mounted.
+	CredentialsDir string `json:"credentialsDir,omitempty"`
+	// WebIdentity allows S3 credentials to be obtained from the pod's web identity token.
+	WebIdentity bool `json:"webIdentity,omitempty"`
+}
+
+// Cluster tells how to reach the instances of a MySQLCluster.
+type Cluster struct {
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
+	Instances []Instance `json:"instances,omitempty"`
+	// CredentialsDir is where the Secret naming.SecretBackup is mounted.
+	CredentialsDir string `json:"credentialsDir"`
+	// Database and Owner are the application's. A backup records them; a restore uses them if the backup has none.
+	Database string `json:"database,omitempty"`
+	Owner    string `json:"owner,omitempty"`
+}
+
+// Instance is the address of one instance.
+type Instance struct {
+	Name        string `json:"name"`
+	Host        string `json:"host"`
+	ManagerPort int    `json:"managerPort"`
+	MySQLPort   int    `json:"mysqlPort"`
+}
+
+// External is a server that the operator does not manage.
+type External struct {
+	Host string `json:"host"`
+	Port int    `json:"port"`
+	User string `json:"user"`
+	// Database is empty for all databases except the system schemas.
+	Database     string `json:"database,omitempty"`
+	PasswordFile string `json:"passwordFile"`
+	// SSLMode is a value of --ssl-mode, such as PREFERRED or VERIFY_IDENTITY.
+	SSLMode string `json:"sslMode"`
+	CAFile  string `json:"caFile,omitempty"`
+}
+
+// Backup describes the backup to take.
+type Backup struct {
+	// ID names the backup. It has only letters, digits and dashes, and is the same for every attempt.
+	ID       string      `json:"id"`
+	Method   plan.Method `json:"method,omitempty"`
+	Name     string      `json:"name,omitempty"`
+	Schedule string      `json:"schedule,omitempty"`
+	// Donors are instance names in order of preference. The first that grants a lease is used.
+	Donors []string `json:"donors,omitempty"`
+	// RetentionDays is the retention period of this backup. It is ignored if Keep is set.
+	RetentionDays int `json:"retentionDays,omitempty"`
+	// Keep is the number of backups of Schedule to retain.
+	Keep int `json:"keep,omitempty"`
+	// WindowDays is how far back the binlog archive must reach. With zero, no archived binlog is deleted.
+	WindowDays int `json:"windowDays,omitempty"`
+}
+
+// Restore describes the point to restore. With no field of the target set, it is the latest point.
+type Restore struct {
+	// SnapshotID is the backup to start from. Without a target, its end is restored.
+	SnapshotID string    `json:"snapshotID,omitempty"`
+	Time       time.Time `json:"time,omitzero"`
+	GTID       string    `json:"gtid,omitempty"`
+	BeforeGTID string    `json:"beforeGTID,omitempty"`
+	// GTIDSet is the exact set to restore. A repeated attempt uses it to reach the same point as the first.
+	GTIDSet *string `json:"gtidSet,omitempty"`
+	// AnyNamespace allows Source to be found in another namespace's directory if Namespace does not have it.
+	AnyNamespace bool `json:"anyNamespace,omitempty"`
+	// Port is where the verified data is offered.
+	Port int `json:"port,omitempty"`
+	// OwnerPasswordFile holds the password that the application's account gets.
+	OwnerPasswordFile string `json:"ownerPasswordFile,omitempty"`
+}
+
+// Encode returns the task as the value of an environment variable. Dollar signs are escaped, because the kubelet would
+// expand $(NAME) in a database name or a path.
+func (t Task) Encode() (string, error) {
+	text, err := json.Marshal(t)
+	if err != nil {
+		return "", fmt.Errorf("encode task: %w", err)
+	}
+	return strings.ReplaceAll(string(text), "$", `\u0024`), nil
+}
+
+// Decode reads what Encode wrote.
+func Decode(text string) (Task, error) {
+	var t Task
+	if err := json.Unmarshal([]byte(text), &t); err != nil {
+		return Task{}, fmt.Errorf("decode task: %w", err)
+	}
+	return t, nil
+}

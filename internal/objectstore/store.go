@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package objectstore stores objects in an S3 bucket or in a directory behind one interface.
+package objectstore
+
+import (
+	"context"
+	"errors"
+	"io"
+)
+
+var (
+	// ErrNotFound means that an object does not exist.
+	ErrNotFound = errors.New("object not found")
+	// ErrConfiguration marks an error that a retry cannot fix, such as wrong credentials or a missing bucket.
+	ErrConfiguration = errors.New("storage is misconfigured")
+)
+
+// Object is an entry of a listing.
+type Object struct {
+	Key  string
+	Size int64
+}
+
+// Store holds objects under keys that are separated by slashes and relative to the storage path. It is safe for
+// concurrent use. Each call retries transient errors for a bounded time.
+type Store interface {
+	// Put stores size bytes atomically and durably, replacing any object with that key.
+	Put(ctx context.Context, key string, content io.ReaderAt, size int64) error
+	// Get opens an object. It returns ErrNotFound if there is none.
+	Get(ctx context.Context, key string) (io.ReadCloser, error)
+	// List returns all objects below a directory, at any depth, sorted by key.
+	List(ctx context.Context, directory string) ([]Object, error)
+	// Directories returns the sorted names of the directories directly below a directory ("" for the root).
+	Directories(ctx context.Context, directory string) ([]string, error)
+	// Delete removes objects. A missing object is not an error.
+	Delete(ctx context.Context, keys ...string) error
+	// String returns the storage path, for messages.
+	String() string
+}
