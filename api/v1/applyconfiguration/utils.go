@@ -18,12 +18,22 @@ import (
 func ForKind(kind schema.GroupVersionKind) interface{} {
 	switch kind {
 	// Group=mysql.keelson.dev, Version=v1
+	case v1.SchemeGroupVersion.WithKind("BackupSpec"):
+		return &apiv1.BackupSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("BootstrapSpec"):
 		return &apiv1.BootstrapSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ClusterBackupStatus"):
+		return &apiv1.ClusterBackupStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ClusterReference"):
+		return &apiv1.ClusterReferenceApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ClusterRestoreStatus"):
+		return &apiv1.ClusterRestoreStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("DecisionInstanceStatus"):
 		return &apiv1.DecisionInstanceStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("DecisionStatus"):
 		return &apiv1.DecisionStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ExternalTLS"):
+		return &apiv1.ExternalTLSApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("FailoverSpec"):
 		return &apiv1.FailoverSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("HAStatus"):
@@ -34,22 +44,56 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.InstanceStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MemberStatus"):
 		return &apiv1.MemberStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLBackup"):
+		return &apiv1.MySQLBackupApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLBackupSchedule"):
+		return &apiv1.MySQLBackupScheduleApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLBackupScheduleSpec"):
+		return &apiv1.MySQLBackupScheduleSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLBackupScheduleStatus"):
+		return &apiv1.MySQLBackupScheduleStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLBackupSpec"):
+		return &apiv1.MySQLBackupSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLBackupStatus"):
+		return &apiv1.MySQLBackupStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLCluster"):
 		return &apiv1.MySQLClusterApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLClusterSpec"):
 		return &apiv1.MySQLClusterSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLClusterStatus"):
 		return &apiv1.MySQLClusterStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLRestore"):
+		return &apiv1.MySQLRestoreApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLRestoreSpec"):
+		return &apiv1.MySQLRestoreSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLRestoreStatus"):
+		return &apiv1.MySQLRestoreStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLSpec"):
 		return &apiv1.MySQLSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ObjectReference"):
+		return &apiv1.ObjectReferenceApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("OriginStatus"):
+		return &apiv1.OriginStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("PlacementSpec"):
 		return &apiv1.PlacementSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("PodTemplateSpec"):
 		return &apiv1.PodTemplateSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("Progress"):
+		return &apiv1.ProgressApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RecoverySpec"):
+		return &apiv1.RecoverySpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RecoveryTarget"):
+		return &apiv1.RecoveryTargetApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ReplicationSpec"):
 		return &apiv1.ReplicationSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RestorePoint"):
+		return &apiv1.RestorePointApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RestStatus"):
 		return &apiv1.RestStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SecretKeyReference"):
+		return &apiv1.SecretKeyReferenceApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("StorageAccess"):
+		return &apiv1.StorageAccessApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("StorageSpec"):
 		return &apiv1.StorageSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("SwitchoverSpec"):

@@ -74,6 +74,160 @@ spec:
           spec:
             description: spec is what the cluster should be.
             properties:
+              backup:
+                description: backup configures scheduled backups and the binlog archive
+                  for point-in-time recovery.
+                properties:
+                  binlogArchive:
+                    description: |-
+                      binlogArchive controls continuous binlog archiving, which point-in-time recovery requires. The default is
+                      Enabled.
+                    enum:
+                    - Enabled
+                    - Disabled
+                    type: string
+                  encryptionSecretRef:
+                    description: |-
+                      encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+                      with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+                    properties:
+                      name:
+                        description: name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  method:
+                    description: method of full backups. The default is Physical.
+                    enum:
+                    - Physical
+                    - Logical
+                    type: string
+                  resources:
+                    description: resources are the compute resources of backup, restore
+                      and drill Jobs, which run a temporary mysqld.
+                    properties:
+                      claims:
+                        description: |-
+                          Claims lists the names of resources, defined in spec.resourceClaims,
+                          that are used by this container.
+
+                          This field depends on the
+                          DynamicResourceAllocation feature gate.
+
+                          This field is immutable. It can only be set for containers.
+                        items:
+                          description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                          properties:
+                            name:
+                              description: |-
+                                Name must match the name of one entry in pod.spec.resourceClaims of
+                                the Pod where this field is used. It makes that resource available
+                                inside a container.
+                              type: string
+                            request:
+                              description: |-
+                                Request is the name chosen for a request in the referenced claim.
+                                If empty, everything from the claim is made available, otherwise
+                                only the result of this request.
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Limits describes the maximum amount of compute resources allowed.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Requests describes the minimum amount of compute resources required.
+                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                    type: object
+                  retentionDays:
+                    description: |-
+                      retentionDays is how far back the cluster can be restored. The default is 7. The last full backup is never
+                      deleted.
+                    format: int32
+                    maximum: 365
+                    minimum: 1
+                    type: integer
+                  s3SecretRef:
+                    description: |-
+                      s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
+                      optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                    properties:
+                      name:
+                        description: name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  schedule:
+                    description: |-
+                      schedule of full backups in cron format, for example "0 2 * * *". A first backup is taken immediately, with or
+                      without a schedule.
+                    maxLength: 128
+                    type: string
+                  serviceAccountName:
+                    description: |-
+                      serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
+                      credentials from its web identity token. The S3 Secret is then optional.
+                    maxLength: 253
+                    type: string
+                  storagePath:
+                    description: |-
+                      storagePath is where backups and binlogs are stored: s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.
+                      The default is the PVC <name>-backups, which the operator creates and never deletes. That PVC is lost with the
+                      namespace.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  timeZone:
+                    description: timeZone of schedule and verifySchedule, for example
+                      Europe/Berlin. The default is UTC.
+                    maxLength: 64
+                    type: string
+                  verifySchedule:
+                    description: |-
+                      verifySchedule is the schedule of restore drills in cron format, for example "0 4 * * 0". A drill restores the
+                      latest point from the storage path into a temporary volume and checks every table.
+                    maxLength: 128
+                    type: string
+                  volumeSize:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: volumeSize is the size of the default PVC. It can
+                      be increased. The default is twice storage.size.
+                    pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                    x-kubernetes-int-or-string: true
+                type: object
               bootstrap:
                 default:
                   initdb: {}
@@ -109,15 +263,137 @@ spec:
                           rule: '!self.startsWith(''keelson'') && !self.startsWith(''mysql'')
                             && self != ''root'''
                     type: object
+                  recovery:
+                    description: |-
+                      recovery restores the data from backups, and takes precedence over initdb. It has no effect if the PVCs already
+                      hold data.
+                    properties:
+                      backupRef:
+                        description: backupRef names a completed MySQLBackup to start
+                          from.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      encryptionSecretRef:
+                        description: |-
+                          encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+                          with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      s3SecretRef:
+                        description: |-
+                          s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
+                          optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      serviceAccountName:
+                        description: |-
+                          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
+                          credentials from its web identity token. The S3 Secret is then optional.
+                        maxLength: 253
+                        type: string
+                      snapshotID:
+                        description: snapshotID selects a backup in storagePath to
+                          start from, as backupRef does.
+                        maxLength: 128
+                        pattern: ^[a-zA-Z0-9][-a-zA-Z0-9]*$
+                        type: string
+                      sourceCluster:
+                        description: |-
+                          sourceCluster is the cluster to restore from storagePath, as NAME or NAMESPACE/NAME. The default is the name of
+                          this cluster. For the dumps of a MySQLBackupSchedule of an external server it is SCHEDULE.external.
+                        maxLength: 330
+                        pattern: ^([a-z0-9][-a-z0-9]*/)?[a-z0-9][-a-z0-9.]*$
+                        type: string
+                      storagePath:
+                        description: storagePath is the location that the source cluster
+                          was backed up to.
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                      target:
+                        description: target is the point to restore. The default is
+                          the end of backupRef, or the latest point of storagePath.
+                        properties:
+                          beforeGTID:
+                            description: beforeGTID restores up to, but not including,
+                              this transaction.
+                            maxLength: 96
+                            type: string
+                            x-kubernetes-validations:
+                            - message: beforeGTID must be one transaction, written
+                                as UUID:NUMBER, not a set or a range
+                              rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,17}$')
+                          gtid:
+                            description: gtid restores up to and including this transaction,
+                              written as UUID:NUMBER or UUID:TAG:NUMBER.
+                            maxLength: 96
+                            type: string
+                            x-kubernetes-validations:
+                            - message: gtid must be one transaction, written as UUID:NUMBER,
+                                not a set or a range
+                              rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,17}$')
+                          time:
+                            description: |-
+                              time restores every transaction committed at or before this time, in RFC 3339 format with optional fractional
+                              seconds, for example 2026-12-01T10:15:00Z.
+                            format: date-time
+                            maxLength: 40
+                            type: string
+                        type: object
+                        x-kubernetes-validations:
+                        - message: set only one of time, gtid and beforeGTID
+                          rule: '(has(self.time) ? 1 : 0) + (has(self.gtid) ? 1 :
+                            0) + (has(self.beforeGTID) ? 1 : 0) <= 1'
+                      timeline:
+                        description: |-
+                          timeline selects one history of the source cluster. Each creation and each restore of a cluster starts a
+                          timeline. The default is the one that was current at the target.
+                        maxLength: 64
+                        pattern: ^[a-zA-Z0-9][-a-zA-Z0-9]*$
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set either backupRef (a MySQLBackup) or storagePath
+                      rule: has(self.backupRef) != has(self.storagePath)
+                    - message: sourceCluster, timeline and snapshotID apply to storagePath
+                        only; backupRef determines them
+                      rule: '!has(self.backupRef) || !(has(self.sourceCluster) ||
+                        has(self.timeline) || has(self.snapshotID))'
                 type: object
               deletionPolicy:
                 default: Retain
                 description: |-
                   deletionPolicy is what happens to the volumes and to the Secrets <name>-internal and <name>-app when the
                   MySQLCluster is deleted. Retain keeps them, and a MySQLCluster of the same name takes them over again.
+                  BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
                 enum:
                 - Retain
                 - Delete
+                - BackupThenDelete
                 type: string
               failover:
                 description: failover is how a primary that is lost is replaced.
@@ -1782,6 +2058,40 @@ spec:
               Until it has looked, observedGeneration is -1: tools that wait for a cluster (Flux, helm --wait) would take one without a
               status for finished.
             properties:
+              backup:
+                description: backup summarizes the backups and the recoverable range.
+                properties:
+                  lastSuccessfulTime:
+                    description: lastSuccessfulTime is when the most recent backup
+                      completed.
+                    format: date-time
+                    type: string
+                  lastVerifiedTime:
+                    description: lastVerifiedTime is when a restore drill last succeeded.
+                    format: date-time
+                    type: string
+                  lastVerifyScheduleTime:
+                    description: lastVerifyScheduleTime is the scheduled time of the
+                      most recent restore drill.
+                    format: date-time
+                    type: string
+                  nextScheduleTime:
+                    description: nextScheduleTime is when the next scheduled backup
+                      starts.
+                    format: date-time
+                    type: string
+                  recoverableFrom:
+                    description: recoverableFrom is the earliest time of the unbroken
+                      range that can be restored.
+                    format: date-time
+                    type: string
+                  recoverableTo:
+                    description: |-
+                      recoverableTo is the latest time that can be restored. It is updated at most once a minute, and only after
+                      writes, so the archive is usually ahead of it.
+                    format: date-time
+                    type: string
+                type: object
               conditions:
                 description: conditions of the cluster; their contracts are the comments
                   of the ConditionType constants.
@@ -2155,6 +2465,45 @@ spec:
                   status speaks of.
                 format: int64
                 type: integer
+              origin:
+                description: origin describes the restore that the current data came
+                  from.
+                properties:
+                  dataBytes:
+                    description: dataBytes is the size of the restored data directory.
+                    format: int64
+                    type: integer
+                  database:
+                    description: database is the application's database in the restored
+                      data.
+                    maxLength: 64
+                    type: string
+                  gtidSet:
+                    description: gtidSet is the set of transactions in the restored
+                      data.
+                    maxLength: 65536
+                    type: string
+                  owner:
+                    description: owner is the application's account in the restored
+                      data.
+                    maxLength: 32
+                    type: string
+                  replacedClusterUID:
+                    description: |-
+                      replacedClusterUID is ha.clusterUID of the data that an in-place restore replaced. An instance that starts with
+                      such data sets it aside and is cloned.
+                    maxLength: 64
+                    type: string
+                  time:
+                    description: time is when the restored data replaced the previous
+                      data.
+                    format: date-time
+                    type: string
+                  timeline:
+                    description: timeline that the data was restored from.
+                    maxLength: 64
+                    type: string
+                type: object
               phase:
                 description: |-
                   phase is a summary of the conditions for people: Pending, Initializing, Running, Degraded, Unavailable or
@@ -2173,6 +2522,100 @@ spec:
                 description: replicas is the number of instances that exist (for /scale).
                 format: int32
                 type: integer
+              restore:
+                description: restore is the progress of the most recent restore.
+                properties:
+                  attempts:
+                    description: attempts is the number of Jobs that were started.
+                    format: int32
+                    type: integer
+                  closedGTIDSet:
+                    description: closedGTIDSet is the final set of the primary, once
+                      it has been closed to writes.
+                    maxLength: 65536
+                    type: string
+                  id:
+                    description: id distinguishes this restore from others.
+                    maxLength: 64
+                    type: string
+                  message:
+                    description: message describes the state of the step, or the cause
+                      of the failure.
+                    maxLength: 2048
+                    type: string
+                  name:
+                    description: name of the MySQLRestore. It is empty for bootstrap.recovery.
+                    maxLength: 253
+                    type: string
+                  point:
+                    description: point is the verified result of the step Preparing.
+                    properties:
+                      dataBytes:
+                        description: dataBytes is the size of the restored data directory.
+                        format: int64
+                        type: integer
+                      database:
+                        description: database is the application's database in the
+                          restored data.
+                        maxLength: 64
+                        type: string
+                      gtidSet:
+                        description: gtidSet is the set of transactions in the restored
+                          data.
+                        maxLength: 65536
+                        type: string
+                      owner:
+                        description: owner is the application's account in the restored
+                          data.
+                        maxLength: 32
+                        type: string
+                      timeline:
+                        description: timeline that the data was restored from.
+                        maxLength: 64
+                        type: string
+                    type: object
+                  progress:
+                    description: progress of the step.
+                    properties:
+                      bytes:
+                        description: bytes processed in this stage.
+                        format: int64
+                        type: integer
+                      percent:
+                        description: percent of this stage that is done.
+                        format: int32
+                        type: integer
+                      secondsLeft:
+                        description: secondsLeft is the estimated time until this
+                          stage ends.
+                        format: int64
+                        type: integer
+                      stage:
+                        description: stage is the current step, for example Cloning,
+                          Uploading, Downloading or Replaying.
+                        maxLength: 32
+                        type: string
+                      totalBytes:
+                        description: totalBytes of this stage. It is absent if unknown,
+                          and an estimate for a logical backup.
+                        format: int64
+                        type: integer
+                    type: object
+                  source:
+                    description: source is the address of the server that offers the
+                      verified data, while there is one.
+                    maxLength: 256
+                    type: string
+                  step:
+                    description: step is Preparing, Closing, Stopping, Loading, Done
+                      or Failed.
+                    maxLength: 32
+                    type: string
+                  stepTime:
+                    description: stepTime is when the step began.
+                    format: date-time
+                    type: string
+                type: object
               selector:
                 description: selector selects the instances' pods (for /scale).
                 maxLength: 512

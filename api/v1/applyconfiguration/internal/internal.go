@@ -25,6 +25,53 @@ func Parser() *typed.Parser {
 var parserOnce sync.Once
 var parser *typed.Parser
 var schemaYAML = typed.YAMLObject(`types:
+- name: com.github.keelson-dev.mysql-operator.api.v1.BackupDeletionPolicy
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.BackupMethod
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.BackupSpec
+  map:
+    fields:
+    - name: binlogArchive
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.BinlogArchiveMode
+    - name: encryptionSecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: method
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.BackupMethod
+    - name: resources
+      type:
+        namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: retentionDays
+      type:
+        scalar: numeric
+    - name: s3SecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: schedule
+      type:
+        scalar: string
+    - name: serviceAccountName
+      type:
+        scalar: string
+    - name: storagePath
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
+    - name: timeZone
+      type:
+        scalar: string
+    - name: verifySchedule
+      type:
+        scalar: string
+    - name: volumeSize
+      type:
+        namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+- name: com.github.keelson-dev.mysql-operator.api.v1.BackupType
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.BinlogArchiveMode
+  scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.BootstrapSpec
   map:
     fields:
@@ -32,6 +79,72 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.InitDBSpec
       default: {}
+    - name: recovery
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RecoverySpec
+- name: com.github.keelson-dev.mysql-operator.api.v1.ClusterBackupStatus
+  map:
+    fields:
+    - name: lastSuccessfulTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastVerifiedTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastVerifyScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: nextScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: recoverableFrom
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: recoverableTo
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+- name: com.github.keelson-dev.mysql-operator.api.v1.ClusterReference
+  map:
+    fields:
+    - name: name
+      type:
+        scalar: string
+    - name: namespace
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ClusterRestoreStatus
+  map:
+    fields:
+    - name: attempts
+      type:
+        scalar: numeric
+    - name: closedGTIDSet
+      type:
+        scalar: string
+    - name: id
+      type:
+        scalar: string
+    - name: message
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+    - name: point
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RestorePoint
+    - name: progress
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.Progress
+    - name: source
+      type:
+        scalar: string
+    - name: step
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RestoreStep
+    - name: stepTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.keelson-dev.mysql-operator.api.v1.DataDurability
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.DecisionInstanceStatus
@@ -77,6 +190,15 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.ErrantPolicy
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ExternalTLS
+  map:
+    fields:
+    - name: caSecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: mode
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.TLSMode
 - name: com.github.keelson-dev.mysql-operator.api.v1.FailoverSpec
   map:
     fields:
@@ -213,6 +335,227 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackup
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupSpec
+    - name: status
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupStatus
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupSchedule
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupScheduleSpec
+    - name: status
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupScheduleStatus
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupScheduleSpec
+  map:
+    fields:
+    - name: backupPath
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
+    - name: databaseHost
+      type:
+        scalar: string
+    - name: databaseName
+      type:
+        scalar: string
+    - name: databasePort
+      type:
+        scalar: numeric
+    - name: databaseUser
+      type:
+        scalar: string
+    - name: encryptionSecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: image
+      type:
+        scalar: string
+    - name: method
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.BackupMethod
+    - name: mysqlClusterRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterReference
+    - name: passwordSecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SecretKeyReference
+    - name: retention
+      type:
+        scalar: numeric
+    - name: s3Bucket
+      type:
+        scalar: string
+    - name: s3Prefix
+      type:
+        scalar: string
+    - name: s3SecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: schedule
+      type:
+        scalar: string
+    - name: serviceAccountName
+      type:
+        scalar: string
+    - name: suspend
+      type:
+        scalar: boolean
+    - name: timeZone
+      type:
+        scalar: string
+    - name: tls
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ExternalTLS
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupScheduleStatus
+  map:
+    fields:
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: lastBackupStatus
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.OperationPhase
+    - name: lastBackupTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: nextBackupTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: observedGeneration
+      type:
+        scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupSpec
+  map:
+    fields:
+    - name: additionalPaths
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
+          elementRelationship: associative
+    - name: backupPath
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
+    - name: backupType
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.BackupType
+      default: full
+    - name: deletionPolicy
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.BackupDeletionPolicy
+      default: Retain
+    - name: encryptionSecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: method
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.BackupMethod
+    - name: mysqlClusterRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterReference
+    - name: replicas
+      type:
+        scalar: numeric
+    - name: retentionDays
+      type:
+        scalar: numeric
+      default: 7
+    - name: retries
+      type:
+        scalar: numeric
+      default: 3
+    - name: s3SecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: serviceAccountName
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupStatus
+  map:
+    fields:
+    - name: access
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.StorageAccess
+    - name: attempts
+      type:
+        scalar: numeric
+    - name: backupPath
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
+    - name: completedReplicas
+      type:
+        scalar: numeric
+    - name: completionTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: gtidSet
+      type:
+        scalar: string
+    - name: labelSelector
+      type:
+        scalar: string
+    - name: observedGeneration
+      type:
+        scalar: numeric
+    - name: phase
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.OperationPhase
+    - name: progress
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.Progress
+    - name: size
+      type:
+        scalar: string
+    - name: snapshotID
+      type:
+        scalar: string
+    - name: startTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: timeline
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLCluster
   map:
     fields:
@@ -236,6 +579,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLClusterSpec
   map:
     fields:
+    - name: backup
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.BackupSpec
     - name: bootstrap
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.BootstrapSpec
@@ -288,6 +634,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLClusterStatus
   map:
     fields:
+    - name: backup
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterBackupStatus
     - name: conditions
       type:
         list:
@@ -316,6 +665,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: observedGeneration
       type:
         scalar: numeric
+    - name: origin
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.OriginStatus
     - name: phase
       type:
         scalar: string
@@ -328,9 +680,68 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: replicas
       type:
         scalar: numeric
+    - name: restore
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterRestoreStatus
     - name: selector
       type:
         scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLRestore
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLRestoreSpec
+    - name: status
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLRestoreStatus
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLRestoreSpec
+  map:
+    fields:
+    - name: backupRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: mysqlClusterRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterReference
+    - name: target
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RecoveryTarget
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLRestoreStatus
+  map:
+    fields:
+    - name: completionTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: gtidSet
+      type:
+        scalar: string
+    - name: phase
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.OperationPhase
+    - name: progress
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.Progress
+    - name: startTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLSpec
   map:
     fields:
@@ -339,6 +750,38 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+  map:
+    fields:
+    - name: name
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.OperationPhase
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.OriginStatus
+  map:
+    fields:
+    - name: dataBytes
+      type:
+        scalar: numeric
+    - name: database
+      type:
+        scalar: string
+    - name: gtidSet
+      type:
+        scalar: string
+    - name: owner
+      type:
+        scalar: string
+    - name: replacedClusterUID
+      type:
+        scalar: string
+    - name: time
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: timeline
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.PlacementSpec
   map:
     fields:
@@ -389,6 +832,66 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: __untyped_deduced_
           elementRelationship: separable
+- name: com.github.keelson-dev.mysql-operator.api.v1.Progress
+  map:
+    fields:
+    - name: bytes
+      type:
+        scalar: numeric
+    - name: percent
+      type:
+        scalar: numeric
+    - name: secondsLeft
+      type:
+        scalar: numeric
+    - name: stage
+      type:
+        scalar: string
+    - name: totalBytes
+      type:
+        scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.RecoverySpec
+  map:
+    fields:
+    - name: backupRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: encryptionSecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: s3SecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: serviceAccountName
+      type:
+        scalar: string
+    - name: snapshotID
+      type:
+        scalar: string
+    - name: sourceCluster
+      type:
+        scalar: string
+    - name: storagePath
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
+    - name: target
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RecoveryTarget
+    - name: timeline
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.RecoveryTarget
+  map:
+    fields:
+    - name: beforeGTID
+      type:
+        scalar: string
+    - name: gtid
+      type:
+        scalar: string
+    - name: time
+      type:
+        scalar: untyped
 - name: com.github.keelson-dev.mysql-operator.api.v1.ReplicationSpec
   map:
     fields:
@@ -418,6 +921,49 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: until
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime
+- name: com.github.keelson-dev.mysql-operator.api.v1.RestorePoint
+  map:
+    fields:
+    - name: dataBytes
+      type:
+        scalar: numeric
+    - name: database
+      type:
+        scalar: string
+    - name: gtidSet
+      type:
+        scalar: string
+    - name: owner
+      type:
+        scalar: string
+    - name: timeline
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.RestoreStep
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.SecretKeyReference
+  map:
+    fields:
+    - name: key
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.StorageAccess
+  map:
+    fields:
+    - name: encryptionSecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: s3SecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: serviceAccountName
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
+  scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.StorageSpec
   map:
     fields:
@@ -436,6 +982,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: timeout
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+- name: com.github.keelson-dev.mysql-operator.api.v1.TLSMode
+  scalar: string
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:

@@ -11,6 +11,9 @@ package v1
 type BootstrapSpecApplyConfiguration struct {
 	// initdb begins with an empty server, and a database with an owner.
 	InitDB *InitDBSpecApplyConfiguration `json:"initdb,omitempty"`
+	// recovery restores the data from backups, and takes precedence over initdb. It has no effect if the PVCs already
+	// hold data.
+	Recovery *RecoverySpecApplyConfiguration `json:"recovery,omitempty"`
 }
 
 // BootstrapSpecApplyConfiguration constructs a declarative configuration of the BootstrapSpec type for use with
@@ -24,5 +27,13 @@ func BootstrapSpec() *BootstrapSpecApplyConfiguration {
 // If called multiple times, the InitDB field is set to the value of the last call.
 func (b *BootstrapSpecApplyConfiguration) WithInitDB(value *InitDBSpecApplyConfiguration) *BootstrapSpecApplyConfiguration {
 	b.InitDB = value
+	return b
+}
+
+// WithRecovery sets the Recovery field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Recovery field is set to the value of the last call.
+func (b *BootstrapSpecApplyConfiguration) WithRecovery(value *RecoverySpecApplyConfiguration) *BootstrapSpecApplyConfiguration {
+	b.Recovery = value
 	return b
 }

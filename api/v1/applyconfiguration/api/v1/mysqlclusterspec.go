@@ -43,12 +43,15 @@ type MySQLClusterSpecApplyConfiguration struct {
 	Switchover *SwitchoverSpecApplyConfiguration `json:"switchover,omitempty"`
 	// bootstrap is how the first instance gets its data.
 	Bootstrap *BootstrapSpecApplyConfiguration `json:"bootstrap,omitempty"`
+	// backup configures scheduled backups and the binlog archive for point-in-time recovery.
+	Backup *BackupSpecApplyConfiguration `json:"backup,omitempty"`
 	// podTemplate overrides parts of the instances' pods.
 	PodTemplate *PodTemplateSpecApplyConfiguration `json:"podTemplate,omitempty"`
 	// placement is where the instances run.
 	Placement *PlacementSpecApplyConfiguration `json:"placement,omitempty"`
 	// deletionPolicy is what happens to the volumes and to the Secrets <name>-internal and <name>-app when the
 	// MySQLCluster is deleted. Retain keeps them, and a MySQLCluster of the same name takes them over again.
+	// BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
 	DeletionPolicy *apiv1.DeletionPolicy `json:"deletionPolicy,omitempty"`
 }
 
@@ -145,6 +148,14 @@ func (b *MySQLClusterSpecApplyConfiguration) WithSwitchover(value *SwitchoverSpe
 // If called multiple times, the Bootstrap field is set to the value of the last call.
 func (b *MySQLClusterSpecApplyConfiguration) WithBootstrap(value *BootstrapSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
 	b.Bootstrap = value
+	return b
+}
+
+// WithBackup sets the Backup field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Backup field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithBackup(value *BackupSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.Backup = value
 	return b
 }
 

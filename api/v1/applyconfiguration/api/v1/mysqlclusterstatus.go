@@ -32,6 +32,12 @@ type MySQLClusterStatusApplyConfiguration struct {
 	HA *HAStatusApplyConfiguration `json:"ha,omitempty"`
 	// decisions are the last ones that changed ha, the newest at the end. Each is written together with its change.
 	Decisions []DecisionStatusApplyConfiguration `json:"decisions,omitempty"`
+	// backup summarizes the backups and the recoverable range.
+	Backup *ClusterBackupStatusApplyConfiguration `json:"backup,omitempty"`
+	// restore is the progress of the most recent restore.
+	Restore *ClusterRestoreStatusApplyConfiguration `json:"restore,omitempty"`
+	// origin describes the restore that the current data came from.
+	Origin *OriginStatusApplyConfiguration `json:"origin,omitempty"`
 	// conditions of the cluster; their contracts are the comments of the ConditionType constants.
 	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
@@ -121,6 +127,30 @@ func (b *MySQLClusterStatusApplyConfiguration) WithDecisions(values ...*Decision
 		}
 		b.Decisions = append(b.Decisions, *values[i])
 	}
+	return b
+}
+
+// WithBackup sets the Backup field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Backup field is set to the value of the last call.
+func (b *MySQLClusterStatusApplyConfiguration) WithBackup(value *ClusterBackupStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	b.Backup = value
+	return b
+}
+
+// WithRestore sets the Restore field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Restore field is set to the value of the last call.
+func (b *MySQLClusterStatusApplyConfiguration) WithRestore(value *ClusterRestoreStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	b.Restore = value
+	return b
+}
+
+// WithOrigin sets the Origin field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Origin field is set to the value of the last call.
+func (b *MySQLClusterStatusApplyConfiguration) WithOrigin(value *OriginStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	b.Origin = value
 	return b
 }
 
