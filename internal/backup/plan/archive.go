@@ -3,6 +3,7 @@
 package plan
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -37,7 +38,7 @@ func (h History) survives(backup Manifest) bool {
 func (h History) stored() gtid.Set {
 	var set gtid.Set
 	for _, run := range h.Runs {
-		if n := len(run.Segments); n > 0 && run.Segments[n-1].Sequence-run.Segments[0].Sequence == int64(n-1) {
+		if consecutive(run.Segments) {
 			set = set.Union(run.End.Subtract(run.Begin))
 		}
 	}
@@ -89,12 +90,49 @@ func (h History) Range() Range {
 func (h History) chain(backup Manifest) ([]Manifest, error) {
 	chain := []Manifest{backup}
 	for !chain[0].Full() {
-		i := slices.IndexFunc(h.Backups, func(b Manifest) bool { return b.ID == chain[0].Parent })
-		if i < 0 || len(chain) > len(h.Backups) {
+		parent, found := h.backup(chain[0].Parent)
+		if !found || len(chain) > len(h.Backups) {
 			return nil, refuse("incremental backup %s builds on backup %s, which does not exist; choose another backup",
 				chain[0].ID, chain[0].Parent)
 		}
-		chain = slices.Insert(chain, 0, h.Backups[i])
+		chain = slices.Insert(chain, 0, parent)
 	}
 	return chain, nil
+}
+
+func (h History) backup(id string) (Manifest, bool) {
+	i := slices.IndexFunc(h.Backups, func(b Manifest) bool { return b.ID == id })
+	if i < 0 {
+		return Manifest{}, false
+	}
+	return h.Backups[i], true
+}
+
+func (r ArchivedRun) holds(set gtid.Set) bool { return r.End.Subtract(r.Begin).Contains(set) }
+
+// lastActivity returns the time of the newest backup or archived transaction.
+func (h History) lastActivity() time.Time {
+	last := h.lastCommit()
+	for _, backup := range h.Backups {
+		last = later(last, backup.Time)
+	}
+	return last
+}
+
+func (h History) describeRange() string {
+	r := h.Range()
+	if r.From.IsZero() {
+		return "timeline " + h.Timeline.ID + " has no usable full backup"
+	}
+	return "the recoverable range of timeline " + h.Timeline.ID + " is " + stamp(r.From) + " to " + stamp(r.To)
+}
+
+// explain adds to a refusal why a part of the archive could not be read, which is the likely cause.
+func (h History) explain(refusal error) error {
+	for _, run := range h.Runs {
+		if run.Unreadable != nil {
+			return fmt.Errorf("%w; %w", refusal, run.Unreadable)
+		}
+	}
+	return refusal
 }

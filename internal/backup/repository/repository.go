@@ -186,12 +186,9 @@ func readAll[T any](ctx context.Context, r *Repository, directory string) ([]T, 
 	return found, nil
 }
 
-// ErrDamaged marks an object that is corrupt, or that is missing although a record names it.
-var ErrDamaged = errors.New("backup data is damaged")
-
 func corrupt(key string, cause error) error {
 	return task.Permanent(fmt.Errorf("%w: object %s is corrupt (%w); restore the object from another copy, "+
-		"or choose another backup or an earlier target", ErrDamaged, key, cause))
+		"or choose another backup or an earlier target", plan.ErrDamaged, key, cause))
 }
 
 // missing turns ErrNotFound for an object that a record names into a permanent error.
@@ -200,5 +197,5 @@ func missing(key string, err error) error {
 		return err
 	}
 	return task.Permanent(fmt.Errorf("%w: object %s is missing (%w); restore the object from another copy, "+
-		"or choose another backup or an earlier target", ErrDamaged, key, objectstore.ErrNotFound))
+		"or choose another backup or an earlier target", plan.ErrDamaged, key, objectstore.ErrNotFound))
 }

@@ -71,4 +71,4 @@ func (r *Repository) readEnds(ctx context.Context, timeline string, run *plan.Ar
 	return nil
 }
 
-func unreadable(err error) bool { return errors.Is(err, ErrDamaged) || errors.Is(err, ErrKey) }
+func unreadable(err error) bool { return errors.Is(err, plan.ErrDamaged) || errors.Is(err, ErrKey) }

@@ -140,6 +140,8 @@ type Restore struct {
 	BeforeGTID string    `json:"beforeGTID,omitempty"`
 	// GTIDSet is the exact set to restore. A repeated attempt uses it to reach the same point as the first.
 	GTIDSet *string `json:"gtidSet,omitempty"`
+	// Current is the timeline of a cluster that is restored in place. Only it and its relatives are considered.
+	Current string `json:"current,omitempty"`
 	// AnyNamespace allows Source to be found in another namespace's directory if Namespace does not have it.
 	AnyNamespace bool `json:"anyNamespace,omitempty"`
 	// Port is where the verified data is offered.

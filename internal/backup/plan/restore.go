@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+)
+
+// Store reads what a decision needs. An archive can have hundreds of thousands of segments, so they are read on demand.
+type Store interface {
+	History(timeline Timeline) (History, error)
+	// Header and Transactions return an error that wraps ErrDamaged for a missing or corrupt segment.
+	Header(timeline string, segment Segment) (SegmentHeader, error)
+	Transactions(timeline string, segment Segment) (SegmentHeader, []Transaction, error)
+}
+
+// Request describes the point to restore. At most one of Time, GTID, BeforeGTID and Set is given. With none, the point
+// is the end of SnapshotID, or else the latest.
+type Request struct {
+	// Timeline selects one timeline. Otherwise Current, the timeline of the cluster that is being restored, limits the
+	// choice to its family.
+	Timeline, Current string
+	SnapshotID        string
+	Time              time.Time
+	GTID, BeforeGTID  string
+	Set               *gtid.Set
+}
+
+func (r Request) transaction() string { return cmp.Or(r.GTID, r.BeforeGTID) }
+
+// Restore is the work of a restore.
+type Restore struct {
+	// Timeline holds the target, and Set is the exact gtid_executed of the result.
+	Timeline string
+	Set      gtid.Set
+	// Backups are a full backup and the incremental backups that follow it.
+	Backups []Manifest
+	// Binlogs hold the rest of Set, in order. They can also hold transactions outside it, which must not be applied.
+	Binlogs []Binlogs
+}
+
+// Binlogs are consecutive segments of one run.
+type Binlogs struct {
+	Timeline string
+	Segments []Segment
+}
+
+type planner struct {
+	store       Store
+	timelines   Timelines
+	request     Request
+	transaction gtid.Set
+}
+
+// ForRestore decides what to restore. It returns a RefusalError if the stored data cannot reach the target.
+func ForRestore(store Store, timelines Timelines, request Request) (Restore, error) {
+	transaction, err := gtid.Parse(request.transaction())
+	if err != nil || transaction.Count() > 1 {
+		return Restore{}, refuse("%q is not one GTID; write it as UUID:NUMBER", request.transaction())
+	}
+	p := planner{store: store, timelines: timelines, request: request, transaction: transaction}
+	h, err := p.history()
+	if err != nil {
+		return Restore{}, err
+	}
+	if _, found := h.backup(request.SnapshotID); request.SnapshotID != "" && !found {
+		return Restore{}, refuse("backup %s does not exist in timeline %s; retention may have deleted it",
+			request.SnapshotID, h.Timeline.ID)
+	}
+	set, err := p.targetSet(h)
+	if err != nil {
+		return Restore{}, err
+	}
+	return p.reach(h, set)
+}
+
+// reach finds a base backup and the binlogs from it to the set. A timeline that has no fitting backup yet continues
+// from a backup of an ancestor.
+func (p planner) reach(h History, set gtid.Set) (Restore, error) {
+	var histories []History
+	for i, timeline := range p.timelines.lineage(h.Timeline) {
+		current := h
+		if i > 0 {
+			var err error
+			if current, err = p.store.History(timeline); err != nil {
+				return Restore{}, err
+			}
+		}
+		histories = slices.Insert(histories, 0, current)
+		if backups := p.base(current, set); backups != nil {
+			binlogs, err := p.binlogs(histories, set.Subtract(backups[len(backups)-1].GTIDSet))
+			return Restore{Timeline: h.Timeline.ID, Set: set, Backups: backups, Binlogs: binlogs}, err
+		}
+	}
+	return Restore{}, p.noBase(h)
+}
+
+// base returns the chain of the newest backup that fits the target, or nil. A backup fits if it has no transaction
+// outside the target. For a time it must also be older, which proves that the archive covers that time.
+func (p planner) base(h History, set gtid.Set) []Manifest {
+	for _, backup := range slices.Backward(h.Backups) {
+		wanted := p.request.SnapshotID == "" || p.request.SnapshotID == backup.ID
+		early := p.request.Time.IsZero() || !backup.Time.After(p.request.Time)
+		if !wanted || !early || !set.Contains(backup.GTIDSet) {
+			continue
+		}
+		if chain, err := h.chain(backup); err == nil {
+			return chain
+		}
+	}
+	return nil
+}
+
+func (p planner) noBase(h History) error {
+	backup, named := h.backup(p.request.SnapshotID)
+	if !named {
+		return refuse("no full backup precedes the target; %s", h.describeRange())
+	}
+	if _, err := h.chain(backup); err != nil {
+		return err
+	}
+	return refuse("backup %s was taken at %s and contains transactions after the target; omit it, and an earlier "+
+		"backup is chosen", backup.ID, stamp(backup.Time))
+}
+
+// binlogs returns the segments that hold the needed transactions.
+func (p planner) binlogs(histories []History, needed gtid.Set) ([]Binlogs, error) {
+	var binlogs []Binlogs
+	for _, h := range histories {
+		for _, run := range h.Runs {
+			wanted := needed.Intersect(run.End.Subtract(run.Begin))
+			if wanted.IsEmpty() {
+				continue
+			}
+			segments, err := (&search{store: p.store, timeline: h.Timeline.ID, run: run}).holding(wanted)
+			if err != nil {
+				return nil, err
+			}
+			binlogs = append(binlogs, Binlogs{Timeline: h.Timeline.ID, Segments: segments})
+			needed = needed.Subtract(wanted)
+		}
+	}
+	if needed.IsEmpty() {
+		return binlogs, nil
+	}
+	newest := histories[len(histories)-1]
+	return nil, newest.explain(refuse("the binlog archive lacks transactions %s, which the target needs; %s",
+		needed, newest.describeRange()))
+}
