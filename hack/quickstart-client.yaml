@@ -1,4 +1,4 @@
-# A client pod that knows nothing but the application's Secret.
+# A client pod that has only the application Secret.
 apiVersion: v1
 kind: Pod
 metadata:

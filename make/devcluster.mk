@@ -6,6 +6,12 @@ DEVIMAGES = go run -C test/devcluster ./cmd/images
 DEVCLUSTER_NAME ?= dev
 DEVCLUSTER_FLAGS = --name '$(DEVCLUSTER_NAME)'
 NODES ?= 3
+# KUBERNETES is the source of a new cluster's Kubernetes: pinned (built from source; the default, and used by all tests),
+# conda-forge (downloaded with micromamba), or fastest (pinned if it is already built, otherwise conda-forge if possible).
+KUBERNETES ?=
+# ADDONS are the optional add-ons, separated by commas: kube-router (NetworkPolicies) and metrics-server (kubectl top).
+# Each is built when it is first requested, and can be added to a running cluster.
+ADDONS ?= kube-router
 IMAGE_DIR ?= $(CURDIR)/dist/images
 # IMAGES are the archives that cluster-load loads. A shell pattern, so that archives which the same run of make has
 # just written are found.
@@ -18,7 +24,8 @@ export MYSQL_IMAGE PAUSE_IMAGE
 
 .PHONY: cluster-up
 cluster-up: ## Start a Kubernetes of NODES=3 (1 to 7) on this machine (FAST=1: notice dead nodes sooner; OPEN=1: no NetworkPolicies; PROXY_SYNC=50ms: Services follow sooner). Needs root.
-	$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) up --nodes $(NODES) $(if $(FAST),--fast) $(if $(OPEN),--open) $(if $(PROXY_SYNC),--proxy-sync $(PROXY_SYNC))
+	$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) up --nodes $(NODES) --kubernetes '$(KUBERNETES)' --addons '$(ADDONS)' \
+		$(if $(FAST),--fast) $(if $(OPEN),--open) $(if $(PROXY_SYNC),--proxy-sync $(PROXY_SYNC))
 
 .PHONY: cluster-down
 cluster-down: ## Stop it and leave nothing but its data (PURGE=1: not even that).

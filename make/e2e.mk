@@ -75,7 +75,11 @@ cluster-kubeconfig:
 
 .PHONY: cluster-bin
 cluster-bin:
-	@$(DEVCLUSTER) assets
+	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) kubernetes --bin
+
+.PHONY: cluster-kubernetes
+cluster-kubernetes:
+	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) kubernetes
 
 # The version that the MySQL tree of this machine really holds.
 .PHONY: mysql-version

@@ -138,7 +138,7 @@ var exported = regexp.MustCompile(`KUBECONFIG=(\S+) PATH=(.*):\$PATH`)
 func (c *cluster) up(t *testing.T, nodes int) {
 	t.Helper()
 	start := time.Now()
-	line := exported.FindStringSubmatch(c.run(t, "up", "--nodes", strconv.Itoa(nodes)))
+	line := exported.FindStringSubmatch(c.run(t, "up", "--nodes", strconv.Itoa(nodes), "--addons", "kube-router,metrics-server"))
 	if line == nil {
 		t.Fatal("up prints no KUBECONFIG")
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/assets"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/mysqlroot"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/packages"
 )
@@ -24,7 +23,7 @@ func assetsCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			builder := assets.Builder{Root: w.root, Cache: w.cache, Progress: os.Stderr}
+			builder := w.builder()
 			build := builder.Envtest
 			if all {
 				build = builder.All

@@ -80,7 +80,7 @@ func killNodeCommand(g *global) *cobra.Command {
 			if !revive {
 				return g.bare().KillNode(node)
 			}
-			m, _, err := g.manager(cmd.Context())
+			m, err := g.manager(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -153,7 +153,7 @@ func each(g *global, use, short string, do func(cluster.Mounted) error) *cobra.C
 		Short: short,
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, claims []string) error {
-			m, _, err := g.manager(cmd.Context())
+			m, err := g.manager(cmd.Context())
 			if err != nil {
 				return err
 			}

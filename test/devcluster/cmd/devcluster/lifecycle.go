@@ -16,50 +16,64 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/bake"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/cluster"
+	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/components"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/host"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/layout"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/mysqlroot"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/packages"
 )
 
+// upFlags are the flags of `up`.
+type upFlags struct {
+	nodes      int
+	choices    components.Choices
+	kubernetes string
+	addons     []string
+	mysql      bool
+}
+
 func upCommand(g *global) *cobra.Command {
-	var o cluster.Options
-	var mysql bool
+	var f upFlags
 	cmd := &cobra.Command{
 		Use:   "up",
 		Short: "Start the cluster, or what is missing of it, and wait until every node is Ready",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := errors.Join(layout.CheckName(g.name), layout.CheckNodes(o.Nodes)); err != nil {
+			if err := errors.Join(layout.CheckName(g.name), layout.CheckNodes(f.nodes), checkAddons(f.addons)); err != nil {
 				return err
 			}
-			return up(cmd.Context(), g, o, mysql)
+			return up(cmd.Context(), g, f)
 		},
 	}
-	cmd.Flags().IntVar(&o.Nodes, "nodes", 3, "number of nodes, 1 to 7")
-	cmd.Flags().BoolVar(&o.Fast, "fast", false, "notice a dead node in 10 s (default 50) and a claim's new size in 10 s (default 90)")
-	cmd.Flags().BoolVar(&o.Open, "open", false, "do not enforce NetworkPolicies: it takes much of a small machine whenever labels of pods change")
-	cmd.Flags().DurationVar(&o.ProxySync, "proxy-sync", 0, "how long kube-proxy gathers changes of Services after it has made some (default 1s)")
-	cmd.Flags().BoolVar(&mysql, "mysql", true, "serve the MySQL test image")
+	cmd.Flags().IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 7")
+	cmd.Flags().BoolVar(&f.choices.Fast, "fast", false, "notice a dead node in 10 s (default 50) and a claim's new size in 10 s (default 90)")
+	cmd.Flags().BoolVar(&f.choices.Open, "open", false, "do not enforce NetworkPolicies: it takes much of a small machine whenever labels of pods change")
+	cmd.Flags().DurationVar(&f.choices.ProxySync, "proxy-sync", 0, "how long kube-proxy gathers changes of Services after it has made some (default 1s)")
+	cmd.Flags().StringVar(&f.kubernetes, "kubernetes", "",
+		"source of Kubernetes: pinned, conda-forge or fastest (default: that of the existing cluster, otherwise pinned)")
+	cmd.Flags().StringSliceVar(&f.addons, "addons", []string{components.AddonKubeRouter},
+		"optional add-ons to build and enable, also in a running cluster: kube-router, metrics-server")
+	cmd.Flags().BoolVar(&f.mysql, "mysql", true, "serve the MySQL test image")
 	return cmd
 }
 
-func up(ctx context.Context, g *global, o cluster.Options, withMySQL bool) error {
-	here, err := surroundings()
+func up(ctx context.Context, g *global, f upFlags) error {
+	w, err := surroundings()
 	if err != nil {
 		return err
 	}
-	if err := packages.Ensure(ctx, here.root, os.Stderr); err != nil && !errors.Is(err, packages.ErrNotDebian) {
+	if err := packages.Ensure(ctx, w.root, os.Stderr); err != nil && !errors.Is(err, packages.ErrNotDebian) {
 		return err
 	}
 	if err := host.Check(g.bare().Cgroups); err != nil {
-		return err // Before anything is built: nobody waits twenty minutes to hear this.
+		return err // Checked first, so that an unsuitable host is reported before the long build.
 	}
-	m, w, err := g.manager(ctx)
+	o, err := f.options(ctx, g, w)
 	if err != nil {
 		return err
 	}
-	if o.Images, err = images(ctx, w, withMySQL); err != nil {
+	m, err := g.managerWith(ctx, w, o.Kubernetes)
+	if err != nil {
 		return err
 	}
 	if err := m.Up(ctx, o); err != nil {
@@ -73,11 +87,27 @@ func up(ctx context.Context, g *global, o cluster.Options, withMySQL bool) error
 	return nil
 }
 
-// images are the archives that every cluster serves.
-func images(ctx context.Context, w where, withMySQL bool) ([]string, error) { //nolint:revive // The flag of a person's command.
+// options turns the flags into options, and builds the Kubernetes, add-ons and images that they name.
+func (f upFlags) options(ctx context.Context, g *global, w where) (o cluster.Options, err error) {
+	o = cluster.Options{Nodes: f.nodes, Choices: f.choices}
+	if o.Kubernetes, err = g.kubernetes(ctx, w, f.kubernetes); err != nil {
+		return o, err
+	}
+	if _, err := w.builder().Kubernetes(ctx, o.Kubernetes); err != nil {
+		return o, err
+	}
+	if o.Addons, err = buildAddons(ctx, w, f.addons, f.choices); err != nil {
+		return o, err
+	}
+	o.Images, err = f.images(ctx, w)
+	return o, err
+}
+
+// images returns the image archives that the cluster serves from the start.
+func (f upFlags) images(ctx context.Context, w where) ([]string, error) {
 	kitchen := bake.Kitchen{Root: w.root, Cache: w.cache, Names: w.names, Progress: os.Stderr}
 	pause, err := kitchen.Pause(ctx)
-	if err != nil || !withMySQL {
+	if err != nil || !f.mysql {
 		return []string{pause}, err
 	}
 	tree, err := mysqlroot.Source{Cache: w.cache, AptSources: "/etc/apt", Progress: os.Stderr}.Ensure(ctx)

@@ -47,7 +47,7 @@ func root() *cobra.Command {
 	cmd.PersistentFlags().StringVar(&g.state, "state", cluster.DefaultState, "folder with the data of all clusters")
 	cmd.AddCommand(
 		assetsCommand(), packagesCommand(), mysqlRootCommand(), mysqlBinCommand(),
-		upCommand(g), downCommand(g), reapCommand(g), statusCommand(g), kubeconfigCommand(g), loadCommand(g),
+		upCommand(g), downCommand(g), reapCommand(g), statusCommand(g), kubeconfigCommand(g), kubernetesCommand(g), loadCommand(g),
 		partitionCommand(g), latencyCommand(g), killNodeCommand(g), stopAPICommand(g), shellCommand(g), volumeCommand(g),
 		initCommand(), registryCommand(), csiControllerCommand(), csiNodeCommand(), holdPacketsCommand(),
 	)
@@ -81,23 +81,32 @@ func surroundings() (where, error) {
 	return where{root: top, cache: checkout.Cache(os.Getenv("XDG_CACHE_HOME"), home), names: names}, nil
 }
 
-// manager returns what changes a cluster, with the programs built.
-func (g *global) manager(ctx context.Context) (*cluster.Manager, where, error) {
+// manager returns a Manager for an existing cluster, with the programs that it needs to start machines.
+func (g *global) manager(ctx context.Context) (*cluster.Manager, error) {
 	w, err := surroundings()
 	if err != nil {
-		return nil, where{}, err
+		return nil, err
 	}
-	bin, err := assets.Builder{Root: w.root, Cache: w.cache, Progress: os.Stderr}.All(ctx)
+	k, err := g.bare().Kubernetes()
 	if err != nil {
-		return nil, where{}, err
+		return nil, err
+	}
+	return g.managerWith(ctx, w, k)
+}
+
+// managerWith returns a Manager that uses the given Kubernetes, and builds the programs that are missing.
+func (g *global) managerWith(ctx context.Context, w where, k assets.Kubernetes) (*cluster.Manager, error) {
+	bin, err := w.builder().Cluster(ctx, k)
+	if err != nil {
+		return nil, err
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return nil, where{}, fmt.Errorf("find own program: %w", err)
+		return nil, fmt.Errorf("find own executable: %w", err)
 	}
 	m := g.bare()
 	m.Programs = components.Programs{Bin: bin, Self: self, Pause: w.names.Pause}
-	return m, w, nil
+	return m, nil
 }
 
 // bare returns what stops a cluster: it needs no checkout and builds nothing.

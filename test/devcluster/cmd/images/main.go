@@ -50,6 +50,7 @@ func operatorCommand() *cobra.Command {
 			if err := os.MkdirAll(filepath.Dir(out), 0o755); err != nil {
 				return fmt.Errorf("create folder: %w", err)
 			}
+			fmt.Fprintln(os.Stderr, "building the operator image")
 			digest, err := o.Write(cmd.Context(), out)
 			if err != nil {
 				return err

@@ -9,25 +9,35 @@ type component struct {
 	ldflags  string
 	programs map[string]string // program to package path
 	links    []string          // further names of the only program, for a multi-call binary
-	envtest  bool              // needed by envtest too
 }
 
 // kubernetesVersion is set in the binary; kubectl and the kubelet report it to the API server.
 const kubernetesVersion = "v1.37.2"
 
+// kubernetesComponent is the name of the component, and of its multi-call binary.
+const kubernetesComponent = "kubernetes"
+
+func kubernetesPrograms() []string {
+	return []string{"kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler", "kubectl", "kubelet"}
+}
+
+// requiredPrograms are the programs that every cluster needs in addition to Kubernetes. csi-resizer is among them
+// because it shares nearly all of its code with csi-provisioner, so it adds little to the build.
+func requiredPrograms() []string {
+	return []string{"etcd", "containerd", "containerd-shim-runc-v2", "coredns", "csi-provisioner", "csi-resizer"}
+}
+
 func components() []component {
 	return []component{
 		{
-			name:     "kubernetes",
+			name:     kubernetesComponent,
 			ldflags:  kubernetesStamp("k8s.io/component-base/version") + kubernetesStamp("k8s.io/client-go/pkg/version"),
-			programs: map[string]string{"kubernetes": "."},
-			links:    []string{"kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler", "kubectl", "kubelet"},
-			envtest:  true,
+			programs: map[string]string{kubernetesComponent: "."},
+			links:    kubernetesPrograms(),
 		},
 		{
 			name:     "etcd",
 			programs: map[string]string{"etcd": "go.etcd.io/etcd/server/v3"},
-			envtest:  true,
 		},
 		{
 			name:    "containerd",

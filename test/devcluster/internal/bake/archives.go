@@ -52,6 +52,6 @@ func (k Kitchen) once(name string, produce func(string) error) (string, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", fmt.Errorf("create cache: %w", err)
 	}
-	_, _ = fmt.Fprintf(k.Progress, "making image archive %s\n", name)
+	_, _ = fmt.Fprintf(k.Progress, "building image archive %s\n", name)
 	return path, produce(path)
 }

@@ -34,6 +34,7 @@ func (m *Manager) settle(ctx context.Context, c layout.Cluster, o Options) error
 	if err := m.load(ctx, c, o.Images); err != nil {
 		return err
 	}
+	m.sayf("waiting for the API server")
 	if err := wait(ctx, "the API server", func() error { _, err := api.get(ctx, "/readyz"); return err }); err != nil {
 		return m.explain(c, err)
 	}
@@ -45,6 +46,7 @@ func (m *Manager) settle(ctx context.Context, c layout.Cluster, o Options) error
 	if err := m.forgetNodes(ctx, c, api, o.Nodes); err != nil {
 		return err
 	}
+	m.sayf("waiting for the nodes")
 	if err := wait(ctx, "the nodes", func() error { return nodesReady(ctx, api, o.Nodes) }); err != nil {
 		return m.explain(c, err)
 	}
@@ -133,6 +135,7 @@ func (m *Manager) load(ctx context.Context, c layout.Cluster, archives []string)
 	}
 	store := registry.Store{Address: c.Registry(), Dir: c.Path("registry")}
 	for _, archive := range archives {
+		m.sayf("loading %s into the registry", filepath.Base(archive))
 		names, err := store.Load(ctx, archive)
 		if err != nil {
 			return err

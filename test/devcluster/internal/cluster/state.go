@@ -3,6 +3,7 @@
 package cluster
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/assets"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/components"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/filelock"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/host"
@@ -42,8 +44,19 @@ type Manager struct {
 
 // record is what is known about a cluster between two commands.
 type record struct {
-	Nodes   int                `json:"nodes"`
-	Choices components.Choices `json:"choices"`
+	Nodes      int                `json:"nodes"`
+	Choices    components.Choices `json:"choices"`
+	Kubernetes assets.Kubernetes  `json:"kubernetes,omitempty"`
+}
+
+// Kubernetes returns the source of an existing cluster's Kubernetes, or ErrNotRunning if there is no such cluster.
+func (m *Manager) Kubernetes() (assets.Kubernetes, error) {
+	c, err := m.Find()
+	if err != nil {
+		return "", err
+	}
+	r, err := loadRecord(c)
+	return cmp.Or(r.Kubernetes, assets.Pinned), err
 }
 
 func (m *Manager) sayf(format string, args ...any) {

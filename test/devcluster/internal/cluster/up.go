@@ -5,17 +5,14 @@ package cluster
 import (
 	"bytes"
 	"context"
-	"embed"
-	"encoding/base64"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"syscall"
-	"text/template"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/assets"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/components"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/host"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/layout"
@@ -25,14 +22,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/procid"
 )
 
-//go:embed manifests
-var manifests embed.FS
-
 // Options are what a person chooses about a cluster.
 type Options struct {
 	Nodes int
 	components.Choices
-	Images []string // archives to load once the registry answers
+	Kubernetes assets.Kubernetes // source of Manager.Programs, recorded for later commands
+	Addons     []string          // programs of the optional add-ons to enable
+	Images     []string          // archives to load once the registry answers
 }
 
 // Up makes the cluster what the options say: it starts what does not run and leaves alone what does.
@@ -55,6 +51,7 @@ func (m *Manager) Up(ctx context.Context, o Options) error {
 	if err := m.prepare(c, o); err != nil {
 		return err
 	}
+	m.sayf("starting the control plane and %d nodes", o.Nodes)
 	if err := m.start(c, o); err != nil {
 		return err
 	}
@@ -71,10 +68,10 @@ func (m *Manager) prepare(c layout.Cluster, o Options) error {
 			return fmt.Errorf("create folder of cluster: %w", err)
 		}
 	}
-	if err := writeJSON(c.Path("cluster.json"), record{Nodes: o.Nodes, Choices: o.Choices}); err != nil {
+	if err := writeJSON(c.Path("cluster.json"), record{Nodes: o.Nodes, Choices: o.Choices, Kubernetes: o.Kubernetes}); err != nil {
 		return err
 	}
-	if err := m.copySelf(c); err != nil {
+	if err := errors.Join(m.copySelf(c), enableAddons(c, o.Addons)); err != nil {
 		return err
 	}
 	if err := host.Borrow(m.borrowed()); err != nil {
@@ -218,31 +215,6 @@ func (m *Manager) anyRunning(c layout.Cluster) bool {
 		}
 	}
 	return false
-}
-
-// renderAddons fills in the manifests of the add-ons.
-func renderAddons(c layout.Cluster) (string, error) {
-	text, err := fs.ReadFile(manifests, "manifests/addons.yaml")
-	if err != nil {
-		return "", fmt.Errorf("read manifests: %w", err)
-	}
-	ca, err := os.ReadFile(c.Path("pki", "ca.crt"))
-	if err != nil {
-		return "", fmt.Errorf("read certificate authority: %w", err)
-	}
-	t, err := template.New("addons").Option("missingkey=error").Parse(string(text))
-	if err != nil {
-		return "", fmt.Errorf("parse manifests: %w", err)
-	}
-	var out bytes.Buffer
-	err = t.Execute(&out, map[string]string{
-		"DNS": c.DNSService().String(), "Plane": c.PlaneAddress().String(),
-		"CA": base64.StdEncoding.EncodeToString(ca), "CSI": components.CSIName,
-	})
-	if err != nil {
-		return "", fmt.Errorf("fill in manifests: %w", err)
-	}
-	return out.String(), nil
 }
 
 func writeFiles(files map[string]string) error {

@@ -47,15 +47,15 @@ func Node(c layout.Cluster, p Programs, n int, t Choices) nodeinit.Config {
 		},
 	}
 	if !t.Open {
-		config.Services = append(config.Services, firewall(c, p, name))
+		config.Services = append(config.Services, firewall(c, name))
 	}
 	return config
 }
 
 // firewall is that of kube-router and nothing else of it: it enforces NetworkPolicy between pods that are routed (see cni).
-func firewall(c layout.Cluster, p Programs, node string) nodeinit.Service {
-	return nodeinit.Service{Name: "kube-router", After: containerdSocket, Args: []string{
-		p.path("kube-router"), "--kubeconfig", Kubeconfig(c, Addons), "--hostname-override", node,
+func firewall(c layout.Cluster, node string) nodeinit.Service {
+	return nodeinit.Service{Name: AddonKubeRouter, After: containerdSocket, Args: []string{
+		AddonPath(c, AddonKubeRouter), "--kubeconfig", Kubeconfig(c, Addons), "--hostname-override", node,
 		"--run-firewall=true", "--run-router=false", "--run-service-proxy=false", "--run-loadbalancer=false",
 		"--service-cluster-ip-range", c.Services().String(), "--enable-ipv6=false", "--health-port=0",
 	}}

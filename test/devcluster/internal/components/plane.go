@@ -53,7 +53,7 @@ func Plane(c layout.Cluster, p Programs, t Choices) nodeinit.Config {
 			// endpoints count as local.
 			proxy(c, p, layout.NodeName(1), t),
 			{Name: "coredns", Args: []string{p.path("coredns"), "-conf", c.Path("Corefile")}},
-			{Name: "metrics-server", Args: metricsServer(c, p, address)},
+			{Name: AddonMetricsServer, Args: metricsServer(c, address)},
 			{Name: "csi-controller", Args: []string{p.Self, "csi-controller", "--volumes", c.Volumes(), "--socket", CSISocket}},
 			{Name: "csi-provisioner", After: CSISocket, Args: []string{
 				p.path("csi-provisioner"), "--csi-address", CSISocket, "--kubeconfig", Kubeconfig(c, Addons),
@@ -104,10 +104,10 @@ func controllerManager(c layout.Cluster, p Programs, t Choices) []string {
 	return args
 }
 
-func metricsServer(c layout.Cluster, p Programs, address string) []string {
+func metricsServer(c layout.Cluster, address string) []string {
 	kubeconfig := Kubeconfig(c, Addons)
 	return []string{
-		p.path("metrics-server"), "--kubeconfig", kubeconfig,
+		AddonPath(c, AddonMetricsServer), "--kubeconfig", kubeconfig,
 		"--authentication-kubeconfig", kubeconfig, "--authorization-kubeconfig", kubeconfig,
 		"--bind-address", address, "--secure-port=4443",
 		"--tls-cert-file", c.Path("pki", MetricsServer.File+".crt"), "--tls-private-key-file", c.Path("pki", MetricsServer.File+".key"),

@@ -35,7 +35,7 @@ func (s Source) buildLTS(ctx context.Context, base string) (Tree, error) {
 	if err := os.RemoveAll(work); err != nil {
 		return Tree{}, fmt.Errorf("remove half-built tree: %w", err)
 	}
-	_, _ = fmt.Fprintln(s.Progress, "making the MySQL tree from conda-forge")
+	_, _ = fmt.Fprintln(s.Progress, "building the MySQL tree from conda-forge")
 	if err := command.Run(ctx, "cp", "--archive", debian.Root, work); err != nil {
 		return Tree{}, fmt.Errorf("copy MySQL tree: %w", err)
 	}

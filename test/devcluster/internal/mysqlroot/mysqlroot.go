@@ -92,7 +92,7 @@ func (s Source) build(ctx context.Context, base string) (Tree, error) {
 	if err := os.RemoveAll(work); err != nil {
 		return Tree{}, fmt.Errorf("remove half-built tree: %w", err)
 	}
-	_, _ = fmt.Fprintln(s.Progress, "making the MySQL tree from Debian "+suite+" (about 90 s, once)")
+	_, _ = fmt.Fprintln(s.Progress, "building the MySQL tree from Debian "+suite+" (about 90 s, once)")
 	if err := command.Run(ctx, "debootstrap", "--variant=minbase", "--include=mysql-server-core,mysql-client-core", suite, work, mirror); err != nil {
 		return Tree{}, fmt.Errorf("make MySQL tree: %w", err)
 	}

@@ -19,6 +19,8 @@ const (
 	restartDelay = time.Second
 	// socketPoll is how often a missing socket is looked for.
 	socketPoll = 50 * time.Millisecond
+	// programPoll is the interval between checks for a missing program.
+	programPoll = time.Second
 	// stopGrace is how long programs may take to end before the machine goes away under them.
 	stopGrace = 3 * time.Second
 )
@@ -136,20 +138,25 @@ func (m *machine) loop() error {
 	}
 }
 
-// startWhenReady hands a service to the loop after a delay and once its socket exists.
+// startWhenReady passes a service to the loop after a delay, once its program and its After path exist. The program
+// of an optional add-on may appear much later or never.
 func (m *machine) startWhenReady(i int, delay time.Duration) {
 	time.Sleep(delay)
-	if path := m.config.Services[i].After; path != "" {
-		tick := time.NewTicker(socketPoll)
-		defer tick.Stop()
-		for {
-			if _, err := os.Stat(path); err == nil {
-				break
-			}
-			<-tick.C
-		}
+	service := m.config.Services[i]
+	waitForPath(service.Args[0], programPoll)
+	if service.After != "" {
+		waitForPath(service.After, socketPoll)
 	}
 	m.start <- i
+}
+
+func waitForPath(path string, interval time.Duration) {
+	for {
+		if _, err := os.Stat(path); err == nil {
+			return
+		}
+		time.Sleep(interval)
+	}
 }
 
 func (m *machine) startService(i int) {

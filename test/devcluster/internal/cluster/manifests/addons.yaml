@@ -19,6 +19,7 @@ metadata: {name: kube-dns-plane, namespace: kube-system, labels: {kubernetes.io/
 addressType: IPv4
 endpoints: [{addresses: ["{{.Plane}}"], conditions: {ready: true}}]
 ports: [{name: dns, port: 53, protocol: UDP}, {name: dns-tcp, port: 53, protocol: TCP}]
+{{- if .Metrics}}
 ---
 apiVersion: v1
 kind: Service
@@ -53,6 +54,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules: [{apiGroups: [metrics.k8s.io], resources: [pods, nodes], verbs: [get, list, watch]}]
+{{- end}}
 ---
 apiVersion: storage.k8s.io/v1
 kind: CSIDriver
