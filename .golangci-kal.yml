@@ -1,5 +1,5 @@
-# The API lint, run by the ready binary of sigs.k8s.io/kube-api-linter (make lint-api).
-# Every rule is chosen by name: what cannot be changed once the API is released.
+# API lint rules for sigs.k8s.io/kube-api-linter (make lint-api). Each rule is enabled by name, and covers something
+# that cannot be changed after the API is released.
 version: "2"
 run: {timeout: 10m, allow-parallel-runners: true}
 linters:
@@ -52,8 +52,8 @@ linters:
     rules:
       - path-except: ^api/
         linters: [kubeapilinter]
-      # Zero and absent mean the same in our fields; where they do not (replicas), the field is a
-      # pointer. Pointers everywhere else would only move nil checks into every reader.
+      # Zero and absent mean the same in these APIs. Where they differ (replicas), the field is a pointer. Pointers
+      # everywhere else would only add nil checks to every reader.
       - text: '(optional|required)fields: .*(should be a pointer|does not need to be a pointer)'
         linters: [kubeapilinter]
 issues: {max-issues-per-linter: 0, max-same-issues: 0}

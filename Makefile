@@ -1,4 +1,4 @@
-# `make` lists what there is. Each topic has a file of its own in make/.
+# `make` lists the targets. Each topic has its own file in make/.
 
 SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c
@@ -6,18 +6,18 @@ SHELL := bash
 .DELETE_ON_ERROR:
 MAKEFLAGS += --no-builtin-rules
 ROOT := $(CURDIR)
-# sudo's secure_path hides the folder that go.dev's archive is put in.
+# The default Go installation directory is missing from the secure_path of sudo.
 ifeq ($(shell command -v go),)
 export PATH := $(PATH):/usr/local/go/bin
 endif
 
-# VERSION is the release; images, manifests and the binary carry it.
+# VERSION is the release version of the images, the manifests and the binaries.
 VERSION ?= 0.3.0
 # make/images.mk holds all names of images.
 include make/images.mk
 # IMG is the operator's image.
 IMG ?= $(OPERATOR_IMAGE):v$(VERSION)
-# PLATFORMS is what docker-buildx builds for.
+# PLATFORMS are the platforms that images are built for.
 PLATFORMS ?= linux/amd64,linux/arm64
 
 include make/tools.mk make/generate.mk make/check.mk make/test.mk make/e2e.mk make/deploy.mk make/devcluster.mk make/olm.mk make/chart.mk make/release.mk
@@ -36,11 +36,11 @@ GO_BUILD = CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=$(VE
 build: ## Build the binaries into bin/.
 	$(GO_BUILD) -o bin/ ./cmd/...
 
-# PLUGIN_DIR must be on the PATH: kubectl finds its plugins there.
+# PLUGIN_DIR must be on the PATH, where kubectl looks for plugins.
 PLUGIN_DIR ?= $(or $(shell PATH='$(PATH)' go env GOBIN),$(shell PATH='$(PATH)' go env GOPATH)/bin)
 
 .PHONY: install-plugin
-install-plugin: ## Install `kubectl mysql` and its completion into PLUGIN_DIR (GOBIN, or ~/go/bin).
+install-plugin: ## Install `kubectl mysql` and its shell completion into PLUGIN_DIR (GOBIN or ~/go/bin).
 	@mkdir -p '$(PLUGIN_DIR)'
 	$(GO_BUILD) -o '$(PLUGIN_DIR)/' ./cmd/kubectl-mysql
 	install -m 755 cmd/kubectl-mysql/kubectl_complete-mysql '$(PLUGIN_DIR)/'
@@ -51,5 +51,5 @@ run: install ## Run the operator on this machine against the current kubeconfig.
 	OPERATOR_IMAGE=$${OPERATOR_IMAGE:-$(IMG)} go run ./cmd/manager operator --zap-devel
 
 .PHONY: clean
-clean: ## Remove what was built inside the checkout (caches outside it stay).
+clean: ## Remove build output in the checkout. Caches outside it are kept.
 	rm -rf bin dist _output

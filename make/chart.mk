@@ -1,20 +1,20 @@
-# The Helm chart, made from the same manifests as everything else.
+# The Helm chart, generated from the kustomize manifests.
 
 CHART := charts/mysql-operator
 
 ##@ Helm chart
 
-# kubebuilder works in a folder of its own: in this one it would add a workflow and targets. What it writes is finished by
-# hack/chart, which says what and why.
+# kubebuilder runs in a separate directory, because it would add a workflow and make targets to the checkout. hack/chart
+# post-processes its output.
 .PHONY: generate-chart
-generate-chart: render $(TOOL_kubebuilder) ## Write the chart into charts/mysql-operator.
+generate-chart: render $(TOOL_kubebuilder) ## Generate the Helm chart in charts/mysql-operator.
 	@rm -rf _output/chart && mkdir -p _output/chart
 	@sed 's/^plugins:$$/&\n  helm.kubebuilder.io\/v2-alpha: {}/' PROJECT > _output/chart/PROJECT
 	cd _output/chart && $(TOOL_kubebuilder) edit --plugins helm/v2-alpha --manifests ../deploy/install.yaml --output-dir scaffold 2>log || { cat log >&2; exit 1; }
 	go run ./hack/chart finish _output/chart/scaffold/chart $(CHART) _output/deploy/install.yaml '$(VERSION)'
 
 .PHONY: lint-chart
-lint-chart: render $(TOOL_helm) ## Lint the chart, and compare what it installs with the manifests.
+lint-chart: render $(TOOL_helm) ## Lint the chart, and compare its output with the manifests.
 	@mkdir -p _output/chart
 	$(TOOL_helm) lint --strict --quiet $(CHART)
 	$(TOOL_helm) lint --strict --quiet $(CHART) --set prometheus.enabled=true,metrics.secure=false,metrics.port=9000,networkPolicy.enabled=false
@@ -22,6 +22,6 @@ lint-chart: render $(TOOL_helm) ## Lint the chart, and compare what it installs 
 	go run ./hack/chart compare _output/deploy/install.yaml _output/chart/rendered.yaml
 
 .PHONY: chart-package
-chart-package: $(TOOL_helm) ## Write the chart as an archive into dist/release.
+chart-package: $(TOOL_helm) ## Package the chart into dist/release.
 	@mkdir -p $(RELEASE_DIR)
 	$(TOOL_helm) package $(CHART) --destination $(RELEASE_DIR)

@@ -1,13 +1,13 @@
-# Everything that is known without running the product.
+# Static checks.
 
 VULNDB_DIR = $(dir $(TOOL_vulndb))db
-# Nested Go modules that are part of the product's tree (tools/ only pins programs).
+# MODULES are the Go modules with the project's own code. The modules in tools/ only pin programs.
 MODULES = . $(patsubst %/go.mod,%,$(wildcard test/*/go.mod))
 
 ##@ Check
 
 .PHONY: check
-check: drift vet lint lint-modules lint-api lint-proto lint-kustomize lint-chart lint-workflows lint-bundle test-imports vulncheck ## Everything short of running the tests.
+check: drift vet lint lint-modules lint-api lint-proto lint-kustomize lint-chart lint-workflows lint-bundle test-imports vulncheck ## Run all static checks.
 	@echo "check: passed"
 
 .PHONY: fmt
@@ -15,7 +15,7 @@ fmt: $(TOOL_golangci-lint) ## Format the code.
 	$(TOOL_golangci-lint) fmt ./...
 
 .PHONY: vet
-vet: ## Run go vet, also over what only build tags select.
+vet: ## Run go vet, including code behind build tags.
 	go vet ./...
 	go vet -tags e2e,bench,olm ./test/...
 	go vet -C test/devcluster -tags devcluster ./...
@@ -25,11 +25,11 @@ lint: $(TOOL_golangci-lint) ## Lint the code (see .golangci.yml).
 	$(TOOL_golangci-lint) run ./...
 
 .PHONY: lint-modules
-lint-modules: $(TOOL_golangci-lint) ## Lint the modules below test/ with the same rules.
+lint-modules: $(TOOL_golangci-lint) ## Lint the Go modules under test/.
 	$(foreach module,$(filter-out .,$(MODULES)),( cd $(module) && $(TOOL_golangci-lint) run -c $(ROOT)/.golangci.yml ./... );)
 
 .PHONY: lint-fix
-lint-fix: $(TOOL_golangci-lint) ## Lint and repair what can be repaired.
+lint-fix: $(TOOL_golangci-lint) ## Lint and apply automatic fixes.
 	$(TOOL_golangci-lint) run --fix ./...
 
 .PHONY: lint-config
@@ -41,35 +41,35 @@ lint-api: $(TOOL_kube-api-linter) ## Lint the API types (see .golangci-kal.yml).
 	$(TOOL_kube-api-linter) run -c .golangci-kal.yml ./api/...
 
 .PHONY: lint-proto
-lint-proto: $(TOOL_buf) ## Lint the protocol.
+lint-proto: $(TOOL_buf) ## Lint the protobuf files.
 	$(TOOL_buf) lint
 
-# Every folder with a kustomization, so that what no test installs is at least whole.
+# This also covers the kustomizations that no test installs.
 .PHONY: lint-kustomize
-lint-kustomize: $(TOOL_kustomize) ## Build every kustomization below config/.
+lint-kustomize: $(TOOL_kustomize) ## Build every kustomization under config/.
 	@mkdir -p _output
 	@for file in $$(find config -name kustomization.yaml | sort); do \
 		$(TOOL_kustomize) build "$$(dirname "$$file")" > _output/kustomize.yaml || { echo "$$file does not build" >&2; exit 1; }; \
 		[ -s _output/kustomize.yaml ] || { echo "$$file builds nothing" >&2; exit 1; }; \
 	done
 
-# Without the linters that happen to be on a machine: it must find the same everywhere.
+# Optional external linters are disabled, so that the result is the same on every machine.
 .PHONY: lint-workflows
-lint-workflows: $(TOOL_actionlint) ## Lint the workflows of GitHub.
+lint-workflows: $(TOOL_actionlint) ## Lint the GitHub workflows.
 	$(TOOL_actionlint) -shellcheck= -pyflakes=
 
 .PHONY: test-imports
-test-imports: ## Check who imports whom, the architecture picture, the RBAC list, the workflows and the file headers.
+test-imports: ## Check import rules, generated pages, the RBAC list, the workflows and file headers.
 	go test -count=1 ./internal/archtest
 
-# The database is a pinned Go module, since the hosted one may be out of reach where this runs.
+# The vulnerability database is a pinned Go module, so that the check works without access to the hosted one.
 $(VULNDB_DIR)/index/modules.json: $(TOOL_vulndb)
 	@rm -rf $(VULNDB_DIR).new $(VULNDB_DIR)
 	$(TOOL_vulndb) -vulns "$$(go list -C tools/vulndb -m -f '{{.Dir}}' golang.org/x/vulndb)/data/osv" -out $(VULNDB_DIR).new
 	@mv $(VULNDB_DIR).new $(VULNDB_DIR)
 
 .PHONY: vulncheck
-vulncheck: $(TOOL_govulncheck) $(VULNDB_DIR)/index/modules.json ## Look for known vulnerabilities that the code reaches.
+vulncheck: $(TOOL_govulncheck) $(VULNDB_DIR)/index/modules.json ## Check for known vulnerabilities in reachable code.
 	@mkdir -p _output
 	$(TOOL_govulncheck) -format json -db "file://$(VULNDB_DIR)" ./... > _output/vulncheck.json
 	go run ./hack/vulncheck hack/vulncheck/accepted.txt < _output/vulncheck.json

@@ -1,29 +1,30 @@
-# Putting the operator on a cluster: the one of the current kubeconfig, or KUBECONTEXT.
+# Installing the operator on the cluster of the current kubeconfig, or of KUBECONTEXT.
 
 KUBECTL ?= kubectl $(if $(KUBECONTEXT),--context $(KUBECONTEXT))
 # OVERLAY is development or production.
 OVERLAY ?= production
 IGNORE_NOT_FOUND ?= true
-# BASE_NAME is the image that the base names, which render replaces.
+# BASE_NAME is the image name in the base kustomization, which render replaces.
 BASE_NAME = $(shell sed -n 's/^ *newName: *//p' config/manager/kustomization.yaml)
 # An image is named by tag or by digest.
 IMG_NAME = $(shell printf '%s' '$(IMG)' | sed -E 's/(@sha256:.*|:[^:/]*)$$//')
 IMG_AT = $(if $(findstring @,$(IMG)),digest: "$(lastword $(subst @, ,$(IMG)))",newTag: "$(patsubst $(IMG_NAME):%,%,$(IMG))")
-# What installed the operator before, as OLM, still owns fields of the definitions. One of them says who converts.
+# --force-conflicts is needed because an earlier installer, such as OLM, may still own fields of the CRDs, including the
+# conversion webhook.
 APPLY = $(KUBECTL) apply --server-side --force-conflicts -f
 
 ##@ Deploy
 
 .PHONY: install
-install: manifests $(TOOL_kustomize) ## Install the custom resource definitions.
+install: manifests $(TOOL_kustomize) ## Install the CRDs.
 	$(TOOL_kustomize) build config/crd | $(APPLY) -
 
-# Each MySQLCluster waits for the operator to decide about its volumes, so this comes before undeploy.
+# The finalizers of the custom resources need the operator, so uninstall must run before undeploy.
 .PHONY: uninstall
-uninstall: $(TOOL_kustomize) ## Remove the custom resource definitions, and every cluster with them, while the operator is there.
+uninstall: $(TOOL_kustomize) ## Delete the CRDs and all of their objects. Run it before undeploy.
 	$(TOOL_kustomize) build config/crd | $(KUBECTL) delete --ignore-not-found=$(IGNORE_NOT_FOUND) -f -
 
-# The image is set in a kustomization of its own under _output, so that no tracked file changes.
+# The image is set in a separate kustomization under _output, so that no tracked file changes.
 .PHONY: render
 render: $(TOOL_kustomize)
 	@mkdir -p _output/deploy
@@ -35,17 +36,17 @@ render: $(TOOL_kustomize)
 deploy: manifests render ## Install the operator (OVERLAY=production|development).
 	$(APPLY) _output/deploy/install.yaml
 
-# STAYS finds what outlives the operator. With the definitions every cluster would be deleted, and then wait for the operator that is gone; with the
-# namespace those that somebody keeps there.
+# STAYS matches the objects that undeploy keeps. Deleting a CRD would delete all of its objects, whose finalizers would
+# then wait for the removed operator. Deleting the namespace would delete any clusters in it.
 STAYS := /(^|\n)kind: (CustomResourceDefinition|Namespace)\n/
 SPLIT = awk 'BEGIN {RS = ORS = "---\n"} $(1)' _output/deploy/install.yaml
 
 .PHONY: undeploy
-undeploy: render ## Remove the operator. Definitions, clusters and databases stay, and `make deploy` takes them over.
+undeploy: render ## Remove the operator. CRDs, clusters and backups are kept, and `make deploy` adopts them again.
 	$(call SPLIT,!$(STAYS)) | $(KUBECTL) delete --ignore-not-found=$(IGNORE_NOT_FOUND) -f -
 
 .PHONY: build-installer
-build-installer: manifests render ## Write the operator as dist/install.yaml, and what has to outlive it as dist/crds.yaml.
+build-installer: manifests render ## Write the operator to dist/install.yaml, and its CRDs and namespace to dist/crds.yaml.
 	@mkdir -p dist
-	@{ echo '# The definitions and the namespace of the operator. Whoever deletes these deletes every MySQLCluster.'; $(call SPLIT,$(STAYS)); } > dist/crds.yaml
+	@{ echo '# The CRDs and the namespace of the operator. Deleting them deletes every MySQLCluster.'; $(call SPLIT,$(STAYS)); } > dist/crds.yaml
 	@$(call SPLIT,!$(STAYS)) > dist/install.yaml

@@ -1,6 +1,6 @@
 name: Catalog
 
-# What main offers reaches those who follow a channel by the catalog's image: a release once its bundle is merged, then each promotion.
+# Publishes the catalog image whenever main gets a released bundle or a promotion.
 on:
   push:
     branches: [main]
@@ -8,7 +8,7 @@ on:
 
 permissions: {}
 
-# One after the other: an older run that ends last would take back what the newer one offers.
+# Runs are serialized, because an older run that finished last would overwrite the newer catalog.
 concurrency:
   group: catalog
 
@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-          fetch-depth: 0 # the images of earlier releases are made from their commits
+          fetch-depth: 0 # the images of earlier releases are built from their commits
       - uses: actions/setup-go@4b73464bb391d4059bd26b0524d20df3927bd417 # v6.3.0
         with:
           go-version-file: go.mod

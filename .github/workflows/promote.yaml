@@ -1,7 +1,6 @@
 name: Promote
 
-# A release is offered in candidate first, then in fast, then in stable. Each step is a change of the catalog that
-# somebody reviews.
+# A release is promoted from candidate to fast to stable. Each step is a reviewed change to the catalog.
 on:
   workflow_dispatch:
     inputs:
@@ -9,7 +8,7 @@ on:
         description: Release, for example 0.2.0
         required: true
       channel:
-        description: Channel that shall offer it
+        description: Channel to add it to
         type: choice
         options: [candidate-v0, fast-v0, stable-v0]
         required: true
@@ -21,7 +20,7 @@ jobs:
     name: Offer ${{ inputs.version }} in ${{ inputs.channel }}
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    # Reviewers and waiting times belong to the environment of each channel.
+    # Required reviewers and wait timers are configured on each channel's environment.
     environment: ${{ inputs.channel }}
     permissions:
       contents: write # the branch
@@ -35,7 +34,7 @@ jobs:
       GIT_COMMITTER_NAME: ${{ github.actor }}
       GIT_COMMITTER_EMAIL: ${{ github.actor }}@users.noreply.github.com
     steps:
-      # With its credentials, since the branch is pushed.
+      # Credentials are persisted, because the branch is pushed.
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - uses: actions/setup-go@4b73464bb391d4059bd26b0524d20df3927bd417 # v6.3.0
         with:

@@ -1,6 +1,6 @@
 name: Release
 
-# A tag of main makes a draft of a release, which a person reads and publishes, and a request to offer it in the catalog.
+# A tag on main creates a draft release for a maintainer to publish, and a pull request that adds it to the catalog.
 on:
   push:
     tags: ["v*"]
@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-      # No cache: what other workflows left there must not get into a release.
+      # No cache, so that nothing from other workflows can get into a release.
       - uses: actions/setup-go@4b73464bb391d4059bd26b0524d20df3927bd417 # v6.3.0
         with:
           go-version-file: go.mod
@@ -39,7 +39,7 @@ jobs:
           GH_TOKEN: ${{ secrets.GITHUB_TOKEN }}
 
   offer:
-    name: Ask to offer it in candidate-v0
+    name: Open a pull request that adds it to candidate-v0
     needs: release
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -55,7 +55,7 @@ jobs:
       GIT_COMMITTER_NAME: ${{ github.actor }}
       GIT_COMMITTER_EMAIL: ${{ github.actor }}@users.noreply.github.com
     steps:
-      # With its credentials, since the branch is pushed, and with main, which that is compared to.
+      # Credentials are persisted to push the branch, and main is fetched as the base of the pull request.
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           fetch-depth: 0

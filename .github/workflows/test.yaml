@@ -32,7 +32,7 @@ jobs:
 
   test:
     name: .ci/run
-    # Debian, as everywhere in this project: the MySQL of the tests comes from Debian's archive.
+    # Debian, because the tests use MySQL from Debian's archive.
     runs-on: ubuntu-24.04
     container:
       image: docker.io/library/golang:1.26.8-bookworm
@@ -41,7 +41,7 @@ jobs:
     permissions:
       contents: read
     env:
-      # The checkout belongs to another user than the container's.
+      # The checkout is owned by a different user than the container's.
       GIT_CONFIG_COUNT: "1"
       GIT_CONFIG_KEY_0: safe.directory
       GIT_CONFIG_VALUE_0: "*"
@@ -49,6 +49,6 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-          fetch-depth: 0 # a test publishes earlier releases too, from their commits
-      - name: Everything that CI runs, with its counts
+          fetch-depth: 0 # a test also publishes earlier releases from their commits
+      - name: Run all checks and tests
         run: .ci/run

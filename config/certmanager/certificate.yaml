@@ -1,5 +1,6 @@
-# An authority of its own, which stays when the certificate is renewed. With a certificate that signs itself, the API server would be
-# told of the new one while the operator still has the old one, for up to a minute: cert-manager before 1.19 forgets the old one.
+# A separate CA, which does not change when the certificate is renewed. With a self-signed certificate, the API server
+# would trust only the new one while the operator still serves the old one for up to a minute, because cert-manager
+# before 1.19 drops the old one.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:

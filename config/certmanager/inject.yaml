@@ -1,4 +1,4 @@
-# Merged into what the target selects, whatever its kind and name. The value is namespace/name of the Certificate.
+# Merged into every object that the patch target selects. The value is the namespace and name of the Certificate.
 apiVersion: v1
 kind: Any
 metadata:

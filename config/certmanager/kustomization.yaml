@@ -1,5 +1,5 @@
-# Lets cert-manager make the certificate of the webhooks instead of the operator. A component: config/overlays/certmanager
-# adds it to production; docs/reference/webhooks.md says how to add it to an overlay of your own.
+# A component that makes cert-manager issue the webhook certificate instead of the operator. config/overlays/certmanager
+# adds it to the production overlay; docs/reference/webhooks.md shows how to add it to your own.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 
@@ -20,7 +20,7 @@ patches:
     - op: add
       path: /spec/template/spec/volumes/-
       value: {name: webhook-certificate, secret: {secretName: mysql-operator-webhook-cert-manager}}
-# cert-manager writes the authority into what has this annotation.
+# cert-manager injects the CA into objects with this annotation.
 - target:
     kind: (Mutating|Validating)WebhookConfiguration
   path: inject.yaml
@@ -28,7 +28,7 @@ patches:
     kind: CustomResourceDefinition
     name: mysqlclusters.mysql.keelson.dev
   path: inject.yaml
-# So the operator need not.
+# The operator then does not need the permissions to do so.
 - target:
     kind: ClusterRole
     name: webhook-certificates-role

@@ -1,4 +1,4 @@
-# The operator with its metrics behind TLS and authorisation. The overlays build on this.
+# The operator, with its metrics behind TLS and authorization. The overlays build on this.
 namespace: mysql-operator-system
 namePrefix: mysql-operator-
 
@@ -11,7 +11,7 @@ resources:
 - metrics_service.yaml
 
 patches:
-# Whoever takes the operator out of a Git repository keeps the databases.
+# Removing the operator from a GitOps repository must not delete the databases.
 - target: {kind: CustomResourceDefinition}
   patch: &kept |
     apiVersion: v1

@@ -1,5 +1,4 @@
-# Opens the metrics endpoint on 8443. Arguments are given whole, since a list of
-# arguments has no names to merge by.
+# Enables the metrics endpoint on port 8443. All arguments are listed, because a patch replaces the whole list.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# A dashboard, as the Grafana of kube-prometheus-stack finds it. docs/monitoring.md says how to use it.
+# A dashboard in the form that the Grafana of kube-prometheus-stack discovers. See docs/monitoring.md.
 generatorOptions:
   disableNameSuffixHash: true
   labels:

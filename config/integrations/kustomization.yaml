@@ -1,5 +1,5 @@
-# What an operator that OLM installed makes for itself, since OLM does not install these kinds everywhere. `make manifests` writes them into
-# internal/controller/integrations; everybody else applies the folders below.
+# Objects that the operator creates itself under OLM, because OLM cannot install these kinds on every cluster. `make
+# manifests` writes them to internal/controller/integrations. Other installations apply the directories below.
 namespace: mysql-operator-system
 namePrefix: mysql-operator-
 

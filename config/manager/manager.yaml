@@ -84,7 +84,7 @@ spec:
             port: health
           initialDelaySeconds: 1
           periodSeconds: 5
-        # No CPU limit: a throttled operator is a slow failover.
+        # No CPU limit, because throttling would slow down failovers.
         resources:
           limits:
             memory: 512Mi

@@ -1,5 +1,5 @@
-# The manifests that `make bundle` makes an OLM bundle from: those of production, without what OLM brings itself or does not
-# install everywhere. A rule for something that is not there does nothing.
+# The input of `make bundle`: the production manifests, without what OLM provides itself or cannot install on every
+# cluster. A patch whose target does not exist has no effect.
 resources:
 - ../overlays/production
 - ../metrics-reader
@@ -7,7 +7,7 @@ resources:
 - ../scorecard
 
 patches:
-# OperatorHub refuses bundles with one, and OLM v1 fails on it.
+# OperatorHub rejects bundles with a NetworkPolicy, and OLM v1 fails on them.
 - target:
     kind: NetworkPolicy
   patch: |-
@@ -16,7 +16,7 @@ patches:
     kind: NetworkPolicy
     metadata:
       name: any
-# OLM gives each owned API roles for people of its own.
+# OLM creates its own aggregated roles for each owned API.
 - target:
     kind: ClusterRole
     name: .*mysqlcluster-(admin|editor|viewer)-role
@@ -26,7 +26,7 @@ patches:
     kind: ClusterRole
     metadata:
       name: any
-# OLM makes the certificate of the webhooks and has the API server trust it.
+# OLM issues the webhook certificate and configures the API server to trust it.
 - target:
     kind: ClusterRole
     name: .*webhook-certificates-role
@@ -45,7 +45,7 @@ patches:
     kind: ClusterRoleBinding
     metadata:
       name: any
-# Images are made for these machines only; elsewhere the pod would fail to start instead of waiting for a node.
+# Images exist only for these platforms. On other nodes the pod would fail to start.
 - target:
     kind: Deployment
   patch: |-

@@ -1,6 +1,6 @@
-# Who Prometheus is to the operator: somebody who may read metrics, and nothing else. The token is in config/prometheus. Apart from it, since
-# an operator that OLM installed makes what is there, and may not grant rights: OLM makes this. Apart from config/rbac, since kubebuilder
-# makes charts with one ServiceAccount only.
+# The ServiceAccount that Prometheus uses, which may only read metrics. Its token is in config/prometheus. It is
+# separate from that directory, whose objects the operator creates under OLM, because the operator may not grant RBAC
+# permissions. It is separate from config/rbac, because kubebuilder supports only one ServiceAccount in a chart.
 resources:
 - account.yaml
 - role_binding.yaml

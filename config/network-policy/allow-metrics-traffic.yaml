@@ -1,5 +1,5 @@
-# Only Prometheus reaches the metrics port, by the labels that its operator and its chart give its pods, and whatever runs in a namespace
-# labelled "metrics: enabled". A token is asked for in either case. Kubelets reach the probes anyway.
+# The metrics port is open only to Prometheus pods, selected by the labels that its operator and chart set, and to
+# namespaces labeled "metrics: enabled". A token is required in both cases. Kubelet probes are not affected.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

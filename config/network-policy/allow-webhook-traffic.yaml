@@ -1,6 +1,6 @@
-# The API server asks the webhooks. It is no pod, and its address is another on each platform, so all sources may connect: they can
-# ask whether a MySQLCluster would be accepted, and have one converted. Each request costs the operator memory: where pods are
-# not trusted, name the API server's addresses here (from: ipBlock).
+# The API server calls the webhooks. It is not a pod and its address depends on the platform, so all sources may
+# connect; they can only validate or convert objects. Each request uses operator memory, so if pods are not trusted,
+# restrict this to the API server's addresses (from: ipBlock).
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# Apart from config/default, since applying it fails where the Prometheus operator's CRDs are absent.
+# Separate from config/default, because it requires the CRDs of the Prometheus operator.
 resources:
 - monitor.yaml
 - token.yaml

@@ -1,4 +1,4 @@
-# Kubernetes fills in the token. Prometheus' own, which it would read from a file, is not for everybody: OpenShift refuses such monitors.
+# Kubernetes fills in the token. A monitor cannot use Prometheus' own token file, because OpenShift rejects that.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -9,7 +9,7 @@ resources:
 - metrics_auth_role.yaml
 - metrics_auth_role_binding.yaml
 - metrics_reader_role.yaml
-# For people; the operator itself does not use them.
+# Roles for users; the operator does not use them.
 - mysqlcluster_admin_role.yaml
 - mysqlcluster_editor_role.yaml
 - mysqlcluster_viewer_role.yaml

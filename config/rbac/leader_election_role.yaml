@@ -1,4 +1,4 @@
-# Permissions to hold the leader's Lease and to say so in an event.
+# Permissions to hold the leader Lease and to record leader election events.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,4 +1,4 @@
-# For administrators of a namespace; added to the built-in role "admin". The operator itself does not use it.
+# For namespace administrators; aggregated into the built-in role "admin". The operator does not use it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,6 +1,6 @@
-# For people who may change clusters; added to the built-in role "edit". The operator itself does not use it.
-# It equals the right to create pods in the namespace: spec.podTemplate adds containers, which can read the namespace's Secrets and run as
-# the namespace's Pod Security Standard lets them. Give it to nobody who may not create pods.
+# For users who may change clusters and backups; aggregated into the built-in role "edit". The operator does not use it.
+# It is equivalent to permission to create pods in the namespace: spec.podTemplate adds containers, which can read the
+# namespace's Secrets and are limited only by its Pod Security Standard. Grant it only to users who may create pods.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

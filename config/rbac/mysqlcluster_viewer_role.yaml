@@ -1,4 +1,4 @@
-# For people who may look; added to the built-in role "view". The operator itself does not use it.
+# For read-only users; aggregated into the built-in role "view". The operator does not use it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

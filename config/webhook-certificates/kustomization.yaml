@@ -1,5 +1,5 @@
-# What the operator needs to have the API server trust the certificate that it makes for its webhooks. Apart from
-# config/rbac: with OLM or cert-manager it must not have these privileges.
+# The permissions that the operator needs to make the API server trust its self-managed webhook certificate. They are
+# separate from config/rbac, because the operator must not have them under OLM or cert-manager.
 resources:
 - role.yaml
 - role_binding.yaml

@@ -1,4 +1,5 @@
-# Written by hand, since markers would end in the role that every installation has. Names are those of config/default.
+# Not generated, because RBAC markers would add these rules to the role of every installation. The names are those of
+# config/default.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

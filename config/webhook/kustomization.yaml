@@ -1,4 +1,4 @@
-# When the API server asks the operator (manifests.yaml is generated from the markers in internal/webhook), and where.
+# The webhook configurations (manifests.yaml is generated from the markers in internal/webhook) and their Service.
 resources:
 - manifests.yaml
 - service.yaml

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command bundle finishes the OLM bundle that operator-sdk has generated: it writes what the generator cannot know, and
-// takes out what makes two runs differ or OLM fail.
+// Command bundle post-processes the OLM bundle that operator-sdk generates. It adds what the generator cannot know, and
+// removes what is not reproducible or would make OLM fail.
 package main

@@ -12,10 +12,10 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// options say where things are, and what goes into the bundle from outside its manifests.
+// options are the paths and values that the command needs in addition to the manifests.
 type options struct {
 	dir        string // the bundle
-	dockerfile string // that builds it
+	dockerfile string // the bundle's Dockerfile
 	base       string // the hand-written ClusterServiceVersion
 	icon       string // an SVG
 	builder    string // version of operator-sdk
@@ -24,7 +24,7 @@ type options struct {
 
 func main() {
 	var o options
-	flag.StringVar(&o.dir, "dir", "bundle", "folder of the bundle")
+	flag.StringVar(&o.dir, "dir", "bundle", "directory of the bundle")
 	flag.StringVar(&o.dockerfile, "dockerfile", "bundle.Dockerfile", "Dockerfile of the bundle")
 	flag.StringVar(&o.base, "base", "", "ClusterServiceVersion written by hand")
 	flag.StringVar(&o.icon, "icon", "", "icon, an SVG")
@@ -69,7 +69,7 @@ func (o options) finish() error {
 // openShiftVersions is read by OpenShift's pipelines, from the annotations and from the image's labels.
 const openShiftVersions = "com.redhat.openshift.versions"
 
-// label writes the generator's version, which it does not know when it is built from the module proxy, and one line more.
+// label sets the generator's version, which is unknown when it is built from the module proxy, and appends a line.
 func (o options) label(file, line string) error {
 	text, err := os.ReadFile(file)
 	if err != nil {

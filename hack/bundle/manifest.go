@@ -24,17 +24,18 @@ import (
 const (
 	// mainKind is the kind that a console offers to create after installation.
 	mainKind = "MySQLCluster"
-	// relatedPrefix begins the variables that name images which the operator starts.
+	// relatedPrefix is the prefix of the environment variables that name the images which the operator starts.
 	relatedPrefix = "RELATED_IMAGE_"
-	// unknownBuilder is how operator-sdk calls itself when it is built from the module proxy.
+	// unknownBuilder is the version that operator-sdk reports when it is built from the module proxy.
 	unknownBuilder = "operator-sdk-unknown"
-	// webhookService ends the name of the Service of our webhooks.
+	// webhookService is the suffix of the webhook Service's name.
 	webhookService = "webhook-service"
 	// webhookCertificate tells the operator where OLM mounts the certificate of its webhooks.
 	webhookCertificate = "--webhook-cert-path=/tmp/k8s-webhook-server/serving-certs"
 )
 
-// clusterServiceVersion is what is read of one. The library's own type would bring its dependencies into the product's module.
+// clusterServiceVersion holds the fields that this command reads. The library's type would add its dependencies to the
+// main module.
 type clusterServiceVersion struct {
 	Metadata struct {
 		Annotations map[string]string `json:"annotations"`
@@ -61,7 +62,7 @@ type extras struct {
 	builder   string
 }
 
-// finishManifest returns a manifest as it belongs into the bundle, or nothing if it does not belong there.
+// finishManifest returns the final form of a manifest, or nil if it does not belong in the bundle.
 func finishManifest(text []byte, more extras) ([]byte, error) {
 	object := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal(text, &object.Object); err != nil {
@@ -71,24 +72,24 @@ func finishManifest(text []byte, more extras) ([]byte, error) {
 	unstructured.RemoveNestedField(object.Object, "status")
 	switch object.GetKind() {
 	case "CustomResourceDefinition":
-		// OLM writes this part itself. One that is in the bundle points to a Service that does not exist, and everybody who
-		// reads a MySQLCluster is refused until OLM has corrected it.
+		// OLM sets the conversion webhook itself. One in the bundle would point to a Service that does not exist, and
+		// every read of a MySQLCluster would fail until OLM had corrected it.
 		unstructured.RemoveNestedField(object.Object, "spec", "conversion")
 	case "Service":
-		// OLM makes a Service of its own for webhooks. The generator needed ours to find their port.
+		// OLM creates its own webhook Service. The generator needed this one only to find the port.
 		if strings.HasSuffix(object.GetName(), webhookService) {
 			return nil, nil
 		}
 	case "ClusterServiceVersion":
-		if err := finishVersion(object, text, more); err != nil {
+		if err := finishCSV(object, text, more); err != nil {
 			return nil, err
 		}
 	}
 	return yaml.Marshal(object.Object)
 }
 
-// finishVersion finishes a ClusterServiceVersion.
-func finishVersion(object *unstructured.Unstructured, text []byte, more extras) error {
+// finishCSV finishes a ClusterServiceVersion.
+func finishCSV(object *unstructured.Unstructured, text []byte, more extras) error {
 	var csv clusterServiceVersion
 	if err := yaml.Unmarshal(text, &csv); err != nil {
 		return fmt.Errorf("parse ClusterServiceVersion: %w", err)
@@ -124,8 +125,8 @@ func finishVersion(object *unstructured.Unstructured, text []byte, more extras) 
 	return useCertificate(object)
 }
 
-// useCertificate has the operator serve its webhooks with the certificate that OLM gives it. One of its own making would be
-// trusted by nobody: the privilege to change that is not in the bundle.
+// useCertificate makes the operator serve its webhooks with the certificate from OLM. The API server would not trust a
+// self-managed one, because the bundle does not grant the permission to set the CA bundle.
 func useCertificate(object *unstructured.Unstructured) error {
 	outer := []string{"spec", "install", "spec", "deployments"}
 	deployments, _, err := unstructured.NestedSlice(object.Object, outer...)
@@ -150,8 +151,8 @@ func useCertificate(object *unstructured.Unstructured) error {
 	)
 }
 
-// images returns the operator's image, and with it all that a mirror needs, in the order of the manifest: the generator's
-// own order changes from run to run when it resolves digests.
+// images returns the operator image and all images that a mirror needs, in manifest order. The generator's order is not
+// stable when it resolves digests.
 func images(csv clusterServiceVersion) (operator string, related []relatedImage, err error) {
 	deployments := csv.Spec.Install.Spec.Deployments
 	if len(deployments) != 1 || len(deployments[0].Spec.Template.Spec.Containers) != 1 {
@@ -173,7 +174,7 @@ func fromEnvironment(variables []corev1.EnvVar) []relatedImage {
 	return related
 }
 
-// byDigest tells whether every image is named by what it holds. Mirrors for clusters without the Internet rest on that.
+// byDigest reports whether every image is named by digest, which mirrors for air-gapped clusters require.
 func byDigest(images []relatedImage) bool {
 	for _, image := range images {
 		if !strings.Contains(image.image, "@sha256:") {

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// generated is what matters of a ClusterServiceVersion as operator-sdk writes it.
+// generated holds the relevant parts of a ClusterServiceVersion from operator-sdk.
 const generated = `
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
@@ -60,7 +60,7 @@ func finished(t *testing.T, text string) map[string]any {
 	return object
 }
 
-func TestVersionSaysWhatTheGeneratorCannotKnow(t *testing.T) {
+func TestFinishAddsAnnotationsIconAndImages(t *testing.T) {
 	object := finished(t, strings.Replace(generated, "IMAGE", "example.com/operator@sha256:1", 1))
 	want := map[string]any{
 		"name": "keelson-mysql-operator.v1.2.3",
@@ -98,7 +98,7 @@ func TestVersionSaysWhatTheGeneratorCannotKnow(t *testing.T) {
 	}
 }
 
-func TestOneImageByTagMeansThatMirrorsAreNotPromised(t *testing.T) {
+func TestFinishClearsDisconnectedForTaggedImage(t *testing.T) {
 	object := finished(t, strings.Replace(generated, "IMAGE", "example.com/operator:v1", 1))
 	metadata, _ := object["metadata"].(map[string]any)
 	annotations, _ := metadata["annotations"].(map[string]any)
@@ -122,7 +122,7 @@ func TestWebhooksUseTheCertificateOfOLM(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got := strings.Contains(string(out), argument); got != test.want {
-				t.Errorf("the operator is told of the certificate: %t, want %t", got, test.want)
+				t.Errorf("the operator gets the certificate path: %t, want %t", got, test.want)
 			}
 		})
 	}
@@ -137,7 +137,7 @@ func TestManifests(t *testing.T) {
 			text: "kind: CustomResourceDefinition\nspec:\n  conversion:\n    strategy: Webhook\n  group: a\nstatus: {}\n",
 			want: "kind: CustomResourceDefinition\nspec:\n  group: a\n",
 		},
-		"the Service of the webhooks is left out": {text: "kind: Service\nmetadata:\n  name: mysql-operator-webhook-service\n"},
+		"the Service of the webhooks is omitted": {text: "kind: Service\nmetadata:\n  name: mysql-operator-webhook-service\n"},
 		"any other Service stays": {
 			text: "kind: Service\nmetadata:\n  creationTimestamp: null\n  name: metrics\n",
 			want: "kind: Service\nmetadata:\n  name: metrics\n",
@@ -156,7 +156,7 @@ func TestManifests(t *testing.T) {
 	}
 }
 
-func TestBadVersionsAreRefused(t *testing.T) {
+func TestFinishRejectsInvalidCSV(t *testing.T) {
 	tests := map[string]struct {
 		from, to string
 		want     string

@@ -15,7 +15,7 @@ import (
 
 const keepAnnotation = "helm.sh/resource-policy"
 
-// compareFiles fails when Helm would install something else than the manifests do.
+// compareFiles returns an error if the rendered chart differs from the manifests.
 func compareFiles(manifests, rendered string) error {
 	want, err := readObjects(manifests)
 	if err != nil {
@@ -31,25 +31,25 @@ func compareFiles(manifests, rendered string) error {
 func compare(manifests, rendered []*unstructured.Unstructured) error {
 	for _, object := range rendered {
 		if object.GetKind() == "CustomResourceDefinition" && object.GetAnnotations()[keepAnnotation] != "keep" {
-			return fmt.Errorf("%s has no annotation %s: keep, so that to uninstall the chart would delete every database", object.GetName(), keepAnnotation)
+			return fmt.Errorf("%s has no annotation %s: keep, so uninstalling the chart would delete every database", object.GetName(), keepAnnotation)
 		}
 	}
-	want, err := normalised(manifests)
+	want, err := normalized(manifests)
 	if err != nil {
 		return err
 	}
-	have, err := normalised(rendered)
+	have, err := normalized(rendered)
 	if err != nil {
 		return err
 	}
 	if diff := cmp.Diff(want, have); diff != "" {
-		return fmt.Errorf("the chart installs something else than the manifests (-manifests +chart):\n%s", diff)
+		return fmt.Errorf("the chart differs from the manifests (-manifests +chart):\n%s", diff)
 	}
 	return nil
 }
 
-// normalised returns the objects by kind and name, without what is Helm's own.
-func normalised(objects []*unstructured.Unstructured) (map[string]any, error) {
+// normalized returns the objects by kind and name, without Helm's labels and annotations.
+func normalized(objects []*unstructured.Unstructured) (map[string]any, error) {
 	all := map[string]any{}
 	for _, object := range objects {
 		if object.GetKind() == "Namespace" {
@@ -75,7 +75,7 @@ func normalised(objects []*unstructured.Unstructured) (map[string]any, error) {
 	return all, nil
 }
 
-// strip removes a field, and the map around it if nothing else is in it.
+// strip removes a field, and its parent map if that is then empty.
 func strip(object map[string]any, path ...string) {
 	unstructured.RemoveNestedField(object, path...)
 	around := path[:len(path)-1]
@@ -84,8 +84,8 @@ func strip(object map[string]any, path ...string) {
 	}
 }
 
-// deploymentOf reads a Deployment so that two ways to write the same are equal: flags have no order, nor have ports, and an
-// image with a tag is pulled when it is absent, whether that is written or not.
+// deploymentOf reads a Deployment in a canonical form: flags and ports are sorted, and the default image pull policy is
+// omitted.
 func deploymentOf(object *unstructured.Unstructured) (*appsv1.Deployment, error) {
 	deployment := &appsv1.Deployment{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, deployment); err != nil {
@@ -105,7 +105,7 @@ func deploymentOf(object *unstructured.Unstructured) (*appsv1.Deployment, error)
 	return deployment, nil
 }
 
-// replicasOf returns how many managers the manifests have.
+// replicasOf returns the number of operator replicas in the manifests.
 func replicasOf(objects []*unstructured.Unstructured) (int32, error) {
 	for _, object := range objects {
 		if object.GetKind() != "Deployment" {

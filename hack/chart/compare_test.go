@@ -53,18 +53,18 @@ rules: [{apiGroups: [""], resources: [pods], verbs: [get]}]
 
 func TestCompareFiles(t *testing.T) {
 	for name, c := range map[string]struct{ old, replacement, want string }{
-		"what Helm adds is no difference":      {"", "", ""},
-		"another privilege is one":             {"verbs: [get]", "verbs: [get, delete]", `"delete"`},
-		"an object too few is one":             {"kind: ClusterRole", "kind: Role", "ClusterRole /role"},
-		"another number of managers is one":    {"replicas: 2", "replicas: 1", "Replicas"},
-		"flags before the subcommand are one":  {"command: [/manager, operator], args: [--a, --b]", "command: [/manager], args: [--a, operator, --b]", "operator"},
-		"a definition must outlive the chart":  {"helm.sh/resource-policy: keep", "a: b", "delete every database"},
+		"Helm's labels are ignored":            {"", "", ""},
+		"a different permission":               {"verbs: [get]", "verbs: [get, delete]", `"delete"`},
+		"a missing object":                     {"kind: ClusterRole", "kind: Role", "ClusterRole /role"},
+		"a different replica count":            {"replicas: 2", "replicas: 1", "Replicas"},
+		"flags before the subcommand":          {"command: [/manager, operator], args: [--a, --b]", "command: [/manager], args: [--a, operator, --b]", "operator"},
+		"a CRD must outlive the chart":         {"helm.sh/resource-policy: keep", "a: b", "delete every database"},
 		"the manager's image must be the same": {"m:1", "m:2", "m:2"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			folder := t.TempDir()
+			dir := t.TempDir()
 			write := func(name, text string) string {
-				path := filepath.Join(folder, name)
+				path := filepath.Join(dir, name)
 				if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 					t.Fatal(err)
 				}
@@ -81,7 +81,7 @@ func TestCompareFiles(t *testing.T) {
 	}
 }
 
-func TestAScaffoldOfAnotherShapeIsNoticed(t *testing.T) {
+func TestAdaptRejectsUnexpectedScaffold(t *testing.T) {
 	err := adapt(map[string]string{"values.yaml": "a: 1\n"}, []edit{{"values.yaml", "b: 1\n", "", "b is wrong"}})
 	if err == nil || !strings.Contains(err.Error(), "b is wrong") {
 		t.Errorf("adapt() = %v, want an error that says why the edit is there", err)

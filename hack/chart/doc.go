@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command chart finishes the Helm chart that kubebuilder's plugin helm/v2-alpha makes from the manifests, and compares what
-// Helm renders with these manifests.
+// Command chart post-processes the Helm chart that kubebuilder's helm/v2-alpha plugin generates from the manifests, and
+// compares the rendered chart with those manifests.
 //
-// The plugin knows operators in general. This one has a subcommand, objects whose names its code knows, and a conversion
-// webhook that must never be absent. Options that would break it are taken out, and what the plugin forgets is put in. Each
-// edit names what it expects to find, so that a newer plugin with another scaffold is noticed.
+// The plugin is generic. This operator has a subcommand, objects with fixed names, and a conversion webhook that must
+// always be present. The command removes the options that would break it and adds what the plugin omits. Each edit
+// names the text that it expects, so that a change in the plugin's scaffold is detected.
 package main

@@ -7,39 +7,38 @@ import (
 	"strings"
 )
 
-// edit replaces a text that the scaffold holds once.
+// edit replaces a text that occurs exactly once in the scaffold.
 type edit struct{ file, old, replacement, why string }
 
-// unusedSections are the options of values.yaml that the chart does not have. The conversion webhook must always be there,
-// and the operator makes its certificate itself; config/overlays/certmanager is for those who want cert-manager.
+// unusedSections returns the values.yaml options that the chart omits. The conversion webhook is always required, and
+// the operator manages its own certificate; config/overlays/certmanager supports cert-manager.
 func unusedSections() []string { return []string{"certManager", "webhook"} }
 
-// edits are what the scaffold has wrong for this operator. Options of which a setting would break it are taken out of
-// values.yaml here; settle takes what hangs on them out of the templates.
+// edits returns the corrections to the scaffold. They remove the options that would break the operator from
+// values.yaml; settle removes the conditions that use them from the templates.
 func edits(replicas int32, release string) []edit {
 	const manager, values = "templates/manager/manager.yaml", "values.yaml"
 	const monitor = "templates/prometheus/controller-manager-metrics-monitor.yaml"
 	return []edit{
 		{manager, "        - /manager\n", "        - /manager\n        - operator\n", "the scaffold puts flags before the subcommand, and the manager would not start"},
-		{values, "    - operator\n", "", "the subcommand is no argument that a user may take away"},
+		{values, "    - operator\n", "", "users must not be able to remove the subcommand"},
 		{
 			manager, "- containerPort: 8443\n          name: metrics\n", "- containerPort: {{ .Values.metrics.port }}\n          name: metrics\n",
 			"the Service finds the port by its name, so it must be where the manager listens",
 		},
-		{values, "  replicas: 1\n", "  replicas: " + strconv.Itoa(int(replicas)) + "\n", "the plugin does not see the number of the manifests"},
-		{values, `    tag: "v` + release + "\"\n", "    tag: \"\"\n", "a tag that is not written follows the version of the chart"},
+		{values, "  replicas: 1\n", "  replicas: " + strconv.Itoa(int(replicas)) + "\n", "the plugin ignores the replica count of the manifests"},
+		{values, `    tag: "v` + release + "\"\n", "    tag: \"\"\n", "an empty tag defaults to the chart's version"},
 		{values, managerToggle, "", "a chart without the manager would leave the conversion webhook unanswered"},
 		{values, nameOverrides, "", "the operator, the API server and network policies know its objects by name and label"},
 		{values, "  ## Note: When enabled=true, respects nameOverride/fullnameOverride\n", "", "there are no such options"},
 		{values, scopeToggle, "", "the operator watches nodes, which a Role cannot allow"},
-		{values, keepToggle, "", "deleting the definition deletes every database"},
+		{values, keepToggle, "", "deleting the CRDs deletes every database"},
 		{monitor, "    bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token\n", monitorToken, "OpenShift refuses a monitor that reads files"},
-		{values, rolesOff, rolesOn, "the roles for people are part of the manifests"},
+		{values, rolesOff, rolesOn, "the user-facing roles are part of the manifests"},
 	}
 }
 
-// fixed replaces what hangs on options that the chart does not have: the port on which the manager listens in config/manager,
-// and conditions of which only a part is known.
+// fixed replaces the uses of omitted options: the webhook port, and conditions that are only partly known.
 func fixed() *strings.Replacer {
 	return strings.NewReplacer(
 		"{{ .Values.webhook.port }}", "9443",
@@ -47,7 +46,7 @@ func fixed() *strings.Replacer {
 	)
 }
 
-// knownConditions are those of the scaffold that hang on such options, and whether they hold.
+// knownConditions returns the scaffold's conditions on omitted options, with their values.
 func knownConditions() map[string]bool {
 	return map[string]bool{
 		`or (not (hasKey .Values.manager "enabled")) (.Values.manager.enabled)`: true,

@@ -42,9 +42,9 @@ func readObjects(path string) ([]*unstructured.Unstructured, error) {
 	}
 }
 
-// readFiles returns the texts below a folder by their paths there.
-func readFiles(tree fs.FS, folder string) (map[string]string, error) {
-	root, err := fs.Sub(tree, folder)
+// readFiles returns the contents of the files under a directory, by relative path.
+func readFiles(tree fs.FS, dir string) (map[string]string, error) {
+	root, err := fs.Sub(tree, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -60,11 +60,11 @@ func readFiles(tree fs.FS, folder string) (map[string]string, error) {
 	return files, err
 }
 
-func writeFiles(folder string, files map[string]string) error {
+func writeFiles(dir string, files map[string]string) error {
 	for name, text := range files {
-		path := filepath.Join(folder, filepath.FromSlash(name))
+		path := filepath.Join(dir, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			return fmt.Errorf("create folder: %w", err)
+			return fmt.Errorf("create directory: %w", err)
 		}
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 			return fmt.Errorf("write file: %w", err)

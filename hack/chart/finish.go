@@ -11,12 +11,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// byHand are the files of the chart that no manifest knows. The prefix takes in _helpers.tpl too.
+// handWritten are the chart files that are not generated. The all: prefix includes _helpers.tpl.
 //
 //go:embed all:files
-var byHand embed.FS
+var handWritten embed.FS
 
-// finish writes the chart: the scaffold, made fit for this operator, and the files made by hand.
+// finish writes the chart from the adapted scaffold and the handwritten files.
 func finish(scaffold, chart, manifests, release string) error {
 	objects, err := readObjects(manifests)
 	if err != nil {
@@ -33,9 +33,9 @@ func finish(scaffold, chart, manifests, release string) error {
 	if err := adapt(files, edits(replicas, release)); err != nil {
 		return err
 	}
-	own, err := readFiles(byHand, "files")
+	own, err := readFiles(handWritten, "files")
 	if err != nil {
-		return fmt.Errorf("read files made by hand: %w", err)
+		return fmt.Errorf("read handwritten files: %w", err)
 	}
 	values := strings.NewReplacer("@VERSION@", release, "@KUBERNETES@", version.OldestKubernetes)
 	for name, text := range own {
@@ -51,7 +51,7 @@ func finish(scaffold, chart, manifests, release string) error {
 func adapt(files map[string]string, edits []edit) error {
 	for _, e := range edits {
 		if strings.Count(files[e.file], e.old) != 1 {
-			return fmt.Errorf("%s of the scaffold does not hold %q once: kubebuilder writes it in another way now. Look at it and correct hack/chart; the edit is there because %s", e.file, e.old, e.why)
+			return fmt.Errorf("%s of the scaffold does not contain %q exactly once: kubebuilder's output has changed, so update hack/chart. The edit is needed because %s", e.file, e.old, e.why)
 		}
 		files[e.file] = strings.Replace(files[e.file], e.old, e.replacement, 1)
 	}

@@ -9,19 +9,19 @@ import (
 	"strings"
 )
 
-// control is what opens, divides or closes a block of a template.
+// control matches a template action that opens, divides or closes a block.
 var control = regexp.MustCompile(`\{\{-?\s*(if|with|range|define|else|end)\b\s*(.*?)\s*-?\}\}`)
 
-// block is an open block. A settled one leaves no trace of its own lines, and only one of its branches.
+// block is an open block. A settled block has a known condition: its actions are removed, and only one branch is kept.
 type block struct{ settled, omitted bool }
 
-// settler takes conditions out of a template whose answer is known.
+// settler removes conditions with known values from a template.
 type settler struct {
 	known map[string]bool
 	open  []block
 }
 
-// settle returns the template without the conditions whose answer is known, and with the branches that they choose.
+// settle returns the template with each known condition replaced by the branch that it selects.
 func settle(text string, known map[string]bool) (string, error) {
 	s := settler{known: known}
 	var out strings.Builder
@@ -57,7 +57,7 @@ func (s *settler) line(line string) (string, error) {
 	return line, nil
 }
 
-// follow opens, divides or closes a block, and tells whether that is a settled one.
+// follow opens, divides or closes a block, and reports whether the block is settled.
 func (s *settler) follow(word, condition string) (settled bool, err error) {
 	if word == "else" || word == "end" {
 		return s.turn(word)
@@ -68,7 +68,7 @@ func (s *settler) follow(word, condition string) (settled bool, err error) {
 	return known, nil
 }
 
-// turn goes on to the other branch of the innermost block, or leaves the block. It tells whether the block is a settled one.
+// turn switches to the other branch of the innermost block or closes it, and reports whether the block is settled.
 func (s *settler) turn(word string) (settled bool, err error) {
 	if len(s.open) == 0 {
 		return false, errors.New("no block is open")
@@ -91,7 +91,7 @@ func (s *settler) omits() bool {
 	return false
 }
 
-// withoutSections takes keys out of values.yaml, each with the comment above it.
+// withoutSections removes keys from values.yaml, each with the comment above it.
 func withoutSections(values string, keys []string) (string, error) {
 	const begin = "\n\n## "
 	sections := strings.Split(values, begin)
@@ -104,7 +104,7 @@ func withoutSections(values string, keys []string) (string, error) {
 			}
 		}
 		if len(kept) != before-1 {
-			return "", fmt.Errorf("values.yaml of the scaffold has not one section %s: look at it and correct hack/chart", key)
+			return "", fmt.Errorf("values.yaml of the scaffold does not have exactly one section %s: update hack/chart", key)
 		}
 		sections = kept
 	}

@@ -15,13 +15,13 @@ func TestSettle(t *testing.T) {
 		text, want string
 		err        string
 	}{
-		"a condition that always holds leaves its lines": {
+		"a true condition keeps its lines": {
 			text: "a\n{{- if .yes }}\nb\n{{- end }}\nc\n", want: "a\nb\nc\n",
 		},
-		"one that never holds takes them along, and what is in them": {
+		"a false condition removes its lines and nested blocks": {
 			text: "a\n{{- if .no }}\n{{- with .x }}\nb\n{{- end }}\n{{- end }}\nc\n", want: "a\nc\n",
 		},
-		"of two branches the right one is left": {
+		"the selected branch is kept": {
 			text: "{{- if .no }}\na\n{{- else }}\nb\n{{- end }}\n{{- if .yes }}\nc\n{{- else }}\nd\n{{- end }}\n", want: "b\nc\n",
 		},
 		"other conditions stay, also those within a line": {
@@ -63,6 +63,6 @@ func TestWithoutSections(t *testing.T) {
 		t.Errorf("withoutSections() = %q, want %q", got, want)
 	}
 	if _, err := withoutSections(values, []string{"d"}); err == nil {
-		t.Error("a section that does not exist was taken out without a word")
+		t.Error("removing a missing section returned no error")
 	}
 }

@@ -1,5 +1,6 @@
-# Where the pipeline offers a release once its bundle is merged: operators/keelson-mysql-operator/<version>/release-config.yaml.
-# From the second release on it needs `replaces: keelson-mysql-operator.v<the one before>` as well.
+# The channels to which the pipeline adds a merged bundle:
+# operators/keelson-mysql-operator/<version>/release-config.yaml. Every submission after the first also needs `replaces:
+# keelson-mysql-operator.v<previous version>`.
 catalog_templates:
 - template_name: basic.yaml
   channels: [candidate-v0]

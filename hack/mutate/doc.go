@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command mutate prepares a check that tests notice when a condition is wrong. It writes copies of some files in which every
-// condition can be turned around, and every bound shifted by one.
+// Command mutate prepares mutation tests. It writes copies of source files in which every
+// condition can be negated, and every bound shifted by one.
 //
-//	mutate OUTPUT-FOLDER PACKAGE FILE...
+//	mutate OUTPUT-DIR PACKAGE FILE...
 //
-// Compiled with OUTPUT-FOLDER/overlay.json the package makes the mistake whose number is in the environment as MUTANT: line n
-// of OUTPUT-FOLDER/mutants. One build serves them all, so that hundreds take minutes; see make mutate.
+// Compiled with OUTPUT-DIR/overlay.json the package applies the mutation selected by the environment variable MUTANT, a
+// line number of OUTPUT-DIR/mutants. One build serves all mutations, so hundreds take only minutes; see make mutate.
 package main

@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// helper is what conditions are wrapped in.
+// helper is the source of the function that conditions are wrapped in.
 const helper = `package %s
 
 import "os"
@@ -38,7 +38,7 @@ func main() {
 
 func run(arguments []string) error {
 	if len(arguments) < 3 {
-		return errors.New("usage: mutate OUTPUT-FOLDER PACKAGE FILES")
+		return errors.New("usage: mutate OUTPUT-DIR PACKAGE FILES")
 	}
 	out, pkg := arguments[0], arguments[1]
 	texts := map[string]string{"mutant.go": fmt.Sprintf(helper, filepath.Base(pkg))}
@@ -63,12 +63,13 @@ func run(arguments []string) error {
 		os.WriteFile(filepath.Join(out, "mutants"), []byte(strings.Join(mutants, "\n")+"\n"), 0o600))
 }
 
-// comparisons are those of Go. The ones with a value are shifted to it, which differs only when both sides are equal.
+// comparisons are Go's comparison operators. A non-empty value is the shifted operator, which differs only if both
+// sides are equal.
 var comparisons = map[token.Token]string{
 	token.EQL: "", token.NEQ: "", token.LSS: "<=", token.LEQ: "<", token.GTR: ">=", token.GEQ: ">",
 }
 
-// conditions wraps those of one file.
+// conditions wraps the conditions of one file.
 type conditions struct {
 	file, source  string
 	set           *token.FileSet
@@ -76,7 +77,7 @@ type conditions struct {
 	mutants       []string
 }
 
-// mutate returns the source with its mutants in it, and adds what they are to the list.
+// mutate returns the instrumented source, and appends a description of each mutant to the list.
 func mutate(file, source string, mutants []string) (text string, all []string, err error) {
 	c := conditions{file, source, token.NewFileSet(), map[int]string{}, map[int]string{}, mutants}
 	tree, err := parser.ParseFile(c.set, file, source, 0)
@@ -91,7 +92,7 @@ func mutate(file, source string, mutants []string) (text string, all []string, e
 	return out.String(), c.mutants, nil
 }
 
-// visit finds the conditions. What is compared is one anywhere.
+// visit finds the conditions. A comparison counts as a condition wherever it occurs.
 func (c *conditions) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.IfStmt:
@@ -124,7 +125,7 @@ func (c *conditions) wrapCases(clauses []ast.Stmt) {
 	}
 }
 
-// wrap lets a condition be wrong, unless it is made of others, which are wrapped themselves.
+// wrap instruments a condition, unless it is composed of other conditions, which are instrumented individually.
 func (c *conditions) wrap(e ast.Expr) {
 	from, to := c.set.Position(e.Pos()), c.set.Position(e.End()).Offset
 	text := c.source[from.Offset:to]
@@ -142,7 +143,7 @@ func (c *conditions) wrap(e ast.Expr) {
 		}
 	}
 	if c.before[from.Offset] != "" {
-		return // seen as a part of what is around it
+		return // already handled as part of the enclosing expression
 	}
 	for _, other := range wrong {
 		c.mutants = append(c.mutants, fmt.Sprintf("%s:%d: %s", c.file, from.Line, strings.Join(strings.Fields(other), " ")))

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestEachConditionCanBeWrong(t *testing.T) {
+func TestMutateInstrumentsEachCondition(t *testing.T) {
 	text, mutants, err := mutate("a.go", "package a\n\nfunc f(a, b int, c bool) bool { return a < b && !c }\n", nil)
 	if err != nil {
 		t.Fatal(err)

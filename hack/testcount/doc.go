@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command testcount reads the events of `go test -json` from files and says what came out:
+// Command testcount reads the events of `go test -json` from files and prints
 // every failed test, every skipped test with its reason, and, as the last line, exactly
 //
 //	N passed, N failed, N skipped

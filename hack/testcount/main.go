@@ -25,7 +25,7 @@ type event struct {
 // test names one test of one package.
 type test struct{ pkg, name string }
 
-// tally is what has been read so far.
+// tally holds the results read so far.
 type tally struct {
 	passed, failed, skipped []test
 	failedPackages          map[string]bool
@@ -81,7 +81,7 @@ func (t *tally) read(input io.Reader) error {
 		if err := decoder.Decode(&e); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
-			// A run that was killed leaves half a line; what came before it counts.
+			// A killed run leaves a partial line; the events before it still count.
 			return fmt.Errorf("decode results: %w", err)
 		}
 		t.add(e)
@@ -107,7 +107,7 @@ func (t *tally) add(e event) {
 	}
 }
 
-// report prints the outcome and says whether everything is well.
+// report prints the outcome and reports whether the run succeeded.
 func (t *tally) report(output io.Writer, steps []string) (bool, error) {
 	var lines []string
 	for _, one := range t.skipped {
@@ -132,7 +132,7 @@ func (t *tally) report(output io.Writer, steps []string) (bool, error) {
 	return failures == 0 && len(t.passed) > 0, err
 }
 
-// reason is what a skipped test said last before it was skipped.
+// reason returns the last output line of a skipped test.
 func reason(output string) string {
 	said := "no reason given"
 	for line := range strings.Lines(output) {

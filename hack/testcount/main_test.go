@@ -25,7 +25,7 @@ func TestTestcount(t *testing.T) {
 			want:   "2 passed, 0 failed, 0 skipped\n",
 			wantOK: true,
 		},
-		"a failed package is told by its failed test": {
+		"a failed package is reported through its failed test": {
 			events: `{"Action":"fail","Package":"p","Test":"TestA"}
 {"Action":"fail","Package":"p"}`,
 			want: "FAILED  p TestA\n0 passed, 1 failed, 0 skipped\n",
@@ -54,7 +54,7 @@ func TestTestcount(t *testing.T) {
 			arguments: []string{"-failed", "make check"},
 			want:      "FAILED  step: make check\n1 passed, 1 failed, 0 skipped\n",
 		},
-		"half a line is a failure, and what came before it counts": {
+		"a partial line is a failure, and earlier events count": {
 			events: `{"Action":"pass","Package":"p","Test":"TestA"}
 {"Action":"pa`,
 			want: "FAILED  step: read the results: decode results: unexpected EOF\n1 passed, 1 failed, 0 skipped\n",

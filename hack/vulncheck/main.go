@@ -97,7 +97,7 @@ func parseReport(input io.Reader) (map[string]string, error) {
 		if m.OSV != nil {
 			summaries[m.OSV.ID] = m.OSV.Summary
 		}
-		// The first frame names a function only where a call was found.
+		// The first frame names a function only if a call was found.
 		if f := m.Finding; f != nil && len(f.Trace) > 0 && f.Trace[0].Function != "" {
 			where := f.Trace[0]
 			reached[f.OSV] = fmt.Sprintf("%s: %s: found in %s@%s, fixed in %s, reached through %s",
@@ -124,7 +124,7 @@ func judge(output io.Writer, reached, accepted map[string]string) error {
 	if len(refused) > 0 {
 		return fmt.Errorf("the code reaches %d vulnerabilities:\n%s", len(refused), strings.Join(refused, "\n"))
 	}
-	_, _ = fmt.Fprintln(output, "vulncheck: nothing that is not accepted")
+	_, _ = fmt.Fprintln(output, "vulncheck: no unaccepted vulnerabilities")
 
 	return nil
 }

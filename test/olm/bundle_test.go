@@ -22,10 +22,10 @@ import (
 const (
 	root       = "../.."
 	packageCSV = "keelson-mysql-operator"
-	kubernetes = "1.37" // the newest that the operator is run on
+	kubernetes = "1.37" // the newest tested version
 )
 
-// release asks for what only a release must have. `make bundle-release` sets it.
+// release enables the checks that apply only to a release. `make bundle-release` sets it.
 var release = flag.Bool("release", false, "the bundle is about to be published")
 
 func load(t *testing.T, dir string) *manifests.Bundle {
@@ -52,8 +52,8 @@ func bundles(t *testing.T) map[string]*manifests.Bundle {
 	return all
 }
 
-// TestValidators runs all that operator-sdk runs, and those that it leaves out. A warning is a failure: it is what a
-// reviewer of a catalog sends a bundle back for.
+// TestValidators runs all validators, including those that operator-sdk skips. Warnings are failures, because catalog
+// reviewers reject bundles that have them.
 func TestValidators(t *testing.T) {
 	pretendDocker(t)
 	for name, bundle := range bundles(t) {
@@ -68,8 +68,8 @@ func TestValidators(t *testing.T) {
 	}
 }
 
-// pretendDocker answers for the images, which are not published when this runs: all are made for these two platforms.
-// The validator of architectures looks nowhere else.
+// pretendDocker installs a fake docker that lists two platforms for any image. The architecture validator can only ask
+// docker, and the images are not published yet.
 func pretendDocker(t *testing.T) {
 	t.Helper()
 	const script = `#!/bin/sh
@@ -82,7 +82,7 @@ echo '{"manifests": [{"platform": {"os": "linux", "architecture": "amd64"}}, {"p
 	t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 
-// TestKinds: OLM refuses a bundle with any other kind, or its installation hangs where the kind is unknown.
+// OLM rejects a bundle with any other kind, or the installation hangs if the cluster does not know the kind.
 func TestKinds(t *testing.T) {
 	allowed := []string{"ClusterServiceVersion", "CustomResourceDefinition", "Service", "ConfigMap", "Secret", "ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding", "PodDisruptionBudget"}
 	for name, bundle := range bundles(t) {
@@ -102,8 +102,8 @@ func TestKinds(t *testing.T) {
 	}
 }
 
-// TestNothingWaitsForSecretsThatOLMDoesNotMake: a volume of such a Secret keeps the operator's pod from starting.
-func TestNothingWaitsForSecretsThatOLMDoesNotMake(t *testing.T) {
+// A volume for a Secret that OLM does not create would prevent the operator's pod from starting.
+func TestOperatorMountsNoSecrets(t *testing.T) {
 	for name, bundle := range bundles(t) {
 		for _, deployment := range bundle.CSV.Spec.InstallStrategy.StrategySpec.DeploymentSpecs {
 			for _, volume := range deployment.Spec.Template.Spec.Volumes {
@@ -115,7 +115,7 @@ func TestNothingWaitsForSecretsThatOLMDoesNotMake(t *testing.T) {
 	}
 }
 
-// TestOperatorRunsAsAnyUser: OpenShift gives each namespace users of its own, and refuses a pod that asks for another.
+// OpenShift assigns user IDs per namespace, and rejects a pod that requests a different one.
 func TestOperatorRunsAsAnyUser(t *testing.T) {
 	for name, bundle := range bundles(t) {
 		for _, deployment := range bundle.CSV.Spec.InstallStrategy.StrategySpec.DeploymentSpecs {
@@ -132,7 +132,7 @@ func TestOperatorRunsAsAnyUser(t *testing.T) {
 	}
 }
 
-// TestWebhooks holds what OLM requires of them beyond the schema.
+// TestWebhooks checks OLM's requirements that the schema does not express.
 func TestWebhooks(t *testing.T) {
 	for name, bundle := range bundles(t) {
 		names := map[string]bool{}
@@ -168,7 +168,7 @@ func images(t *testing.T, csv *v1alpha1.ClusterServiceVersion) []string {
 	return slices.Compact(found)
 }
 
-// TestImages: a mirror holds what relatedImages lists. What is missing there cannot be pulled without the Internet.
+// A mirror contains only the images in relatedImages, so any other image cannot be pulled in an air-gapped cluster.
 func TestImages(t *testing.T) {
 	for name, bundle := range bundles(t) {
 		var related []string
@@ -184,15 +184,15 @@ func TestImages(t *testing.T) {
 		if *release && name == "this release" && len(byTag) > 0 {
 			t.Errorf("a release names images by digest; these are named by tag: %q", byTag)
 		}
-		promised := bundle.CSV.Annotations["features.operators.openshift.io/disconnected"] == "true"
-		if promised != (len(byTag) == 0) {
-			t.Errorf("%s: disconnected is %t, and named by tag are %q", name, promised, byTag)
+		disconnected := bundle.CSV.Annotations["features.operators.openshift.io/disconnected"] == "true"
+		if disconnected != (len(byTag) == 0) {
+			t.Errorf("%s: disconnected is %t, and named by tag are %q", name, disconnected, byTag)
 		}
 	}
 }
 
-// TestSize keeps the bundle far from the limits of OLM (1 MiB compressed) and etcd: OLM copies the ClusterServiceVersion
-// into every namespace, and its annotations onto the operator's pod.
+// TestSize keeps the bundle far from the limits of OLM (1 MiB compressed) and etcd: OLM copies the
+// ClusterServiceVersion into every namespace, and its annotations onto the operator's pod.
 func TestSize(t *testing.T) {
 	const (
 		compressed  = 100 << 10
@@ -234,14 +234,14 @@ func examples(t *testing.T, csv *v1alpha1.ClusterServiceVersion) []unstructured.
 	return all
 }
 
-// TestScorecard holds the scorecard's rules, which otherwise need a cluster: each owned API has an example, resources and a
-// schema, and each top-level field of an example has a descriptor.
+// TestScorecard checks the scorecard's rules without a cluster: each owned API has an example, resources and a schema,
+// and each top-level field of an example has a descriptor.
 func TestScorecard(t *testing.T) {
 	csv := load(t, filepath.Join(root, "bundle")).CSV
 	for _, owned := range csv.Spec.CustomResourceDefinitions.Owned {
 		t.Run(owned.Kind+"/"+owned.Version, func(t *testing.T) {
 			if len(owned.Resources) == 0 || owned.DisplayName == "" || owned.Description == "" {
-				t.Errorf("%s lacks resources, a name for people or a description: %+v", owned.Kind, owned)
+				t.Errorf("%s lacks resources, a display name or a description: %+v", owned.Kind, owned)
 			}
 			if len(owned.StatusDescriptors) == 0 {
 				t.Errorf("the status of %s has no descriptors", owned.Kind)
@@ -270,7 +270,7 @@ func TestScorecard(t *testing.T) {
 	}
 }
 
-// TestCommunityPipeline holds the static checks of OperatorHub's pipelines that no validator makes.
+// TestCommunityPipeline repeats the static checks of the OperatorHub pipelines that no validator covers.
 func TestCommunityPipeline(t *testing.T) {
 	for name, bundle := range bundles(t) {
 		t.Run(name, func(t *testing.T) {
@@ -301,7 +301,7 @@ func TestCommunityPipeline(t *testing.T) {
 				t.Errorf("want links, maintainers and one icon, got %d, %d and %d", len(spec.Links), len(spec.Maintainers), len(spec.Icon))
 			}
 			if name != "this release" && name != spec.Version.String() {
-				t.Errorf("the bundle of %s is in the folder %s", spec.Version, name)
+				t.Errorf("the bundle of %s is in the directory %s", spec.Version, name)
 			}
 			if len(bundle.Dependencies) > 0 {
 				t.Errorf("dependencies are pulled into the user's namespace, and OLM v1 refuses them: %+v", bundle.Dependencies)
@@ -310,7 +310,7 @@ func TestCommunityPipeline(t *testing.T) {
 	}
 }
 
-// TestFeatures: a missing annotation is read as anything between no and unknown.
+// Consumers interpret a missing feature annotation inconsistently, so each must be set.
 func TestFeatures(t *testing.T) {
 	for name, bundle := range bundles(t) {
 		for _, feature := range []string{"disconnected", "fips-compliant", "proxy-aware", "tls-profiles", "token-auth-aws", "token-auth-azure", "token-auth-gcp", "cnf", "cni", "csi"} {

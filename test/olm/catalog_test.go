@@ -23,7 +23,7 @@ func TestCatalog(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := declcfg.ConvertToModel(*config); err != nil {
-		t.Fatalf("the catalog is not sound: %v", err)
+		t.Fatalf("the catalog is invalid: %v", err)
 	}
 	want := channels(t)
 	if len(want) == 0 {
@@ -36,7 +36,7 @@ func TestCatalog(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("channels mismatch (-template +catalog); run make catalog:\n%s", diff)
 	}
-	// From which registry the community's catalogs take bundles is no rule for this one: their pipeline builds and names the image itself.
+	// The registry is not restricted, because the community pipelines build and name their own bundle images.
 	published := regexp.MustCompile(`^[^/]+\.[^/]+/.+@sha256:[0-9a-f]{64}$`)
 	for _, bundle := range config.Bundles {
 		if !published.MatchString(bundle.Image) {
@@ -98,8 +98,8 @@ func channels(t *testing.T) map[string][]declcfg.ChannelEntry {
 	return all
 }
 
-// TestNextReleaseCanBeTried: `make test-olm` installs it from there, and a release is offered there first.
-func TestNextReleaseCanBeTried(t *testing.T) {
+// `make test-olm` installs the next release from candidate-v0, where it is also offered first.
+func TestNextReleaseIsInCandidateChannel(t *testing.T) {
 	entries := channels(t)["candidate-v0"]
 	next := load(t, filepath.Join(root, "bundle")).CSV.Name
 	if len(entries) == 0 || entries[len(entries)-1].Name != next {
@@ -107,8 +107,8 @@ func TestNextReleaseCanBeTried(t *testing.T) {
 	}
 }
 
-// TestEveryReleaseLeadsToTheNext: who runs a release that is not named by its successor would never be offered one.
-func TestEveryReleaseLeadsToTheNext(t *testing.T) {
+// A release that its successor does not replace would never be offered an upgrade.
+func TestEveryReleaseReplacesPreviousOne(t *testing.T) {
 	for name, entries := range channels(t) {
 		for i, entry := range entries {
 			if i == 0 {
@@ -119,7 +119,7 @@ func TestEveryReleaseLeadsToTheNext(t *testing.T) {
 			}
 			version := strings.TrimPrefix(entry.Name, packageCSV+".v")
 			if !strings.HasSuffix(entry.SkipRange, " <"+version) {
-				t.Errorf("%s: %s may be reached at once from %q, want a range that ends before %s", name, entry.Name, entry.SkipRange, version)
+				t.Errorf("%s: %s has the skipRange %q, want a range that ends before %s", name, entry.Name, entry.SkipRange, version)
 			}
 		}
 	}

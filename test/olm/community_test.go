@@ -14,11 +14,11 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// openShift tells on which minor version of Kubernetes 1 each minor version of OpenShift 4 runs.
+// openShift maps each minor version of OpenShift 4 to its minor version of Kubernetes 1.
 var openShift = map[int]int{14: 27, 15: 28, 16: 29, 17: 30, 18: 31, 19: 32, 20: 33}
 
-// TestOpenShiftIsNewEnough: the catalogs of OpenShift offer a bundle from the version on that it names. On an older one than the operator
-// runs on it could never be installed, and the pipeline sends it back; a newer one than need be leaves clusters out.
+// OpenShift catalogs offer a bundle from the version that it names. The pipeline rejects a version below
+// minKubeVersion, and a higher version than necessary excludes clusters.
 func TestOpenShiftIsNewEnough(t *testing.T) {
 	dirs, err := filepath.Glob("bundles/*/metadata")
 	if err != nil {
@@ -46,7 +46,8 @@ func TestOpenShiftIsNewEnough(t *testing.T) {
 	}
 }
 
-// firstOpenShift returns the oldest minor version that runs on this one of Kubernetes; 0: the table does not know.
+// firstOpenShift returns the oldest OpenShift minor version with the given Kubernetes minor version, or 0 if it is
+// unknown.
 func firstOpenShift(kubernetes int) int {
 	for version, on := range openShift {
 		if on == kubernetes {
@@ -56,7 +57,8 @@ func firstOpenShift(kubernetes int) int {
 	return 0
 }
 
-// operatorConfig is ci.yaml as the community's pipelines read it, and releaseConfig release-config.yaml. They refuse other fields.
+// operatorConfig and releaseConfig are the schemas of ci.yaml and release-config.yaml. The pipelines reject other
+// fields.
 type (
 	operatorConfig struct {
 		Reviewers []string `json:"reviewers"`
@@ -94,7 +96,7 @@ func readCommunity(t *testing.T, name string, into any) {
 	}
 }
 
-// TestSubmission holds what the community's pipelines ask of the two files that go along with a bundle.
+// TestSubmission checks the community pipelines' requirements for the two files that accompany a bundle.
 func TestSubmission(t *testing.T) {
 	var operator operatorConfig
 	readCommunity(t, "ci.yaml", &operator)
@@ -102,7 +104,7 @@ func TestSubmission(t *testing.T) {
 		t.Fatalf("ci.yaml has %+v, want a file-based catalog from one template", operator.FBC)
 	}
 	if !slices.Contains([]string{"", "never", "review-needed", "always"}, operator.FBC.Strategy) {
-		t.Errorf("ci.yaml has the strategy %q, which nobody knows", operator.FBC.Strategy)
+		t.Errorf("ci.yaml has the unknown strategy %q", operator.FBC.Strategy)
 	}
 	mapping := operator.FBC.Mapping[0]
 	if mapping.Template == "" || mapping.Type != "olm.template.basic" || !slices.Equal(mapping.Catalogs, []string{"latest"}) {

@@ -14,8 +14,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 )
 
-// TestBundleGrantsWhatThePlainInstallGrants: OLM gives the operator what is written into the ClusterServiceVersion. More than
-// config/rbac would be a privilege that nobody reviewed; less, an operator that fails only where OLM installed it.
+// OLM grants the permissions in the ClusterServiceVersion. More than in config/rbac would be unreviewed, and fewer
+// would break the operator only under OLM.
 func TestBundleGrantsWhatThePlainInstallGrants(t *testing.T) {
 	strategy := load(t, filepath.Join(root, "bundle")).CSV.Spec.InstallStrategy.StrategySpec
 	var granted []string
@@ -31,8 +31,8 @@ func TestBundleGrantsWhatThePlainInstallGrants(t *testing.T) {
 	}
 }
 
-// operatorsPrivileges reads the reviewed list of privileges, and returns those of the roles that the operator holds, and
-// of the one by which Prometheus reads its metrics. The role by which it looks after its own webhook certificates is not among them: OLM does that.
+// operatorsPrivileges returns the reviewed permissions of the operator's roles and of the metrics reader. It excludes
+// the role for managing webhook certificates, because OLM manages those.
 func operatorsPrivileges(t *testing.T) []string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(root, "config", "rbac", "expected.txt"))

@@ -1,8 +1,8 @@
-# The operator converts between versions. Without this the API server would serve objects of one version under the name of
-# the other, with the fields of neither.
+# The operator converts between API versions. Without this, the API server would only relabel objects and drop the
+# fields that differ.
 #
-# The Service has its final name here, and not that of config/webhook: `make install` applies this folder alone, and must not
-# point the definition of a running operator to nowhere.
+# The Service has its final, prefixed name here, because `make install` applies this directory alone and must not break
+# the conversion webhook of a running operator.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

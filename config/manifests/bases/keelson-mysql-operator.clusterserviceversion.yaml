@@ -1,13 +1,14 @@
-# What people read about the operator in a catalog, written by hand. `make bundle` adds what can be known from the
-# manifests and the code: permissions, examples, descriptors, images, and the icon (docs/icon.svg).
+# The handwritten part of the operator's catalog entry. `make bundle` adds permissions, examples, descriptors, images
+# and the icon (docs/icon.svg).
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
   name: keelson-mysql-operator.v0.0.0
   annotations:
-    # The day of the release. The generator would write the time at which it ran, and no two bundles would be equal.
+    # The release date. The generator would write the current time, so the bundle would not be reproducible.
     createdAt: "2026-12-26T00:00:00Z"
-    # Level 1 of 5. "Seamless Upgrades" needs rolling restarts and changes of the MySQL series, which are refused today.
+    # Level 1 of 5. "Seamless Upgrades" requires rolling restarts and MySQL series upgrades, which are not supported
+    # yet.
     capabilities: Basic Install
     categories: Database
     certified: "false"
@@ -16,22 +17,21 @@ metadata:
     support: Keelson community
     operators.operatorframework.io/operator-type: standalone
     operatorframework.io/suggested-namespace: mysql-operator-system
-    # All are stated, so that nobody has to guess what a missing one means.
-    # "disconnected" is set by make bundle: true once every image is named by its digest.
+    # All features are set explicitly. `make bundle` sets "disconnected" to true if every image is named by digest.
     features.operators.openshift.io/cnf: "false"
     features.operators.openshift.io/cni: "false"
     features.operators.openshift.io/csi: "false"
     features.operators.openshift.io/fips-compliant: "false"
-    # It runs behind a proxy, and has nothing to send through it or to tell instances about it.
+    # The operator works behind a proxy, but does not pass proxy settings to the pods that it creates.
     features.operators.openshift.io/proxy-aware: "false"
     features.operators.openshift.io/tls-profiles: "false"
     features.operators.openshift.io/token-auth-aws: "false"
     features.operators.openshift.io/token-auth-azure: "false"
     features.operators.openshift.io/token-auth-gcp: "false"
     operator.openshift.io/uninstall-message: >-
-      Your databases stay: MySQLClusters, their pods, volumes and Secrets are not removed with the operator, and they go on
-      serving, for 30 days at least: then certificates end. Without an operator no lost primary is replaced, and a MySQLCluster that you delete keeps waiting for one.
-      Delete the MySQLClusters first if you do not need them any more.
+      Uninstalling does not remove MySQLClusters, their pods, PVCs, Secrets or backups. The databases keep serving until their
+      certificates expire, which takes at least 30 days. Without the operator there is no failover and no scheduled backup, and the
+      deletion of a MySQLCluster does not complete. If you no longer need the MySQLClusters, delete them first.
   labels:
     operatorframework.io/arch.amd64: supported
     operatorframework.io/arch.arm64: supported
@@ -40,37 +40,37 @@ spec:
   displayName: Keelson MySQL Operator
   version: 0.0.0
   maturity: alpha
-  # The custom resource definitions have rules with optionalOldSelf, which older API servers drop and then refuse.
+  # The CRDs have rules with optionalOldSelf, which older API servers reject.
   minKubeVersion: 1.30.0
   description: |
     ## About
 
-    The operator runs replicated MySQL: one primary that accepts writes, and replicas that hold each write before the client
-    hears that it is committed. When the primary is lost another instance takes over, and no acknowledged write is lost.
+    The operator runs replicated MySQL: one primary that accepts writes, and replicas that receive each write before it is
+    acknowledged to the client. If the primary fails, a replica is promoted and no acknowledged write is lost.
 
-    ## What it does today
+    ## Features
 
-    * **Replication without loss.** A commit waits for every instance of the in-sync set. One that dies leaves the set, and
-      returns when it has caught up.
-    * **Failover and planned changes.** A lost primary is replaced by itself. A drained or cordoned node gives its primary up before
-      that server stops.
-    * **Repair.** A former primary comes back as a replica, without a copy of all its data where that can be avoided.
-    * **Adoption.** Deleting a MySQLCluster keeps its volumes by default. One of the same name takes them over again.
-    * **Reasons.** Conditions, events and `kubectl mysql why` say what the operator waits for, and what you can do.
+    * **Lossless replication.** A commit waits for every instance in the in-sync set. A failed replica is removed from the set,
+      and rejoins when it has caught up.
+    * **Automatic failover and switchover.** A failed primary is replaced automatically. When the primary's node is drained or
+      cordoned, the operator switches over before the server stops.
+    * **Backup and restore.** Physical and logical backups to S3 or a PVC, on demand or on a schedule, and restore from them.
+    * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
+    * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
+    * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
 
-    ## What it does not do yet
+    ## Limitations
 
-    * **No backups.** What is said of them in the API is stored, and nothing is made: take your own.
-    * **No rolling restarts.** A setting that needs one waits until you restart the instances one by one.
-    * Removal of instances and upgrades between MySQL series are refused, with a sentence that says so.
+    * **No rolling restarts.** A setting that needs a restart takes effect when you restart the instances one at a time.
+    * Scale-in and upgrades between MySQL series are rejected.
 
-    It was developed and run on MySQL 9.7.4 as built by Debian, and tried on 8.4.2 as built by conda-forge; the official image was not run.
-    This is an alpha release: try it with data that you have elsewhere, too.
+    The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image has not been
+    tested. This is an alpha release: use it only with data of which you have another copy.
 
     ## Prerequisites
 
-    * Kubernetes 1.30 or newer, and a StorageClass. One that can expand volumes lets them grow.
-    * Three nodes, if the loss of any of them should leave two copies of your data.
+    * Kubernetes 1.30 or newer, and a StorageClass. Volume expansion needs a StorageClass that allows it.
+    * Three nodes, so that two copies of the data remain if one node is lost.
 
     ## Getting started
 
@@ -86,18 +86,18 @@ spec:
         size: 10Gi
     ```
 
-    Applications find host, port, user, password and CA in the Secret `my-cluster-app`. The Service `my-cluster-rw` leads to the
-    primary, `my-cluster-ro` to replicas that follow it.
+    The Secret `my-cluster-app` contains the host, port, user, password and CA for applications. The Service `my-cluster-rw` routes
+    to the primary, and `my-cluster-ro` to the replicas.
 
     ## Upgrades
 
-    An operator that is replaced restarts no database: instances keep the manager they were started with until their next pod is made.
+    Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
 
     ## Links
 
     * [How failover works](https://github.com/keelson-dev/mysql-operator/blob/main/docs/high-availability.md), and
-      [what was tried](https://github.com/keelson-dev/mysql-operator/blob/main/docs/benchmarks.md)
-    * [When something is wrong](https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md)
+      [benchmarks](https://github.com/keelson-dev/mysql-operator/blob/main/docs/benchmarks.md)
+    * [Troubleshooting](https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md)
     * [Installing, upgrading and uninstalling with OLM](https://github.com/keelson-dev/mysql-operator/blob/main/docs/installation.md)
   keywords:
   - mysql
@@ -119,7 +119,7 @@ spec:
   provider:
     name: Keelson
     url: https://github.com/keelson-dev
-  # A conversion webhook, which serves more than one version of the API, belongs to the whole cluster.
+  # A conversion webhook is cluster-wide, so only AllNamespaces is supported.
   installModes:
   - type: OwnNamespace
     supported: false

@@ -1,4 +1,4 @@
-# Production, with the certificate of the webhooks made by cert-manager, which must be installed.
+# The production overlay with a webhook certificate from cert-manager, which must be installed.
 resources:
 - ../production
 

@@ -1,4 +1,4 @@
-# Two replicas on two nodes, one of them leading; a disruption budget; a closed network.
+# Two replicas on different nodes with leader election, a PodDisruptionBudget and NetworkPolicies.
 namespace: mysql-operator-system
 
 resources:

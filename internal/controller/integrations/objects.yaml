@@ -46,7 +46,7 @@ data:
           "id": 1,
           "type": "stat",
           "title": "Accept writes",
-          "description": "Instances that let clients in and accept writes: one for each cluster.",
+          "description": "Instances that accept clients and writes. Each cluster should have one.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -138,7 +138,7 @@ data:
           "id": 3,
           "type": "timeseries",
           "title": "Transactions per second",
-          "description": "Replicas execute those of the primary.",
+          "description": "Replicas apply the primary's transactions.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -172,7 +172,7 @@ data:
           "id": 4,
           "type": "timeseries",
           "title": "Commits that wait for replicas",
-          "description": "More than a few for more than a moment means that replicas do not answer.",
+          "description": "A sustained value above a few means that replicas are not acknowledging.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -206,7 +206,7 @@ data:
           "id": 5,
           "type": "timeseries",
           "title": "Replication lag",
-          "description": "How old the newest is that a replica shows its readers, and when it will have caught up if it goes on as in the last five minutes.",
+          "description": "How far each replica is behind, and its estimated time to catch up at the rate of the last five minutes.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -284,7 +284,7 @@ data:
           "id": 7,
           "type": "timeseries",
           "title": "Epoch",
-          "description": "It rises each time the primary may change.",
+          "description": "Increases each time the primary may change.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -316,8 +316,8 @@ data:
         {
           "id": 8,
           "type": "timeseries",
-          "title": "Servers that ended by themselves",
-          "description": "A container that was killed as a whole, say for want of memory, counts too.",
+          "title": "Unexpected mysqld exits",
+          "description": "Includes containers that were killed, for example because they ran out of memory.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"

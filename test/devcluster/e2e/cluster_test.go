@@ -16,15 +16,15 @@ import (
 
 const (
 	soon = 90 * time.Second
-	// grown is longer: a kubelet looks at a claim's new size when it next visits the pod, once a minute or so.
+	// grown is longer, because the kubelet notices a resized PVC only when it next syncs the pod, about once a minute.
 	grown = 3 * time.Minute
 	often = time.Second
 )
 
-// TestCluster brings two nodes up, uses and breaks them, and takes them down. The parts build on each other.
+// TestCluster starts two nodes, uses them, injects faults and stops them. Each subtest depends on the previous ones.
 func TestCluster(t *testing.T) {
 	c := build(t)
-	c.run(t, "down", "--purge") // Whatever an earlier, failed run of this test left.
+	c.run(t, "down", "--purge") // Remove what an earlier failed run left behind.
 	before := observeHost(t)
 	c.up(t, 2)
 	t.Cleanup(func() { c.runWith(context.Background(), "down", "--purge") }) //nolint:errcheck // The last part already checked it.
@@ -37,14 +37,14 @@ func TestCluster(t *testing.T) {
 		{"a restricted pod runs on each node, from an image by its docker.io name", restrictedPods},
 		{"pods reach each other by Service and by name, through DNS", services},
 		{"a NetworkPolicy is enforced", networkPolicy},
-		{"an image that nobody has is an ordinary ErrImagePull", unknownImage},
+		{"an unknown image causes ErrImagePull", unknownImage},
 		{"a volume grows while it is in use", expand},
 		{"a volume can be full", fill},
 		{"a frozen volume makes writes wait", freeze},
 		{"a slow volume takes a few writes a second", slow},
-		{"a partition cuts a node off and heals", partition},
-		{"packets of a node are late, and in time again", latency},
-		{"the API server stops and starts, and pods run on", stopAPI},
+		{"a node is partitioned and healed", partition},
+		{"latency is added to a node and removed", latency},
+		{"the API server stops and starts, and pods keep running", stopAPI},
 		{"a dead node comes back with its data", kill},
 		{"metrics of pods can be read", metrics},
 		{"data survives the cluster's stop", stopAndStart},
@@ -57,7 +57,7 @@ func TestCluster(t *testing.T) {
 	}
 
 	t.Run("down leaves nothing behind", func(t *testing.T) {
-		c.run(t, "volume", "freeze", "test/data-app-0") // Even a frozen volume does not hold it up.
+		c.run(t, "volume", "freeze", "test/data-app-0") // A frozen volume must not block the shutdown.
 		c.run(t, "down", "--purge")
 		before.compare(t)
 	})
@@ -74,7 +74,7 @@ func restart(t *testing.T, c *cluster) {
 	start := time.Now()
 	c.up(t, 2)
 	t.Logf("second up: %s", time.Since(start).Round(time.Millisecond))
-	NewWithT(t).Expect(c.machines(t)).To(Equal(first), "machines that ran must run on")
+	NewWithT(t).Expect(c.machines(t)).To(Equal(first), "running machines must not be restarted")
 }
 
 func restrictedPods(t *testing.T, c *cluster) {
@@ -193,7 +193,7 @@ func partition(t *testing.T, c *cluster) {
 		g.Eventually(reach, soon, often).Should(Succeed(), direction)
 	}
 	c.run(t, "partition", "--node", node, "--from", "plane,10.0.0.1")
-	g.Expect(reach()).To(Succeed(), "only the control plane is cut off")
+	g.Expect(reach()).To(Succeed(), "only the control plane is unreachable")
 	c.run(t, "partition", "--node", node, "--loss", "50")
 	g.Eventually(reach, soon, often).Should(Succeed(), "half of the packets are enough")
 	c.run(t, "partition", "--node", node, "--heal")
@@ -210,7 +210,7 @@ func latency(t *testing.T, c *cluster) {
 	}
 	const delay = 300 * time.Millisecond
 	c.run(t, "latency", "--node", node, "--delay", delay.String())
-	g.Expect(reach()).To(BeNumerically(">=", 2*delay), "there and back")
+	g.Expect(reach()).To(BeNumerically(">=", 2*delay), "a round trip is delayed twice")
 	g.Expect(c.run(t, "status")).To(ContainSubstring("slow"))
 	c.run(t, "latency", "--node", node, "--heal")
 	g.Eventually(reach, soon, often).Should(BeNumerically("<", 2*delay))

@@ -24,10 +24,10 @@ import (
 	. "github.com/onsi/gomega" //nolint:revive // Assertions read as sentences.
 )
 
-// name keeps the test's cluster apart from the developer's own.
+// name separates the test's cluster from the developer's.
 const name = "selftest"
 
-// app is a MySQL server on each of two nodes, under the strictest Pod Security there is.
+// app is a MySQL server on each of two nodes, under restricted Pod Security.
 const app = `
 apiVersion: v1
 kind: Namespace
@@ -79,7 +79,7 @@ spec:
     spec: {accessModes: [ReadWriteOncePod], storageClassName: keelson-loop, resources: {requests: {storage: 600Mi}}}
 `
 
-// policy says who may reach app-0.
+// policy controls which pods may connect to app-0.
 const policy = `
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -90,7 +90,7 @@ spec:
   ingress: %s
 `
 
-// cluster drives the command as a person would.
+// cluster runs the devcluster command as a user would.
 type cluster struct {
 	program string
 	env     []string
@@ -100,7 +100,7 @@ type cluster struct {
 func build(t *testing.T) *cluster {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		t.Fatal("this test needs root; it is behind a build tag so that nobody runs it by accident")
+		t.Fatal("this test needs root; it is behind a build tag so that it is not run unintentionally")
 	}
 	program := filepath.Join(t.TempDir(), "devcluster")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, "../cmd/devcluster").CombinedOutput(); err != nil {
@@ -122,7 +122,7 @@ func (c *cluster) run(t *testing.T, args ...string) string {
 	return out
 }
 
-// command runs a program; its error says what it said.
+// command runs a program. The error includes its output.
 func (c *cluster) command(cmd *exec.Cmd, input string) (string, error) {
 	var stdout, stderr bytes.Buffer
 	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = strings.NewReader(input), &stdout, &stderr, c.env
@@ -134,7 +134,7 @@ func (c *cluster) command(cmd *exec.Cmd, input string) (string, error) {
 
 var exported = regexp.MustCompile(`KUBECONFIG=(\S+) PATH=(.*):\$PATH`)
 
-// up starts the cluster and takes KUBECONFIG and PATH from what it prints, as a person's shell does.
+// up starts the cluster and applies the KUBECONFIG and PATH that it prints, as a shell's eval would.
 func (c *cluster) up(t *testing.T, nodes int) {
 	t.Helper()
 	start := time.Now()
@@ -174,7 +174,7 @@ func (c *cluster) mysql(t *testing.T) string {
 	return filepath.Base(filepath.Dir(strings.TrimSpace(c.run(t, "mysql-root"))))
 }
 
-// machines are the first processes of all machines.
+// machines returns the init processes of all machines.
 func (c *cluster) machines(t *testing.T) string {
 	t.Helper()
 	_, table, _ := strings.Cut(c.run(t, "status"), "MACHINE")
@@ -212,7 +212,7 @@ func (c *cluster) killedStart(t *testing.T) {
 	}
 }
 
-// dump shows why a part failed.
+// dump logs the state of the cluster after a failure.
 func (c *cluster) dump(t *testing.T) {
 	t.Helper()
 	for _, args := range [][]string{{"get", "pods,pvc,nodes", "-A", "-o", "wide"}, {"get", "events", "-A", "--sort-by=.lastTimestamp"}} {
@@ -247,7 +247,7 @@ func (h hostState) compare(t *testing.T) {
 		t.Errorf("host after down mismatch (-before +after):\n%s", diff)
 	}
 	if _, err := os.Stat("/var/lib/keelson-devcluster/" + name); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("folder of the cluster is still there: %v", err)
+		t.Errorf("directory of the cluster is still there: %v", err)
 	}
 }
 
@@ -270,7 +270,7 @@ func grep(text, part string) []string {
 	return lines
 }
 
-// dial connects and hears the server's word.
+// dial connects to a MySQL server and reads its greeting.
 func dial(ctx context.Context, address string) error {
 	d := net.Dialer{Timeout: 2 * time.Second}
 	conn, err := d.DialContext(ctx, "tcp", address)

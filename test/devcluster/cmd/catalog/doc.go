@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command catalog makes the file-based catalog from its template, and adds releases to channels.
+// Command catalog renders the file-based OLM catalog from its template, and adds releases to channels.
 package main

@@ -18,7 +18,7 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	cmd := &cobra.Command{Use: "catalog", Short: "Make the catalog of the operator's releases", SilenceUsage: true, SilenceErrors: true}
+	cmd := &cobra.Command{Use: "catalog", Short: "Build the OLM catalog of the operator's releases", SilenceUsage: true, SilenceErrors: true}
 	cmd.AddCommand(renderCommand(), promoteCommand())
 	if err := cmd.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "catalog:", err)
@@ -39,7 +39,7 @@ func renderCommand() *cobra.Command {
 				return err
 			}
 			if err := os.MkdirAll(filepath.Dir(out), 0o755); err != nil {
-				return fmt.Errorf("create folder: %w", err)
+				return fmt.Errorf("create directory: %w", err)
 			}
 			if err := os.WriteFile(out, text, 0o644); err != nil {
 				return fmt.Errorf("write catalog: %w", err)
@@ -47,11 +47,11 @@ func renderCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&r.OPM, "opm", "", "the program opm")
+	cmd.Flags().StringVar(&r.OPM, "opm", "", "path of the opm binary")
 	cmd.Flags().StringVar(&r.Template, "template", "", "basic template")
 	cmd.Flags().StringVar(&r.Icon, "icon", "", "icon of the package, an SVG")
-	cmd.Flags().StringVar(&r.Bundle, "bundle", "", "folder with the bundle of the next release (default: the catalog offers what is released)")
-	cmd.Flags().StringVar(&r.Released, "released", "", "folder with the bundles of all releases")
+	cmd.Flags().StringVar(&r.Bundle, "bundle", "", "directory with the bundle of the next release (default: only released bundles)")
+	cmd.Flags().StringVar(&r.Released, "released", "", "directory with the bundles of all releases")
 	cmd.Flags().StringVar(&r.Image, "image", "", "repository in which bundles are published (default: the template's)")
 	cmd.Flags().StringSliceVar(&r.Arches, "arch", []string{"amd64", "arm64"}, "architectures of the bundles' images")
 	cmd.Flags().StringVar(&out, "out", "", "catalog to write")
@@ -72,7 +72,7 @@ func promoteCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&template, "template", "", "basic template")
-	cmd.Flags().StringVar(&released, "released", "", "folder with the bundles of all releases")
+	cmd.Flags().StringVar(&released, "released", "", "directory with the bundles of all releases")
 	cmd.Flags().StringVar(&channel, "channel", "", "channel, for example fast-v0")
 	cmd.Flags().StringVar(&version, "version", "", "release, for example 0.2.0")
 	for _, flag := range []string{"template", "released", "channel", "version"} {

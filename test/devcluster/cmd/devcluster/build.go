@@ -16,10 +16,10 @@ func assetsCommand() *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "assets",
-		Short: "Build what is missing and print the folder with kube-apiserver, etcd and kubectl (KUBEBUILDER_ASSETS)",
+		Short: "Build what is missing and print the directory with kube-apiserver, etcd and kubectl (KUBEBUILDER_ASSETS)",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			w, err := surroundings()
+			w, err := loadEnvironment()
 			if err != nil {
 				return err
 			}
@@ -36,7 +36,7 @@ func assetsCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "build every program of the cluster, not only envtest's")
+	cmd.Flags().BoolVar(&all, "all", false, "build every program of the cluster, not only those for envtest")
 	return cmd
 }
 
@@ -46,7 +46,7 @@ func packagesCommand() *cobra.Command {
 		Short: "Install the Debian packages of " + packages.List + " that are missing (root only)",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			w, err := surroundings()
+			w, err := loadEnvironment()
 			if err != nil {
 				return err
 			}
@@ -56,11 +56,11 @@ func packagesCommand() *cobra.Command {
 }
 
 func mysqlRootCommand() *cobra.Command {
-	return mysqlCommand("mysql-root", "Make the MySQL tree if it is missing and print its folder", func(t mysqlroot.Tree) string { return t.Root })
+	return mysqlCommand("mysql-root", "Build the MySQL tree if it is missing and print its directory", func(t mysqlroot.Tree) string { return t.Root })
 }
 
 func mysqlBinCommand() *cobra.Command {
-	return mysqlCommand("mysql-bin", "Print the folder with mysqld, mysql, mysqldump and mysqlbinlog that run on this host", func(t mysqlroot.Tree) string { return t.Bin })
+	return mysqlCommand("mysql-bin", "Print the directory with mysqld, mysql, mysqldump and mysqlbinlog that run on this host", func(t mysqlroot.Tree) string { return t.Bin })
 }
 
 func mysqlCommand(use, short string, pick func(mysqlroot.Tree) string) *cobra.Command {
@@ -70,7 +70,7 @@ func mysqlCommand(use, short string, pick func(mysqlroot.Tree) string) *cobra.Co
 		Short: short,
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			w, err := surroundings()
+			w, err := loadEnvironment()
 			if err != nil {
 				return err
 			}

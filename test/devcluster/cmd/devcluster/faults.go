@@ -20,7 +20,7 @@ func partitionCommand(g *global) *cobra.Command {
 	var heal bool
 	cmd := &cobra.Command{
 		Use:   "partition --node N",
-		Short: "Cut a node and its pods off the network, or heal it",
+		Short: "Partition a node and its pods from the network, or heal the partition",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if heal {
@@ -35,9 +35,9 @@ func partitionCommand(g *global) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&node, "node", "", "the node: 2 or node2")
 	cmd.Flags().StringVar(&direction, "direction", string(network.Both), "which packets the node loses: in, out or both")
-	cmd.Flags().StringSliceVar(&from, "from", nil, "cut it off from these only: node1 …, plane, host, or an address, as of a pod (default everybody)")
-	cmd.Flags().IntVar(&cut.Loss, "loss", 100, "how many percent of the packets are lost")
-	cmd.Flags().BoolVar(&heal, "heal", false, "end the partition")
+	cmd.Flags().StringSliceVar(&from, "from", nil, "partition it only from these: node1 …, plane, host, or an IP address (default all)")
+	cmd.Flags().IntVar(&cut.Loss, "loss", 100, "percentage of packets to drop")
+	cmd.Flags().BoolVar(&heal, "heal", false, "heal the partition")
 	_ = cmd.MarkFlagRequired("node")
 	return cmd
 }
@@ -48,25 +48,25 @@ func latencyCommand(g *global) *cobra.Command {
 	var latency network.Latency
 	cmd := &cobra.Command{
 		Use:   "latency --node N",
-		Short: "Make every packet from and to a node and its pods late, or heal it",
+		Short: "Delay every packet from and to a node and its pods, or remove the delay",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if heal {
-				return g.bare().Hasten(cmd.Context(), node)
+				return g.bare().RemoveLatency(cmd.Context(), node)
 			}
 			return g.bare().Slow(cmd.Context(), node, latency)
 		},
 	}
 	cmd.Flags().StringVar(&node, "node", "", "the node: 2 or node2")
 	latencyFlags(cmd, &latency)
-	cmd.Flags().BoolVar(&heal, "heal", false, "end the latency")
+	cmd.Flags().BoolVar(&heal, "heal", false, "remove the delay")
 	_ = cmd.MarkFlagRequired("node")
 	return cmd
 }
 
 func latencyFlags(cmd *cobra.Command, l *network.Latency) {
-	cmd.Flags().DurationVar(&l.Delay, "delay", 100*time.Millisecond, "how much longer a packet takes; an answer takes it twice")
-	cmd.Flags().DurationVar(&l.Jitter, "jitter", 0, "by how much that differs, up or down")
+	cmd.Flags().DurationVar(&l.Delay, "delay", 100*time.Millisecond, "delay per packet; a round trip is delayed twice")
+	cmd.Flags().DurationVar(&l.Jitter, "jitter", 0, "maximum random deviation from the delay")
 }
 
 func killNodeCommand(g *global) *cobra.Command {
@@ -74,7 +74,7 @@ func killNodeCommand(g *global) *cobra.Command {
 	var revive bool
 	cmd := &cobra.Command{
 		Use:   "kill-node --node N",
-		Short: "Cut the power of a node, or start it again",
+		Short: "Power a node off, or on again",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !revive {
@@ -97,7 +97,7 @@ func stopAPICommand(g *global) *cobra.Command {
 	var start bool
 	cmd := &cobra.Command{
 		Use:   "stop-api",
-		Short: "Stop the API server, or start it again; all else goes on",
+		Short: "Stop the API server, or start it again; everything else keeps running",
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if start {
@@ -116,7 +116,7 @@ func volumeCommand(g *global) *cobra.Command {
 		Short: "Fill, freeze, slow or measure a volume of StorageClass keelson-loop while a pod uses it",
 	}
 	var leave string
-	fill := each(g, "fill", "Fill volumes up", func(v cluster.Mounted) error {
+	fill := each(g, "fill", "Fill volumes", func(v cluster.Mounted) error {
 		rest, err := resource.ParseQuantity(leave)
 		if err != nil {
 			return fmt.Errorf("parse --leave: %w", err)
@@ -125,14 +125,14 @@ func volumeCommand(g *global) *cobra.Command {
 	})
 	fill.Flags().StringVar(&leave, "leave", "0", "bytes to leave free, for example 10Mi")
 	var writes int
-	slow := each(g, "slow", "Let few writes through, as a worn disk does", func(v cluster.Mounted) error { return v.Slow(writes) })
-	slow.Flags().IntVar(&writes, "writes", 20, "how many a second; with 20 an fsync of a busy MySQL takes half a second")
+	slow := each(g, "slow", "Limit the write rate, to simulate a slow disk", func(v cluster.Mounted) error { return v.Slow(writes) })
+	slow.Flags().IntVar(&writes, "writes", 20, "writes per second; at 20, an fsync of a busy MySQL takes half a second")
 	cmd.AddCommand(
 		fill,
 		slow,
 		each(g, "fast", "End slow", func(v cluster.Mounted) error { return v.Slow(0) }),
-		each(g, "empty", "Take back what fill put in", cluster.Mounted.Empty),
-		each(g, "freeze", "Make every write wait, as a stalled disk does", cluster.Mounted.Freeze),
+		each(g, "empty", "Free the space that fill used", cluster.Mounted.Empty),
+		each(g, "freeze", "Block all writes, to simulate a stalled disk", cluster.Mounted.Freeze),
 		each(g, "thaw", "End freeze", cluster.Mounted.Thaw),
 		each(g, "grow-info", "Show the sizes of disk and file system", func(v cluster.Mounted) error {
 			u, err := v.Usage()
@@ -146,7 +146,7 @@ func volumeCommand(g *global) *cobra.Command {
 	return cmd
 }
 
-// each makes a command that does one thing to the volume of each claim.
+// each returns a command that applies an action to the volume of each named PVC.
 func each(g *global, use, short string, do func(cluster.Mounted) error) *cobra.Command {
 	return &cobra.Command{
 		Use:   use + " [NAMESPACE/]CLAIM…",

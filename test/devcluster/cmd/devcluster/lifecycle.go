@@ -36,7 +36,7 @@ func upCommand(g *global) *cobra.Command {
 	var f upFlags
 	cmd := &cobra.Command{
 		Use:   "up",
-		Short: "Start the cluster, or what is missing of it, and wait until every node is Ready",
+		Short: "Start the cluster or its stopped machines, and wait until every node is Ready",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := errors.Join(layout.CheckName(g.name), layout.CheckNodes(f.nodes), checkAddons(f.addons)); err != nil {
@@ -46,9 +46,9 @@ func upCommand(g *global) *cobra.Command {
 		},
 	}
 	cmd.Flags().IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 7")
-	cmd.Flags().BoolVar(&f.choices.Fast, "fast", false, "notice a dead node in 10 s (default 50) and a claim's new size in 10 s (default 90)")
-	cmd.Flags().BoolVar(&f.choices.Open, "open", false, "do not enforce NetworkPolicies: it takes much of a small machine whenever labels of pods change")
-	cmd.Flags().DurationVar(&f.choices.ProxySync, "proxy-sync", 0, "how long kube-proxy gathers changes of Services after it has made some (default 1s)")
+	cmd.Flags().BoolVar(&f.choices.Fast, "fast", false, "detect a dead node in 10 s (default 50) and a resized PVC in 10 s (default 90)")
+	cmd.Flags().BoolVar(&f.choices.Open, "open", false, "do not enforce NetworkPolicies, which uses a lot of CPU whenever pod labels change")
+	cmd.Flags().DurationVar(&f.choices.ProxySync, "proxy-sync", 0, "minimum interval between kube-proxy syncs (default 1s)")
 	cmd.Flags().StringVar(&f.kubernetes, "kubernetes", "",
 		"source of Kubernetes: pinned, conda-forge or fastest (default: that of the existing cluster, otherwise pinned)")
 	cmd.Flags().StringSliceVar(&f.addons, "addons", []string{components.AddonKubeRouter},
@@ -58,7 +58,7 @@ func upCommand(g *global) *cobra.Command {
 }
 
 func up(ctx context.Context, g *global, f upFlags) error {
-	w, err := surroundings()
+	w, err := loadEnvironment()
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func up(ctx context.Context, g *global, f upFlags) error {
 }
 
 // options turns the flags into options, and builds the Kubernetes, add-ons and images that they name.
-func (f upFlags) options(ctx context.Context, g *global, w where) (o cluster.Options, err error) {
+func (f upFlags) options(ctx context.Context, g *global, w environment) (o cluster.Options, err error) {
 	o = cluster.Options{Nodes: f.nodes, Choices: f.choices}
 	if o.Kubernetes, err = g.kubernetes(ctx, w, f.kubernetes); err != nil {
 		return o, err
@@ -104,9 +104,9 @@ func (f upFlags) options(ctx context.Context, g *global, w where) (o cluster.Opt
 }
 
 // images returns the image archives that the cluster serves from the start.
-func (f upFlags) images(ctx context.Context, w where) ([]string, error) {
-	kitchen := bake.Kitchen{Root: w.root, Cache: w.cache, Names: w.names, Progress: os.Stderr}
-	pause, err := kitchen.Pause(ctx)
+func (f upFlags) images(ctx context.Context, w environment) ([]string, error) {
+	archives := bake.Archives{Root: w.root, Cache: w.cache, Names: w.names, Progress: os.Stderr}
+	pause, err := archives.Pause(ctx)
 	if err != nil || !f.mysql {
 		return []string{pause}, err
 	}
@@ -114,7 +114,7 @@ func (f upFlags) images(ctx context.Context, w where) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	mysql, err := kitchen.MySQL(tree)
+	mysql, err := archives.MySQL(tree)
 	return []string{pause, mysql}, err
 }
 
@@ -122,7 +122,7 @@ func downCommand(g *global) *cobra.Command {
 	var purge bool
 	cmd := &cobra.Command{
 		Use:   "down",
-		Short: "Stop the cluster and leave nothing on the machine but its data (--purge: not even that)",
+		Short: "Stop the cluster and undo its changes to the host; its data is kept unless --purge is set",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if purge {
@@ -139,7 +139,7 @@ func reapCommand(g *global) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "reap",
-		Short: "Stop whatever an earlier, killed run left behind; data stays",
+		Short: "Stop the processes that a killed run left behind; data is kept",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			names := []string{g.name}
@@ -158,7 +158,7 @@ func reapCommand(g *global) *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "clusters of every name")
+	cmd.Flags().BoolVar(&all, "all", false, "reap all clusters")
 	return cmd
 }
 
@@ -181,7 +181,7 @@ func kubeconfigCommand(g *global) *cobra.Command {
 func loadCommand(g *global) *cobra.Command {
 	return &cobra.Command{
 		Use:   "load IMAGE.tar…",
-		Short: "Put OCI archives into the cluster's registry, where nodes find them under their own names",
+		Short: "Load OCI archives into the cluster's registry, under the image names that they contain",
 		Args:  cobra.MinimumNArgs(1),
 		RunE:  func(cmd *cobra.Command, archives []string) error { return g.bare().Load(cmd.Context(), archives) },
 	}
@@ -201,13 +201,13 @@ func statusCommand(g *global) *cobra.Command {
 			table := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 			_, _ = fmt.Fprintln(table, "MACHINE\tPROCESS\tREADY\tADDRESS\tNETWORK")
 			for _, m := range s.Machines {
-				pid, network := "dead", "whole"
+				pid, network := "dead", "ok"
 				if m.PID != 0 {
 					pid = strconv.Itoa(m.PID)
 				}
 				switch {
 				case m.Cut:
-					network = "cut"
+					network = "partitioned"
 				case m.Slow:
 					network = "slow"
 				}
@@ -221,7 +221,7 @@ func statusCommand(g *global) *cobra.Command {
 func shellCommand(g *global) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "shell MACHINE [COMMAND…]",
-		Short: "Run a command inside node1 … node7 or plane, as if logged in there",
+		Short: "Run a command inside node1 … node7 or plane",
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			pid, err := g.bare().Process(args[0])
@@ -239,6 +239,6 @@ func shellCommand(g *global) *cobra.Command {
 			return syscall.Exec(enter, append(line, args[1:]...), os.Environ())
 		},
 	}
-	cmd.Flags().SetInterspersed(false) // What follows the machine belongs to the command.
+	cmd.Flags().SetInterspersed(false) // Arguments after the machine belong to the command.
 	return cmd
 }

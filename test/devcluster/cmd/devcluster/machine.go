@@ -20,7 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/volume"
 )
 
-// The commands below are run by machines of the cluster and by other commands, not by people.
+// The commands in this file are internal: the cluster's machines and other commands run them.
 
 func initCommand() *cobra.Command {
 	return &cobra.Command{
@@ -35,7 +35,7 @@ func registryCommand() *cobra.Command {
 		Use: "registry", Hidden: true, Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return serveRegistry(cmd.Context(), dir, listen) },
 	}
-	cmd.Flags().StringVar(&dir, "dir", "", "folder with blobs and manifests")
+	cmd.Flags().StringVar(&dir, "dir", "", "directory with blobs and manifests")
 	cmd.Flags().StringVar(&listen, "listen", "", "address")
 	return cmd
 }
@@ -62,8 +62,8 @@ func csiControllerCommand() *cobra.Command {
 			return csi.ServeController(cmd.Context(), components.CSIName, socket, volume.Store{Dir: volumes})
 		},
 	}
-	cmd.Flags().StringVar(&volumes, "volumes", "", "folder with all volumes")
-	cmd.Flags().StringVar(&socket, "socket", "", "socket to answer on")
+	cmd.Flags().StringVar(&volumes, "volumes", "", "directory with all volumes")
+	cmd.Flags().StringVar(&socket, "socket", "", "socket to listen on")
 	return cmd
 }
 
@@ -75,9 +75,9 @@ func csiNodeCommand() *cobra.Command {
 			return csi.ServeNode(cmd.Context(), components.CSIName, node, kubelet, volume.Store{Dir: volumes})
 		},
 	}
-	cmd.Flags().StringVar(&volumes, "volumes", "", "folder with all volumes")
+	cmd.Flags().StringVar(&volumes, "volumes", "", "directory with all volumes")
 	cmd.Flags().StringVar(&node, "node", "", "name of the node")
-	cmd.Flags().StringVar(&kubelet, "kubelet", "", "root folder of the kubelet")
+	cmd.Flags().StringVar(&kubelet, "kubelet", "", "root directory of the kubelet")
 	return cmd
 }
 
@@ -92,7 +92,7 @@ func holdPacketsCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().IntVar(&process, "process", 0, "first process of the machine")
-	cmd.Flags().StringVar(&record, "record", "", "file that tells which process holds the packets")
+	cmd.Flags().StringVar(&record, "record", "", "file that records the process that delays the packets")
 	latencyFlags(cmd, &latency)
 	return cmd
 }

@@ -29,7 +29,7 @@ func main() {
 	}
 }
 
-// global are the flags of every command.
+// global holds the flags that all commands share.
 type global struct {
 	name  string
 	state string
@@ -44,7 +44,7 @@ func root() *cobra.Command {
 		SilenceErrors: true,
 	}
 	cmd.PersistentFlags().StringVar(&g.name, "name", "dev", "name of the cluster; clusters of different names run side by side")
-	cmd.PersistentFlags().StringVar(&g.state, "state", cluster.DefaultState, "folder with the data of all clusters")
+	cmd.PersistentFlags().StringVar(&g.state, "state", cluster.DefaultState, "directory with the data of all clusters")
 	cmd.AddCommand(
 		assetsCommand(), packagesCommand(), mysqlRootCommand(), mysqlBinCommand(),
 		upCommand(g), downCommand(g), reapCommand(g), statusCommand(g), kubeconfigCommand(g), kubernetesCommand(g), loadCommand(g),
@@ -54,36 +54,36 @@ func root() *cobra.Command {
 	return cmd
 }
 
-// where is what nearly every command needs to know about its surroundings.
-type where struct {
+// environment holds the paths and image names that most commands need.
+type environment struct {
 	root  string // of the checkout
 	cache string
 	names imagenames.Names
 }
 
-func surroundings() (where, error) {
+func loadEnvironment() (environment, error) {
 	dir, err := os.Getwd()
 	if err != nil {
-		return where{}, fmt.Errorf("find working folder: %w", err)
+		return environment{}, fmt.Errorf("find working directory: %w", err)
 	}
 	top, err := checkout.Root(dir)
 	if err != nil {
-		return where{}, err
+		return environment{}, err
 	}
 	home, err := os.UserHomeDir()
 	if err != nil {
-		return where{}, fmt.Errorf("find home folder: %w", err)
+		return environment{}, fmt.Errorf("find home directory: %w", err)
 	}
 	names, err := imagenames.Read(top, map[string]string{"MYSQL_IMAGE": os.Getenv("MYSQL_IMAGE"), "PAUSE_IMAGE": os.Getenv("PAUSE_IMAGE")})
 	if err != nil {
-		return where{}, err
+		return environment{}, err
 	}
-	return where{root: top, cache: checkout.Cache(os.Getenv("XDG_CACHE_HOME"), home), names: names}, nil
+	return environment{root: top, cache: checkout.Cache(os.Getenv("XDG_CACHE_HOME"), home), names: names}, nil
 }
 
 // manager returns a Manager for an existing cluster, with the programs that it needs to start machines.
 func (g *global) manager(ctx context.Context) (*cluster.Manager, error) {
-	w, err := surroundings()
+	w, err := loadEnvironment()
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ func (g *global) manager(ctx context.Context) (*cluster.Manager, error) {
 }
 
 // managerWith returns a Manager that uses the given Kubernetes, and builds the programs that are missing.
-func (g *global) managerWith(ctx context.Context, w where, k assets.Kubernetes) (*cluster.Manager, error) {
+func (g *global) managerWith(ctx context.Context, w environment, k assets.Kubernetes) (*cluster.Manager, error) {
 	bin, err := w.builder().Cluster(ctx, k)
 	if err != nil {
 		return nil, err
@@ -109,7 +109,7 @@ func (g *global) managerWith(ctx context.Context, w where, k assets.Kubernetes) 
 	return m, nil
 }
 
-// bare returns what stops a cluster: it needs no checkout and builds nothing.
+// bare returns a Manager that can stop a cluster or inject faults. It needs no checkout and builds nothing.
 func (g *global) bare() *cluster.Manager {
 	return &cluster.Manager{
 		State: filepath.Clean(g.state), Name: g.name, Cgroups: host.Cgroups{Mount: "/sys/fs/cgroup"}, Progress: os.Stderr,

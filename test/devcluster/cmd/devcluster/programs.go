@@ -19,13 +19,13 @@ import (
 // fastest is the value of --kubernetes that selects the source with assets.Builder.Fastest.
 const fastest = "fastest"
 
-func (w where) builder() assets.Builder {
+func (w environment) builder() assets.Builder {
 	return assets.Builder{Root: w.root, Cache: w.cache, Progress: os.Stderr}
 }
 
 // kubernetes resolves the value of --kubernetes. An existing cluster keeps its source, because Kubernetes supports
 // neither downgrades nor upgrades that skip a minor version.
-func (g *global) kubernetes(ctx context.Context, w where, requested string) (assets.Kubernetes, error) {
+func (g *global) kubernetes(ctx context.Context, w environment, requested string) (assets.Kubernetes, error) {
 	current, err := g.bare().Kubernetes()
 	switch {
 	case errors.Is(err, cluster.ErrNotRunning) && requested == fastest:
@@ -52,7 +52,7 @@ func checkAddons(names []string) error {
 }
 
 // buildAddons returns the paths of the named optional add-ons. It skips kube-router if the cluster would not run it.
-func buildAddons(ctx context.Context, w where, names []string, choices components.Choices) ([]string, error) {
+func buildAddons(ctx context.Context, w environment, names []string, choices components.Choices) ([]string, error) {
 	var paths []string
 	for _, name := range names {
 		if name == components.AddonKubeRouter && choices.Open {
@@ -74,7 +74,7 @@ func kubernetesCommand(g *global) *cobra.Command {
 		Short: "Print the source of the cluster's Kubernetes: pinned (also if there is no cluster) or conda-forge",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			w, err := surroundings()
+			w, err := loadEnvironment()
 			if err != nil {
 				return err
 			}

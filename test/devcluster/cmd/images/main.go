@@ -25,7 +25,7 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	cmd := &cobra.Command{Use: "images", Short: "Make container images without Docker", SilenceUsage: true, SilenceErrors: true}
+	cmd := &cobra.Command{Use: "images", Short: "Build container images without Docker", SilenceUsage: true, SilenceErrors: true}
 	cmd.AddCommand(operatorCommand(), mysqlCommand(), pauseCommand(), s3Command(), pushCommand(), bundleCommand(), catalogCommand())
 	if err := cmd.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "images:", err)
@@ -48,7 +48,7 @@ func operatorCommand() *cobra.Command {
 			o.Root = root
 			o.LDFlags = "-X main.version=" + o.Version
 			if err := os.MkdirAll(filepath.Dir(out), 0o755); err != nil {
-				return fmt.Errorf("create folder: %w", err)
+				return fmt.Errorf("create directory: %w", err)
 			}
 			fmt.Fprintln(os.Stderr, "building the operator image")
 			digest, err := o.Write(cmd.Context(), out)
@@ -71,7 +71,7 @@ func operatorCommand() *cobra.Command {
 
 func mysqlCommand() *cobra.Command {
 	var series string
-	cmd := cached("mysql", "Write the MySQL test image, made from the packages of Debian or conda-forge", func(ctx context.Context, k bake.Kitchen) (string, error) {
+	cmd := cached("mysql", "Write the MySQL test image, made from the packages of Debian or conda-forge", func(ctx context.Context, k bake.Archives) (string, error) {
 		tree, err := mysqlroot.Source{Cache: k.Cache, Series: series, AptSources: "/etc/apt", Progress: os.Stderr}.Ensure(ctx)
 		if err != nil {
 			return "", err
@@ -83,22 +83,22 @@ func mysqlCommand() *cobra.Command {
 }
 
 func pauseCommand() *cobra.Command {
-	return cached("pause", "Write the image that holds the namespaces of each pod", func(ctx context.Context, k bake.Kitchen) (string, error) {
+	return cached("pause", "Write the image that holds the namespaces of each pod", func(ctx context.Context, k bake.Archives) (string, error) {
 		return k.Pause(ctx)
 	})
 }
 
-// cached makes a command for an image that is kept in the cache; --out copies it.
-func cached(use, short string, bakeIt func(context.Context, bake.Kitchen) (string, error)) *cobra.Command {
+// cached returns a command for an image whose archive is cached. --out copies the archive.
+func cached(use, short string, build func(context.Context, bake.Archives) (string, error)) *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use: use, Short: short, Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			kitchen, err := kitchen()
+			archives, err := newArchives()
 			if err != nil {
 				return err
 			}
-			path, err := bakeIt(cmd.Context(), kitchen)
+			path, err := build(cmd.Context(), archives)
 			if err != nil {
 				return err
 			}
@@ -112,7 +112,7 @@ func cached(use, short string, bakeIt func(context.Context, bake.Kitchen) (strin
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&out, "out", "", "archive to write; without it the cache's own is named")
+	cmd.Flags().StringVar(&out, "out", "", "archive to write (default: print the path of the cached archive)")
 	return cmd
 }
 
@@ -120,7 +120,7 @@ func pushCommand() *cobra.Command {
 	p := registry.Pusher{Keys: authn.DefaultKeychain}
 	cmd := &cobra.Command{
 		Use:   "push IMAGE.tar",
-		Short: "Push the image of an OCI archive to a registry, with the credentials that Docker and podman keep",
+		Short: "Push the image of an OCI archive to a registry, with the credentials of Docker or podman",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := p.Push(cmd.Context(), args[0])
@@ -131,32 +131,32 @@ func pushCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&p.Replace, "replace", false, "let a tag that exists name this image from now on")
+	cmd.Flags().BoolVar(&p.Replace, "replace", false, "overwrite an existing tag")
 	return cmd
 }
 
 func repository() (string, error) {
 	dir, err := os.Getwd()
 	if err != nil {
-		return "", fmt.Errorf("find working folder: %w", err)
+		return "", fmt.Errorf("find working directory: %w", err)
 	}
 	return checkout.Root(dir)
 }
 
-func kitchen() (bake.Kitchen, error) {
+func newArchives() (bake.Archives, error) {
 	root, err := repository()
 	if err != nil {
-		return bake.Kitchen{}, err
+		return bake.Archives{}, err
 	}
 	home, err := os.UserHomeDir()
 	if err != nil {
-		return bake.Kitchen{}, fmt.Errorf("find home folder: %w", err)
+		return bake.Archives{}, fmt.Errorf("find home directory: %w", err)
 	}
 	names, err := imagenames.Read(root, map[string]string{"MYSQL_IMAGE": os.Getenv("MYSQL_IMAGE"), "PAUSE_IMAGE": os.Getenv("PAUSE_IMAGE")})
 	if err != nil {
-		return bake.Kitchen{}, err
+		return bake.Archives{}, err
 	}
-	return bake.Kitchen{Root: root, Cache: checkout.Cache(os.Getenv("XDG_CACHE_HOME"), home), Names: names, Progress: os.Stderr}, nil
+	return bake.Archives{Root: root, Cache: checkout.Cache(os.Getenv("XDG_CACHE_HOME"), home), Names: names, Progress: os.Stderr}, nil
 }
 
 func copyFile(from, to string) error {

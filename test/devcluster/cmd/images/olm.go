@@ -19,7 +19,7 @@ func bundleCommand() *cobra.Command {
 	cmd := filesCommand("bundle", "Write the image of an OLM bundle and print its digest", func(arches []string) (bake.Files, error) {
 		return bake.Bundle(dir, arches)
 	})
-	cmd.Flags().StringVar(&dir, "dir", "", "folder of the bundle")
+	cmd.Flags().StringVar(&dir, "dir", "", "directory of the bundle")
 	_ = cmd.MarkFlagRequired("dir")
 	return cmd
 }
@@ -29,13 +29,13 @@ func catalogCommand() *cobra.Command {
 	cmd := filesCommand("catalog", "Write the image of a file-based catalog and print its digest", func(arches []string) (bake.Files, error) {
 		return bake.Catalog(dir, opm, arches)
 	})
-	cmd.Flags().StringVar(&dir, "dir", "", "folder of the catalog")
-	cmd.Flags().StringVar(&opm, "opm", "", "the program opm, for an image that serves its catalog itself")
+	cmd.Flags().StringVar(&dir, "dir", "", "directory of the catalog")
+	cmd.Flags().StringVar(&opm, "opm", "", "opm binary, for an image that serves its own catalog")
 	_ = cmd.MarkFlagRequired("dir")
 	return cmd
 }
 
-// filesCommand makes a command that writes an image of files.
+// filesCommand returns a command that writes a bake.Files image.
 func filesCommand(use, short string, files func(arches []string) (bake.Files, error)) *cobra.Command {
 	var name, out string
 	var arches []string
@@ -64,11 +64,11 @@ func filesCommand(use, short string, files func(arches []string) (bake.Files, er
 
 func writeFiles(files bake.Files, name, out string) (digest string, err error) {
 	if err := os.MkdirAll(filepath.Dir(out), 0o755); err != nil {
-		return "", fmt.Errorf("create folder: %w", err)
+		return "", fmt.Errorf("create directory: %w", err)
 	}
 	work, err := os.MkdirTemp("", "images-")
 	if err != nil {
-		return "", fmt.Errorf("create work folder: %w", err)
+		return "", fmt.Errorf("create work directory: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(work)) }()
 	index, err := files.Index(work)

@@ -15,7 +15,7 @@ func main() {
 		if sig != syscall.SIGCHLD {
 			return
 		}
-		// With a shared process namespace pause is process 1 and collects the pod's orphans.
+		// With a shared process namespace, pause is PID 1 and reaps the pod's orphans.
 		for {
 			pid, err := syscall.Wait4(-1, nil, syscall.WNOHANG, nil)
 			if err != nil || pid <= 0 {

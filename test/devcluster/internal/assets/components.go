@@ -4,11 +4,11 @@ package assets
 
 // component is one module to build and the programs that come out of it.
 type component struct {
-	name     string // folder below test/devcluster/build
+	name     string // directory below test/devcluster/build
 	tags     string // build tags
 	ldflags  string
 	programs map[string]string // program to package path
-	links    []string          // further names of the only program, for a multi-call binary
+	links    []string          // additional names of a multi-call binary
 }
 
 // kubernetesVersion is set in the binary; kubectl and the kubelet report it to the API server.

@@ -16,11 +16,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/mysqlroot"
 )
 
-// recipe is part of the name of a cached archive: raise it when this package packs the same files differently.
+// recipe is part of the name of a cached archive. Increment it when this package packs the same files differently.
 const recipe = "1"
 
-// Kitchen makes the images that do not change with the checkout and keeps their archives in the cache.
-type Kitchen struct {
+// Archives builds and caches the images that do not depend on the checkout's content.
+type Archives struct {
 	Root     string // of the checkout
 	Cache    string
 	Names    imagenames.Names
@@ -28,20 +28,20 @@ type Kitchen struct {
 }
 
 // Pause returns the archive of the pause image.
-func (k Kitchen) Pause(ctx context.Context) (string, error) {
+func (k Archives) Pause(ctx context.Context) (string, error) {
 	return k.once("pause-"+recipe, func(path string) error {
 		return Pause(ctx, k.Root, k.Names.Pause, runtime.GOARCH, path)
 	})
 }
 
 // MySQL returns the archive of the MySQL test image, named after the version that the tree holds.
-func (k Kitchen) MySQL(tree mysqlroot.Tree) (string, error) {
+func (k Archives) MySQL(tree mysqlroot.Tree) (string, error) {
 	return k.once("mysql-"+tree.Version+"-"+recipe, func(path string) error {
 		return MySQL(tree, k.Names.MySQL+":"+tree.Version, runtime.GOARCH, path)
 	})
 }
 
-func (k Kitchen) once(name string, produce func(string) error) (string, error) {
+func (k Archives) once(name string, produce func(string) error) (string, error) {
 	dir := filepath.Join(k.Cache, "images")
 	path := filepath.Join(dir, name+".tar")
 	if _, err := os.Stat(path); err == nil {

@@ -17,18 +17,18 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/mysqlroot"
 )
 
-// searchPath finds mysqld too, which lives in sbin.
+// searchPath includes sbin, which contains mysqld.
 const searchPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 // Nonroot is the user of the operator's image.
 const Nonroot = 65532
 
-// Operator says how to make the operator's image.
+// Operator describes the operator's image.
 type Operator struct {
 	Root    string // root of the checkout
 	Name    string // full name of the image
 	Version string
-	LDFlags string // of the manager binary, beside the usual ones
+	LDFlags string // additional linker flags for the manager binary
 	Arches  []string
 }
 
@@ -36,14 +36,14 @@ type Operator struct {
 func (o Operator) Write(ctx context.Context, path string) (v1.Hash, error) {
 	work, err := os.MkdirTemp("", "operator-image-")
 	if err != nil {
-		return v1.Hash{}, fmt.Errorf("create work folder: %w", err)
+		return v1.Hash{}, fmt.Errorf("create work directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(work) }()
 	var images []v1.Image
 	for _, arch := range o.Arches {
 		img, err := o.build(ctx, arch, work)
 		if err != nil {
-			return v1.Hash{}, fmt.Errorf("make operator image for %s: %w", arch, err)
+			return v1.Hash{}, fmt.Errorf("build operator image for %s: %w", arch, err)
 		}
 		images = append(images, img)
 	}
@@ -83,7 +83,7 @@ func (o Operator) build(ctx context.Context, arch, work string) (v1.Image, error
 	}.Build()
 }
 
-// nonrootEntries are the files that a program expects to find about its user, and a place for temporary files.
+// nonrootEntries returns the user and group files and a directory for temporary files.
 func nonrootEntries() []image.Entry {
 	return []image.Entry{
 		{Name: "etc", Mode: fs.ModeDir | 0o755},
@@ -98,13 +98,13 @@ func nonrootEntries() []image.Entry {
 func Pause(ctx context.Context, root, name, arch, path string) error {
 	work, err := os.MkdirTemp("", "pause-image-")
 	if err != nil {
-		return fmt.Errorf("create work folder: %w", err)
+		return fmt.Errorf("create work directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(work) }()
 	binary := filepath.Join(work, "pause")
 	pause := program{dir: filepath.Join(root, "test/devcluster"), pkg: "./cmd/pause", arch: arch}
 	if err := pause.build(ctx, binary); err != nil {
-		return fmt.Errorf("make pause image: %w", err)
+		return fmt.Errorf("build pause image: %w", err)
 	}
 	img, err := image.Image{
 		Platform: image.Platform{OS: "linux", Arch: arch}, Work: work, Compressor: image.Gzip,
@@ -112,7 +112,7 @@ func Pause(ctx context.Context, root, name, arch, path string) error {
 		Config:  v1.Config{User: "65535:65535", Entrypoint: []string{"/pause"}},
 	}.Build()
 	if err != nil {
-		return fmt.Errorf("make pause image: %w", err)
+		return fmt.Errorf("build pause image: %w", err)
 	}
 	return image.WriteArchive(path, name, img)
 }
@@ -121,7 +121,7 @@ func Pause(ctx context.Context, root, name, arch, path string) error {
 func MySQL(tree mysqlroot.Tree, name, arch, path string) error {
 	work, err := os.MkdirTemp("", "mysql-image-")
 	if err != nil {
-		return fmt.Errorf("create work folder: %w", err)
+		return fmt.Errorf("create work directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(work) }()
 	entries, err := mysqlEntries(tree.Root)
@@ -140,12 +140,12 @@ func MySQL(tree mysqlroot.Tree, name, arch, path string) error {
 		},
 	}.Build()
 	if err != nil {
-		return fmt.Errorf("make MySQL image: %w", err)
+		return fmt.Errorf("build MySQL image: %w", err)
 	}
 	return image.WriteArchive(path, name, img)
 }
 
-// mysqlEntries are the tree and what Debian's full package would add: the user and the folders it writes to.
+// mysqlEntries returns the tree, plus the user and the writable directories that Debian's full package would add.
 func mysqlEntries(root string) ([]image.Entry, error) {
 	entries, err := image.Tree(root)
 	if err != nil {
@@ -163,13 +163,13 @@ func mysqlEntries(root string) ([]image.Entry, error) {
 		entries = image.Put(entries, image.Entry{Name: file, Mode: 0o644, Content: append(text, line...)})
 	}
 	for _, dir := range []string{"var/lib/mysql", "var/lib/mysql-files", "run/mysqld"} {
-		// World-writable like the official image's: a platform may choose any user id.
+		// World-writable as in the official image, because a platform may choose any user ID.
 		entries = image.Put(entries, image.Entry{Name: dir, Mode: fs.ModeDir | fs.ModeSticky | 0o777, UID: uid, GID: uid})
 	}
 	return entries, nil
 }
 
-// program is a program of a module to build for an image.
+// program is a Go program to build for an image.
 type program struct {
 	dir     string
 	pkg     string
@@ -180,7 +180,7 @@ type program struct {
 func (p program) build(ctx context.Context, out string) error {
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", strings.TrimSpace("-s -w -buildid= "+p.ldflags), "-o", out, p.pkg)
 	cmd.Dir = p.dir
-	// Without stamping: a commit that does not change the program must not change the image.
+	// No VCS stamping, so that a commit that does not change the program does not change the image.
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+p.arch, "GOWORK=off", "GOFLAGS=-mod=readonly -buildvcs=false")
 	if text, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build %s: %w: %s", p.pkg, err, text)

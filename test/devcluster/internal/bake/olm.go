@@ -24,7 +24,7 @@ type Files struct {
 	Compressor image.Compressor
 }
 
-// Bundle returns the image of the bundle in dir, the same that bundle.Dockerfile makes.
+// Bundle returns the image of the bundle in dir, equivalent to the one from bundle.Dockerfile.
 func Bundle(dir string, arches []string) (Files, error) {
 	text, err := os.ReadFile(filepath.Join(dir, "metadata", "annotations.yaml"))
 	if err != nil {
@@ -36,26 +36,26 @@ func Bundle(dir string, arches []string) (Files, error) {
 	if err := yaml.Unmarshal(text, &metadata); err != nil {
 		return Files{}, fmt.Errorf("parse annotations: %w", err)
 	}
-	// Catalogs name a bundle by its digest for ever, and it is packed again for each of them.
+	// Catalogs refer to a bundle by digest and the image is rebuilt for each catalog, so it must be reproducible.
 	f := Files{Config: v1.Config{Labels: metadata.Annotations}, Arches: arches, Compressor: image.Stored}
-	for _, folder := range []string{"manifests", "metadata", "tests"} {
-		entries, err := readable(filepath.Join(dir, folder), folder)
-		if errors.Is(err, fs.ErrNotExist) && folder == "tests" {
+	for _, part := range []string{"manifests", "metadata", "tests"} {
+		entries, err := readable(filepath.Join(dir, part), part)
+		if errors.Is(err, fs.ErrNotExist) && part == "tests" {
 			continue
 		}
 		if err != nil {
-			return Files{}, fmt.Errorf("list %s: %w", folder, err)
+			return Files{}, fmt.Errorf("list %s: %w", part, err)
 		}
 		f.Entries = append(f.Entries, entries...)
 	}
 	return f, nil
 }
 
-// catalogLabel tells where the catalog is; OLM, mirrors and `operator-sdk run bundle` look for it.
+// catalogLabel holds the path of the catalog. OLM, mirroring tools and `operator-sdk run bundle` read it.
 const catalogLabel = "operators.operatorframework.io.index.configs.v1"
 
-// Catalog returns the image of the catalog in dir. With the program opm, which must be for the only architecture, it
-// serves itself. Without, whoever uses it brings one (extractContent of a CatalogSource, or OLM v1).
+// Catalog returns the image of the catalog in dir. If opm is set, it must match the only architecture, and the image
+// serves the catalog itself. Otherwise the consumer provides opm (extractContent of a CatalogSource, or OLM v1).
 func Catalog(dir, opm string, arches []string) (Files, error) {
 	entries, err := readable(dir, "configs")
 	if err != nil {
@@ -75,12 +75,13 @@ func Catalog(dir, opm string, arches []string) (Files, error) {
 	)
 	f.Config.User, f.Config.Env = "1001", []string{searchPath, "HOME=/tmp"}
 	f.Config.Entrypoint = []string{"/bin/opm"}
-	// The cache is made at the start: one that is in the image must come from the very same opm.
+	// The cache is built at startup, because a cache in the image would have to come from the same opm build.
 	f.Config.Cmd = []string{"serve", "/configs", "--cache-dir=/tmp/cache", "--cache-enforce-integrity=false"}
 	return f, nil
 }
 
-// Index makes the image, equal for each architecture. Layers need work until the image is written.
+// Index builds the image, with the same content for each architecture. The directory work must exist until the image is
+// written.
 func (f Files) Index(work string) (v1.ImageIndex, error) {
 	var images []v1.Image
 	for _, arch := range f.Arches {
@@ -95,7 +96,7 @@ func (f Files) Index(work string) (v1.ImageIndex, error) {
 	return image.Index(images)
 }
 
-// readable lists a folder for everybody to read, whatever the checkout's own modes are: OLM unpacks as any user.
+// readable lists a directory with world-readable modes, regardless of the checkout's, because OLM unpacks as any user.
 func readable(dir, as string) ([]image.Entry, error) {
 	var entries []image.Entry
 	err := filepath.WalkDir(dir, func(file string, d fs.DirEntry, err error) error {

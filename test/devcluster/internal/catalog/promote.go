@@ -14,7 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// ErrPromote means that a release cannot enter a channel.
+// ErrPromote means that a release cannot be added to a channel.
 var ErrPromote = errors.New("cannot promote")
 
 // entry is a release in a channel.
@@ -24,11 +24,11 @@ type entry struct {
 	SkipRange string `yaml:"skipRange,omitempty"`
 }
 
-// stages are the channels of a major version, without its number, in the order in which a release goes through them.
+// stages returns the channel names without the major version, in the order in which a release is promoted.
 func stages() []string { return []string{"candidate", "fast", "stable"} }
 
-// Promote adds a release to a channel of the template in file, as the successor of the one that is last there. The folder released has the
-// bundles of all releases, each in a folder named by its version.
+// Promote appends a release to a channel of the template in file. The directory released contains one bundle directory
+// per released version.
 func Promote(file, released, channel, version string) error {
 	t, err := readTemplate(file)
 	if err != nil {
@@ -52,8 +52,8 @@ func Promote(file, released, channel, version string) error {
 	return t.write(file)
 }
 
-// staged refuses a release that people have not been able to try in the channel before. One that is not published is offered for tests in the first
-// only: it would reach everybody in the moment in which it is.
+// staged rejects a release that is not yet in the preceding channel. An unreleased version may be only in the first
+// channel, because it would otherwise reach all users as soon as it is published.
 func (t *template) staged(released, channel, pkg, version string) error {
 	stage, major, _ := strings.Cut(channel, "-")
 	n := slices.Index(stages(), stage)
@@ -65,7 +65,7 @@ func (t *template) staged(released, channel, pkg, version string) error {
 	}
 	before := stages()[n-1] + "-" + major
 	if !slices.Contains(t.names(before), pkg+".v"+version) {
-		return fmt.Errorf("%w: %s is not in %s yet, and goes from channel to channel", ErrPromote, version, before)
+		return fmt.Errorf("%w: %s is not in %s yet; promote it there first", ErrPromote, version, before)
 	}
 	return nil
 }
@@ -83,8 +83,9 @@ func (t *template) names(channel string) []string {
 	return out
 }
 
-// chooseDefault makes the last channel whose newest release is not deprecated the default: whoever names none gets that. A release of
-// another major version does not move it: an older one must not come back, and to send everybody to a newer one is for a person to decide.
+// chooseDefault sets the default channel to the most stable one whose newest release is not deprecated. A release of
+// another major version does not change the default: an older major version must not return, and moving to a newer one
+// is a manual decision.
 func (t *template) chooseDefault(pkg *yaml.Node, channel string) {
 	value := field(pkg, "defaultChannel")
 	_, major, _ := strings.Cut(channel, "-")
@@ -123,11 +124,11 @@ func (t *template) promote(channel, pkg, version string) error {
 	return fmt.Errorf("%w: there is no channel %s", ErrPromote, channel)
 }
 
-// addEntry puts next behind the release that is last in a channel.
+// addEntry appends next to a channel, replacing the channel's last release.
 func addEntry(channel *yaml.Node, pkg string, next entry) error {
 	entries := field(channel, "entries")
 	if entries == nil || len(entries.Content) == 0 {
-		return fmt.Errorf("%w: channel %s has no release yet; write its first by hand", ErrPromote, text(channel, "name"))
+		return fmt.Errorf("%w: channel %s has no release yet; add the first one manually", ErrPromote, text(channel, "name"))
 	}
 	for _, e := range entries.Content {
 		if next.Replaces = text(e, "name"); next.Replaces == next.Name {
@@ -145,7 +146,7 @@ func addEntry(channel *yaml.Node, pkg string, next entry) error {
 	return nil
 }
 
-// addBundle lists the bundle of a release that is new to the catalog, beside the others.
+// addBundle adds the bundle of a release to the template, unless it is already listed.
 func (t *template) addBundle(version string) error {
 	var image string
 	for _, b := range t.of(schemaBundle) {
@@ -166,8 +167,8 @@ func (t *template) addBundle(version string) error {
 	return nil
 }
 
-// follows tells whether the release that is replaced is one from which this one may be reached at once. A channel would lead people
-// past a minor release otherwise, or back to an older one, and opm finds nothing wrong with that.
+// follows checks that the replaced release is within the entry's skipRange. Otherwise the channel would skip a minor
+// release or downgrade, which opm does not detect.
 func (e *entry) follows(pkg string) error {
 	within, err := semver.ParseRange(e.SkipRange)
 	if err != nil {
@@ -178,17 +179,17 @@ func (e *entry) follows(pkg string) error {
 		return fmt.Errorf("%w: the last release of the channel, %s, has no version in its name: %w", ErrPromote, e.Replaces, err)
 	}
 	if !within(before) {
-		return fmt.Errorf("%w: %s comes last in the channel, and %s can be reached from %s only: promote what lies between first", ErrPromote, e.Replaces, e.Name, e.SkipRange)
+		return fmt.Errorf("%w: %s comes last in the channel, and %s can be reached from %s only: promote the releases in between first", ErrPromote, e.Replaces, e.Name, e.SkipRange)
 	}
 	return nil
 }
 
-// skipRange returns the releases from which one may go to version at once: those of its own minor release, and of the one
-// before. That is the skew which instances and operator are tested for.
+// skipRange returns the releases that may upgrade directly to version: those of the same and of the previous minor
+// release. This is the version skew that the operator and the instances are tested for.
 func skipRange(version string) (string, error) {
 	v, err := semver.Parse(version)
 	if err != nil {
-		return "", fmt.Errorf("%w: %q is no version such as 0.2.0: %w", ErrPromote, version, err)
+		return "", fmt.Errorf("%w: %q is not a version such as 0.2.0: %w", ErrPromote, version, err)
 	}
 	return fmt.Sprintf(">=%d.%d.0 <%s", v.Major, max(v.Minor, 1)-1, version), nil
 }

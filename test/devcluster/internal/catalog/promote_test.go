@@ -44,7 +44,7 @@ entries:
 `
 )
 
-// releases makes a folder with the bundles of these versions.
+// releases creates a directory with the bundles of these versions.
 func releases(t *testing.T, versions ...string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -79,32 +79,32 @@ func TestPromoteAddsAndChangesNothingElse(t *testing.T) {
     replaces: op.v1.1.0
     skipRange: '>=1.1.0 <1.2.3'
 `
-	// Nobody who names no channel is to get a release that is deprecated.
+	// The default channel must not end with a deprecated release.
 	want := strings.Replace(head, "defaultChannel: candidate-v1", "defaultChannel: fast-v1", 1) + added + tail + "- schema: olm.bundle\n  image: example.com/op:v1.2.3\n"
 	if diff := cmp.Diff(want, string(got)); diff != "" {
 		t.Errorf("template mismatch (-want +got):\n%s", diff)
 	}
 }
 
-func TestPromoteRefuses(t *testing.T) {
+func TestPromoteRejectsInvalidRequests(t *testing.T) {
 	t.Parallel()
-	tests := map[string]struct{ channel, version, says string }{
-		"a release that is there already":     {"fast-v1", "1.1.0", "is in channel fast-v1 already"},
-		"a channel that does not exist":       {"candidate-v2", "1.2.0", "there is no channel candidate-v2"},
-		"a channel without a first release":   {"empty-v1", "1.2.0", "has no release yet"},
-		"a release that leaves one out":       {"fast-v1", "1.3.0", "promote what lies between first"},
-		"a release that is not published":     {"fast-v1", "1.2.4", "is not released"},
-		"a release that nobody could try":     {"fast-v1", "1.2.2", "is not in candidate-v1 yet"},
-		"a release before the last":           {"candidate-v1", "1.0.5", "can be reached from"},
-		"a version that is none":              {"candidate-v1", "latest", "is no version"},
-		"a version whose middle is no number": {"candidate-v1", "1.x.0", "is no version"},
+	tests := map[string]struct{ channel, version, message string }{
+		"a release that is there already":      {"fast-v1", "1.1.0", "is in channel fast-v1 already"},
+		"a channel that does not exist":        {"candidate-v2", "1.2.0", "there is no channel candidate-v2"},
+		"a channel without a first release":    {"empty-v1", "1.2.0", "has no release yet"},
+		"a release that skips a minor version": {"fast-v1", "1.3.0", "promote the releases in between first"},
+		"a release that is not published":      {"fast-v1", "1.2.4", "is not released"},
+		"a release that skips a channel":       {"fast-v1", "1.2.2", "is not in candidate-v1 yet"},
+		"a release before the last":            {"candidate-v1", "1.0.5", "can be reached from"},
+		"an invalid version":                   {"candidate-v1", "latest", "is not a version"},
+		"an invalid minor version":             {"candidate-v1", "1.x.0", "is not a version"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			file := write(t, head+tail)
-			if err := Promote(file, releases(t, "1.0.5", "1.1.0", "1.2.2", "1.3.0"), test.channel, test.version); !errors.Is(err, ErrPromote) || !strings.Contains(err.Error(), test.says) {
-				t.Errorf("Promote() gave %v, want %v that says %q", err, ErrPromote, test.says)
+			if err := Promote(file, releases(t, "1.0.5", "1.1.0", "1.2.2", "1.3.0"), test.channel, test.version); !errors.Is(err, ErrPromote) || !strings.Contains(err.Error(), test.message) {
+				t.Errorf("Promote() gave %v, want %v that says %q", err, ErrPromote, test.message)
 			}
 			if got, _ := os.ReadFile(file); string(got) != head+tail {
 				t.Errorf("the template was changed:\n%s", got)

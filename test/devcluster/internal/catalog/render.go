@@ -25,13 +25,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/bake"
 )
 
-// Renderer makes a catalog.
+// Renderer renders a catalog.
 type Renderer struct {
-	OPM      string   // the program
+	OPM      string   // path of the binary
 	Template string   // file
 	Icon     string   // an SVG, for the package
-	Released string   // folder with the bundle of each release, in a folder named by its version
-	Bundle   string   // folder with the bundle of the next release; when empty, the catalog offers what is released
+	Released string   // directory with the bundle of each release, in a directory named by its version
+	Bundle   string   // directory with the next release's bundle; if empty, only releases are offered
 	Image    string   // repository in which bundles are published; the template's own when empty
 	Arches   []string // of the bundles' images
 }
@@ -40,7 +40,7 @@ type Renderer struct {
 func (r Renderer) Render(ctx context.Context) ([]byte, error) {
 	work, err := os.MkdirTemp("", "catalog-")
 	if err != nil {
-		return nil, fmt.Errorf("create work folder: %w", err)
+		return nil, fmt.Errorf("create work directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(work) }()
 	address, stop, err := serve(ctx)
@@ -59,7 +59,7 @@ func (r Renderer) Render(ctx context.Context) ([]byte, error) {
 	if r.Bundle == "" {
 		t.withhold(r.isReleased)
 	}
-	var published []string // pairs: the name on loopback, the name for everybody
+	var published []string // pairs of local and published names
 	for _, bundle := range t.of(schemaBundle) {
 		local, public, err := r.push(ctx, text(bundle, "image"), address, work)
 		if err != nil {
@@ -79,24 +79,24 @@ func (r Renderer) Render(ctx context.Context) ([]byte, error) {
 	return []byte(strings.NewReplacer(published...).Replace(string(catalog))), nil
 }
 
-// serve starts a registry that only this machine reaches, and forgets everything when it is stopped.
+// serve starts an in-memory registry on the loopback interface.
 func serve(ctx context.Context) (address string, stop func(), err error) {
 	var config net.ListenConfig
 	listener, err := config.Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", nil, fmt.Errorf("open registry: %w", err)
 	}
-	const patience = 10 * time.Second
-	server := &http.Server{Handler: registry.New(registry.Logger(log.New(io.Discard, "", 0))), ReadHeaderTimeout: patience}
+	const headerTimeout = 10 * time.Second
+	server := &http.Server{Handler: registry.New(registry.Logger(log.New(io.Discard, "", 0))), ReadHeaderTimeout: headerTimeout}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_ = server.Serve(listener) // ends with an error whenever it is closed
+		_ = server.Serve(listener) // always returns an error after Close
 	}()
 	return listener.Addr().String(), func() { _ = server.Close(); <-done }, nil
 }
 
-// addIcon gives the package the bundles' icon, which a console shows before anything is installed.
+// addIcon adds the icon to the package, which consoles show before anything is installed.
 func (r Renderer) addIcon(t *template) error {
 	icon, err := os.ReadFile(r.Icon)
 	if err != nil {
@@ -112,14 +112,14 @@ func (r Renderer) addIcon(t *template) error {
 	return nil
 }
 
-// push puts the bundle that the template calls image into the registry. It returns its name there, and by digest the name
-// under which it is published.
+// push pushes the bundle that the template calls image to the local registry. It returns the local name, and the
+// published name with the digest.
 func (r Renderer) push(ctx context.Context, image, address, work string) (local, public string, err error) {
 	tag, err := name.NewTag(image, name.StrictValidation)
 	if err != nil {
 		return "", "", fmt.Errorf("parse image of a bundle: %w", err)
 	}
-	files, err := bake.Bundle(r.folder(strings.TrimPrefix(tag.TagStr(), "v")), r.Arches)
+	files, err := bake.Bundle(r.bundleDir(strings.TrimPrefix(tag.TagStr(), "v")), r.Arches)
 	if err != nil {
 		return "", "", fmt.Errorf("read bundle %s: %w", tag.TagStr(), err)
 	}
@@ -145,8 +145,8 @@ func (r Renderer) push(ctx context.Context, image, address, work string) (local,
 	return target.String(), repository + "@" + digest.String(), nil
 }
 
-// folder returns where the bundle of a version is.
-func (r Renderer) folder(version string) string {
+// bundleDir returns the directory of a version's bundle.
+func (r Renderer) bundleDir(version string) string {
 	if r.isReleased(version) {
 		return filepath.Join(r.Released, version)
 	}
@@ -158,7 +158,8 @@ func (r Renderer) isReleased(version string) bool {
 	return err == nil
 }
 
-// run lets opm render a template. It has a home of its own, with the policy without which it pulls nothing.
+// run renders a template with opm. opm gets a separate home directory with a signature policy, without which it pulls
+// no images.
 func (r Renderer) run(ctx context.Context, file, work string) ([]byte, error) {
 	settings := filepath.Join(work, ".config", "containers")
 	if err := os.MkdirAll(settings, 0o755); err != nil {
@@ -170,11 +171,11 @@ func (r Renderer) run(ctx context.Context, file, work string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, r.OPM, "alpha", "render-template", "basic", file, "--use-http", "-o", "yaml",
 		"--migrate-level", "bundle-object-to-csv-metadata")
 	cmd.Env = append(os.Environ(), "HOME="+work, "XDG_CONFIG_HOME="+filepath.Join(work, ".config"), "TMPDIR="+work)
-	var complaints bytes.Buffer
-	cmd.Stderr = &complaints
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
 	catalog, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("render template: %w: %s", err, complaints.Bytes())
+		return nil, fmt.Errorf("render template: %w: %s", err, stderr.Bytes())
 	}
 	return catalog, nil
 }

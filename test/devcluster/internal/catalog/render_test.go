@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// TestRenderNamesPublishedDigests lets a program take opm's part that answers with the template it was given. What comes out
-// must not depend on where the registry happened to listen.
+// TestRenderNamesPublishedDigests replaces opm with a script that prints the template. The result must not depend on
+// the port of the local registry.
 func TestRenderNamesPublishedDigests(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

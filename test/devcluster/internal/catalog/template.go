@@ -64,7 +64,7 @@ func (t *template) of(schema string) []*yaml.Node {
 	return slices.DeleteFunc(slices.Clone(t.entries.Content), func(n *yaml.Node) bool { return text(n, "schema") != schema })
 }
 
-// withhold takes out the versions that are not released: their bundles, and their places in channels.
+// withhold removes the bundles and channel entries of unreleased versions.
 func (t *template) withhold(isReleased func(version string) bool) {
 	drop := func(nodes []*yaml.Node, key, before string) []*yaml.Node {
 		return slices.DeleteFunc(nodes, func(n *yaml.Node) bool {
@@ -98,7 +98,7 @@ func text(mapping *yaml.Node, key string) string {
 	return ""
 }
 
-// node turns a value into what a template consists of.
+// node encodes a value as a YAML node.
 func node(value any) (*yaml.Node, error) {
 	n := &yaml.Node{}
 	if err := n.Encode(value); err != nil {

@@ -9,17 +9,17 @@ import (
 	"path/filepath"
 )
 
-// marker is the file that only the repository's root has below it.
+// marker is a file that identifies the root of the repository.
 const marker = "test/devcluster/go.mod"
 
-// ErrNotFound means that no folder from the starting point up is a checkout of the project.
-var ErrNotFound = errors.New("not inside a checkout of mysql-operator: no parent folder has " + marker)
+// ErrNotFound means that neither the start directory nor any parent is a checkout of the project.
+var ErrNotFound = errors.New("not inside a checkout of mysql-operator: no parent directory has " + marker)
 
 // Root walks up from start to the root of the checkout.
 func Root(start string) (string, error) {
 	dir, err := filepath.Abs(start)
 	if err != nil {
-		return "", fmt.Errorf("resolve folder: %w", err)
+		return "", fmt.Errorf("resolve directory: %w", err)
 	}
 	for {
 		if _, err := os.Stat(filepath.Join(dir, marker)); err == nil {
@@ -33,8 +33,8 @@ func Root(start string) (string, error) {
 	}
 }
 
-// Cache returns the folder for everything large that is built once: below xdg (the value of XDG_CACHE_HOME) or, when
-// that is empty, below .cache of the home folder.
+// Cache returns the directory for build results: under xdg (the value of XDG_CACHE_HOME), or under ~/.cache if xdg is
+// empty.
 func Cache(xdg, home string) string {
 	if xdg == "" {
 		xdg = filepath.Join(home, ".cache")

@@ -17,7 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/layout"
 )
 
-// api asks the API server as the administrator.
+// api is an API server client with administrator credentials.
 type api struct {
 	base   string
 	client *http.Client
@@ -30,7 +30,7 @@ func newAPI(c layout.Cluster) (*api, error) {
 	}
 	text, err := os.ReadFile(c.Path("pki", "ca.crt"))
 	if err != nil {
-		return nil, fmt.Errorf("read certificate authority: %w", err)
+		return nil, fmt.Errorf("read CA: %w", err)
 	}
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(text)
@@ -73,7 +73,7 @@ func (a *api) do(request *http.Request) ([]byte, error) {
 	return body, nil
 }
 
-// node is the part of a Node that is looked at.
+// node holds the fields of a Node that this package reads.
 type node struct {
 	Metadata struct{ Name string }
 	Status   struct {
@@ -119,8 +119,8 @@ func nodesReady(ctx context.Context, a *api, want int) error {
 	return nil
 }
 
-// markDown says in the Node objects what is true once the nodes are stopped. Otherwise a kubelet that starts again
-// finds itself Ready from before, believes it, and waits ten seconds until it looks again.
+// markDown marks the Node objects as not ready when the nodes are stopped. Otherwise a restarted kubelet would see its
+// old Ready condition and wait ten seconds before it updates the status.
 func markDown(ctx context.Context, c layout.Cluster) {
 	a, err := newAPI(c)
 	if err != nil {
@@ -130,7 +130,7 @@ func markDown(ctx context.Context, c layout.Cluster) {
 	defer cancel()
 	nodes, err := listNodes(ctx, a)
 	if err != nil {
-		return // No API server to tell.
+		return // The API server is not running.
 	}
 	for _, n := range nodes {
 		_ = a.patch(ctx, "/api/v1/nodes/"+n.Metadata.Name+"/status",

@@ -20,15 +20,15 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/procid"
 )
 
-// patience is how long the kernel may take to take apart what was killed.
-const patience = 20 * time.Second
+// teardownTimeout is how long the kernel may take to release the resources of killed processes.
+const teardownTimeout = 20 * time.Second
 
-// Down stops the cluster and takes everything off the machine but its data.
+// Down stops the cluster and removes everything from the host except its data.
 func (m *Manager) Down(ctx context.Context) error {
 	return m.down(ctx, func(layout.Cluster) error { return nil })
 }
 
-// Purge does what Down does and removes the data too.
+// Purge is like Down, but also removes the data.
 func (m *Manager) Purge(ctx context.Context) error {
 	return m.down(ctx, func(c layout.Cluster) error {
 		if err := os.RemoveAll(c.State); err != nil {
@@ -46,8 +46,8 @@ func (m *Manager) down(ctx context.Context, then func(layout.Cluster) error) err
 	defer unlock()
 	c, err := m.Find()
 	if errors.Is(err, ErrNotRunning) {
-		m.sayf("cluster %s does not exist", m.Name)
-		return m.leave()
+		m.logf("cluster %s does not exist", m.Name)
+		return m.restoreHost()
 	}
 	if err != nil {
 		return err
@@ -58,10 +58,10 @@ func (m *Manager) down(ctx context.Context, then func(layout.Cluster) error) err
 	if err := then(c); err != nil {
 		return err
 	}
-	return m.leave()
+	return m.restoreHost()
 }
 
-// stop ends every machine, nodes first: a kubelet that loses its API server would only log about it.
+// stop stops every machine, nodes first, so that no kubelet runs without its API server.
 func (m *Manager) stop(ctx context.Context, c layout.Cluster) error {
 	names := machines(c)
 	slices.SortFunc(names, func(a, b string) int { return rank(a) - rank(b) })
@@ -75,8 +75,8 @@ func (m *Manager) stop(ctx context.Context, c layout.Cluster) error {
 	}
 	return errors.Join(
 		network.Remove(c),
-		host.ReleaseLoops(ctx, c.Volumes(), patience),
-		m.Cgroups.Remove(c.CgroupParent(), patience),
+		host.ReleaseLoops(ctx, c.Volumes(), teardownTimeout),
+		m.Cgroups.Remove(c.CgroupParent(), teardownTimeout),
 	)
 }
 
@@ -87,36 +87,37 @@ func rank(machine string) int {
 	return 0
 }
 
-// end stops a machine for good and forgets it. The control plane is asked first, so that etcd closes its files.
+// end stops a machine and removes its record. The control plane is first stopped gracefully, so that etcd closes its
+// files.
 func (m *Manager) end(c layout.Cluster, machine string) error {
 	if r, ok := running(c, machine); ok {
-		if err := askToEnd(machine, r); err != nil {
+		if err := requestStop(machine, r); err != nil {
 			return err
 		}
 		if err := m.kill(c, machine, r); err != nil {
 			return err
 		}
-		m.sayf("stopped %s", machine)
+		m.logf("stopped %s", machine)
 	}
 	if err := os.Remove(pidFile(c, machine)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("forget %s: %w", machine, err)
+		return fmt.Errorf("remove record of %s: %w", machine, err)
 	}
 	return nil
 }
 
-func askToEnd(machine string, r procid.Record) error {
+func requestStop(machine string, r procid.Record) error {
 	if machine != layout.Plane {
 		return nil
 	}
 	if err := r.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, procid.ErrGone) {
 		return err
 	}
-	awaitEnd(r, patience/2)
+	awaitExit(r, teardownTimeout/2)
 	return nil
 }
 
-// kill ends a machine at once. Frozen volumes are thawed first: a process that waits for one cannot be killed, and a
-// file system that nobody can reach any more would stay frozen for ever.
+// kill kills a machine. Frozen volumes are thawed first, because a process that waits for one cannot be killed, and a
+// file system that is no longer reachable would stay frozen permanently.
 func (m *Manager) kill(c layout.Cluster, machine string, r procid.Record) error {
 	frozen := openFrozen(c, r.PID)
 	defer frozen.close()
@@ -124,15 +125,15 @@ func (m *Manager) kill(c layout.Cluster, machine string, r procid.Record) error 
 		return fmt.Errorf("kill %s: %w", machine, err)
 	}
 	frozen.thaw()
-	if !awaitEnd(r, patience) {
-		return fmt.Errorf("kill %s: process %d does not end", machine, r.PID)
+	if !awaitExit(r, teardownTimeout) {
+		return fmt.Errorf("kill %s: process %d does not exit", machine, r.PID)
 	}
 	return nil
 }
 
-func awaitEnd(r procid.Record, limit time.Duration) bool {
+func awaitExit(r procid.Record, limit time.Duration) bool {
 	deadline := time.Now().Add(limit)
-	tick := time.NewTicker(look / 10)
+	tick := time.NewTicker(pollInterval / 10)
 	defer tick.Stop()
 	for r.Alive() {
 		if time.Now().After(deadline) {
@@ -143,8 +144,8 @@ func awaitEnd(r procid.Record, limit time.Duration) bool {
 	return true
 }
 
-// leave gives the machine back when no cluster runs any more, and removes the state folder when it is empty.
-func (m *Manager) leave() error {
+// restoreHost restores the host's settings if no cluster is running, and removes the state directory if it is empty.
+func (m *Manager) restoreHost() error {
 	slots, err := m.slots()
 	if err != nil {
 		return err
@@ -155,17 +156,17 @@ func (m *Manager) leave() error {
 			return nil
 		}
 	}
-	if err := host.GiveBack(m.borrowed()); err != nil {
+	if err := host.RestoreState(m.hostStateFile()); err != nil {
 		return err
 	}
 	if len(slots) == 0 {
 		_ = os.Remove(filepath.Join(m.State, ".lock"))
-		_ = os.Remove(m.State) // Not empty: another user of the folder.
+		_ = os.Remove(m.State) // Fails if the directory is still in use.
 	}
 	return nil
 }
 
-// Names are the names of all clusters that exist, running or not.
+// Names returns the names of all clusters, running or not.
 func (m *Manager) Names() ([]string, error) {
 	slots, err := m.slots()
 	if err != nil {

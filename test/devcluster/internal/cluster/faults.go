@@ -14,16 +14,16 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/procid"
 )
 
-// target is a node that a command is about.
+// target is the node that a command applies to.
 type target struct {
 	cluster layout.Cluster
 	record  record
 	number  int
 	name    string
-	process procid.Record // of a living node
+	process procid.Record // set if the node is running
 }
 
-// find finds a node of the cluster by the name a person gives.
+// find looks up a node by the name given on the command line.
 func (m *Manager) find(text string) (target, error) {
 	c, err := m.Find()
 	if err != nil {
@@ -50,7 +50,7 @@ func (m *Manager) findAlive(text string) (target, error) {
 	return t, nil
 }
 
-// Partition cuts a node off from peers (none named: from everybody).
+// Partition isolates a node from the given peers, or from everything if there are none.
 func (m *Manager) Partition(ctx context.Context, node string, cut network.Cut, from []string) error {
 	t, err := m.findAlive(node)
 	if err != nil {
@@ -62,11 +62,11 @@ func (m *Manager) Partition(ctx context.Context, node string, cut network.Cut, f
 	if err := network.Partition(ctx, t.process.PID, cut); err != nil {
 		return err
 	}
-	m.sayf("%s loses %d %% of its packets (%s)", t.name, cut.Loss, cut.Direction)
+	m.logf("%s loses %d %% of its packets (%s)", t.name, cut.Loss, cut.Direction)
 	return nil
 }
 
-// Heal ends the partition of a node.
+// Heal removes the partition of a node.
 func (m *Manager) Heal(ctx context.Context, node string) error {
 	t, err := m.findAlive(node)
 	if err != nil {
@@ -75,12 +75,12 @@ func (m *Manager) Heal(ctx context.Context, node string) error {
 	if err := network.Heal(ctx, t.process.PID); err != nil {
 		return err
 	}
-	m.sayf("%s is reachable again", t.name)
+	m.logf("%s is reachable again", t.name)
 	return nil
 }
 
-// KillNode is a power failure. The cable goes first, so that peers meet silence and not the closed connections that
-// the kernel would still send.
+// KillNode simulates a power failure. The link goes down first, so that peers do not receive the FIN or RST packets
+// that the kernel would send.
 func (m *Manager) KillNode(node string) error {
 	unlock, err := m.lock()
 	if err != nil {
@@ -97,11 +97,11 @@ func (m *Manager) KillNode(node string) error {
 	if err := m.kill(t.cluster, t.name, t.process); err != nil {
 		return err
 	}
-	m.sayf("%s is dead", t.name)
+	m.logf("%s is dead", t.name)
 	return nil
 }
 
-// Revive starts a dead node again, as after a power failure: its disks are there, its processes are not.
+// Revive starts a killed node, as after a power failure: its disks are intact and its processes are gone.
 func (m *Manager) Revive(node string) error {
 	unlock, err := m.lock()
 	if err != nil {
@@ -113,17 +113,17 @@ func (m *Manager) Revive(node string) error {
 		return err
 	}
 	if _, ok := running(t.cluster, t.name); ok {
-		m.sayf("%s is alive", t.name)
+		m.logf("%s is alive", t.name)
 		return nil
 	}
 	m.Programs.Self = t.cluster.Path("bin", "devcluster")
-	if err := m.Cgroups.Remove(t.cluster.Cgroup(t.name), patience); err != nil {
+	if err := m.Cgroups.Remove(t.cluster.Cgroup(t.name), teardownTimeout); err != nil {
 		return err
 	}
 	return m.startNode(t.cluster, t.number, t.record.Choices)
 }
 
-// StopAPI ends the API server. The control plane's process 1 would start it again, and is stopped first.
+// StopAPI kills the API server. The control plane's init process is stopped first, because it would restart the server.
 func (m *Manager) StopAPI() error {
 	first, err := m.plane()
 	if err != nil {
@@ -137,11 +137,11 @@ func (m *Manager) StopAPI() error {
 	if err := errors.Join(first.Signal(syscall.SIGSTOP), children[server].Signal(syscall.SIGKILL)); err != nil {
 		return fmt.Errorf("stop API server: %w", err)
 	}
-	m.sayf("the API server is stopped: `devcluster stop-api --start` starts it")
+	m.logf("the API server is stopped: `devcluster stop-api --start` starts it")
 	return nil
 }
 
-// StartAPI ends what StopAPI did.
+// StartAPI undoes StopAPI.
 func (m *Manager) StartAPI() error {
 	first, err := m.plane()
 	if err != nil {
@@ -173,7 +173,7 @@ type MachineStatus struct {
 	Slow    bool
 }
 
-// Status is what a cluster looks like now.
+// Status is the current state of a cluster.
 type Status struct {
 	Name       string
 	Kubeconfig string
@@ -182,7 +182,7 @@ type Status struct {
 	Machines   []MachineStatus
 }
 
-// Status looks at the cluster. A control plane that does not answer is shown, not an error.
+// Status returns the state of the cluster. An unreachable control plane is reported in the result, not as an error.
 func (m *Manager) Status(ctx context.Context) (Status, error) {
 	c, err := m.Find()
 	if err != nil {
@@ -198,7 +198,7 @@ func (m *Manager) Status(ctx context.Context) (Status, error) {
 		if _, err := a.get(ctx, "/readyz"); err == nil {
 			ready[layout.Plane] = "True"
 		}
-		nodes, _ := listNodes(ctx, a) // Unknown is a value: no answer leaves "Unknown".
+		nodes, _ := listNodes(ctx, a) // On an error, the nodes are reported as "Unknown".
 		for _, n := range nodes {
 			ready[n.Metadata.Name] = n.ready()
 		}
@@ -225,7 +225,7 @@ func machineStatus(ctx context.Context, c layout.Cluster, name, ready string) Ma
 	return line
 }
 
-// Process returns the first process of a living machine.
+// Process returns the init process of a running machine.
 func (m *Manager) Process(machine string) (int, error) {
 	c, err := m.Find()
 	if err != nil {
@@ -233,7 +233,7 @@ func (m *Manager) Process(machine string) (int, error) {
 	}
 	r, ok := running(c, machine)
 	if !ok {
-		return 0, fmt.Errorf("%w: no living machine %q", layout.ErrArgument, machine)
+		return 0, fmt.Errorf("%w: no running machine %q", layout.ErrArgument, machine)
 	}
 	return r.PID, nil
 }

@@ -22,21 +22,21 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/procid"
 )
 
-// holding is what HoldPackets says once it does.
+// holding is the line that HoldPackets prints when it is ready.
 const holding = "holding"
 
-// holderFile has the record of the process that holds the packets of a slow machine.
+// holderFile is the record of the process that delays a machine's packets.
 func holderFile(c layout.Cluster, machine string) string {
 	return c.Path("machines", machine+".latency")
 }
 
-// isSlow tells whether somebody holds the packets of a machine.
+// isSlow reports whether a process is delaying a machine's packets.
 func isSlow(c layout.Cluster, machine string) bool {
 	holder, err := procid.Load(holderFile(c, machine))
 	return err == nil && holder.Alive()
 }
 
-// Slow makes every packet from and to a node late, until Hasten.
+// Slow delays every packet from and to a node, until RemoveLatency is called.
 func (m *Manager) Slow(ctx context.Context, node string, l network.Latency) error {
 	if err := l.Check(); err != nil {
 		return err
@@ -45,7 +45,7 @@ func (m *Manager) Slow(ctx context.Context, node string, l network.Latency) erro
 	if err != nil {
 		return err
 	}
-	if err := hasten(ctx, t); err != nil { // whatever an earlier run left
+	if err := removeLatency(ctx, t); err != nil { // remove any earlier latency
 		return err
 	}
 	if err := startHolder(t, l); err != nil {
@@ -54,26 +54,26 @@ func (m *Manager) Slow(ctx context.Context, node string, l network.Latency) erro
 	if err := network.Slow(ctx, t.process.PID); err != nil {
 		return err
 	}
-	m.sayf("every packet from and to %s takes %s longer", t.name, l.Delay)
+	m.logf("every packet from and to %s takes %s longer", t.name, l.Delay)
 	return nil
 }
 
-// Hasten ends Slow.
-func (m *Manager) Hasten(ctx context.Context, node string) error {
+// RemoveLatency undoes Slow.
+func (m *Manager) RemoveLatency(ctx context.Context, node string) error {
 	t, err := m.findAlive(node)
 	if err != nil {
 		return err
 	}
-	if err := hasten(ctx, t); err != nil {
+	if err := removeLatency(ctx, t); err != nil {
 		return err
 	}
-	m.sayf("%s is as fast as before", t.name)
+	m.logf("%s has no added latency", t.name)
 	return nil
 }
 
-// hasten takes the rules away first, so that no packet comes to a holder that ends.
-func hasten(ctx context.Context, t target) error {
-	if err := network.Hasten(ctx, t.process.PID); err != nil {
+// removeLatency removes the rules first, so that no packet is queued for a process that is exiting.
+func removeLatency(ctx context.Context, t target) error {
+	if err := network.RemoveLatency(ctx, t.process.PID); err != nil {
 		return err
 	}
 	file := holderFile(t.cluster, t.name)
@@ -87,24 +87,24 @@ func hasten(ctx context.Context, t target) error {
 	if err := holder.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, procid.ErrGone) {
 		return err
 	}
-	if !awaitEnd(holder, patience) {
-		return fmt.Errorf("make %s fast again: process %d does not end", t.name, holder.PID)
+	if !awaitExit(holder, teardownTimeout) {
+		return fmt.Errorf("remove latency of %s: process %d does not exit", t.name, holder.PID)
 	}
 	if err := os.Remove(file); err != nil {
-		return fmt.Errorf("forget who held packets: %w", err)
+		return fmt.Errorf("remove record of the packet holder: %w", err)
 	}
 	return nil
 }
 
-// startHolder starts HoldPackets in a process of its own, and returns once that holds them.
+// startHolder runs HoldPackets in a separate process, and returns when that is ready.
 func startHolder(t target, l network.Latency) error {
 	self, err := os.Executable()
 	if err != nil {
 		return fmt.Errorf("find own program: %w", err)
 	}
-	// What the caller has open, as the lock of a shell, must not stay open as long as the node is slow.
+	// The caller's open files, such as a shell's lock, must not stay open for as long as the node is slow.
 	if err := unix.CloseRange(3, math.MaxInt32, unix.CLOSE_RANGE_CLOEXEC); err != nil {
-		return fmt.Errorf("keep files from the holder of packets: %w", err)
+		return fmt.Errorf("set close-on-exec for the packet holder: %w", err)
 	}
 	cmd := exec.Command(self, "hold-packets", "--process", strconv.Itoa(t.process.PID), //nolint:noctx // It outlives this command.
 		"--record", holderFile(t.cluster, t.name), "--delay", l.Delay.String(), "--jitter", l.Jitter.String())
@@ -125,8 +125,9 @@ func startHolder(t target, l network.Latency) error {
 	return cmd.Process.Release()
 }
 
-// HoldPackets holds the packets of the machine whose first process is pid. It ends when ctx does, or with the machine: while it lives the
-// network of a dead one would stay. Its record is written before it says so: whoever hears of it can end it, and when nobody does, it ends.
+// HoldPackets delays the packets of the machine whose init process is pid. It returns when ctx is done or the machine
+// exits, because it would keep a dead machine's network namespace alive. It writes its record before it reports
+// readiness, so that it can always be stopped, and it exits if that report cannot be delivered.
 func HoldPackets(ctx context.Context, pid int, record string, l network.Latency) error {
 	first, err := procid.Of(pid)
 	if err != nil {
@@ -142,7 +143,7 @@ func HoldPackets(ctx context.Context, pid int, record string, l network.Latency)
 	defer stop()
 	watch.Go(func() {
 		defer stop()
-		for ctx.Err() == nil && !awaitEnd(first, look) {
+		for ctx.Err() == nil && !awaitExit(first, pollInterval) {
 		}
 	})
 	return network.Hold(ctx, pid, l, func() error {
@@ -150,7 +151,7 @@ func HoldPackets(ctx context.Context, pid int, record string, l network.Latency)
 			return err
 		}
 		if _, err := fmt.Println(holding); err != nil {
-			return fmt.Errorf("tell that packets are held: %w", err)
+			return fmt.Errorf("report readiness: %w", err)
 		}
 		return nil
 	})

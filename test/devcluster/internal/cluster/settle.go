@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	// settleLimit is how long a cluster may take to become ready; it takes seconds unless something is wrong.
+	// settleLimit is how long a cluster may take to become ready. It normally takes seconds.
 	settleLimit = 3 * time.Minute
-	// look is how often a cluster that is starting is looked at.
-	look = 200 * time.Millisecond
+	// pollInterval is the interval between checks of a starting cluster.
+	pollInterval = 200 * time.Millisecond
 )
 
-// settle waits until the started cluster is one: API server ready, add-ons applied, images loaded, every node Ready.
+// settle loads the images, applies the add-ons, and waits until the API server and every node are ready.
 func (m *Manager) settle(ctx context.Context, c layout.Cluster, o Options) error {
 	ctx, cancel := context.WithTimeout(ctx, settleLimit)
 	defer cancel()
@@ -34,11 +34,11 @@ func (m *Manager) settle(ctx context.Context, c layout.Cluster, o Options) error
 	if err := m.load(ctx, c, o.Images); err != nil {
 		return err
 	}
-	m.sayf("waiting for the API server")
+	m.logf("waiting for the API server")
 	if err := wait(ctx, "the API server", func() error { _, err := api.get(ctx, "/readyz"); return err }); err != nil {
 		return m.explain(c, err)
 	}
-	m.sayf("API server is ready: %s", c.APIServer())
+	m.logf("API server is ready: %s", c.APIServer())
 	// Namespaces appear a moment after the API server is ready, and the add-ons go into one.
 	if err := wait(ctx, "the add-ons", func() error { return m.applyAddons(ctx, c) }); err != nil {
 		return m.explain(c, err)
@@ -46,16 +46,16 @@ func (m *Manager) settle(ctx context.Context, c layout.Cluster, o Options) error
 	if err := m.forgetNodes(ctx, c, api, o.Nodes); err != nil {
 		return err
 	}
-	m.sayf("waiting for the nodes")
+	m.logf("waiting for the nodes")
 	if err := wait(ctx, "the nodes", func() error { return nodesReady(ctx, api, o.Nodes) }); err != nil {
 		return m.explain(c, err)
 	}
-	m.sayf("%d nodes are ready", o.Nodes)
+	m.logf("%d nodes are ready", o.Nodes)
 	return nil
 }
 
-// forgetNodes removes the Node objects of nodes that the cluster had before it was stopped and started smaller: their
-// pods would wait for them for ever.
+// forgetNodes deletes the Node objects that are left from an earlier start with more nodes. Their pods would otherwise
+// wait for them indefinitely.
 func (m *Manager) forgetNodes(ctx context.Context, c layout.Cluster, a *api, keep int) error {
 	nodes, err := listNodes(ctx, a)
 	if err != nil {
@@ -68,7 +68,7 @@ func (m *Manager) forgetNodes(ctx context.Context, c layout.Cluster, a *api, kee
 		if _, err := m.kubectl(ctx, c, "", "delete", "node", n.Metadata.Name, "--wait=false"); err != nil {
 			return err
 		}
-		m.sayf("%s is not part of the cluster any more", n.Metadata.Name)
+		m.logf("%s is not part of the cluster any more", n.Metadata.Name)
 	}
 	return nil
 }
@@ -77,9 +77,9 @@ func (m *Manager) explain(c layout.Cluster, err error) error {
 	return fmt.Errorf("%w\nlogs: %s", err, c.Path("log"))
 }
 
-// wait repeats a check until it passes or ctx ends; the last reason is in the error.
+// wait repeats a check until it passes or ctx is done. The error includes the last failure.
 func wait(ctx context.Context, what string, check func() error) error {
-	tick := time.NewTicker(look)
+	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	for {
 		err := check()
@@ -135,12 +135,12 @@ func (m *Manager) load(ctx context.Context, c layout.Cluster, archives []string)
 	}
 	store := registry.Store{Address: c.Registry(), Dir: c.Path("registry")}
 	for _, archive := range archives {
-		m.sayf("loading %s into the registry", filepath.Base(archive))
+		m.logf("loading %s into the registry", filepath.Base(archive))
 		names, err := store.Load(ctx, archive)
 		if err != nil {
 			return err
 		}
-		m.sayf("loaded %s", strings.Join(names, ", "))
+		m.logf("loaded %s", strings.Join(names, ", "))
 	}
 	return nil
 }

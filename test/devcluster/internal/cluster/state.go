@@ -23,26 +23,26 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/procid"
 )
 
-// DefaultState is the folder with all clusters.
+// DefaultState is the directory with all clusters.
 const DefaultState = "/var/lib/keelson-devcluster"
 
-// Errors that a caller may tell apart.
+// Errors that callers can test for.
 var (
 	ErrNotRunning = errors.New("cluster is not running: `devcluster up` starts it")
 	ErrNoSlot     = errors.New("no addresses left: all ranges are used by other clusters or by the host's own routes")
-	ErrFewerNodes = errors.New("a running cluster does not shrink: `devcluster down` first")
+	ErrFewerNodes = errors.New("a running cluster cannot shrink: run `devcluster down` first")
 )
 
-// Manager does everything to one cluster.
+// Manager operates on one cluster.
 type Manager struct {
-	State    string // folder with all clusters
+	State    string // directory with all clusters
 	Name     string
 	Cgroups  host.Cgroups
 	Programs components.Programs // not needed to stop or break a cluster
 	Progress io.Writer
 }
 
-// record is what is known about a cluster between two commands.
+// record is the stored configuration of a cluster.
 type record struct {
 	Nodes      int                `json:"nodes"`
 	Choices    components.Choices `json:"choices"`
@@ -59,19 +59,19 @@ func (m *Manager) Kubernetes() (assets.Kubernetes, error) {
 	return cmp.Or(r.Kubernetes, assets.Pinned), err
 }
 
-func (m *Manager) sayf(format string, args ...any) {
+func (m *Manager) logf(format string, args ...any) {
 	_, _ = fmt.Fprintf(m.Progress, format+"\n", args...)
 }
 
-// lock keeps two commands from changing clusters at the same time; the kernel releases it when the command dies.
+// lock prevents two commands from changing clusters at the same time. The kernel releases it when the command exits.
 func (m *Manager) lock() (func(), error) {
 	if err := os.MkdirAll(m.State, 0o755); err != nil {
-		return nil, fmt.Errorf("create state folder: %w", err)
+		return nil, fmt.Errorf("create state directory: %w", err)
 	}
 	return filelock.Take(filepath.Join(m.State, ".lock"))
 }
 
-func (m *Manager) borrowed() string { return filepath.Join(m.State, "machine.json") }
+func (m *Manager) hostStateFile() string { return filepath.Join(m.State, "machine.json") }
 
 func (m *Manager) slotsFile() string { return filepath.Join(m.State, "slots.json") }
 
@@ -90,7 +90,7 @@ func (m *Manager) slots() (map[string]int, error) {
 	return slots, nil
 }
 
-// Find returns the place of an existing cluster.
+// Find returns the layout of an existing cluster.
 func (m *Manager) Find() (layout.Cluster, error) {
 	slots, err := m.slots()
 	if err != nil {
@@ -107,8 +107,8 @@ func (m *Manager) place(slot int) layout.Cluster {
 	return layout.Cluster{Name: m.Name, Slot: slot, State: filepath.Join(m.State, m.Name)}
 }
 
-// claim returns the place of the cluster and takes one when it has none. A cluster keeps its slot until it is purged:
-// its certificates name its addresses.
+// claim returns the cluster's layout, and allocates a slot if it has none. A cluster keeps its slot until it is purged,
+// because its certificates contain its addresses.
 func (m *Manager) claim() (layout.Cluster, error) {
 	slots, err := m.slots()
 	if err != nil {
@@ -171,13 +171,13 @@ func loadRecord(c layout.Cluster) (record, error) {
 
 func pidFile(c layout.Cluster, machine string) string { return c.Path("machines", machine+".pid") }
 
-// running returns the record of a machine's first process if that process lives.
+// running returns the record of a machine's init process, and whether that process is running.
 func running(c layout.Cluster, machine string) (procid.Record, bool) {
 	r, err := procid.Load(pidFile(c, machine))
 	return r, err == nil && r.Alive()
 }
 
-// machines are the machines that have a record, alive or not, nodes first.
+// machines returns the machines that have a record, running or not, nodes first.
 func machines(c layout.Cluster) []string {
 	files, _ := filepath.Glob(c.Path("machines", "*.pid"))
 	var names []string

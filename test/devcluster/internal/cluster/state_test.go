@@ -19,12 +19,12 @@ func manager(t *testing.T, name string) *Manager {
 	return &Manager{State: t.TempDir(), Name: name, Progress: io.Discard}
 }
 
-// TestSlots: a cluster keeps its addresses until it is purged; its certificates name them.
-func TestSlots(t *testing.T) {
+// A cluster keeps its addresses until it is purged, because its certificates contain them.
+func TestSlotIsKeptUntilPurge(t *testing.T) {
 	t.Parallel()
 	a := manager(t, "a")
 	if _, err := a.Find(); !errors.Is(err, ErrNotRunning) {
-		t.Errorf("Find() of a cluster that never was = %v, want ErrNotRunning", err)
+		t.Errorf("Find() of a cluster that does not exist = %v, want ErrNotRunning", err)
 	}
 	first, err := a.claim()
 	if err != nil {
@@ -54,7 +54,7 @@ func TestSlots(t *testing.T) {
 	}
 }
 
-// TestMachinesOfAnotherBootDoNotRun: records outlive a restart of the host, the processes do not.
+// Records survive a reboot of the host, but processes do not.
 func TestMachinesOfAnotherBootDoNotRun(t *testing.T) {
 	t.Parallel()
 	c := layout.Cluster{Name: "a", State: t.TempDir()}

@@ -22,7 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/procid"
 )
 
-// Options are what a person chooses about a cluster.
+// Options configure a cluster.
 type Options struct {
 	Nodes int
 	components.Choices
@@ -31,7 +31,7 @@ type Options struct {
 	Images     []string          // archives to load once the registry answers
 }
 
-// Up makes the cluster what the options say: it starts what does not run and leaves alone what does.
+// Up starts the machines that are not running, and leaves the others unchanged.
 func (m *Manager) Up(ctx context.Context, o Options) error {
 	if err := errors.Join(layout.CheckName(m.Name), layout.CheckNodes(o.Nodes)); err != nil {
 		return err
@@ -51,7 +51,7 @@ func (m *Manager) Up(ctx context.Context, o Options) error {
 	if err := m.prepare(c, o); err != nil {
 		return err
 	}
-	m.sayf("starting the control plane and %d nodes", o.Nodes)
+	m.logf("starting the control plane and %d nodes", o.Nodes)
 	if err := m.start(c, o); err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (m *Manager) prepare(c layout.Cluster, o Options) error {
 	}
 	for _, dir := range []string{"machines", "registry", "volumes", "bin", "log"} {
 		if err := os.MkdirAll(c.Path(dir), 0o755); err != nil {
-			return fmt.Errorf("create folder of cluster: %w", err)
+			return fmt.Errorf("create directory of cluster: %w", err)
 		}
 	}
 	if err := writeJSON(c.Path("cluster.json"), record{Nodes: o.Nodes, Choices: o.Choices, Kubernetes: o.Kubernetes}); err != nil {
@@ -74,17 +74,18 @@ func (m *Manager) prepare(c layout.Cluster, o Options) error {
 	if err := errors.Join(m.copySelf(c), enableAddons(c, o.Addons)); err != nil {
 		return err
 	}
-	if err := host.Borrow(m.borrowed()); err != nil {
+	if err := host.SaveState(m.hostStateFile()); err != nil {
 		return err
 	}
 	return m.identities(c)
 }
 
-// copySelf keeps this program where the machines find it for as long as they live: `go run` deletes its own.
+// copySelf copies this executable into the cluster's directory for the machines to use, because `go run` deletes the
+// original.
 func (m *Manager) copySelf(c layout.Cluster) error {
 	text, err := os.ReadFile(m.Programs.Self)
 	if err != nil {
-		return fmt.Errorf("read own program: %w", err)
+		return fmt.Errorf("read own executable: %w", err)
 	}
 	path := c.Path("bin", "devcluster")
 	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, text) {
@@ -92,22 +93,22 @@ func (m *Manager) copySelf(c layout.Cluster) error {
 		return nil
 	}
 	if err := os.WriteFile(path+".new", text, 0o755); err != nil {
-		return fmt.Errorf("copy own program: %w", err)
+		return fmt.Errorf("copy own executable: %w", err)
 	}
 	m.Programs.Self = path
 	return os.Rename(path+".new", path)
 }
 
 func (m *Manager) identities(c layout.Cluster) error {
-	authority, err := pki.Open(c.Path("pki"), time.Now())
+	ca, err := pki.Open(c.Path("pki"), time.Now())
 	if err != nil {
 		return err
 	}
-	if err := authority.SigningKey("sa"); err != nil {
+	if err := ca.SigningKey("sa"); err != nil {
 		return err
 	}
 	for _, id := range components.Identities(c) {
-		if err := authority.Issue(id); err != nil {
+		if err := ca.Issue(id); err != nil {
 			return err
 		}
 	}
@@ -116,11 +117,11 @@ func (m *Manager) identities(c layout.Cluster) error {
 		clients = append(clients, components.Kubelet(n))
 	}
 	for _, client := range clients {
-		if err := authority.Kubeconfig(components.Kubeconfig(c, client), client.File, "keelson-"+c.Name, c.APIServer()); err != nil {
+		if err := ca.Kubeconfig(components.Kubeconfig(c, client), client.File, "keelson-"+c.Name, c.APIServer()); err != nil {
 			return err
 		}
 	}
-	return authority.Kubeconfig(c.Kubeconfig(), components.Admin.File, "keelson-"+c.Name, c.APIServer())
+	return ca.Kubeconfig(c.Kubeconfig(), components.Admin.File, "keelson-"+c.Name, c.APIServer())
 }
 
 // start starts the machines that do not run.
@@ -149,7 +150,7 @@ func (m *Manager) startNode(c layout.Cluster, n int, t components.Choices) error
 	}
 	for _, dir := range []string{"kubelet", "pods", "containers", "containerd"} {
 		if err := os.MkdirAll(c.Path(name, dir), 0o755); err != nil {
-			return fmt.Errorf("create folder of node: %w", err)
+			return fmt.Errorf("create directory of node: %w", err)
 		}
 	}
 	if err := writeFiles(components.NodeFiles(c, m.Programs, n, t)); err != nil {
@@ -158,11 +159,11 @@ func (m *Manager) startNode(c layout.Cluster, n int, t components.Choices) error
 	return m.startMachine(c, name, components.Node(c, m.Programs, n, t))
 }
 
-// startMachine starts one machine unless it runs. The record is written before the machine is let go: whenever this
-// command dies, either there is a record or there is no machine.
+// startMachine starts a machine unless it is running. The machine is released only after its record is written, so an
+// interrupted command never leaves a machine without a record.
 func (m *Manager) startMachine(c layout.Cluster, machine string, config nodeinit.Config) error {
 	if r, ok := running(c, machine); ok {
-		return renew(r)
+		return restartOutdated(r)
 	}
 	configFile := c.Path("machines", machine+".json")
 	if err := config.Save(configFile); err != nil {
@@ -179,13 +180,13 @@ func (m *Manager) startMachine(c layout.Cluster, machine string, config nodeinit
 	if err := pending.Go(); err != nil {
 		return fmt.Errorf("start %s: %w", machine, err)
 	}
-	m.sayf("started %s", machine)
+	m.logf("started %s", machine)
 	return nil
 }
 
-// renew ends those programs of a machine that are copies of an older devcluster; its first process starts them again. One that
-// was stopped goes on.
-func renew(first procid.Record) error {
+// restartOutdated terminates the machine's processes that run an older devcluster binary, so that its init process
+// restarts them. It also resumes a stopped init process.
+func restartOutdated(first procid.Record) error {
 	for _, child := range first.Children() {
 		if !child.Replaced() {
 			continue
@@ -220,7 +221,7 @@ func (m *Manager) anyRunning(c layout.Cluster) bool {
 func writeFiles(files map[string]string) error {
 	for path, text := range files {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			return fmt.Errorf("create folder: %w", err)
+			return fmt.Errorf("create directory: %w", err)
 		}
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 			return fmt.Errorf("write configuration: %w", err)

@@ -23,23 +23,23 @@ const (
 	// fiFreeze and fiThaw are FIFREEZE and FITHAW of linux/fs.h: _IOWR('X', 119, int) and _IOWR('X', 120, int).
 	fiFreeze = 0xC0045877
 	fiThaw   = 0xC0045878
-	// ballast is the file that fills a volume up.
+	// ballast is the file that fills a volume.
 	ballast = ".keelson-ballast"
 )
 
-// ErrVolume means that a volume cannot be used in the way that was asked for.
+// ErrVolume means that a volume does not support the requested operation.
 var ErrVolume = errors.New("volume cannot be used")
 
 // Mounted is a loop volume that is in use.
 type Mounted struct {
 	volume.Volume
 
-	Path string // where the host reaches the file system, through the node's first process
+	Path string // the file system's path on the host, through the node's init process
 
-	limitWrites func(device string, perSecond int) error // by the pods of its node
+	limitWrites func(device string, perSecond int) error // applies to the pods of its node
 }
 
-// Usage says how large and how full a volume is.
+// Usage is the size and free space of a volume.
 type Usage struct {
 	Volume volume.Volume
 	Disk   int64 // size of the disk
@@ -47,7 +47,7 @@ type Usage struct {
 	Free   int64
 }
 
-// MountedVolume finds the volume of a claim (NAMESPACE/NAME or NAME) that is in use on a living node.
+// MountedVolume finds the volume of a PVC (NAMESPACE/NAME or NAME) that is mounted on a running node.
 func (m *Manager) MountedVolume(ctx context.Context, claim string) (Mounted, error) {
 	c, err := m.Find()
 	if err != nil {
@@ -87,7 +87,7 @@ func (m *Manager) volumeOf(ctx context.Context, c layout.Cluster, claim string) 
 		return "", err
 	}
 	if pv == "" {
-		return "", fmt.Errorf("%w: claim %s is not bound", ErrVolume, claim)
+		return "", fmt.Errorf("%w: PVC %s is not bound", ErrVolume, claim)
 	}
 	return m.kubectl(ctx, c, "", "get", "pv", pv, "-o", "jsonpath={.spec.csi.volumeHandle}")
 }
@@ -121,8 +121,8 @@ func findMount(pid int, device string) string {
 	return ""
 }
 
-// Fill fills the volume up to the last block but for leave bytes.
-func (v Mounted) Fill(leave int64) error {
+// Fill fills the volume until only leave bytes are free.
+func (v Mounted) Fill(restoreHost int64) error {
 	f, err := os.OpenFile(filepath.Join(v.Path, ballast), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return fmt.Errorf("create ballast: %w", err)
@@ -136,8 +136,8 @@ func (v Mounted) Fill(leave int64) error {
 	if err != nil {
 		return err
 	}
-	// Halving steps, because the file system needs some blocks for its own lists and says so only by being full.
-	for step := usage.Free - leave; step >= 4096; {
+	// Halve the step on ENOSPC, because the file system needs an unknown number of blocks for metadata.
+	for step := usage.Free - restoreHost; step >= 4096; {
 		err := unix.Fallocate(int(f.Fd()), 0, size, step)
 		switch {
 		case errors.Is(err, unix.ENOSPC):
@@ -149,13 +149,13 @@ func (v Mounted) Fill(leave int64) error {
 			if usage, err = v.Usage(); err != nil {
 				return err
 			}
-			step = min(step, usage.Free-leave)
+			step = min(step, usage.Free-restoreHost)
 		}
 	}
 	return nil
 }
 
-// Empty removes what Fill put in.
+// Empty undoes Fill.
 func (v Mounted) Empty() error {
 	if err := os.Remove(filepath.Join(v.Path, ballast)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("remove ballast: %w", err)
@@ -163,10 +163,10 @@ func (v Mounted) Empty() error {
 	return nil
 }
 
-// Freeze makes every write to the volume wait, as a stalled disk does.
+// Freeze blocks every write to the volume, like a stalled disk.
 func (v Mounted) Freeze() error { return v.control(fiFreeze) }
 
-// Thaw ends Freeze; thawing what is not frozen is fine.
+// Thaw undoes Freeze. It does nothing if the volume is not frozen.
 func (v Mounted) Thaw() error {
 	if err := v.control(fiThaw); err != nil && !errors.Is(err, unix.EINVAL) {
 		return err
@@ -174,7 +174,7 @@ func (v Mounted) Thaw() error {
 	return nil
 }
 
-// Slow lets pods write to the volume only so many times a second; 0 ends that.
+// Slow limits the pods to the given number of writes per second. 0 removes the limit.
 func (v Mounted) Slow(writes int) error {
 	var s unix.Stat_t
 	if err := unix.Stat(v.Path, &s); err != nil {
@@ -204,7 +204,7 @@ func (v Mounted) Usage() (Usage, error) {
 	return Usage{Volume: v.Volume, Disk: v.Size, Total: int64(s.Blocks) * s.Bsize, Free: int64(s.Bavail) * s.Bsize}, nil
 }
 
-// openVolumes are file systems that are held open while their node dies.
+// openVolumes are file systems that are held open while their node is killed.
 type openVolumes []*os.File
 
 // openFrozen opens every volume that is mounted in a machine; opening does not wait for a frozen one.
@@ -232,7 +232,7 @@ func (o openVolumes) thaw() {
 	}
 }
 
-// close lets go of the file systems, so that the kernel can unmount them.
+// close releases the file systems, so that the kernel can unmount them.
 func (o openVolumes) close() {
 	for _, f := range o {
 		_ = f.Close()

@@ -11,16 +11,16 @@ import (
 	"strings"
 )
 
-// tailBytes is how much of a failed program's output its error repeats: enough for the reason, too little to hide it.
+// tailBytes is how much of a failed program's output is included in the error.
 const tailBytes = 2000
 
-// Run runs a program to its end. Its output is kept for the error only.
+// Run runs a program and waits for it. Its output is used only in the error.
 func Run(ctx context.Context, name string, args ...string) error {
 	_, err := Output(ctx, name, args...)
 	return err
 }
 
-// Output runs a program to its end and returns its standard output.
+// Output runs a program, waits for it and returns its standard output.
 func Output(ctx context.Context, name string, args ...string) (string, error) {
 	var stdout, all bytes.Buffer
 	cmd := exec.CommandContext(ctx, name, args...)

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package command runs programs of the host and turns their failure into an error that says what they said.
+// Package command runs programs on the host and includes their output in errors.
 package command

@@ -15,7 +15,7 @@ var place = layout.Cluster{Name: "dev", Slot: 0, State: "/var/lib/keelson-devclu
 
 var programs = components.Programs{Bin: "/bin", Self: "/self", Pause: "docker.io/x/pause:1"}
 
-// TestDefaultTimings: what is measured on the cluster means something elsewhere only with Kubernetes' own timings.
+// Measurements are comparable with other clusters only if the Kubernetes default timings are used.
 func TestDefaultTimings(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -42,7 +42,7 @@ func TestDefaultTimings(t *testing.T) {
 	}
 }
 
-// TestEveryKubeconfigHasACertificate: a program whose certificate is not issued would never start.
+// A program without a certificate would never start.
 func TestEveryKubeconfigHasACertificate(t *testing.T) {
 	t.Parallel()
 	issued := map[string]bool{}
@@ -60,7 +60,7 @@ func TestEveryKubeconfigHasACertificate(t *testing.T) {
 	}
 }
 
-// TestSocketPathsFit: the kernel takes at most 107 bytes, and a longer path fails only when it is used.
+// The kernel accepts at most 107 bytes, and a longer path fails only when it is used.
 func TestSocketPathsFit(t *testing.T) {
 	t.Parallel()
 	node := components.Node(place, programs, 1, components.Choices{})

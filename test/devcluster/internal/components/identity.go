@@ -10,7 +10,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/pki"
 )
 
-// Client is a program, or a person, that speaks to the API server or is spoken to by it.
+// Client is an identity that connects to the API server, or that the API server uses.
 type Client struct {
 	File   string
 	User   string
@@ -19,14 +19,14 @@ type Client struct {
 
 // The clients that every cluster has.
 var (
-	Admin             = Client{File: "admin", User: "admin", Groups: []string{"system:masters"}}                   //nolint:gochecknoglobals // A constant in all but name.
-	ControllerManager = Client{File: "controller-manager", User: "system:kube-controller-manager"}                 //nolint:gochecknoglobals // A constant in all but name.
-	Scheduler         = Client{File: "scheduler", User: "system:kube-scheduler"}                                   //nolint:gochecknoglobals // A constant in all but name.
-	Proxy             = Client{File: "proxy", User: "system:kube-proxy"}                                           //nolint:gochecknoglobals // A constant in all but name.
-	Addons            = Client{File: "addons", User: "keelson-addons", Groups: []string{"system:masters"}}         //nolint:gochecknoglobals // A constant in all but name.
-	KubeletClient     = Client{File: "kubelet-client", User: "kubelet-client", Groups: []string{"system:masters"}} //nolint:gochecknoglobals // A constant in all but name.
-	FrontProxy        = Client{File: "front-proxy", User: "front-proxy-client"}                                    //nolint:gochecknoglobals // A constant in all but name.
-	MetricsServer     = Client{File: "metrics-server", User: "metrics-server"}                                     //nolint:gochecknoglobals // A constant in all but name.
+	Admin             = Client{File: "admin", User: "admin", Groups: []string{"system:masters"}}                   //nolint:gochecknoglobals // Never modified.
+	ControllerManager = Client{File: "controller-manager", User: "system:kube-controller-manager"}                 //nolint:gochecknoglobals // Never modified.
+	Scheduler         = Client{File: "scheduler", User: "system:kube-scheduler"}                                   //nolint:gochecknoglobals // Never modified.
+	Proxy             = Client{File: "proxy", User: "system:kube-proxy"}                                           //nolint:gochecknoglobals // Never modified.
+	Addons            = Client{File: "addons", User: "keelson-addons", Groups: []string{"system:masters"}}         //nolint:gochecknoglobals // Never modified.
+	KubeletClient     = Client{File: "kubelet-client", User: "kubelet-client", Groups: []string{"system:masters"}} //nolint:gochecknoglobals // Never modified.
+	FrontProxy        = Client{File: "front-proxy", User: "front-proxy-client"}                                    //nolint:gochecknoglobals // Never modified.
+	MetricsServer     = Client{File: "metrics-server", User: "metrics-server"}                                     //nolint:gochecknoglobals // Never modified.
 )
 
 // Kubelet is the client of a node.
@@ -35,7 +35,7 @@ func Kubelet(n int) Client {
 	return Client{File: name, User: "system:node:" + name, Groups: []string{"system:nodes"}}
 }
 
-// WithKubeconfig are the clients that get a kubeconfig, but for the kubelets.
+// WithKubeconfig returns the clients that get a kubeconfig, except the kubelets.
 func WithKubeconfig() []Client {
 	return []Client{Admin, ControllerManager, Scheduler, Proxy, Addons}
 }
@@ -45,7 +45,7 @@ func Kubeconfig(c layout.Cluster, client Client) string {
 	return c.Path("pki", client.File+".kubeconfig")
 }
 
-// Identities are all certificates of a cluster. Those of all nodes that may exist are made at once.
+// Identities returns all certificates of a cluster, including those of nodes that do not exist yet.
 func Identities(c layout.Cluster) []pki.Identity {
 	plane := ip(c.PlaneAddress())
 	ids := []pki.Identity{

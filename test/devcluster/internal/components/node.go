@@ -12,7 +12,7 @@ import (
 
 const (
 	containerdSocket = "/run/containerd/containerd.sock"
-	// kubeletRoot is where every kubelet keeps its pods: the ordinary place, bound to a folder of the node's own.
+	// kubeletRoot is the standard kubelet directory. Each node bind-mounts its own directory there.
 	kubeletRoot = "/var/lib/kubelet"
 	// CSIName is the name of the CSI driver.
 	CSIName = "loop.csi.keelson.dev"
@@ -24,7 +24,7 @@ func Node(c layout.Cluster, p Programs, n int, t Choices) nodeinit.Config {
 	config := nodeinit.Config{
 		Hostname: name,
 		LogDir:   c.Logs(name),
-		// The ordinary places of a node's files, so that what mounts host paths works as on any node.
+		// Use the standard paths, so that hostPath mounts work as on any node.
 		Binds: []nodeinit.Bind{
 			{Source: c.Path(name, "kubelet"), Target: kubeletRoot},
 			{Source: c.Path(name, "pods"), Target: "/var/log/pods"},
@@ -52,7 +52,7 @@ func Node(c layout.Cluster, p Programs, n int, t Choices) nodeinit.Config {
 	return config
 }
 
-// firewall is that of kube-router and nothing else of it: it enforces NetworkPolicy between pods that are routed (see cni).
+// firewall runs only the firewall of kube-router, which enforces NetworkPolicies between routed pods (see cni).
 func firewall(c layout.Cluster, node string) nodeinit.Service {
 	return nodeinit.Service{Name: AddonKubeRouter, After: containerdSocket, Args: []string{
 		AddonPath(c, AddonKubeRouter), "--kubeconfig", Kubeconfig(c, Addons), "--hostname-override", node,
@@ -145,8 +145,8 @@ failSwapOn: false
 	return text
 }
 
-// cni routes every packet between pods through the node (ptp), also between two pods of one node. On a bridge the
-// answers of a Service's pod would bypass address translation where the kernel lacks br_netfilter.
+// cni routes all pod traffic through the node (ptp), even between pods on the same node. With a bridge, replies from a
+// Service's pod would bypass NAT on kernels without br_netfilter.
 func cni(c layout.Cluster, n int) string {
 	return fmt.Sprintf(`{"cniVersion": "1.0.0", "name": "keelson", "plugins": [
   {"type": "ptp", "ipMasq": false, "ipam": {"type": "host-local", "dataDir": "/run/cni-ipam",

@@ -10,21 +10,21 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/nodeinit"
 )
 
-// CSISocket is where the CSI controller answers inside the control plane.
+// CSISocket is the CSI controller's socket in the control plane.
 const CSISocket = "/run/keelson-csi.sock"
 
-// Programs says where the programs are.
+// Programs locates the programs of a cluster.
 type Programs struct {
-	Bin   string // the programs built from modules
+	Bin   string // directory with Kubernetes and the required add-ons
 	Self  string // this program
 	Pause string // image that holds the namespaces of each pod
 }
 
-// Choices are what a person may want otherwise than Kubernetes has it.
+// Choices are the optional deviations from the Kubernetes defaults.
 type Choices struct {
-	Fast bool `json:"fast"` // a dead node is noticed in 10 s, not 50; the new size of a claim in 10 s, not 90
+	Fast bool `json:"fast"` // detect a dead node in 10 s (not 50) and a resized PVC in 10 s (not 90)
 	Open bool `json:"open"` // NetworkPolicies are not enforced
-	// ProxySync is how long kube-proxy gathers changes of Services after it has made some; 0: as Kubernetes has it, a second.
+	// ProxySync is the minimum interval between kube-proxy syncs. 0 means the default of one second.
 	ProxySync time.Duration `json:"proxySync,omitempty"`
 }
 
@@ -49,8 +49,8 @@ func Plane(c layout.Cluster, p Programs, t Choices) nodeinit.Config {
 				p.path("kube-scheduler"), "--kubeconfig", Kubeconfig(c, Scheduler), "--leader-elect=false",
 				"--bind-address=127.0.0.1",
 			}},
-			// Lets the API server and the host reach Services. It borrows a node's name: that only decides which
-			// endpoints count as local.
+			// This lets the API server and the host reach Services. The node name only determines which endpoints count
+			// as local.
 			proxy(c, p, layout.NodeName(1), t),
 			{Name: "coredns", Args: []string{p.path("coredns"), "-conf", c.Path("Corefile")}},
 			{Name: AddonMetricsServer, Args: metricsServer(c, address)},
@@ -79,7 +79,7 @@ func apiserver(c layout.Cluster, p Programs) []string {
 		"--service-account-key-file=" + pki("sa.pub"), "--service-account-signing-key-file=" + pki("sa.key"),
 		"--kubelet-client-certificate=" + pki("kubelet-client.crt"), "--kubelet-client-key=" + pki("kubelet-client.key"),
 		"--kubelet-certificate-authority=" + pki("ca.crt"),
-		// With any other kind of address `kubectl exec` looks up the node's name in a DNS that does not know it.
+		// With any other address type, `kubectl exec` would look up the node name, which DNS cannot resolve.
 		"--kubelet-preferred-address-types=InternalIP",
 		"--proxy-client-cert-file=" + pki("front-proxy.crt"), "--proxy-client-key-file=" + pki("front-proxy.key"),
 		"--requestheader-client-ca-file=" + pki("ca.crt"), "--requestheader-allowed-names=" + FrontProxy.User,

@@ -14,17 +14,17 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/volume"
 )
 
-// TopologyKey is the node label that says where a volume can be used.
+// TopologyKey is the node label that restricts where a volume can be used.
 const TopologyKey = "topology.loop.csi.keelson.dev/node"
 
-// Controller makes, grows and deletes volumes.
+// Controller creates, expands and deletes volumes.
 type Controller struct {
 	csi.UnimplementedControllerServer
 
 	Store volume.Store
 }
 
-// CreateVolume makes a volume on the node that the scheduler chose.
+// CreateVolume creates a volume on the node that the scheduler chose.
 func (c *Controller) CreateVolume(ctx context.Context, r *csi.CreateVolumeRequest) (*csi.CreateVolumeResponse, error) {
 	if err := checkCapabilities(r.GetVolumeCapabilities()); err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (c *Controller) DeleteVolume(_ context.Context, r *csi.DeleteVolumeRequest)
 	return &csi.DeleteVolumeResponse{}, nil
 }
 
-// ControllerExpandVolume makes the disk larger; the node makes the file system follow while it is in use.
+// ControllerExpandVolume expands the disk. The node service then expands the mounted file system.
 func (c *Controller) ControllerExpandVolume(_ context.Context, r *csi.ControllerExpandVolumeRequest) (*csi.ControllerExpandVolumeResponse, error) {
 	size, err := volume.Size(r.GetCapacityRange().GetRequiredBytes(), r.GetCapacityRange().GetLimitBytes())
 	if err != nil {
@@ -81,7 +81,7 @@ func (c *Controller) ControllerExpandVolume(_ context.Context, r *csi.Controller
 	return &csi.ControllerExpandVolumeResponse{CapacityBytes: v.Size, NodeExpansionRequired: v.Backend == volume.Loop}, nil
 }
 
-// ValidateVolumeCapabilities says whether a volume can be used in a certain way.
+// ValidateVolumeCapabilities reports whether a volume supports the given capabilities.
 func (c *Controller) ValidateVolumeCapabilities(_ context.Context, r *csi.ValidateVolumeCapabilitiesRequest) (*csi.ValidateVolumeCapabilitiesResponse, error) {
 	if _, err := c.Store.Get(r.GetVolumeId()); err != nil {
 		return nil, asStatus(err)
@@ -93,8 +93,8 @@ func (c *Controller) ValidateVolumeCapabilities(_ context.Context, r *csi.Valida
 	return &csi.ValidateVolumeCapabilitiesResponse{Confirmed: confirmed}, nil
 }
 
-// ControllerGetCapabilities lists what the controller can do. Telling apart one writer on a node from several is what
-// makes ReadWriteOncePod work.
+// ControllerGetCapabilities lists the controller's capabilities. ReadWriteOncePod requires the distinction between one
+// and several writers on a node.
 func (c *Controller) ControllerGetCapabilities(context.Context, *csi.ControllerGetCapabilitiesRequest) (*csi.ControllerGetCapabilitiesResponse, error) {
 	var capabilities []*csi.ControllerServiceCapability
 	for _, kind := range []csi.ControllerServiceCapability_RPC_Type{
@@ -126,7 +126,7 @@ func checkCapabilities(capabilities []*csi.VolumeCapability) error {
 	return nil
 }
 
-// filesystem is the one that the claim's StorageClass asks for.
+// filesystem returns the file system that the PVC's StorageClass requests.
 func filesystem(capabilities []*csi.VolumeCapability) volume.Filesystem {
 	for _, c := range capabilities {
 		if fs := c.GetMount().GetFsType(); fs != "" {

@@ -75,7 +75,7 @@ func TestCreateVolume(t *testing.T) {
 	}
 }
 
-// TestForeignVolumeIsNotMounted: one file system on two nodes at once would be destroyed.
+// Mounting a file system on two nodes at once would corrupt it.
 func TestForeignVolumeIsNotMounted(t *testing.T) {
 	t.Parallel()
 	s := volume.Store{Dir: t.TempDir()}
@@ -96,11 +96,11 @@ func TestPublished(t *testing.T) {
 		mounts string
 		want   bool
 	}{
-		"only staged":              {mounts: staged},
-		"staged and in a pod":      {mounts: staged + "31 1 7:2 / /pods/a/mount rw - xfs /dev/loop2 rw\n", want: true},
-		"another volume in a pod":  {mounts: staged + "31 1 7:3 / /pods/a/mount rw - xfs /dev/loop3 rw\n"},
-		"another folder of a disk": {mounts: staged + "31 1 7:2 /sub /pods/a/mount rw - xfs /dev/loop2 rw\n"},
-		"not staged":               {mounts: "31 1 7:2 / /pods/a/mount rw - xfs /dev/loop2 rw\n"},
+		"only staged":                 {mounts: staged},
+		"staged and in a pod":         {mounts: staged + "31 1 7:2 / /pods/a/mount rw - xfs /dev/loop2 rw\n", want: true},
+		"another volume in a pod":     {mounts: staged + "31 1 7:3 / /pods/a/mount rw - xfs /dev/loop3 rw\n"},
+		"another directory of a disk": {mounts: staged + "31 1 7:2 /sub /pods/a/mount rw - xfs /dev/loop2 rw\n"},
+		"not staged":                  {mounts: "31 1 7:2 / /pods/a/mount rw - xfs /dev/loop2 rw\n"},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
-// Identity says who the driver is.
+// Identity implements the CSI identity service.
 type Identity struct {
 	csi.UnimplementedIdentityServer
 
@@ -21,7 +21,7 @@ func (i *Identity) GetPluginInfo(context.Context, *csi.GetPluginInfoRequest) (*c
 	return &csi.GetPluginInfoResponse{Name: i.Name, VendorVersion: "1"}, nil
 }
 
-// Probe says that the driver is ready.
+// Probe reports that the driver is ready.
 func (i *Identity) Probe(context.Context, *csi.ProbeRequest) (*csi.ProbeResponse, error) {
 	return &csi.ProbeResponse{Ready: wrapperspb.Bool(true)}, nil
 }

@@ -14,7 +14,7 @@ import (
 // mount is one line of mountinfo.
 type mount struct {
 	device string // major:minor
-	root   string // what of the file system is mounted
+	root   string // the mounted directory within the file system
 	target string
 }
 
@@ -47,7 +47,7 @@ func mounted(path string) bool {
 	return false
 }
 
-// published tells whether what is mounted at staging is mounted anywhere else too.
+// published reports whether the volume at staging is also mounted elsewhere.
 func published(all []mount, staging string) bool {
 	var staged mount
 	for _, m := range all {

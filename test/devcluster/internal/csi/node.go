@@ -28,8 +28,8 @@ type Node struct {
 	Store volume.Store
 }
 
-// NodeStageVolume mounts a volume at the place that all pods of the node share. The kernel detaches the loop device
-// by itself when the mount goes, also when the whole node dies.
+// NodeStageVolume mounts a volume at the node's staging path. The kernel detaches the loop device automatically on
+// unmount, even if the node is killed.
 func (n *Node) NodeStageVolume(ctx context.Context, r *csi.NodeStageVolumeRequest) (*csi.NodeStageVolumeResponse, error) {
 	v, err := n.own(r.GetVolumeId())
 	if err != nil {
@@ -40,10 +40,10 @@ func (n *Node) NodeStageVolume(ctx context.Context, r *csi.NodeStageVolumeReques
 		return &csi.NodeStageVolumeResponse{}, nil
 	}
 	if err := os.MkdirAll(target, 0o750); err != nil {
-		return nil, asStatus(fmt.Errorf("create staging folder: %w", err))
+		return nil, asStatus(fmt.Errorf("create staging directory: %w", err))
 	}
 	if v.Backend != volume.Loop {
-		if err := unix.Mount(n.Store.Folder(v.ID), target, "", unix.MS_BIND, ""); err != nil {
+		if err := unix.Mount(n.Store.ContentDir(v.ID), target, "", unix.MS_BIND, ""); err != nil {
 			return nil, asStatus(fmt.Errorf("bind volume: %w", err))
 		}
 		return &csi.NodeStageVolumeResponse{}, nil
@@ -66,7 +66,7 @@ func (n *Node) NodeUnstageVolume(_ context.Context, r *csi.NodeUnstageVolumeRequ
 	return &csi.NodeUnstageVolumeResponse{}, nil
 }
 
-// NodePublishVolume shows a volume to one pod.
+// NodePublishVolume mounts a volume for one pod.
 func (n *Node) NodePublishVolume(_ context.Context, r *csi.NodePublishVolumeRequest) (*csi.NodePublishVolumeResponse, error) {
 	v, err := n.own(r.GetVolumeId())
 	if err != nil {
@@ -93,7 +93,7 @@ func (n *Node) NodePublishVolume(_ context.Context, r *csi.NodePublishVolumeRequ
 	return &csi.NodePublishVolumeResponse{}, nil
 }
 
-// NodeUnpublishVolume hides a volume from a pod.
+// NodeUnpublishVolume unmounts a volume from a pod.
 func (n *Node) NodeUnpublishVolume(_ context.Context, r *csi.NodeUnpublishVolumeRequest) (*csi.NodeUnpublishVolumeResponse, error) {
 	if err := unmount(r.GetTargetPath()); err != nil {
 		return nil, asStatus(err)
@@ -118,7 +118,7 @@ func (n *Node) NodeExpandVolume(ctx context.Context, r *csi.NodeExpandVolumeRequ
 	return &csi.NodeExpandVolumeResponse{CapacityBytes: v.Size}, nil
 }
 
-// NodeGetVolumeStats says how full a volume is.
+// NodeGetVolumeStats returns the usage of a volume.
 func (n *Node) NodeGetVolumeStats(_ context.Context, r *csi.NodeGetVolumeStatsRequest) (*csi.NodeGetVolumeStatsResponse, error) {
 	if !mounted(r.GetVolumePath()) {
 		return nil, status.Errorf(codes.NotFound, "nothing is mounted at %s", r.GetVolumePath())
@@ -137,7 +137,7 @@ func (n *Node) NodeGetVolumeStats(_ context.Context, r *csi.NodeGetVolumeStatsRe
 	}}, nil
 }
 
-// NodeGetInfo tells the kubelet which volumes can be used here.
+// NodeGetInfo returns the node's ID and topology.
 func (n *Node) NodeGetInfo(context.Context, *csi.NodeGetInfoRequest) (*csi.NodeGetInfoResponse, error) {
 	return &csi.NodeGetInfoResponse{
 		NodeId: n.Name, AccessibleTopology: &csi.Topology{Segments: map[string]string{TopologyKey: n.Name}},
@@ -159,7 +159,7 @@ func (n *Node) NodeGetCapabilities(context.Context, *csi.NodeGetCapabilitiesRequ
 	return &csi.NodeGetCapabilitiesResponse{Capabilities: capabilities}, nil
 }
 
-// own returns a volume of this node. Mounting a file system on two nodes at once would destroy it.
+// own returns a volume that this node may use. Mounting a file system on two nodes at once would corrupt it.
 func (n *Node) own(id string) (volume.Volume, error) {
 	v, err := n.Store.Get(id)
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/volume"
 )
 
-// ServeController answers the provisioner and the resizer until ctx ends.
+// ServeController serves the provisioner and the resizer until ctx is done.
 func ServeController(ctx context.Context, name, socket string, store volume.Store) error {
 	return serve(ctx, socket, func(s *grpc.Server) {
 		csi.RegisterIdentityServer(s, &Identity{Name: name})
@@ -26,11 +26,11 @@ func ServeController(ctx context.Context, name, socket string, store volume.Stor
 	})
 }
 
-// ServeNode answers the kubelet until ctx ends, after making itself known to it.
+// ServeNode registers with the kubelet and serves it until ctx is done.
 func ServeNode(ctx context.Context, name, node, kubelet string, store volume.Store) error {
 	socket := filepath.Join(kubelet, "plugins", name, "csi.sock")
 	if err := os.MkdirAll(filepath.Dir(socket), 0o750); err != nil {
-		return fmt.Errorf("create plugin folder: %w", err)
+		return fmt.Errorf("create plugin directory: %w", err)
 	}
 	ended := make(chan error, 2)
 	go func() {
@@ -66,7 +66,7 @@ func serve(ctx context.Context, socket string, register func(*grpc.Server)) erro
 	return nil
 }
 
-// registrar makes the driver known to the kubelet, which looks for sockets in its plugins_registry folder.
+// registrar registers the driver with the kubelet, which watches for sockets in its plugins_registry directory.
 type registrar struct {
 	registration.UnimplementedRegistrationServer
 
@@ -74,12 +74,12 @@ type registrar struct {
 	socket string
 }
 
-// GetInfo says where the driver answers.
+// GetInfo returns the driver's endpoint.
 func (r *registrar) GetInfo(context.Context, *registration.InfoRequest) (*registration.PluginInfo, error) {
 	return &registration.PluginInfo{Type: registration.CSIPlugin, Name: r.name, Endpoint: r.socket, SupportedVersions: []string{"1.0.0"}}, nil
 }
 
-// NotifyRegistrationStatus hears whether the kubelet took the driver.
+// NotifyRegistrationStatus receives the result of the registration.
 func (r *registrar) NotifyRegistrationStatus(_ context.Context, s *registration.RegistrationStatus) (*registration.RegistrationStatusResponse, error) {
 	if !s.GetPluginRegistered() {
 		return nil, fmt.Errorf("register driver: %s", s.GetError())

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package filelock keeps two processes of this machine from doing the same thing at the same time.
+// Package filelock provides mutual exclusion between the processes of this machine.
 package filelock

@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// Take waits for the lock of a file, which it makes when it is not there, and returns what gives the lock back. The
-// kernel gives it back when the process dies, so a killed one blocks nobody.
+// Take locks a file, creating it if necessary, and returns a function that unlocks it. The kernel releases the lock
+// when the process exits.
 func Take(path string) (func(), error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o644)
 	if err != nil {

@@ -19,7 +19,7 @@ type Cgroups struct {
 	Mount string
 }
 
-// unified tells cgroup v2 from v1.
+// unified reports whether the host uses cgroup v2.
 func (g Cgroups) unified() bool {
 	_, err := os.Stat(filepath.Join(g.Mount, "cgroup.controllers"))
 	return err == nil
@@ -37,8 +37,8 @@ func (g Cgroups) hierarchies() ([]string, error) {
 	var dirs []string
 	for _, entry := range entries {
 		dir := filepath.Join(g.Mount, entry.Name())
-		// Links (cpu → cpu,cpuacct) would name a hierarchy twice. The v2 tree beside v1 controls nothing, but runc makes
-		// cgroups in it all the same.
+		// Skip links (cpu → cpu,cpuacct), which would list a hierarchy twice. The v2 tree next to v1 has no
+		// controllers, but runc creates cgroups in it.
 		if entry.IsDir() {
 			dirs = append(dirs, dir)
 		}
@@ -46,7 +46,7 @@ func (g Cgroups) hierarchies() ([]string, error) {
 	return dirs, nil
 }
 
-// Create makes the cgroup in every hierarchy, ready for a kubelet to make cgroups of pods in it.
+// Create creates the cgroup in every hierarchy, ready for a kubelet to create pod cgroups in it.
 func (g Cgroups) Create(path string) error {
 	dirs, err := g.hierarchies()
 	if err != nil {
@@ -114,8 +114,8 @@ func inherit(parent, child, file string) error {
 	return nil
 }
 
-// LimitWrites lets the processes of a cgroup, and of those below it, write to a block device (MAJOR:MINOR) only so many times a second; 0
-// ends that. In cgroup v1 a limit is for one cgroup without those below it, so each gets its own.
+// LimitWrites limits the writes per second of a cgroup and its descendants to a block device (MAJOR:MINOR). 0 removes
+// the limit. In cgroup v1 a limit is not inherited, so it is set on each descendant.
 func (g Cgroups) LimitWrites(path, device string, perSecond int) error {
 	hierarchy, file, limit := filepath.Join(g.Mount, "blkio"), "blkio.throttle.write_iops_device", strconv.Itoa(perSecond)
 	if g.unified() {
@@ -132,7 +132,7 @@ func (g Cgroups) LimitWrites(path, device string, perSecond int) error {
 			}
 		}
 		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENODEV) {
-			return nil // Its container has just ended.
+			return nil // Its container has just exited.
 		}
 		return err
 	})
@@ -145,14 +145,14 @@ func (g Cgroups) LimitWrites(path, device string, perSecond int) error {
 	return nil
 }
 
-// Remove removes the cgroup and all below it from every hierarchy. Processes that were killed leave their cgroup a
-// moment later than they die, so it tries for a while.
-func (g Cgroups) Remove(path string, patience time.Duration) error {
+// Remove removes the cgroup and its descendants from every hierarchy. It retries until the timeout, because killed
+// processes leave their cgroup shortly after they exit.
+func (g Cgroups) Remove(path string, timeout time.Duration) error {
 	dirs, err := g.hierarchies()
 	if err != nil {
 		return err
 	}
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(timeout)
 	for _, hierarchy := range dirs {
 		for {
 			err := removeTree(filepath.Join(hierarchy, path))
@@ -168,10 +168,10 @@ func (g Cgroups) Remove(path string, patience time.Duration) error {
 	return nil
 }
 
-// pause is how long to wait between two looks at something that the kernel finishes in its own time.
+// pause is the interval between checks of an asynchronous kernel operation.
 const pause = 50 * time.Millisecond
 
-// removeTree removes folders only, deepest first: the files of a cgroup cannot be removed and need not be.
+// removeTree removes only directories, deepest first. The files of a cgroup disappear with it.
 func removeTree(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -13,7 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/host"
 )
 
-// v1 makes a folder that looks like cgroup v1; the kernel would make the files in new cgroups by itself.
+// v1 creates a directory that looks like cgroup v1, with the files that the kernel would create.
 func v1(t *testing.T) string {
 	t.Helper()
 	mount := t.TempDir()
@@ -35,7 +35,7 @@ func v1(t *testing.T) string {
 	return mount
 }
 
-// TestCreateFillsCpusets: a process cannot join a cpuset that has no processors, and runc says so in no words.
+// A process cannot join a cpuset without CPUs, and runc then fails without an error message.
 func TestCreateFillsCpusets(t *testing.T) {
 	t.Parallel()
 	mount := v1(t)
@@ -53,7 +53,7 @@ func TestCreateFillsCpusets(t *testing.T) {
 	}
 }
 
-// TestLimitWritesReachesContainers: in cgroup v1 they do not inherit the limit of their node.
+// In cgroup v1, containers do not inherit the limit of their node.
 func TestLimitWritesReachesContainers(t *testing.T) {
 	t.Parallel()
 	mount := t.TempDir()
@@ -75,7 +75,7 @@ func TestLimitWritesReachesContainers(t *testing.T) {
 		}
 	}
 	if err := g.LimitWrites("/other", "7:3", 4); err == nil {
-		t.Error("nothing was limited, and nobody says so")
+		t.Error("nothing was limited, but no error was returned")
 	}
 }
 
@@ -89,7 +89,7 @@ func TestRemoveGoesDeepestFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	g := host.Cgroups{Mount: mount}
-	for range 2 { // One that is gone is fine.
+	for range 2 { // Removing a missing cgroup succeeds.
 		if err := g.Remove("/a", time.Second); err != nil {
 			t.Fatal(err)
 		}
@@ -98,6 +98,6 @@ func TestRemoveGoesDeepestFirst(t *testing.T) {
 		t.Errorf("cgroup is still there: %v", err)
 	}
 	if _, err := os.Stat(filepath.Join(mount, "memory/other")); err != nil {
-		t.Errorf("a stranger's cgroup went: %v", err)
+		t.Errorf("an unrelated cgroup was removed: %v", err)
 	}
 }

@@ -40,17 +40,17 @@ func Loops(dir string) ([]Loop, error) {
 	return loops, nil
 }
 
-// ReleaseLoops detaches the loop devices over files below dir. They detach themselves when the last mount goes, which
-// happens a moment after the last process died; what is left after patience is an error.
-func ReleaseLoops(ctx context.Context, dir string, patience time.Duration) error {
-	deadline := time.Now().Add(patience)
+// ReleaseLoops detaches the loop devices that are backed by files under dir. They detach automatically after the last
+// unmount, shortly after the last process exits. A device that remains after the timeout is an error.
+func ReleaseLoops(ctx context.Context, dir string, timeout time.Duration) error {
+	deadline := time.Now().Add(timeout)
 	for {
 		loops, err := Loops(dir)
 		if err != nil || len(loops) == 0 {
 			return err
 		}
 		for _, loop := range loops {
-			_ = command.Run(ctx, "losetup", "-d", loop.Device) // In use: it detaches when its mount goes.
+			_ = command.Run(ctx, "losetup", "-d", loop.Device) // If it is in use, it detaches on unmount.
 		}
 		if time.Now().After(deadline) {
 			return fmt.Errorf("detach %s: still in use", loops[0].Device)

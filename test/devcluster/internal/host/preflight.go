@@ -12,16 +12,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// UnsuitableError lists what a machine lacks, in words, with the way out.
+// UnsuitableError lists the prerequisites that the host does not meet.
 type UnsuitableError []string
 
-// Error says everything that is missing at once, so that nobody has to fix one thing to hear of the next.
+// Error lists all missing prerequisites at once, and an alternative.
 func (u UnsuitableError) Error() string {
 	return "this machine cannot run the development cluster:\n  - " + strings.Join(u, "\n  - ") +
 		"\nUse kind (https://kind.sigs.k8s.io) or any existing cluster instead: docs/development/dev-cluster.md says how."
 }
 
-// check is one thing that a machine must have.
+// check is one prerequisite.
 type check struct {
 	lacks func() bool
 	words string
@@ -30,8 +30,8 @@ type check struct {
 // Check returns an error that names everything the machine lacks.
 func Check(g Cgroups) error {
 	if os.Geteuid() != 0 {
-		// Without root nothing else can be judged: programs are outside of the PATH, cgroups look read-only.
-		return UnsuitableError{"it needs root: namespaces, mounts and loop devices are made for real"}
+		// Without root the other checks are misleading: programs are not on PATH, and cgroups appear read-only.
+		return UnsuitableError{"root is required to create namespaces, mounts and loop devices"}
 	}
 	var missing UnsuitableError
 	for _, c := range checks(g) {
@@ -57,7 +57,7 @@ func checks(g Cgroups) []check {
 		{func() bool { _, err := os.Stat("/dev/loop-control"); return err != nil }, "no loop devices: /dev/loop-control is missing"},
 		{func() bool { _, err := os.Stat("/usr/lib/cni/ptp"); return err != nil }, "no CNI plugins in /usr/lib/cni (package containernetworking-plugins)"},
 		{func() bool { return !supports("overlay") }, "the kernel has no overlayfs"},
-		{func() bool { return !supports("xfs") }, "the kernel has no XFS, which volumes that grow are made of"},
+		{func() bool { return !supports("xfs") }, "the kernel has no XFS, which expandable volumes use"},
 		{func() bool { _, err := os.Stat("/proc/self/ns/pid"); return err != nil }, "the kernel has no namespaces"},
 	}
 }
@@ -67,7 +67,7 @@ func readOnly(path string) bool {
 	return unix.Statfs(path, &fs) == nil && fs.Flags&unix.ST_RDONLY != 0 && !hasWritableChild(path)
 }
 
-// hasWritableChild: with cgroup v1 the folder that holds the hierarchies is itself often read-only.
+// hasWritableChild is needed because with cgroup v1 the parent directory of the hierarchies is often read-only.
 func hasWritableChild(path string) bool {
 	children, _ := filepath.Glob(filepath.Join(path, "*"))
 	for _, child := range children {

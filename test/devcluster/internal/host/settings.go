@@ -19,19 +19,19 @@ func kubeletSettings() []string {
 	}
 }
 
-// mountPoints are the ordinary places of a kubelet's files. Every node has its own there; the host needs the folders.
+// mountPoints returns the standard kubelet directories. Each node mounts its own there, so they must exist on the host.
 func mountPoints() []string {
 	return []string{"/var/lib/kubelet", "/var/log/pods", "/var/log/containers"}
 }
 
-// before is how the machine was before the first cluster.
+// before is the state of the host before the first cluster.
 type before struct {
 	Settings map[string]string
 	Created  []string
 }
 
-// Borrow remembers in file how the machine is, unless it is remembered already, and makes the folders that are missing.
-func Borrow(file string) error {
+// SaveState stores the host's settings in file, unless it exists, and creates the missing mount points.
+func SaveState(file string) error {
 	if _, err := os.Stat(file); err == nil {
 		return makeMountPoints()
 	}
@@ -53,10 +53,10 @@ func Borrow(file string) error {
 		return fmt.Errorf("encode state of the machine: %w", err)
 	}
 	if err := os.WriteFile(file+".new", text, 0o644); err != nil {
-		return fmt.Errorf("remember state of the machine: %w", err)
+		return fmt.Errorf("save state of the machine: %w", err)
 	}
 	if err := os.Rename(file+".new", file); err != nil {
-		return fmt.Errorf("remember state of the machine: %w", err)
+		return fmt.Errorf("save state of the machine: %w", err)
 	}
 	return makeMountPoints()
 }
@@ -70,8 +70,8 @@ func makeMountPoints() error {
 	return nil
 }
 
-// GiveBack puts the machine back to what file remembers. Folders go only when they are ours and empty.
-func GiveBack(file string) error {
+// RestoreState restores the settings stored in file. It removes only empty directories that SaveState created.
+func RestoreState(file string) error {
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -89,10 +89,10 @@ func GiveBack(file string) error {
 		}
 	}
 	for _, dir := range b.Created {
-		_ = os.Remove(dir) // Not empty: somebody else uses it by now.
+		_ = os.Remove(dir) // Fails if something else now uses it.
 	}
 	if err := os.Remove(file); err != nil {
-		return fmt.Errorf("forget state of the machine: %w", err)
+		return fmt.Errorf("remove saved state of the machine: %w", err)
 	}
 	return nil
 }

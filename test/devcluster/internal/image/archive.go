@@ -30,20 +30,20 @@ type Describable interface {
 	RawManifest() ([]byte, error)
 }
 
-// WriteArchive writes an image, or an index of images, under its full name. The file appears when it is complete, also where two write
-// the same one at once.
+// WriteArchive writes an image or an image index under its full name. The file appears atomically, even if two
+// processes write it at the same time.
 func WriteArchive(path, name string, content Describable) error {
 	f, err := os.CreateTemp(filepath.Dir(path), ".archive-*")
 	if err != nil {
 		return fmt.Errorf("create archive: %w", err)
 	}
-	defer func() { _ = os.Remove(f.Name()) }() // only there when something failed
+	defer func() { _ = os.Remove(f.Name()) }() // exists only after a failure
 	err = writeArchive(f, name, content)
 	if err := errors.Join(err, f.Chmod(0o644), f.Close()); err != nil {
 		return fmt.Errorf("write archive: %w", err)
 	}
 	if err := os.Rename(f.Name(), path); err != nil {
-		return fmt.Errorf("keep archive: %w", err)
+		return fmt.Errorf("rename archive: %w", err)
 	}
 	return nil
 }
@@ -80,7 +80,7 @@ func describe(content Describable) (v1.Descriptor, error) {
 	return v1.Descriptor{MediaType: media, Digest: digest, Size: size}, errors.Join(err1, err2, err3)
 }
 
-// add writes what the content refers to, then its own manifest.
+// add writes the blobs that the content refers to, and then its manifest.
 func (a *archive) add(content Describable) error {
 	var err error
 	switch c := content.(type) {

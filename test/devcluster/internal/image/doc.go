@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package image makes container images without Docker: layers from files, OCI archives from images. The same input
-// gives the same bytes, on any machine and at any time, so that a digest says what is inside.
+// Package image builds container images and OCI archives without Docker. The same input always produces the same bytes,
+// so a digest identifies the content.
 package image

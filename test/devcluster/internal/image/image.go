@@ -22,27 +22,27 @@ type Platform struct {
 	Arch string
 }
 
-// Image is what goes into one image.
+// Image is the content and configuration of one image.
 type Image struct {
 	Platform   Platform
 	Entries    []Entry
 	Config     v1.Config
-	Work       string // folder for the layer's tar; the caller removes it
+	Work       string // directory for the layer's tar; the caller removes it
 	Compressor Compressor
 }
 
 // Compressor chooses how the layer is packed.
 type Compressor string
 
-// Gzip is understood everywhere; Zstd unpacks several times faster and is for images that stay in the cluster. Stored is gzip that
-// does not compress: what is packed again years later is the same, while better compression would give it another digest.
+// Gzip is supported everywhere. Zstd unpacks several times faster, and is for images that stay in the development
+// cluster. Stored is gzip without compression, so that the digest does not change when the compressor improves.
 const (
 	Gzip   Compressor = "gzip"
 	Zstd   Compressor = "zstd"
 	Stored Compressor = "stored"
 )
 
-// Build makes the image.
+// Build builds the image.
 func (i Image) Build() (v1.Image, error) {
 	layer, err := i.layer()
 	if err != nil {
@@ -87,7 +87,7 @@ func (i Image) layer() (v1.Layer, error) {
 	return tarball.LayerFromOpener(opener, options...)
 }
 
-// Index makes one image for several platforms.
+// Index combines images into one multi-platform image.
 func Index(images []v1.Image) (v1.ImageIndex, error) {
 	index := mutate.IndexMediaType(empty.Index, types.OCIImageIndex)
 	for _, img := range images {

@@ -16,8 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/image"
 )
 
-// TestArchivesAreReproducible: the order in which files are listed, their times and the moment of the build must not
-// show in the archive.
+// The order of the files, their modification times and the build time must not affect the archive.
 func TestArchivesAreReproducible(t *testing.T) {
 	t.Parallel()
 	source := filepath.Join(t.TempDir(), "program")

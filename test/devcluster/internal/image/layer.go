@@ -17,18 +17,18 @@ import (
 	"time"
 )
 
-// Entry is one file, folder or link of a layer.
+// Entry is one file, directory or link of a layer.
 type Entry struct {
 	Name    string // path in the image, without a leading slash
 	Mode    fs.FileMode
 	UID     int
 	GID     int
-	Content []byte // of a small file
-	Source  string // or the file on the host to take the content from
+	Content []byte // content of a small file
+	Source  string // alternatively, the host file with the content
 	Link    string // target of a symbolic link
 }
 
-// epoch is the time of every file in every image: real times would make equal images differ.
+// epoch is the modification time of every file, which makes images reproducible.
 func epoch() time.Time { return time.Unix(0, 0).UTC() }
 
 // writeLayer writes entries as a tar, sorted by name.
@@ -87,7 +87,7 @@ func unixMode(mode fs.FileMode) int64 {
 	return bits
 }
 
-// Tree lists a folder of the host as entries; devices and sockets are left out. Owners are kept.
+// Tree lists a host directory as entries, with their owners. Devices and sockets are omitted.
 func Tree(root string) ([]Entry, error) {
 	var entries []Entry
 	err := filepath.WalkDir(root, func(file string, d fs.DirEntry, err error) error {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package layout decides every name, path and address of a cluster from its name, its slot and the number of a node.
+// Package layout derives every name, path and address of a cluster from its name, its slot and the number of a node.
 // It is pure: nothing here touches the machine.
 //
 //	host      172.30.S.1    bridge kdcS; reaches pods and Services directly

@@ -28,14 +28,14 @@ var ErrArgument = errors.New("invalid argument")
 
 var validName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,15}$`)
 
-// Cluster is one cluster's place on the machine.
+// Cluster is the layout of one cluster on the host.
 type Cluster struct {
 	Name  string
 	Slot  int
-	State string // folder that survives `down`
+	State string // directory that survives `down`
 }
 
-// CheckName refuses names that would not fit in paths, cgroups and kubeconfig contexts.
+// CheckName rejects names that are not valid in paths, cgroups and kubeconfig contexts.
 func CheckName(name string) error {
 	if !validName.MatchString(name) {
 		return fmt.Errorf("%w: cluster name %q: use up to 16 of a-z, 0-9 and -, beginning with a letter", ErrArgument, name)
@@ -43,7 +43,7 @@ func CheckName(name string) error {
 	return nil
 }
 
-// CheckNodes refuses a number of nodes outside 1 … MaxNodes.
+// CheckNodes rejects a number of nodes outside 1 … MaxNodes.
 func CheckNodes(n int) error {
 	if n < 1 || n > MaxNodes {
 		return fmt.Errorf("%w: %d nodes: use 1 to %d", ErrArgument, n, MaxNodes)
@@ -51,7 +51,7 @@ func CheckNodes(n int) error {
 	return nil
 }
 
-// ParseNode reads a node as a person writes it: 2 or node2.
+// ParseNode parses a node argument, such as 2 or node2.
 func ParseNode(text string, nodes int) (int, error) {
 	n, err := strconv.Atoi(strings.TrimPrefix(text, "node"))
 	if err != nil || n < 1 || n > nodes {
@@ -66,7 +66,7 @@ func NodeName(n int) string { return "node" + strconv.Itoa(n) }
 // Bridge is the host's interface of the cluster's network.
 func (c Cluster) Bridge() string { return "kdc" + strconv.Itoa(c.Slot) }
 
-// Link is the host's end of the cable to a machine of the cluster.
+// Link is the host's end of the veth pair of a machine.
 func (c Cluster) Link(machine string) string {
 	return c.Bridge() + strings.NewReplacer("node", "n", Plane, "p").Replace(machine)
 }
@@ -127,15 +127,15 @@ func (c Cluster) Cgroup(machine string) string { return filepath.Join(c.CgroupPa
 // CgroupParent holds the cgroups of all nodes.
 func (c Cluster) CgroupParent() string { return "/keelson-devcluster-" + c.Name }
 
-// Path is a path below the cluster's folder.
+// Path is a path below the cluster's directory.
 func (c Cluster) Path(parts ...string) string {
 	return filepath.Join(append([]string{c.State}, parts...)...)
 }
 
-// Volumes is the folder with the content of every volume.
+// Volumes is the directory with the content of every volume.
 func (c Cluster) Volumes() string { return c.Path("volumes") }
 
-// Logs is the folder with the logs of a machine's programs.
+// Logs is the directory with the logs of a machine's programs.
 func (c Cluster) Logs(machine string) string { return c.Path("log", machine) }
 
 // Kubeconfig is the administrator's kubeconfig.

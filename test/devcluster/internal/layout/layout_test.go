@@ -46,12 +46,12 @@ func TestCheckName(t *testing.T) {
 		name    string
 		wantErr error
 	}{
-		"an ordinary name":               {name: "dev"},
-		"sixteen characters":             {name: strings.Repeat("a", 16)},
-		"seventeen characters":           {name: strings.Repeat("a", 17), wantErr: layout.ErrArgument},
-		"no name":                        {name: "", wantErr: layout.ErrArgument},
-		"a path would leave the folder":  {name: "../etc", wantErr: layout.ErrArgument},
-		"a name that begins with a dash": {name: "-x", wantErr: layout.ErrArgument},
+		"an ordinary name":                 {name: "dev"},
+		"sixteen characters":               {name: strings.Repeat("a", 16)},
+		"seventeen characters":             {name: strings.Repeat("a", 17), wantErr: layout.ErrArgument},
+		"no name":                          {name: "", wantErr: layout.ErrArgument},
+		"a path would leave the directory": {name: "../etc", wantErr: layout.ErrArgument},
+		"a name that begins with a dash":   {name: "-x", wantErr: layout.ErrArgument},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -73,7 +73,7 @@ func TestCheckNodes(t *testing.T) {
 	}
 }
 
-// TestClustersDoNotOverlap: two clusters side by side, or two nodes of one, must never share an address.
+// Two clusters, or two nodes of one cluster, must never share an address.
 func TestClustersDoNotOverlap(t *testing.T) {
 	t.Parallel()
 	var ranges []netip.Prefix

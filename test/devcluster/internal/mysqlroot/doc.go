@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package mysqlroot keeps a small Debian tree that holds MySQL: the content of the MySQL test image, and, through the
-// wrapper scripts beside it, a mysqld that tests run directly on the host.
+// Package mysqlroot maintains a small Debian root file system with MySQL. It is the content of the MySQL test image,
+// and its wrapper scripts let tests run mysqld directly on the host.
 //
-// The host's own C library may be older than the tree's, so the wrappers start each program through the tree's own
-// dynamic loader. They exec it: the process that a test started is mysqld itself, and kill -9 means what it says.
+// The host's C library may be older than the tree's, so the wrappers start each program through the tree's dynamic
+// loader. They use exec, so the process that a test starts is mysqld itself and receives signals directly.
 package mysqlroot

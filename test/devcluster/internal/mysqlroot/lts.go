@@ -17,11 +17,11 @@ import (
 // prefix is where the programs of conda-forge expect their files.
 const prefix = "opt/mysql"
 
-// ErrNoMicromamba means that the program is missing which installs from conda-forge.
+// ErrNoMicromamba means that micromamba, which installs packages from conda-forge, is missing.
 var ErrNoMicromamba = errors.New("MySQL " + LTS + " comes from conda-forge: install micromamba " +
-	"(https://mamba.readthedocs.io, one static program), or name a folder with mysqld and mysql of your own in KEELSON_MYSQL_BIN")
+	"(https://mamba.readthedocs.io, one static program), or name a directory with mysqld and mysql of your own in KEELSON_MYSQL_BIN")
 
-// buildLTS puts the server of conda-forge into a copy of the Debian tree, at the places where Debian's was.
+// buildLTS installs the conda-forge server into a copy of the Debian tree, in place of Debian's.
 func (s Source) buildLTS(ctx context.Context, base string) (Tree, error) {
 	if _, err := exec.LookPath("micromamba"); err != nil {
 		return Tree{}, ErrNoMicromamba
@@ -64,7 +64,7 @@ func condaVersion(dir string) (string, error) {
 	return version, nil
 }
 
-// replaceMySQL lets each place where Debian's MySQL was lead to the other one.
+// replaceMySQL replaces the paths of Debian's MySQL with links to the conda-forge installation.
 func replaceMySQL(root string) error {
 	places := map[string]string{"usr/share/mysql": "share/mysql", "usr/lib/mysql/plugin": "lib/plugin"}
 	for program := range programs(root) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestSeriesThatNobodyServes(t *testing.T) {
+func TestEnsureRejectsUnknownSeries(t *testing.T) {
 	t.Parallel()
 	if _, err := (Source{Cache: t.TempDir(), Series: "8.0"}).Ensure(t.Context()); !errors.Is(err, ErrSeries) {
 		t.Errorf("Ensure() = %v, want ErrSeries", err)
@@ -36,7 +36,7 @@ func TestCondaVersion(t *testing.T) {
 	}
 }
 
-// TestMySQLIsReplaced: a place that leads nowhere would only be noticed by an image that does not start.
+// A dangling link would otherwise be noticed only when the image fails to start.
 func TestMySQLIsReplaced(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
@@ -66,7 +66,7 @@ func TestMySQLIsReplaced(t *testing.T) {
 	}
 }
 
-// write makes a file that holds its own name.
+// write creates a file that contains its own name.
 func write(t *testing.T, root, name string) {
 	t.Helper()
 	path := filepath.Join(root, name)

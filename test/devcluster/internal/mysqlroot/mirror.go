@@ -13,7 +13,7 @@ import (
 // ErrNoMirror means that apt is not configured with a mirror of Debian.
 var ErrNoMirror = errors.New("no Debian mirror in apt's sources")
 
-// Mirror returns the address of the Debian mirror that the machine's own apt uses. It is never written down here.
+// Mirror returns the Debian mirror from the host's apt configuration, so that no address is hard-coded.
 func Mirror(apt string) (string, error) {
 	files, _ := filepath.Glob(filepath.Join(apt, "sources.list.d", "*"))
 	for _, file := range append([]string{filepath.Join(apt, "sources.list")}, files...) {
@@ -58,7 +58,7 @@ func mirrorInStanzas(text string) (string, bool) {
 	return "", false
 }
 
-// isDebian tells the archive of Debian itself from the security archive and from other vendors' archives.
+// isDebian distinguishes the main Debian archive from the security archive and from other vendors' archives.
 func isDebian(uri, suite string, components []string) bool {
 	path := strings.TrimSuffix(uri, "/")
 	return strings.HasSuffix(path, "/debian") && !strings.HasSuffix(suite, "-security") && len(components) > 0 && components[0] == "main"

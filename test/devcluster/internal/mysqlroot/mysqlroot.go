@@ -20,9 +20,9 @@ import (
 
 // Series of MySQL.
 const (
-	// Series is the only one that Debian's tree may hold. Samples and tests are written for it.
+	// Series is the series that the Debian tree must contain. Samples and tests are written for it.
 	Series = "9.7"
-	// LTS is the one before. Debian does not have it any more, and conda-forge has.
+	// LTS is the previous series. It is no longer in Debian, so it comes from conda-forge.
 	LTS = "8.4"
 	// SeriesUsage explains a flag that takes one of them.
 	SeriesUsage = "series of MySQL: " + Series + " from Debian, or " + LTS + " from conda-forge"
@@ -31,28 +31,28 @@ const (
 // suite is the only suite of Debian that has MySQL.
 const suite = "sid"
 
-// ErrSeries means that nobody serves that series of MySQL: Debian moved on to another one than the project is tested with, or
-// somebody asked for a third.
+// ErrSeries means that a MySQL series is not available: Debian has moved to an untested series, or an unknown one was
+// requested.
 var ErrSeries = errors.New("no such MySQL series")
 
-// Tree is an unpacked MySQL and the version it really holds.
+// Tree is an unpacked MySQL installation.
 type Tree struct {
 	Version string // for example 9.7.4
 	Root    string // the unpacked tree
-	Maker   string // who built its MySQL
+	Maker   string // the distribution that built its MySQL
 	Bin     string // wrapper scripts for the host
 }
 
-// Source says where to build a tree from.
+// Source configures how a tree is built.
 type Source struct {
-	Cache      string    // folder of the cache
+	Cache      string    // directory of the cache
 	Series     string    // Series or LTS; empty: Series
-	AptSources string    // folder of apt's configuration, usually /etc/apt
+	AptSources string    // directory of apt's configuration, usually /etc/apt
 	Progress   io.Writer // one line per step
 }
 
-// Ensure returns the newest tree of the series in the cache and makes it when there is none. Two callers at once wait
-// for each other rather than building twice.
+// Ensure returns the newest cached tree of the series, and builds one if there is none. Concurrent callers wait for one
+// build.
 func (s Source) Ensure(ctx context.Context) (Tree, error) {
 	base := filepath.Join(s.Cache, "mysql")
 	if err := os.MkdirAll(base, 0o755); err != nil {
@@ -110,7 +110,7 @@ func (s Source) build(ctx context.Context, base string) (Tree, error) {
 	return keep(work, at(base, version))
 }
 
-// keep gives a tree that is whole the name under which it is found.
+// keep moves a complete tree to its final path.
 func keep(work string, t Tree) (Tree, error) {
 	if err := os.MkdirAll(filepath.Dir(t.Root), 0o755); err != nil {
 		return Tree{}, fmt.Errorf("create cache: %w", err)
@@ -180,7 +180,8 @@ func versionOf(status io.Reader, name string) (string, error) {
 	return "", fmt.Errorf("package %s is not installed", name)
 }
 
-// strip removes what neither the image nor a test uses: half of the size. Licences (doc/*/copyright) stay.
+// strip removes the files that neither the image nor the tests use, which halves the size. Licenses (doc/*/copyright)
+// are kept.
 func strip(root string) error {
 	paths := []string{
 		"usr/share/man", "usr/share/locale", "usr/share/info", "usr/share/i18n", "usr/share/lintian", "var/cache/apt",

@@ -43,7 +43,7 @@ func TestMirrorIn(t *testing.T) {
 	}
 }
 
-func TestMirrorSaysWhenThereIsNone(t *testing.T) {
+func TestMirrorFailsWithoutDebianSource(t *testing.T) {
 	t.Parallel()
 	if _, err := Mirror(t.TempDir()); !errors.Is(err, ErrNoMirror) {
 		t.Errorf("Mirror() = %v, want ErrNoMirror", err)
@@ -66,7 +66,7 @@ func TestNewestTree(t *testing.T) {
 	t.Parallel()
 	base := t.TempDir()
 	if _, ok := newest(base, Series); ok {
-		t.Error("newest() finds a tree in an empty folder")
+		t.Error("newest() finds a tree in an empty directory")
 	}
 	for _, version := range []string{Series + ".4", Series + ".10", "8.4.99"} {
 		if err := os.MkdirAll(filepath.Join(base, version, "root"), 0o755); err != nil {
@@ -78,8 +78,8 @@ func TestNewestTree(t *testing.T) {
 	}
 }
 
-// TestWrapperKeepsLeadingOptions runs a wrapper whose loader is echo: MySQL takes --defaults-file and its like only in
-// front, so they must stay in front of what the wrapper adds.
+// TestWrapperKeepsLeadingOptions runs a wrapper whose loader prints its arguments. MySQL accepts options such as
+// --defaults-file only as the first arguments, so they must precede the wrapper's own.
 func TestWrapperKeepsLeadingOptions(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()

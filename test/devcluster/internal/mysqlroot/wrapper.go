@@ -16,7 +16,7 @@ func programs(root string) map[string][]string {
 	charsets := "--character-sets-dir=" + filepath.Join(share, "charsets")
 	client := []string{charsets, "--plugin-dir=" + plugins}
 	return map[string][]string{
-		// secure-file-priv is compiled in as a folder of the image; mysqld refuses to start where it is missing.
+		// secure-file-priv is compiled in as a directory of the image; mysqld refuses to start where it is missing.
 		"usr/sbin/mysqld": {
 			"--basedir=" + filepath.Join(root, "usr"), "--lc-messages-dir=" + share, "--plugin-dir=" + plugins, charsets, "--secure-file-priv=NULL",
 		},
@@ -38,7 +38,7 @@ exec '%[1]s' --argv0 '%[2]s' --library-path '%[3]s' '%[4]s' ${first:+"$first"} $
 
 func writeWrappers(t Tree) error {
 	if err := os.MkdirAll(t.Bin, 0o755); err != nil {
-		return fmt.Errorf("create wrapper folder: %w", err)
+		return fmt.Errorf("create wrapper directory: %w", err)
 	}
 	for program, options := range programs(t.Root) {
 		name := filepath.Base(program)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package network builds the cluster's network: one bridge on the host, one cable to each machine, static routes to
-// the pods of each node, the cuts that make partitions, and the queues that make a node slow.
+// Package network builds the cluster's network: a bridge on the host, a veth pair for each machine, and static routes
+// to each node's pods. It also injects partitions and latency.
 package network

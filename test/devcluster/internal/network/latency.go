@@ -18,24 +18,24 @@ import (
 )
 
 const (
-	// slowChain is the chain that gives a node's packets to Hold.
+	// slowChain is the iptables chain that queues a node's packets for Hold.
 	slowChain = "KEELSON-LATENCY"
-	// queue is the number of the kernel's queue between the two. Each machine has its own.
+	// queue is the NFQUEUE number. Each machine has its own queues.
 	queue = 1
-	// longest is how many packets it holds; the kernel drops more. Each is up to 64 KiB.
-	longest = 1 << 14
+	// maxQueued is the queue length, beyond which the kernel drops packets. Each is up to 64 KiB.
+	maxQueued = 1 << 14
 )
 
-// Latency is how much longer every packet takes.
+// Latency is the delay that is added to every packet.
 type Latency struct {
 	Delay  time.Duration
-	Jitter time.Duration // at most so much more or less than Delay
+	Jitter time.Duration // maximum deviation from Delay
 }
 
-// ErrLatency means that packets cannot be late by so much.
-var ErrLatency = fmt.Errorf("%w: packets can be late by more than 0 s and up to 10 s, with a jitter of no more than that", layout.ErrArgument)
+// ErrLatency means that a delay or jitter is out of range.
+var ErrLatency = fmt.Errorf("%w: the delay must be more than 0 s and at most 10 s, and the jitter at most the delay", layout.ErrArgument)
 
-// Check refuses what no packet can do.
+// Check validates the delay and the jitter.
 func (l Latency) Check() error {
 	if l.Delay <= 0 || l.Delay > 10*time.Second || l.Jitter < 0 || l.Jitter > l.Delay {
 		return ErrLatency
@@ -43,24 +43,26 @@ func (l Latency) Check() error {
 	return nil
 }
 
-// due is when a packet goes on that comes now. luck is from 0 to 1. No packet overtakes the last one: on a cable none does, and TCP would
-// take it for a loss.
-func (l Latency) due(now, last time.Time, luck float64) time.Time {
-	due := now.Add(l.Delay + time.Duration((2*luck-1)*float64(l.Jitter)))
+// due returns when to release a packet that arrives now. random is between 0 and 1. Packets are never reordered,
+// because TCP would treat that as loss.
+func (l Latency) due(now, last time.Time, random float64) time.Time {
+	due := now.Add(l.Delay + time.Duration((2*random-1)*float64(l.Jitter)))
 	if due.Before(last) {
 		return last
 	}
 	return due
 }
 
-// Slow gives all packets from and to the machine whose first process is pid to Hold. While nobody holds them they pass.
-func Slow(ctx context.Context, pid int) error { return iptables(ctx, pid, slowing()) }
+// Slow queues all packets of the machine whose init process is pid for Hold. They pass unchanged while Hold is not
+// running.
+func Slow(ctx context.Context, pid int) error { return iptables(ctx, pid, latencyRules()) }
 
-// Hasten ends Slow.
-func Hasten(ctx context.Context, pid int) error { return remove(ctx, pid, slowChain) }
+// RemoveLatency undoes Slow.
+func RemoveLatency(ctx context.Context, pid int) error { return remove(ctx, pid, slowChain) }
 
-// slowing are the iptables arguments of Slow. Its rules come last, after those of a cut: what has been in a queue skips the rest.
-func slowing() [][]string {
+// latencyRules returns the iptables arguments of Slow. They are appended after the partition rules, because a queued
+// packet skips the remaining rules.
+func latencyRules() [][]string {
 	var lines [][]string
 	for _, way := range []struct{ table, hook, device string }{{"raw", "PREROUTING", "-i"}, {"mangle", "POSTROUTING", "-o"}} {
 		lines = append(lines,
@@ -71,8 +73,8 @@ func slowing() [][]string {
 	return lines
 }
 
-// Hold lets the packets that Slow gives it go on when they are due. It calls ready when it is, and runs until ctx ends. Then those that it
-// still has go on as the others did: the kernel drops what is in a queue that nobody reads any more.
+// Hold releases queued packets when they are due. It calls ready once it reads the queue, and runs until ctx is done.
+// It then releases the remaining packets, which the kernel would otherwise drop.
 func Hold(ctx context.Context, pid int, l Latency, ready func() error) error {
 	ns, err := netns.GetFromPid(pid)
 	if err != nil {
@@ -80,7 +82,7 @@ func Hold(ctx context.Context, pid int, l Latency, ready func() error) error {
 	}
 	defer func() { _ = ns.Close() }()
 	q, err := nfqueue.Open(&nfqueue.Config{
-		NetNS: int(ns), NfQueue: queue, MaxQueueLen: longest, Copymode: nfqueue.NfQnlCopyMeta, Flags: nfqueue.NfQaCfgFlagGSO,
+		NetNS: int(ns), NfQueue: queue, MaxQueueLen: maxQueued, Copymode: nfqueue.NfQnlCopyMeta, Flags: nfqueue.NfQaCfgFlagGSO,
 	})
 	if err != nil {
 		return fmt.Errorf("open queue of packets: %w", err)
@@ -108,18 +110,18 @@ func Hold(ctx context.Context, pid int, l Latency, ready func() error) error {
 	}
 }
 
-// packet is one that waits in the kernel.
+// packet is a packet in the kernel's queue.
 type packet struct {
 	id  uint32
 	due time.Time
 }
 
-// receive starts to read the queue, and to let go what is due. What ends either is sent to failed.
+// receive starts reading the queue and releasing due packets. Errors are sent to failed.
 func (l Latency) receive(ctx context.Context, q *nfqueue.Nfqueue, failed chan<- error) error {
-	if err := q.Con.SetReadBuffer(longest << 10); err != nil { // the kernel counts about 1 KiB for what it tells of a packet
+	if err := q.Con.SetReadBuffer(maxQueued << 10); err != nil { // about 1 KiB per queued packet
 		return fmt.Errorf("set size of buffer: %w", err)
 	}
-	held := make(chan packet, longest)
+	held := make(chan packet, maxQueued)
 	var last time.Time
 	take := func(a nfqueue.Attribute) int {
 		last = l.due(time.Now(), last, rand.Float64())
@@ -127,7 +129,7 @@ func (l Latency) receive(ctx context.Context, q *nfqueue.Nfqueue, failed chan<- 
 		return 0
 	}
 	carryOn := func(err error) int {
-		if errors.Is(err, unix.ENOBUFS) { // too many at once: the kernel has dropped some, as a slow line does
+		if errors.Is(err, unix.ENOBUFS) { // the kernel dropped packets, as a congested link would
 			return 0
 		}
 		failed <- fmt.Errorf("read queue of packets: %w", err)
@@ -148,7 +150,7 @@ func release(ctx context.Context, q *nfqueue.Nfqueue, held <-chan packet) error 
 		case p := <-held:
 			time.Sleep(time.Until(p.due))
 			if err := q.SetVerdict(p.id, nfqueue.NfAccept); err != nil {
-				return fmt.Errorf("let packet go: %w", err)
+				return fmt.Errorf("release packet: %w", err)
 			}
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/layout"
 )
 
-// TestSlowing: both ways, after a cut, and nothing is lost when nobody reads the queue.
-func TestSlowing(t *testing.T) {
+// The rules follow those of a partition, and no packet is lost while the queue has no reader.
+func TestLatencyRulesCoverBothDirections(t *testing.T) {
 	t.Parallel()
 	want := []string{
 		"-t raw -N KEELSON-LATENCY",
@@ -24,13 +24,12 @@ func TestSlowing(t *testing.T) {
 		"-t mangle -A KEELSON-LATENCY -j NFQUEUE --queue-num 1 --queue-bypass",
 		"-t mangle -A POSTROUTING -o eth0 -j KEELSON-LATENCY",
 	}
-	if diff := cmp.Diff(want, joined(slowing())); diff != "" {
-		t.Errorf("slowing() mismatch (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, joined(latencyRules())); diff != "" {
+		t.Errorf("latencyRules() mismatch (-want +got):\n%s", diff)
 	}
 }
 
-// TestHealingOne: a cut stays when the latency beside it ends.
-func TestHealingOne(t *testing.T) {
+func TestRemovingLatencyKeepsPartition(t *testing.T) {
 	t.Parallel()
 	const saved = `*raw
 :PREROUTING ACCEPT [0:0]
@@ -47,8 +46,8 @@ COMMIT
 		"-t raw -F KEELSON-LATENCY",
 		"-t raw -X KEELSON-LATENCY",
 	}
-	if diff := cmp.Diff(want, joined(healing(saved, slowChain))); diff != "" {
-		t.Errorf("healing() mismatch (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, joined(removalRules(saved, slowChain))); diff != "" {
+		t.Errorf("removalRules() mismatch (-want +got):\n%s", diff)
 	}
 }
 
@@ -57,21 +56,21 @@ func TestLatencyDue(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	tests := map[string]struct {
 		latency Latency
-		last    time.Duration // when the last packet goes on
-		luck    float64
+		last    time.Duration // release time of the previous packet
+		random  float64
 		want    time.Duration
 	}{
-		"without jitter luck changes nothing": {latency: Latency{Delay: 200 * time.Millisecond}, luck: 1, want: 200 * time.Millisecond},
-		"the earliest":                        {latency: Latency{Delay: 200 * time.Millisecond, Jitter: 50 * time.Millisecond}, luck: 0, want: 150 * time.Millisecond},
-		"the latest":                          {latency: Latency{Delay: 200 * time.Millisecond, Jitter: 50 * time.Millisecond}, luck: 1, want: 250 * time.Millisecond},
+		"without jitter the delay is constant": {latency: Latency{Delay: 200 * time.Millisecond}, random: 1, want: 200 * time.Millisecond},
+		"the earliest":                         {latency: Latency{Delay: 200 * time.Millisecond, Jitter: 50 * time.Millisecond}, random: 0, want: 150 * time.Millisecond},
+		"the latest":                           {latency: Latency{Delay: 200 * time.Millisecond, Jitter: 50 * time.Millisecond}, random: 1, want: 250 * time.Millisecond},
 		"no packet overtakes the last one": {
-			latency: Latency{Delay: 200 * time.Millisecond, Jitter: 50 * time.Millisecond}, last: 240 * time.Millisecond, luck: 0, want: 240 * time.Millisecond,
+			latency: Latency{Delay: 200 * time.Millisecond, Jitter: 50 * time.Millisecond}, last: 240 * time.Millisecond, random: 0, want: 240 * time.Millisecond,
 		},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got := tt.latency.due(now, now.Add(tt.last), tt.luck).Sub(now); got != tt.want {
+			if got := tt.latency.due(now, now.Add(tt.last), tt.random).Sub(now); got != tt.want {
 				t.Errorf("due() = %s from now, want %s", got, tt.want)
 			}
 		})

@@ -16,10 +16,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/layout"
 )
 
-// inside is the name of a machine's own end of its cable.
+// inside is the name of the machine's end of its veth pair.
 const inside = "eth0"
 
-// EnsureBridge makes the bridge and the host's routes to pods and Services.
+// EnsureBridge creates the bridge and the host's routes to pods and Services.
 func EnsureBridge(c layout.Cluster) error {
 	attrs := netlink.NewLinkAttrs()
 	attrs.Name = c.Bridge()
@@ -48,7 +48,7 @@ func EnsureBridge(c layout.Cluster) error {
 	return routePods(host, link, c, "")
 }
 
-// Attach runs a cable from the bridge to the machine whose first process is pid and sets up its addresses and routes.
+// Attach connects the machine whose init process is pid to the bridge, and configures its addresses and routes.
 func Attach(c layout.Cluster, machine string, pid int) error {
 	bridge, err := netlink.LinkByName(c.Bridge())
 	if err != nil {
@@ -62,10 +62,10 @@ func Attach(c layout.Cluster, machine string, pid int) error {
 	attrs.MasterIndex = bridge.Attrs().Index
 	veth := &netlink.Veth{LinkAttrs: attrs, PeerName: inside, PeerNamespace: netlink.NsPid(pid)}
 	if err := netlink.LinkAdd(veth); err != nil {
-		return fmt.Errorf("create cable of %s: %w", machine, err)
+		return fmt.Errorf("create link of %s: %w", machine, err)
 	}
 	if err := netlink.LinkSetUp(veth); err != nil {
-		return fmt.Errorf("set cable of %s up: %w", machine, err)
+		return fmt.Errorf("set link of %s up: %w", machine, err)
 	}
 	return within(pid, func(ns *netlink.Handle) error { return configure(ns, c, machine) })
 }
@@ -88,7 +88,7 @@ func configure(ns *netlink.Handle, c layout.Cluster, machine string) error {
 	}
 	link, err := ns.LinkByName(inside)
 	if err != nil {
-		return fmt.Errorf("find cable of %s: %w", machine, err)
+		return fmt.Errorf("find link of %s: %w", machine, err)
 	}
 	if err := replaceRoute(ns, link, netip.PrefixFrom(netip.IPv4Unspecified(), 0), c.HostAddress()); err != nil {
 		return err
@@ -96,7 +96,7 @@ func configure(ns *netlink.Handle, c layout.Cluster, machine string) error {
 	return routePods(ns, link, c, machine)
 }
 
-// routePods leads to the pods of every node that may exist, but for the machine's own.
+// routePods adds routes to the pods of every possible node except the machine itself.
 func routePods(h *netlink.Handle, link netlink.Link, c layout.Cluster, self string) error {
 	for n := 1; n <= layout.MaxNodes; n++ {
 		if layout.NodeName(n) == self {
@@ -117,11 +117,11 @@ func replaceRoute(h *netlink.Handle, link netlink.Link, to netip.Prefix, via net
 	return nil
 }
 
-// Unplug pulls the cable of a machine at the host's end. Attach gives a machine that starts again a new one.
+// Unplug sets the host's end of a machine's link down. Attach creates a new link when the machine restarts.
 func Unplug(c layout.Cluster, machine string) error {
 	link, err := netlink.LinkByName(c.Link(machine))
 	if err != nil {
-		return fmt.Errorf("find cable of %s: %w", machine, err)
+		return fmt.Errorf("find link of %s: %w", machine, err)
 	}
 	if err := netlink.LinkSetDown(link); err != nil {
 		return fmt.Errorf("unplug %s: %w", machine, err)
@@ -129,7 +129,7 @@ func Unplug(c layout.Cluster, machine string) error {
 	return nil
 }
 
-// Remove takes the bridge away, with the host's routes and any cable that is left.
+// Remove deletes the bridge, the host's routes and any remaining links.
 func Remove(c layout.Cluster) error {
 	links, err := netlink.LinkList()
 	if err != nil {
@@ -146,7 +146,7 @@ func Remove(c layout.Cluster) error {
 	return removeLink(c.Bridge())
 }
 
-// Taken tells whether the host already has an address or a route in one of the cluster's ranges that is not its own.
+// Taken reports whether the host has an unrelated address or route in one of the cluster's ranges.
 func Taken(c layout.Cluster) (bool, error) {
 	routes, err := netlink.RouteList(nil, unix.AF_INET)
 	if err != nil {

@@ -13,10 +13,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/layout"
 )
 
-// cutChain is the chain that holds a node's cuts: removing it heals, and nobody else's rules are touched.
+// cutChain holds a node's partition rules, so that healing does not touch other rules.
 const cutChain = "KEELSON-PARTITION"
 
-// Direction says which packets a cut node loses.
+// Direction selects which packets a partitioned node loses.
 type Direction string
 
 // The directions, as the node sees them.
@@ -29,11 +29,11 @@ const (
 // Cut is one partition: node loses packets from or to the peers.
 type Cut struct {
 	Direction Direction
-	Peers     []netip.Prefix // empty: everybody
-	Loss      int            // how many percent of the packets
+	Peers     []netip.Prefix // empty means all peers
+	Loss      int            // percentage of packets to drop
 }
 
-// ErrLoss means that so many packets cannot be lost.
+// ErrLoss means that the loss percentage is out of range.
 var ErrLoss = fmt.Errorf("%w: packets lost must be 1 to 100 percent", layout.ErrArgument)
 
 // ParseDirection reads a direction from the command line.
@@ -46,8 +46,8 @@ func ParseDirection(text string) (Direction, error) {
 	}
 }
 
-// Peers turns names (node2, plane, host) into the ranges that belong to them: the machine and its pods. An address, as of
-// one pod, is itself.
+// Peers converts names (node2, plane, host) to the address ranges of those machines and their pods. An IP address
+// stands for itself.
 func Peers(c layout.Cluster, names []string) ([]netip.Prefix, error) {
 	var peers []netip.Prefix
 	for _, name := range names {
@@ -73,8 +73,8 @@ func Peers(c layout.Cluster, names []string) ([]netip.Prefix, error) {
 
 func single(address netip.Addr) netip.Prefix { return netip.PrefixFrom(address, address.BitLen()) }
 
-// Partition cuts the machine whose first process is pid. Rules sit where both the node's own packets and its pods'
-// pass, and before connection tracking, so that established connections fall silent too.
+// Partition isolates the machine whose init process is pid. The rules apply to the node's and its pods' packets before
+// connection tracking, so they also block established connections.
 func Partition(ctx context.Context, pid int, cut Cut) error {
 	if cut.Loss < 1 || cut.Loss > 100 {
 		return ErrLoss
@@ -85,25 +85,25 @@ func Partition(ctx context.Context, pid int, cut Cut) error {
 	return iptables(ctx, pid, rules(cut))
 }
 
-// Heal removes every cut of the machine.
+// Heal removes every partition of the machine.
 func Heal(ctx context.Context, pid int) error { return remove(ctx, pid, cutChain) }
 
-// remove takes a chain of ours out of the machine, and what leads to it.
+// remove deletes one of this package's chains, and the jumps to it.
 func remove(ctx context.Context, pid int, chain string) error {
 	saved, err := command.Output(ctx, "nsenter", "--net=/proc/"+strconv.Itoa(pid)+"/ns/net", "iptables-save")
 	if err != nil {
 		return fmt.Errorf("read rules of node: %w", err)
 	}
-	return iptables(ctx, pid, healing(saved, chain))
+	return iptables(ctx, pid, removalRules(saved, chain))
 }
 
-// IsCut tells whether the machine whose first process is pid has a cut.
+// IsCut reports whether the machine whose init process is pid is partitioned.
 func IsCut(ctx context.Context, pid int) bool {
 	saved, err := command.Output(ctx, "nsenter", "--net=/proc/"+strconv.Itoa(pid)+"/ns/net", "iptables-save")
-	return err == nil && len(healing(saved, cutChain)) > 0
+	return err == nil && len(removalRules(saved, cutChain)) > 0
 }
 
-// rules are the iptables arguments that make a cut.
+// rules returns the iptables arguments that create a partition.
 func rules(cut Cut) [][]string {
 	var lines [][]string
 	drop := []string{"-j", "DROP"}
@@ -129,8 +129,8 @@ func rules(cut Cut) [][]string {
 	return lines
 }
 
-// healing are the iptables arguments that remove a chain which is seen in the output of iptables-save.
-func healing(saved, chain string) [][]string {
+// removalRules returns the iptables arguments that remove a chain found in the output of iptables-save.
+func removalRules(saved, chain string) [][]string {
 	var jumps, chains [][]string
 	table := ""
 	for line := range strings.Lines(saved) {

@@ -20,12 +20,12 @@ func TestRules(t *testing.T) {
 		cut  Cut
 		want []string
 	}{
-		"what comes in, from everybody": {cut: Cut{Direction: In, Loss: 100}, want: []string{
+		"incoming, from all peers": {cut: Cut{Direction: In, Loss: 100}, want: []string{
 			"-t raw -N KEELSON-PARTITION",
 			"-t raw -A KEELSON-PARTITION -j DROP",
 			"-t raw -I PREROUTING 1 -i eth0 -j KEELSON-PARTITION",
 		}},
-		"what goes out, to one peer": {cut: Cut{Direction: Out, Peers: peer, Loss: 100}, want: []string{
+		"outgoing, to one peer": {cut: Cut{Direction: Out, Peers: peer, Loss: 100}, want: []string{
 			"-t mangle -N KEELSON-PARTITION",
 			"-t mangle -A KEELSON-PARTITION -d 172.30.0.12/32 -j DROP",
 			"-t mangle -I POSTROUTING 1 -o eth0 -j KEELSON-PARTITION",
@@ -38,7 +38,7 @@ func TestRules(t *testing.T) {
 			"-t mangle -A KEELSON-PARTITION -d 172.30.0.12/32 -j DROP",
 			"-t mangle -I POSTROUTING 1 -o eth0 -j KEELSON-PARTITION",
 		}},
-		"some of what comes in": {cut: Cut{Direction: In, Loss: 5}, want: []string{
+		"incoming, partial loss": {cut: Cut{Direction: In, Loss: 5}, want: []string{
 			"-t raw -N KEELSON-PARTITION",
 			"-t raw -A KEELSON-PARTITION -m statistic --mode random --probability 0.05 -j DROP",
 			"-t raw -I PREROUTING 1 -i eth0 -j KEELSON-PARTITION",
@@ -54,8 +54,8 @@ func TestRules(t *testing.T) {
 	}
 }
 
-// TestHealing: only the cut goes; rules of kube-proxy stay.
-func TestHealing(t *testing.T) {
+// Only the partition is removed, not the rules of kube-proxy.
+func TestHealKeepsForeignRules(t *testing.T) {
 	t.Parallel()
 	const saved = `*raw
 :PREROUTING ACCEPT [0:0]
@@ -73,8 +73,8 @@ COMMIT
 		"-t raw -F KEELSON-PARTITION",
 		"-t raw -X KEELSON-PARTITION",
 	}
-	if diff := cmp.Diff(want, joined(healing(saved, cutChain))); diff != "" {
-		t.Errorf("healing() mismatch (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, joined(removalRules(saved, cutChain))); diff != "" {
+		t.Errorf("removalRules() mismatch (-want +got):\n%s", diff)
 	}
 }
 

@@ -16,7 +16,7 @@ type Config struct {
 	Services []Service
 }
 
-// Bind makes a folder of the machine's own appear at an ordinary place of the file system.
+// Bind mounts a machine's own directory at a standard path.
 type Bind struct {
 	Source string
 	Target string // must exist

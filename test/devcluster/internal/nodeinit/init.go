@@ -15,20 +15,20 @@ import (
 )
 
 const (
-	// restartDelay keeps a program that dies at once from eating a processor.
+	// restartDelay prevents a program that exits immediately from using a whole CPU.
 	restartDelay = time.Second
-	// socketPoll is how often a missing socket is looked for.
+	// socketPoll is the interval between checks for a missing socket.
 	socketPoll = 50 * time.Millisecond
 	// programPoll is the interval between checks for a missing program.
 	programPoll = time.Second
-	// stopGrace is how long programs may take to end before the machine goes away under them.
+	// stopGrace is how long programs have to exit before the machine is stopped.
 	stopGrace = 3 * time.Second
 )
 
 // ErrAbandoned means that the command which started the machine died before the machine was complete.
 var ErrAbandoned = errors.New("start was abandoned")
 
-// Run is the life of a machine. It returns when the machine is told to stop.
+// Run runs a machine until it receives SIGTERM.
 func Run(path string) error {
 	config, err := Load(path)
 	if err != nil {
@@ -53,10 +53,10 @@ func waitForGo() error {
 	return nil
 }
 
-// prepare makes the namespaces into a machine.
+// prepare sets up the machine's mounts, host name and network settings.
 func prepare(config Config) error {
-	// Mounts made here must not reach the host, and what the host unmounts must not be held here; but between the
-	// kubelet and containers mounts do propagate, as on any node.
+	// Mounts made here must not propagate to the host, and the host's unmounts must propagate here. Mounts do propagate
+	// between the kubelet and containers, as on any node.
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, ""); err != nil {
 		return fmt.Errorf("separate mounts: %w", err)
 	}
@@ -66,7 +66,7 @@ func prepare(config Config) error {
 	if err := unix.Mount("proc", "/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, ""); err != nil {
 		return fmt.Errorf("mount /proc: %w", err)
 	}
-	// Sockets and locks below /run belong to one machine and do not survive its death.
+	// Sockets and locks under /run belong to one machine and must not survive it.
 	if err := unix.Mount("tmpfs", "/run", "tmpfs", unix.MS_NOSUID|unix.MS_NODEV, "mode=755"); err != nil {
 		return fmt.Errorf("mount /run: %w", err)
 	}
@@ -84,13 +84,13 @@ func prepare(config Config) error {
 		}
 	}
 	if err := os.MkdirAll(config.LogDir, 0o755); err != nil {
-		return fmt.Errorf("create log folder: %w", err)
+		return fmt.Errorf("create log directory: %w", err)
 	}
 	return nil
 }
 
-// bindOwn binds a folder as a place of its own. Left as it is, a bind shares what is mounted below it with its source:
-// every volume would appear twice, and look as if two pods used it.
+// bindOwn bind-mounts a directory in its own peer group. By default a bind mount shares submounts with its source, so
+// every volume would appear twice, as if two pods used it.
 func bindOwn(bind Bind) error {
 	if err := unix.Mount(bind.Source, bind.Target, "", unix.MS_BIND, ""); err != nil {
 		return fmt.Errorf("bind %s: %w", bind.Target, err)
@@ -133,7 +133,7 @@ func (m *machine) loop() error {
 				return nil
 			}
 		case <-deadline:
-			return nil // The kernel ends whatever is left when process 1 ends.
+			return nil // The kernel kills the remaining processes when PID 1 exits.
 		}
 	}
 }
@@ -185,8 +185,8 @@ func (m *machine) startService(i int) {
 	m.running[pid] = i
 }
 
-// reap collects every child that ended, adopted ones too (containerd's shims outlive containerd), and has services
-// started again.
+// reap collects every child that has exited, including adopted ones (containerd's shims outlive containerd), and
+// restarts services.
 func (m *machine) reap() {
 	for {
 		var status unix.WaitStatus
@@ -200,7 +200,7 @@ func (m *machine) reap() {
 		}
 		delete(m.running, pid)
 		if !m.ending {
-			m.reportf("%s ended (%s); starting it again", m.config.Services[i].Name, describe(status))
+			m.reportf("%s exited (%s); restarting it", m.config.Services[i].Name, describe(status))
 			go m.startWhenReady(i, restartDelay)
 		}
 	}

@@ -21,9 +21,8 @@ type Pending struct {
 	pen *os.File
 }
 
-// Start creates the namespaces and the first process of a machine; executable must be this program. The machine does
-// nothing until Go is called, and ends by itself when the caller dies before that: an interrupted start leaves no
-// process that nobody has a record of.
+// Start creates the namespaces and the init process of a machine. executable must be this program. The machine waits
+// until Go is called, and exits if the caller dies first, so an interrupted start leaves no unrecorded process.
 func Start(executable, config, log string) (*Pending, error) {
 	out, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
@@ -60,7 +59,7 @@ func (p *Pending) Go() error {
 	return p.cmd.Process.Release()
 }
 
-// Abandon ends a machine that was not released.
+// Abandon stops a machine that was not released.
 func (p *Pending) Abandon() {
 	_ = p.pen.Close()
 	_ = p.cmd.Process.Kill()

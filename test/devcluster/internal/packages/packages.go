@@ -19,7 +19,7 @@ import (
 const List = "hack/debian-packages.txt"
 
 // ErrNotDebian means that the machine has no apt.
-var ErrNotDebian = errors.New("not a Debian machine: install the equivalents of " + List + " by hand")
+var ErrNotDebian = errors.New("not a Debian machine: install the equivalents of " + List + " manually")
 
 // Names reads the list: one name a line, # begins a comment.
 func Names(list string) []string {
@@ -62,7 +62,7 @@ func Ensure(ctx context.Context, root string, progress io.Writer) error {
 
 func missing(ctx context.Context, names []string) []string {
 	installed := map[string]bool{}
-	// dpkg-query exits with 1 when one name is unknown and still answers for the others.
+	// dpkg-query exits with 1 if a name is unknown, but still reports the others.
 	args := append([]string{"-W", "-f", "${Package} ${db:Status-Status}\n"}, names...)
 	out, _ := exec.CommandContext(ctx, "dpkg-query", args...).Output()
 	for line := range strings.Lines(string(out)) {

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package pki makes the certificates and kubeconfigs of a development cluster and keeps them across restarts.
+// Package pki creates the certificates and kubeconfigs of a development cluster, and keeps them across restarts.
 package pki

@@ -18,7 +18,7 @@ current-context: %[1]s
 `
 
 // Kubeconfig writes a kubeconfig for the identity whose certificate is FILE.crt; context is its only context's name.
-func (a *Authority) Kubeconfig(path, file, context, server string) error {
+func (a *CA) Kubeconfig(path, file, context, server string) error {
 	var data [3]string
 	for i, name := range []string{"ca.crt", file + ".crt", file + ".key"} {
 		text, err := os.ReadFile(filepath.Join(a.dir, name))

@@ -20,10 +20,10 @@ import (
 	"time"
 )
 
-// lifetime is long because a cluster that is kept for months must not die of its certificates.
+// lifetime is long, so that the certificates of a long-lived cluster do not expire.
 const lifetime = 10 * 365 * 24 * time.Hour
 
-// Identity is whom a certificate speaks for.
+// Identity is the subject of a certificate.
 type Identity struct {
 	File   string // base name of the files
 	User   string // common name
@@ -32,32 +32,32 @@ type Identity struct {
 	IPs    []net.IP
 }
 
-// Authority is a certificate authority kept in a folder.
-type Authority struct {
+// CA is a certificate issuer whose files are stored in a directory.
+type CA struct {
 	dir  string
 	now  time.Time
 	cert *x509.Certificate
 	key  crypto.Signer
 }
 
-// Open reads the authority in dir and makes it when it is missing.
-func Open(dir string, now time.Time) (*Authority, error) {
+// Open reads the CA in dir, and creates it if it is missing.
+func Open(dir string, now time.Time) (*CA, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("create folder of certificates: %w", err)
+		return nil, fmt.Errorf("create directory of certificates: %w", err)
 	}
-	a := &Authority{dir: dir, now: now}
+	a := &CA{dir: dir, now: now}
 	cert, key, err := read(filepath.Join(dir, "ca"))
 	if err == nil {
 		a.cert, a.key = cert, key
 		return a, nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("read certificate authority: %w", err)
+		return nil, fmt.Errorf("read CA: %w", err)
 	}
 	return a, a.create()
 }
 
-func (a *Authority) create() error {
+func (a *CA) create() error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return fmt.Errorf("generate key: %w", err)
@@ -69,17 +69,17 @@ func (a *Authority) create() error {
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
-		return fmt.Errorf("sign certificate authority: %w", err)
+		return fmt.Errorf("sign CA: %w", err)
 	}
 	if a.cert, err = x509.ParseCertificate(der); err != nil {
-		return fmt.Errorf("parse certificate authority: %w", err)
+		return fmt.Errorf("parse CA: %w", err)
 	}
 	a.key = key
 	return write(filepath.Join(a.dir, "ca"), der, key)
 }
 
-// Issue makes the certificate of an identity unless it exists.
-func (a *Authority) Issue(id Identity) error {
+// Issue creates the certificate of an identity unless it exists.
+func (a *CA) Issue(id Identity) error {
 	base := filepath.Join(a.dir, id.File)
 	if _, err := os.Stat(base + ".crt"); err == nil {
 		return nil
@@ -105,8 +105,8 @@ func (a *Authority) Issue(id Identity) error {
 	return write(base, der, key)
 }
 
-// SigningKey makes the key pair NAME.key, NAME.pub for service account tokens unless it exists.
-func (a *Authority) SigningKey(name string) error {
+// SigningKey creates the key pair NAME.key and NAME.pub for service account tokens, unless it exists.
+func (a *CA) SigningKey(name string) error {
 	base := filepath.Join(a.dir, name)
 	if _, err := os.Stat(base + ".pub"); err == nil {
 		return nil
@@ -125,7 +125,7 @@ func (a *Authority) SigningKey(name string) error {
 	return writePEM(base+".pub", "PUBLIC KEY", der, 0o644)
 }
 
-// write puts the certificate last: where it exists, the key does too.
+// write writes the certificate last, so that its existence implies that of the key.
 func write(base string, der []byte, key *ecdsa.PrivateKey) error {
 	if err := writeKey(base+".key", key); err != nil {
 		return err

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package procid remembers processes across runs of the command.
+// Package procid identifies processes across runs of the command.
 //
-// A record holds the process id together with the start time and the boot it belongs to. The kernel reuses ids; a
-// record that names only the id would one day kill a stranger.
+// A record holds the PID, the start time and the boot ID. The kernel reuses PIDs, so a record with only the PID could
+// kill an unrelated process.
 package procid

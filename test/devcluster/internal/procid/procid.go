@@ -24,7 +24,7 @@ type Record struct {
 // ErrGone means that the recorded process does not exist any more.
 var ErrGone = errors.New("process is gone")
 
-// Of returns the record of a living process.
+// Of returns the record of a running process.
 func Of(pid int) (Record, error) {
 	stat, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "stat"))
 	if err != nil {
@@ -35,7 +35,7 @@ func Of(pid int) (Record, error) {
 		return Record{}, err
 	}
 	if state == "Z" {
-		return Record{}, fmt.Errorf("%w: only its exit status is left", ErrGone)
+		return Record{}, fmt.Errorf("%w: it is a zombie", ErrGone)
 	}
 	boot, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {
@@ -63,12 +63,12 @@ func parseStat(stat string) (start uint64, state string, err error) {
 	return start, fields[0], nil
 }
 
-// Children returns the living children of a process.
+// Children returns the running children of a process.
 func (r Record) Children() []Record {
 	var found []Record
 	threads, _ := filepath.Glob(filepath.Join("/proc", strconv.Itoa(r.PID), "task", "*", "children"))
-	for _, thread := range threads { // each tells of the children that it has made
-		text, _ := os.ReadFile(thread) // one that has ended has passed them on
+	for _, thread := range threads { // each thread lists the children that it created
+		text, _ := os.ReadFile(thread) // the children of an exited thread move to another one
 		for child := range strings.FieldsSeq(string(text)) {
 			if pid, err := strconv.Atoi(child); err == nil {
 				if record, err := Of(pid); err == nil {
@@ -80,13 +80,13 @@ func (r Record) Children() []Record {
 	return found
 }
 
-// Program returns the name of the program that a process runs, as far as the kernel keeps it: 15 bytes.
+// Program returns the name of a process's executable, which the kernel truncates to 15 bytes.
 func (r Record) Program() string {
 	name, _ := os.ReadFile(filepath.Join("/proc", strconv.Itoa(r.PID), "comm"))
 	return strings.TrimSpace(string(name))
 }
 
-// Replaced tells that the file of the program that a process runs is not there any more.
+// Replaced reports whether a process's executable has been deleted or replaced.
 func (r Record) Replaced() bool {
 	path, err := os.Readlink(filepath.Join("/proc", strconv.Itoa(r.PID), "exe"))
 	return err == nil && strings.HasSuffix(path, " (deleted)")
@@ -108,7 +108,7 @@ func Load(path string) (Record, error) {
 	return r, nil
 }
 
-// Save writes the record so that a reader never sees half of it.
+// Save writes the record atomically.
 func (r Record) Save(path string) error {
 	text, err := json.Marshal(r)
 	if err != nil {
@@ -123,14 +123,14 @@ func (r Record) Save(path string) error {
 	return nil
 }
 
-// Alive tells whether exactly this process still runs.
+// Alive reports whether exactly this process still runs.
 func (r Record) Alive() bool {
 	now, err := Of(r.PID)
 	return err == nil && now == r
 }
 
-// Signal sends a signal to exactly this process. The handle is taken before the record is compared, so the id cannot
-// pass to another process in between.
+// Signal sends a signal to exactly this process. The handle is opened before the record is compared, so the PID cannot
+// be reused in between.
 func (r Record) Signal(sig syscall.Signal) error {
 	p, err := os.FindProcess(r.PID)
 	if err != nil {

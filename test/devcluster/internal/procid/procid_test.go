@@ -14,7 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/procid"
 )
 
-func TestRecordOfLivingProcess(t *testing.T) {
+func TestRecordOfRunningProcessIsAlive(t *testing.T) {
 	t.Parallel()
 	r, err := procid.Of(os.Getpid())
 	if err != nil {
@@ -30,7 +30,7 @@ func TestRecordOfLivingProcess(t *testing.T) {
 	}
 }
 
-// TestRecycledIDIsNotSignalled: the same id with another start time, or of another boot, is a stranger.
+// The same PID with another start time or boot ID is a different process.
 func TestRecycledIDIsNotSignalled(t *testing.T) {
 	t.Parallel()
 	sleeper := exec.CommandContext(t.Context(), "sleep", "60")
@@ -42,17 +42,17 @@ func TestRecycledIDIsNotSignalled(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	strangers := map[string]procid.Record{
+	unrelatedRecords := map[string]procid.Record{
 		"started later":   {PID: r.PID, Start: r.Start + 1, Boot: r.Boot},
 		"of another boot": {PID: r.PID, Start: r.Start, Boot: "another"},
 	}
-	for name, stranger := range strangers {
-		if err := stranger.Signal(syscall.SIGKILL); !errors.Is(err, procid.ErrGone) {
+	for name, unrelated := range unrelatedRecords {
+		if err := unrelated.Signal(syscall.SIGKILL); !errors.Is(err, procid.ErrGone) {
 			t.Errorf("Signal() to a process %s = %v, want ErrGone", name, err)
 		}
 	}
 	if !r.Alive() {
-		t.Error("the stranger was killed")
+		t.Error("an unrelated process was killed")
 	}
 }
 
@@ -69,7 +69,7 @@ func TestDeadProcess(t *testing.T) {
 	if err := r.Signal(syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	_ = child.Wait() // "signal: killed" is what was asked for.
+	_ = child.Wait() // "signal: killed" is expected.
 	if r.Alive() {
 		t.Error("Alive() after the process was killed and waited for")
 	}
@@ -78,7 +78,7 @@ func TestDeadProcess(t *testing.T) {
 	}
 }
 
-// TestChildOfAnyThread: the kernel lists children by the thread that made them, and a Go program has many.
+// The kernel lists children under the thread that created them, and a Go program has many threads.
 func TestChildOfAnyThread(t *testing.T) {
 	t.Parallel()
 	parent, err := procid.Of(os.Getpid())
@@ -96,7 +96,7 @@ func TestChildOfAnyThread(t *testing.T) {
 		if err := errors.Join(errIn, errOut, cat.Start()); err != nil {
 			t.Fatal(err)
 		}
-		// Once it has answered, it is no copy of this process any more.
+		// After it has answered, it has completed exec.
 		_, errIn = in.Write([]byte("here"))
 		_, errOut = out.Read(make([]byte, 4))
 		child, err := procid.Of(cat.Process.Pid)

@@ -15,8 +15,8 @@ func TestParseStat(t *testing.T) {
 	}{
 		"an ordinary name":                     {stat: "12 (bash) S" + rest, wantStart: 4711, wantState: "S"},
 		"a name with spaces and a parenthesis": {stat: "12 (a) S 1 (b) c) R" + rest, wantStart: 4711, wantState: "R"},
-		"only the exit status is left":         {stat: "12 (bash) Z" + rest, wantStart: 4711, wantState: "Z"},
-		"a line that was cut off":              {stat: "12 (bash) S 1 1", wantErr: true},
+		"a zombie":                             {stat: "12 (bash) Z" + rest, wantStart: 4711, wantState: "Z"},
+		"a truncated line":                     {stat: "12 (bash) S 1 1", wantErr: true},
 		"a line without a name":                {stat: "12 S" + rest, wantErr: true},
 		"a start time that is not a number":    {stat: "12 (bash) S 1 1 1 0 -1 4194304 1 2 3 4 5 6 7 8 20 0 1 0 x", wantErr: true},
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestWorkflowsPublish: a release and its promotion end in a catalog whose every image can be pulled, and the promotion
-// changes nothing that was released.
+// After a release and its promotion, every image in the catalog can be pulled, and the promotion has changed no
+// released image.
 func TestWorkflowsPublish(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
@@ -18,12 +18,12 @@ func TestWorkflowsPublish(t *testing.T) {
 	s.workflow(t, "catalog.yaml")
 	released := s.released(t)
 	first := s.catalog(t)
-	s.isWhole(t, first)
+	s.checkComplete(t, first)
 
 	s.workflow(t, "promote.yaml")
 	s.workflow(t, "catalog.yaml")
 	second := s.catalog(t)
-	s.isWhole(t, second)
+	s.checkComplete(t, second)
 	if first == second {
 		t.Error("the promotion did not reach the catalog")
 	}
@@ -32,9 +32,9 @@ func TestWorkflowsPublish(t *testing.T) {
 	}
 }
 
-// isWhole looks for what each published bundle needs: an operator, and the catalog that names the very same bundle. It pulls what
-// the catalog names in this registry.
-func (s *site) isWhole(t *testing.T, catalog string) {
+// checkComplete verifies that each published bundle has an operator image and is in the catalog with the same digest.
+// It pulls the catalog's images from the test registry.
+func (s *site) checkComplete(t *testing.T, catalog string) {
 	t.Helper()
 	released, found := s.released(t), 0
 	for tag, digest := range released {

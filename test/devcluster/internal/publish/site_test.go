@@ -33,13 +33,13 @@ const (
 )
 
 var (
-	// step is a step of a workflow. A test of internal/archtest sees to it that there is no other kind.
+	// step matches a workflow step. A test in internal/archtest ensures that all steps have this form.
 	step = regexp.MustCompile(`(?m)^ +- run: (make .+)$`)
-	// named is an image in a catalog.
+	// named matches an image in a catalog.
 	named = regexp.MustCompile(`(?m)^(?:- )?image: (\S+)$`)
 )
 
-// site is what GitHub would be: a repository, a checkout of it, and a registry.
+// site stands in for GitHub: a repository, a checkout and a registry.
 type site struct {
 	registry string // address
 	tree     string // the checkout
@@ -56,7 +56,7 @@ func newSite(t *testing.T) *site {
 	must(t, err)
 	s := &site{registry: strings.TrimPrefix(server.URL, "http://"), tree: filepath.Join(t.TempDir(), "tree")}
 	s.env = append(os.Environ(), "MAKEFLAGS=", "MAKELEVEL=", // this test may be run by make
-		"GH=echo", "DOCKER_CONFIG="+t.TempDir(), "REGISTRY_USER=somebody", "REGISTRY_TOKEN=something",
+		"GH=echo", "DOCKER_CONFIG="+t.TempDir(), "REGISTRY_USER=test", "REGISTRY_TOKEN=test",
 		"GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.com", "GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.com",
 		"IMAGE_REGISTRY="+s.registry+"/"+team, "MYSQL_IMAGE="+s.registry+"/library/mysql",
 		"PLATFORMS=linux/"+runtime.GOARCH, "PLUGIN_PLATFORMS=linux/"+runtime.GOARCH,
@@ -64,14 +64,14 @@ func newSite(t *testing.T) *site {
 	s.copyTree(t, root)
 	s.prepare(t)
 
-	// Nothing runs it here. Its digest is all that a bundle needs of it.
+	// The image is never run; a bundle needs only its digest.
 	mysql, err := name.NewTag(s.registry + "/library/mysql:9.7.4")
 	must(t, err)
 	must(t, remote.Write(mysql, empty.Image))
 	return s
 }
 
-// copyTree makes a repository of root, with what is not committed yet, and a checkout of it.
+// copyTree creates a repository from root, including uncommitted changes, and a checkout of it.
 func (s *site) copyTree(t *testing.T, root string) {
 	t.Helper()
 	origin := filepath.Join(t.TempDir(), "origin.git")
@@ -87,7 +87,7 @@ func (s *site) copyTree(t *testing.T, root string) {
 	}
 }
 
-// prepare sets what differs from run to run of a workflow. The release is that of the tree. If it is out, one after it is begun.
+// prepare sets the workflow inputs. The release is the tree's version, or a later one if that is already released.
 func (s *site) prepare(t *testing.T) {
 	t.Helper()
 	version := s.run(t, "make -s version")
@@ -100,8 +100,8 @@ func (s *site) prepare(t *testing.T) {
 	s.env = append(s.env, "GITHUB_REF_NAME=v"+version, "RELEASE="+version, "CHANNEL=fast-v0")
 }
 
-// workflow runs the steps of a workflow, and keeps of the tree what they committed, as if that was merged. `make check` is left
-// out: CI runs it beside this.
+// workflow runs the steps of a workflow and keeps what they committed, as if it had been merged. It skips `make check`,
+// which CI runs separately.
 func (s *site) workflow(t *testing.T, file string) {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(s.tree, ".github", "workflows", file))

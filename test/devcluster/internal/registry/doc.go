@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package registry is the cluster's own image registry and the way images get into it.
+// Package registry implements the cluster's image registry and loads images into it.
 //
-// It serves every repository name: the nodes ask it for docker.io and ghcr.io images, so that manifests carry the
-// names that users write. What it does not hold is an ordinary 404, and so an ordinary ErrImagePull.
+// It serves every repository name. The nodes use it as a mirror for docker.io and ghcr.io, so manifests contain the
+// same image names as in production. An unknown image returns 404, which causes a normal ErrImagePull.
 package registry

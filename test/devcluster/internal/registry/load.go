@@ -31,21 +31,21 @@ func nameAnnotations() []string {
 // ErrArchive means that a file is not an OCI archive with named images.
 var ErrArchive = errors.New("not an OCI archive with a named image")
 
-// ErrPublished means that a tag names another image already.
+// ErrPublished means that a tag already refers to a different image.
 var ErrPublished = errors.New("published already, with other content")
 
-// Store is a registry as its owner sees it: where it answers and where its files are.
+// Store is a registry whose directory is accessible.
 type Store struct {
 	Address string
 	Dir     string
 }
 
-// Load puts every image of an OCI archive into the registry and returns their names. Blobs go to the registry's
-// folder directly, so that a large layer does not travel through its memory.
+// Load loads every image of an OCI archive into the registry and returns their names. Blobs are written directly to the
+// registry's directory, so that large layers do not pass through its memory.
 func (s Store) Load(ctx context.Context, archive string) ([]string, error) {
 	work, err := os.MkdirTemp(s.Dir, "load-")
 	if err != nil {
-		return nil, fmt.Errorf("create work folder: %w", err)
+		return nil, fmt.Errorf("create work directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(work) }()
 	if err := s.unpack(archive, work); err != nil {
@@ -115,19 +115,19 @@ func write(target name.Reference, index v1.ImageIndex, d v1.Descriptor, options 
 // Pusher pushes images to any registry.
 type Pusher struct {
 	Keys    authn.Keychain
-	Replace bool // let a tag that exists name another image than before; otherwise that is ErrPublished
+	Replace bool // overwrite an existing tag instead of returning ErrPublished
 }
 
 // Push pushes the only image of an OCI archive under its own name, and returns the name.
 func (p Pusher) Push(ctx context.Context, archive string) (string, error) {
 	work, err := os.MkdirTemp("", "push-")
 	if err != nil {
-		return "", fmt.Errorf("create work folder: %w", err)
+		return "", fmt.Errorf("create work directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(work) }()
 	s := Store{Dir: filepath.Join(work, "store")}
 	if err := os.MkdirAll(BlobDir(s.Dir), 0o755); err != nil {
-		return "", fmt.Errorf("create work folder: %w", err)
+		return "", fmt.Errorf("create work directory: %w", err)
 	}
 	if err := s.unpack(archive, work); err != nil {
 		return "", fmt.Errorf("unpack %s: %w", archive, err)
@@ -161,17 +161,17 @@ func (p Pusher) Push(ctx context.Context, archive string) (string, error) {
 	return to, nil
 }
 
-// isFree returns an error when a tag names another image than that of digest.
+// isFree returns an error if the tag refers to an image with a different digest.
 func isFree(tag name.Reference, digest v1.Hash, options ...remote.Option) error {
 	there, err := remote.Head(tag, options...)
 	var answer *transport.Error
-	// Some registries deny access to a repository that nobody has pushed to yet. Who may not read it may not write it either.
+	// Some registries deny access to a repository that does not exist yet. Without read access the push fails anyway.
 	missing := []int{http.StatusNotFound, http.StatusUnauthorized, http.StatusForbidden}
 	if errors.As(err, &answer) && slices.Contains(missing, answer.StatusCode) {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("look for an earlier one: %w", err)
+		return fmt.Errorf("check for an existing tag: %w", err)
 	}
 	if there.Digest != digest {
 		return fmt.Errorf("%w: %s", ErrPublished, there.Digest)
@@ -179,7 +179,7 @@ func isFree(tag name.Reference, digest v1.Hash, options ...remote.Option) error 
 	return nil
 }
 
-// unpack puts the archive's blobs into the registry and makes work a layout folder over them.
+// unpack puts the archive's blobs into the registry and makes work a layout directory over them.
 func (s Store) unpack(archive, work string) error {
 	f, err := os.Open(archive)
 	if err != nil {
@@ -208,7 +208,7 @@ func (s Store) unpack(archive, work string) error {
 	}
 }
 
-// unpackEntry keeps a blob or a file that describes the archive; anything else is left out.
+// unpackEntry stores a blob or a metadata file of the archive, and ignores other entries.
 func (s Store) unpackEntry(entry *tar.Header, content io.Reader, work string) error {
 	dir, file := path.Split(path.Clean(entry.Name))
 	switch {
@@ -222,7 +222,7 @@ func (s Store) unpackEntry(entry *tar.Header, content io.Reader, work string) er
 	return nil
 }
 
-// writeBlob keeps a blob only under the digest that its content really has.
+// writeBlob stores a blob after verifying its digest.
 func writeBlob(target, digest string, content io.Reader) error {
 	if _, err := os.Stat(target); err == nil {
 		return nil

@@ -22,8 +22,8 @@ import (
 
 var manifestPath = regexp.MustCompile(`^/v2/.+/manifests/[^/]+$`)
 
-// kept is a manifest on disk: the library keeps manifests in memory only, and a restarted cluster must still have them.
-type kept struct {
+// storedManifest is a manifest on disk. The library keeps manifests only in memory, and they must survive a restart.
+type storedManifest struct {
 	Path        string
 	ContentType string
 	Body        []byte
@@ -43,7 +43,7 @@ func Handler(dir string) (http.Handler, error) {
 	s := &server{manifests: filepath.Join(dir, "manifests")}
 	for _, path := range []string{s.manifests, BlobDir(dir)} {
 		if err := os.MkdirAll(path, 0o755); err != nil {
-			return nil, fmt.Errorf("create registry folder: %w", err)
+			return nil, fmt.Errorf("create registry directory: %w", err)
 		}
 	}
 	s.inner = ggcr.New(ggcr.WithBlobHandler(ggcr.NewDiskBlobHandler(filepath.Join(dir, "blobs"))), ggcr.Logger(log.New(io.Discard, "", 0)))
@@ -53,7 +53,7 @@ func Handler(dir string) (http.Handler, error) {
 // BlobDir is where the registry in dir keeps its blobs, named by their digest.
 func BlobDir(dir string) string { return filepath.Join(dir, "blobs", "sha256") }
 
-// ServeHTTP serves one request; a manifest that was accepted is on disk before the client hears of it.
+// ServeHTTP serves one request. An accepted manifest is written to disk before the response is sent.
 func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodPut || !manifestPath.MatchString(r.URL.Path) {
 		s.inner.ServeHTTP(w, r)
@@ -65,12 +65,12 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	s.mu.Lock() // One after the other: what comes later may refer to what came before, also after a restart.
+	s.mu.Lock() // Serialized, because a manifest may refer to an earlier one, also when they are replayed.
 	defer s.mu.Unlock()
-	k := kept{Path: r.URL.Path, ContentType: r.Header.Get("Content-Type"), Body: body, Order: s.next}
+	k := storedManifest{Path: r.URL.Path, ContentType: r.Header.Get("Content-Type"), Body: body, Order: s.next}
 	answer := s.put(k)
 	if answer.status < http.StatusMultipleChoices {
-		if err := s.keep(k); err != nil {
+		if err := s.store(k); err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
@@ -78,7 +78,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	answer.send(w)
 }
 
-func (s *server) put(k kept) *answer {
+func (s *server) put(k storedManifest) *answer {
 	request := &http.Request{
 		Method: http.MethodPut, URL: &url.URL{Path: k.Path}, Host: "registry",
 		Header: http.Header{"Content-Type": {k.ContentType}}, Body: io.NopCloser(bytes.NewReader(k.Body)),
@@ -88,7 +88,7 @@ func (s *server) put(k kept) *answer {
 	return a
 }
 
-func (s *server) keep(k kept) error {
+func (s *server) store(k storedManifest) error {
 	s.next++
 	text, err := json.Marshal(k)
 	if err != nil {
@@ -96,10 +96,10 @@ func (s *server) keep(k kept) error {
 	}
 	path := filepath.Join(s.manifests, url.PathEscape(k.Path))
 	if err := os.WriteFile(path+".new", text, 0o644); err != nil {
-		return fmt.Errorf("keep manifest: %w", err)
+		return fmt.Errorf("store manifest: %w", err)
 	}
 	if err := os.Rename(path+".new", path); err != nil {
-		return fmt.Errorf("keep manifest: %w", err)
+		return fmt.Errorf("store manifest: %w", err)
 	}
 	return nil
 }
@@ -109,7 +109,7 @@ func (s *server) replay() error {
 	if err != nil {
 		return fmt.Errorf("list manifests: %w", err)
 	}
-	var all []kept
+	var all []storedManifest
 	for _, file := range files {
 		if filepath.Ext(file) == ".new" {
 			continue
@@ -118,13 +118,13 @@ func (s *server) replay() error {
 		if err != nil {
 			return fmt.Errorf("read manifest: %w", err)
 		}
-		var k kept
+		var k storedManifest
 		if err := json.Unmarshal(text, &k); err != nil {
 			return fmt.Errorf("parse manifest %s: %w", file, err)
 		}
 		all = append(all, k)
 	}
-	slices.SortFunc(all, func(a, b kept) int { return a.Order - b.Order })
+	slices.SortFunc(all, func(a, b storedManifest) int { return a.Order - b.Order })
 	for _, k := range all {
 		s.put(k)
 		s.next = k.Order + 1
@@ -132,7 +132,7 @@ func (s *server) replay() error {
 	return nil
 }
 
-// answer is a response that is looked at before it is sent.
+// answer is a buffered response.
 type answer struct {
 	header http.Header
 	status int

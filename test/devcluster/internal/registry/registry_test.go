@@ -21,7 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/registry"
 )
 
-// TestLoadedImagesSurviveRestart: an image loaded once is served by a second registry over the same folder.
+// A loaded image is served by a second registry that uses the same directory.
 func TestLoadedImagesSurviveRestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -42,7 +42,7 @@ func TestLoadedImagesSurviveRestart(t *testing.T) {
 	}
 }
 
-// TestReleasesAreNotReplaced: who mirrors an image or names it by digest would have another one than the tag.
+// Replacing a tag would give mirrors and users of the digest a different image than users of the tag.
 func TestReleasesAreNotReplaced(t *testing.T) {
 	t.Parallel()
 	tag := serve(t, t.TempDir()) + "/team/thing:v1"
@@ -55,10 +55,10 @@ func TestReleasesAreNotReplaced(t *testing.T) {
 		err     error
 		want    v1.Hash
 	}{
-		{name: "what is new is pushed", archive: first, want: digest},
-		{name: "and may be again", archive: first, want: digest},
+		{name: "a new image is pushed", archive: first, want: digest},
+		{name: "the same image is pushed again", archive: first, want: digest},
 		{name: "other content is refused", archive: second, err: registry.ErrPublished, want: digest},
-		{name: "unless it shall replace it", archive: second, replace: true, want: other},
+		{name: "other content replaces it on request", archive: second, replace: true, want: other},
 	} {
 		if _, err := (registry.Pusher{Keys: authn.DefaultKeychain, Replace: step.replace}).Push(t.Context(), step.archive); !errors.Is(err, step.err) {
 			t.Errorf("%s: Push() = %v, want %v", step.name, err, step.err)
@@ -81,7 +81,7 @@ func TestUnknownImageIsNotFound(t *testing.T) {
 	}
 }
 
-func TestLoadRefusesWhatIsNoArchive(t *testing.T) {
+func TestLoadRejectsInvalidArchive(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	address := serve(t, dir)

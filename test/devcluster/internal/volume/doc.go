@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package volume keeps the content of the cluster's volumes on the host, independent of any node's life.
+// Package volume stores the cluster's volumes on the host.
 //
-// A volume is a folder with a description and either a disk image with a file system, whose size is real (it can be full, and
-// it grows only when asked), or an ordinary folder, which is fast and has the size of the host's disk. The content
-// survives the death of its node and a restart of the cluster.
+// A volume is a directory with a description and the content. The content is either a disk image with a file system,
+// whose size is enforced, or a plain directory, which is faster and limited only by the host's disk. It survives the
+// loss of its node and a restart of the cluster.
 package volume

@@ -9,17 +9,17 @@ import (
 
 const (
 	mebi = 1 << 20
-	// DefaultSize is the size of a volume whose claim names none.
+	// DefaultSize is the size of a volume whose PVC requests none.
 	DefaultSize = 1 << 30
 	// MinSize is the smallest volume in which either file system has a journal and room.
 	MinSize = 64 * mebi
-	// smallXFS is the size below which mkfs.xfs wants to be told that the volume is for tests.
+	// smallXFS is the size below which mkfs.xfs requires a test-only override.
 	smallXFS = 300 * mebi
-	// MaxSize keeps a typing error from asking for more than a file system on a loop device can be.
+	// MaxSize rejects sizes that a file system on a loop device cannot have.
 	MaxSize = 16 << 40
 )
 
-// ErrSize means that a size cannot be had.
+// ErrSize means that a size is out of range.
 var ErrSize = errors.New("size out of range")
 
 // Size chooses the size of a volume: at least required, at most limit (0: no limit), in whole MiB.

@@ -22,15 +22,15 @@ type Backend string
 const (
 	Loop      Backend = "loop"
 	Directory Backend = "directory"
-	// Network is a directory too, but no node's own: like a disk of a storage network it follows its pod.
+	// Network is a directory that any node can use, like a network-attached disk.
 	Network Backend = "network"
 )
 
 // Filesystem is the file system of a loop volume.
 type Filesystem string
 
-// XFS grows while it is mounted wherever it can be mounted at all. ext4 asks for CAP_SYS_RESOURCE to do so, which many
-// virtual machines and containers lack; there a claim that grows never gets its space.
+// XFS can always be expanded online. ext4 requires CAP_SYS_RESOURCE for that, which many virtual machines and
+// containers lack.
 const (
 	XFS  Filesystem = "xfs"
 	Ext4 Filesystem = "ext4"
@@ -48,15 +48,15 @@ type Volume struct {
 var (
 	// ErrNotFound means that there is no such volume.
 	ErrNotFound = errors.New("no such volume")
-	// ErrConflict means that a volume of this name exists and is another one.
+	// ErrConflict means that a volume of this name exists with different properties.
 	ErrConflict = errors.New("volume exists with other properties")
-	// ErrName means that a name cannot be a folder's.
+	// ErrName means that a name is not a valid directory name.
 	ErrName = errors.New("invalid volume name")
 )
 
 var validID = regexp.MustCompile(`^[a-zA-Z0-9][a-zA-Z0-9._-]{0,127}$`)
 
-// Store is the folder with all volumes.
+// Store is the directory with all volumes.
 type Store struct {
 	Dir string
 }
@@ -64,8 +64,8 @@ type Store struct {
 // Image is the disk image of a loop volume.
 func (s Store) Image(id string) string { return filepath.Join(s.Dir, id, "disk.img") }
 
-// Folder is the content of a directory volume.
-func (s Store) Folder(id string) string { return filepath.Join(s.Dir, id, "data") }
+// ContentDir is the content of a directory volume.
+func (s Store) ContentDir(id string) string { return filepath.Join(s.Dir, id, "data") }
 
 func (s Store) description(id string) string { return filepath.Join(s.Dir, id, "volume.json") }
 
@@ -88,7 +88,7 @@ func (s Store) Get(id string) (Volume, error) {
 	return v, nil
 }
 
-// Create makes a volume. Making the same one twice is fine; it appears under its name only when it is complete.
+// Create creates a volume atomically. It succeeds if the same volume already exists.
 func (s Store) Create(ctx context.Context, want Volume) (Volume, error) {
 	have, err := s.Get(want.ID)
 	if err == nil {
@@ -101,7 +101,7 @@ func (s Store) Create(ctx context.Context, want Volume) (Volume, error) {
 		return Volume{}, err
 	}
 	if err := os.MkdirAll(s.Dir, 0o755); err != nil {
-		return Volume{}, fmt.Errorf("create folder of volumes: %w", err)
+		return Volume{}, fmt.Errorf("create directory of volumes: %w", err)
 	}
 	work, err := os.MkdirTemp(s.Dir, ".new-")
 	if err != nil {
@@ -113,12 +113,12 @@ func (s Store) Create(ctx context.Context, want Volume) (Volume, error) {
 		return Volume{}, fmt.Errorf("create volume %s: %w", want.ID, err)
 	}
 	if err := os.Rename(work, filepath.Join(s.Dir, want.ID)); err != nil {
-		return Volume{}, fmt.Errorf("keep volume: %w", err)
+		return Volume{}, fmt.Errorf("rename volume: %w", err)
 	}
 	return want, nil
 }
 
-// fill makes the content of the volume in the folder called at.
+// fill creates the volume's content in the directory named at.
 func (s Store) fill(ctx context.Context, at string, v Volume) error {
 	if err := os.Chmod(filepath.Join(s.Dir, at), 0o755); err != nil {
 		return err
@@ -127,7 +127,7 @@ func (s Store) fill(ctx context.Context, at string, v Volume) error {
 		return err
 	}
 	if v.Backend != Loop {
-		return os.Mkdir(s.Folder(at), 0o755)
+		return os.Mkdir(s.ContentDir(at), 0o755)
 	}
 	if err := resize(s.Image(at), v.Size); err != nil {
 		return err
@@ -135,7 +135,7 @@ func (s Store) fill(ctx context.Context, at string, v Volume) error {
 	return format(ctx, v, s.Image(at))
 }
 
-// format makes the file system of a new volume.
+// format creates the file system of a new volume.
 func format(ctx context.Context, v Volume, image string) error {
 	if v.Filesystem == Ext4 {
 		return command.Run(ctx, "mkfs.ext4", "-q", "-F", "-m", "0", "-E", "lazy_itable_init=1,lazy_journal_init=1", image)
@@ -150,7 +150,7 @@ func format(ctx context.Context, v Volume, image string) error {
 // GrowMounted makes the file system as large as the disk, while it is mounted at path from device.
 func (v Volume) GrowMounted(ctx context.Context, device, path string) error {
 	if err := command.Run(ctx, "losetup", "-c", device); err != nil {
-		return fmt.Errorf("make loop device follow its file: %w", err)
+		return fmt.Errorf("resize loop device: %w", err)
 	}
 	grow := []string{"xfs_growfs", "-d", path}
 	if v.Filesystem == Ext4 {
@@ -177,7 +177,7 @@ func (s Store) Grow(id string, size int64) (Volume, error) {
 	return v, s.describe(id, v)
 }
 
-// Delete removes a volume; one that is gone already is fine.
+// Delete removes a volume. It succeeds if the volume does not exist.
 func (s Store) Delete(id string) error {
 	if !validID.MatchString(id) {
 		return fmt.Errorf("%w: %q", ErrName, id)
@@ -200,7 +200,7 @@ func (s Store) describe(at string, v Volume) error {
 	return os.Rename(path+".new", path)
 }
 
-// resize changes the size of a sparse file: it takes from the host's disk only what is written.
+// resize changes the size of a sparse file, which uses disk space only for written data.
 func resize(path string, size int64) error {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {

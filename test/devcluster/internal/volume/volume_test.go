@@ -56,8 +56,8 @@ func TestStore(t *testing.T) {
 			t.Errorf("Create() mismatch (-want +got):\n%s", diff)
 		}
 	}
-	if info, err := os.Stat(s.Folder("pvc-1")); err != nil || !info.IsDir() {
-		t.Errorf("no folder for the content: %v", err)
+	if info, err := os.Stat(s.ContentDir("pvc-1")); err != nil || !info.IsDir() {
+		t.Errorf("no directory for the content: %v", err)
 	}
 
 	other := want

@@ -1,5 +1,5 @@
-# What a cluster needs besides its programs. Those run beside the API server, not in pods: the death of a node must not
-# take DNS with it while something else is being tested.
+# The API objects of the add-ons. Their programs run next to the API server and not in pods, so that killing a node does
+# not also take down DNS.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata: {name: keelson-kube-proxy}
@@ -61,7 +61,7 @@ kind: CSIDriver
 metadata: {name: {{.CSI}}}
 spec: {attachRequired: false, podInfoOnMount: false, fsGroupPolicy: File, volumeLifecycleModes: [Persistent]}
 ---
-# A folder of the host: fast, and as large as the host's disk whatever the claim says.
+# A host directory: fast, and limited only by the host's disk, regardless of the PVC's size.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata: {name: keelson-fast, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
@@ -70,7 +70,7 @@ parameters: {backend: directory}
 volumeBindingMode: WaitForFirstConsumer
 allowVolumeExpansion: true
 ---
-# The same, and any node can use it: it follows its pod, as a disk of a storage network does.
+# The same, but usable from any node, like a network-attached disk.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata: {name: keelson-network}
@@ -79,7 +79,7 @@ parameters: {backend: network}
 volumeBindingMode: WaitForFirstConsumer
 allowVolumeExpansion: true
 ---
-# A disk of the claim's size: it can be full, it grows when asked, and `devcluster volume` can freeze it.
+# A disk of the PVC's size. It can fill up and be expanded, and `devcluster volume` can freeze it.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata: {name: keelson-loop}
