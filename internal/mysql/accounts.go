@@ -11,17 +11,18 @@ import (
 	"time"
 )
 
-// Login is a member's replication account as the primary must have it.
+// Login is the desired state of a member's replication account on the primary.
 type Login struct {
 	Name string
-	// Incarnation of the member. An account that was set for it says so, and is complete (Account).
+	// Incarnation is the member's incarnation. It is stored on the account, where it marks the account as fully set up.
 	Incarnation string
-	Subject     string // of the only certificate it may show
-	Password    string // empty: as stored, with all else
+	Subject     string // the required certificate subject
+	Password    string // empty keeps the stored password and settings
 }
 
-// AdmitMembers makes, sets and unlocks the accounts of members, locks and unlocks others, all locally. Sessions of
-// locked accounts are not ended by it: call Evict. It is part of in, unless that is nil.
+// AdmitMembers creates, updates and unlocks the accounts of members, and locks and unlocks other accounts, without
+// binary logging. It does not kill the sessions of locked accounts; call Evict for that. It runs in the session of in,
+// unless that is nil.
 func (s *Server) AdmitMembers(ctx context.Context, in *BackupLock, logins []Login, lock, unlock []string) error {
 	return s.localIn(ctx, in, "admit members", func(ctx context.Context, conn *sql.Conn) error {
 		ready, err := mayReplicate(ctx, conn)
@@ -39,7 +40,7 @@ func (s *Server) AdmitMembers(ctx context.Context, in *BackupLock, logins []Logi
 	})
 }
 
-// mayReplicate returns the accounts that have the right to replicate from anywhere.
+// mayReplicate returns the accounts with host % that have the REPLICATION SLAVE privilege.
 func mayReplicate(ctx context.Context, conn *sql.Conn) (names []string, err error) {
 	//nolint:sqlclosecheck // each closes them
 	rows, err := conn.QueryContext(ctx, `SELECT User FROM mysql.user WHERE Host = '%' AND Repl_slave_priv = 'Y'`)
@@ -52,7 +53,8 @@ func mayReplicate(ctx context.Context, conn *sql.Conn) (names []string, err erro
 	return names, err
 }
 
-// locks returns one statement for all that are locked and one for all that are unlocked: each is a write, and commits may wait for it.
+// locks returns one statement for all accounts to lock and one for all to unlock. Each statement is a disk write that
+// commits may be waiting for.
 func locks(lock, unlock []string) []string {
 	var statements []string
 	if len(lock) > 0 {
@@ -64,7 +66,7 @@ func locks(lock, unlock []string) []string {
 	return statements
 }
 
-// remote lists accounts that log in from anywhere.
+// remote formats accounts with host %.
 func remote(names []string) string {
 	var accounts []string
 	for _, name := range names {
@@ -73,8 +75,8 @@ func remote(names []string) string {
 	return strings.Join(accounts, `, `)
 }
 
-// admit returns what lets a member in, all at once: a container may end between two statements. Clients wait for it, and each statement is a
-// write: so accounts are made with their rights when a server starts.
+// admit returns one statement that admits a member, because the container may stop between two. Clients are waiting
+// and each statement is a disk write, so the accounts and their privileges are created earlier, at server start.
 func admit(l Login) string {
 	user := remote([]string{l.Name})
 	if l.Password == "" {
@@ -84,14 +86,14 @@ func admit(l Login) string {
 		` ACCOUNT UNLOCK ATTRIBUTE ` + quote(fmt.Sprintf(`{"incarnation": %q}`, l.Incarnation))
 }
 
-// SetAccounts brings the operator's own accounts to what the Secret says, locally.
+// SetAccounts updates the operator's accounts from the Secret, without binary logging.
 func (s *Server) SetAccounts(ctx context.Context, a Accounts) error {
 	return s.local(ctx, "set accounts", func(ctx context.Context, conn *sql.Conn) error {
 		return execAll(ctx, conn, a.own())
 	})
 }
 
-// HasAccounts tells whether the operator's own accounts are all there.
+// HasAccounts reports whether all of the operator's accounts exist.
 func (s *Server) HasAccounts(ctx context.Context, a Accounts) (all bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -100,10 +102,10 @@ func (s *Server) HasAccounts(ctx context.Context, a Accounts) (all bool, err err
 		own = append(own, `(`+quote(user)+`, '%')`)
 	}
 	err = s.db.QueryRowContext(ctx, `SELECT COUNT(*) = ? FROM mysql.user WHERE (User, Host) IN (`+strings.Join(own, `, `)+`)`, len(own)).Scan(&all)
-	return all, classify("look for accounts", err)
+	return all, classify("check accounts", err)
 }
 
-// LockAccounts locks accounts locally.
+// LockAccounts locks accounts without binary logging.
 func (s *Server) LockAccounts(ctx context.Context, accounts []string) error {
 	return s.local(ctx, "lock accounts", func(ctx context.Context, conn *sql.Conn) error {
 		return execAll(ctx, conn, locks(accounts, nil))
@@ -119,17 +121,18 @@ func execAll(ctx context.Context, conn *sql.Conn, statements []string) error {
 	return nil
 }
 
-// Eviction says whose sessions must end after their accounts were locked or got other credentials.
+// Eviction selects the sessions to kill after their accounts were locked or got new credentials.
 type Eviction struct {
 	Accounts []string
-	// Last is the id of the newest session that may have passed before that, LastConnectionID after it. A later login meets the lock (F9).
+	// Last is the LastConnectionID after that change. Later sessions see the lock (HA rule F9).
 	Last uint64
-	// Logins ends logins under way as well. Nobody can tell whose they are, and most are clients', who would get an error for another's
-	// fault: so give them a moment first, after which they have a name.
+	// Logins also kills sessions that are still authenticating. Their account is unknown and most belong to clients, so
+	// callers should first give them a moment to finish.
 	Logins bool
 }
 
-// Evict ends such sessions. It returns whether any were found, or logins under way: call it until none are.
+// Evict kills the selected sessions. It reports whether it found any, including pending logins. Call it until it finds
+// none.
 func (s *Server) Evict(ctx context.Context, out Eviction) (found bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -146,14 +149,14 @@ func (s *Server) Evict(ctx context.Context, out Eviction) (found bool, err error
 		if pending && !out.Logins {
 			continue
 		}
-		if err := s.end(ctx, session); err != nil {
+		if err := s.terminate(ctx, session); err != nil {
 			return found, classify("evict sessions", err)
 		}
 	}
 	return found, nil
 }
 
-// LastConnectionID returns the newest session id that the server has handed out.
+// LastConnectionID returns the newest session ID that the server has assigned.
 func (s *Server) LastConnectionID(ctx context.Context) (last uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -162,9 +165,10 @@ func (s *Server) LastConnectionID(ctx context.Context) (last uint64, err error) 
 	return last, classify("count connections", err)
 }
 
-// sessions returns who is connected, and who is just logging in. MySQL 8.4 leaves the latter out of performance_schema.processlist: a replica
-// that was locked out at that moment would pass and go on acknowledging. Other threads of the server have a user too, whoever started them:
-// ended as sessions of that one, appliers would stop.
+// sessions returns the client sessions, including those that are still authenticating. It reads
+// performance_schema.threads, because MySQL 8.4 omits pending logins from performance_schema.processlist, and a
+// replica that was logging in when it was locked would keep acknowledging. It excludes server threads, which carry the
+// user that started them: killing that user's sessions would stop the appliers.
 func (s *Server) sessions(ctx context.Context) (list []Session, err error) {
 	rows, err := s.db.QueryContext(ctx, `SELECT PROCESSLIST_ID, COALESCE(PROCESSLIST_USER, ?), COALESCE(PROCESSLIST_HOST, ''),
 			COALESCE(PROCESSLIST_COMMAND, '') LIKE 'Binlog Dump%'
@@ -178,17 +182,18 @@ func (s *Server) sessions(ctx context.Context) (list []Session, err error) {
 	return list, err
 }
 
-// KillSessions ends all sessions of one account.
+// KillSessions kills all sessions of one account.
 func (s *Server) KillSessions(ctx context.Context, account string) error {
 	return s.killWhere(ctx, func(user string) bool { return user == account })
 }
 
-// KillClientSessions ends the sessions of everybody but the operator's own accounts.
+// KillClientSessions kills all sessions except those of the operator's accounts.
 func (s *Server) KillClientSessions(ctx context.Context) error {
 	return s.killWhere(ctx, s.isClient)
 }
 
-// KillClientAndPendingSessions ends also those who are logging in, whoever they are: a session has the mode that was in force when it began to.
+// KillClientAndPendingSessions also kills sessions that are still authenticating, because a session keeps the settings
+// that were in effect when it connected.
 func (s *Server) KillClientAndPendingSessions(ctx context.Context) error {
 	return s.killWhere(ctx, func(user string) bool { return user == pendingLogin || s.isClient(user) })
 }
@@ -197,10 +202,10 @@ func (s *Server) isClient(user string) bool {
 	return user != s.user && user != pendingLogin && !s.isOwn(user)
 }
 
-// isOwn tells the operator's own accounts.
+// isOwn reports whether an account belongs to the operator.
 func (s *Server) isOwn(user string) bool { return strings.HasPrefix(user, s.prefix) }
 
-// pendingLogin is what a session is called before it has logged in. MySQL 9.7 calls it so itself.
+// pendingLogin is the user name of a session that has not authenticated yet, as in MySQL 9.7.
 const pendingLogin = "unauthenticated user"
 
 func (s *Server) killWhere(ctx context.Context, is func(user string) bool) error {
@@ -221,7 +226,8 @@ func (s *Server) killWhere(ctx context.Context, is func(user string) bool) error
 	return nil
 }
 
-// DisconnectReplicas locks all replication accounts and ends the sessions of replicas, which could not come back before.
+// DisconnectReplicas locks all replication accounts, so that replicas cannot reconnect, and kills their binlog dump
+// threads.
 func (s *Server) DisconnectReplicas(ctx context.Context) error {
 	st, err := s.Status(ctx)
 	if err != nil {
@@ -239,37 +245,39 @@ func (s *Server) DisconnectReplicas(ctx context.Context) error {
 	}
 	for _, d := range st.DumpThreads {
 		if err := s.kill(ctx, d.ID); err != nil {
-			return classify("end dump thread", err)
+			return classify("kill binlog dump thread", err)
 		}
 	}
 	return nil
 }
 
-// askedFor is how long a dump has to end by itself. One to a replica that hangs does not, and that acknowledges nothing.
-const askedFor = 100 * time.Millisecond
+// dumpExitTimeout is how long a binlog dump thread has to exit after KILL QUERY. The thread of a hung replica does not
+// exit, but that replica sends no acknowledgements either.
+const dumpExitTimeout = 100 * time.Millisecond
 
-// end ends a session: call it until that has gone. A dump is asked to end first, so that mysqld hears no more acknowledgements from there before it closes the connection. When
-// KILL closed one in which half an acknowledgement had been read, the thread that reads them read the rest for ever, and those of no other replica: every write waited
-// until the primary was replaced (MySQL 9.7.4, once in a few hundred times).
-func (s *Server) end(ctx context.Context, session Session) error {
+// terminate kills a session. Call it until the session is gone. A binlog dump thread first gets KILL QUERY, so that
+// mysqld stops reading its acknowledgements before the connection closes. If KILL closes the connection in the middle
+// of an acknowledgement, the ACK receiver thread waits for the rest forever and ignores all other replicas, which
+// blocks every write (MySQL 9.7.4, once in a few hundred attempts).
+func (s *Server) terminate(ctx context.Context, session Session) error {
 	now := time.Now //nolint:forbidigo // a real server lives in real time
-	since, asked := s.asked[session.ID]
-	if !session.IsDumpThread || asked && now().Sub(since) >= askedFor {
+	since, asked := s.killQuerySent[session.ID]
+	if !session.IsDumpThread || asked && now().Sub(since) >= dumpExitTimeout {
 		return s.kill(ctx, session.ID)
 	}
-	err := s.killing(ctx, `KILL QUERY %d`, session.ID)
-	if err == nil && !asked { // not before: on a busy server the question alone may take that long
-		s.asked[session.ID] = now()
+	err := s.execKill(ctx, `KILL QUERY %d`, session.ID)
+	if err == nil && !asked { // start the timeout now: on a busy server, KILL QUERY alone may take that long
+		s.killQuerySent[session.ID] = now()
 	}
 	return err
 }
 
-func (s *Server) kill(ctx context.Context, id uint64) error { return s.killing(ctx, `KILL %d`, id) }
+func (s *Server) kill(ctx context.Context, id uint64) error { return s.execKill(ctx, `KILL %d`, id) }
 
-func (s *Server) killing(ctx context.Context, statement string, id uint64) error {
+func (s *Server) execKill(ctx context.Context, statement string, id uint64) error {
 	_, err := s.db.ExecContext(ctx, fmt.Sprintf(statement, id))
 	if isNumber(err, erNoSuchThread) {
-		return nil // it ended by itself
+		return nil // the session has already ended
 	}
 	return err
 }

@@ -9,8 +9,9 @@ import (
 	"testing"
 )
 
-// A client that was just logging in when a replica was left out got "unexpected eof while reading": its login might have been the replica's.
-func TestEvictGivesLoginsUnderWayAMoment(t *testing.T) {
+// A client that is logging in while a replica is evicted must not be killed at once, although its login could be the
+// replica's.
+func TestEvictSparesPendingLoginsAtFirst(t *testing.T) {
 	const replica, login, other, later = 5, 6, 7, 9
 	sessions := [][]driver.Value{
 		{int64(replica), "keelson_repl_2", "10.0.0.2:5000", false},
@@ -35,15 +36,16 @@ func TestEvictGivesLoginsUnderWayAMoment(t *testing.T) {
 			if err != nil || found != c.found {
 				t.Errorf("found = %v, %v, want %v", found, err, c.found)
 			}
-			if got := f.about("KILL"); !slices.Equal(got, c.kills) {
-				t.Errorf("it said %q, want %q", got, c.kills)
+			if got := f.withPrefix("KILL"); !slices.Equal(got, c.kills) {
+				t.Errorf("statements = %q, want %q", got, c.kills)
 			}
 		})
 	}
 }
 
-// KILL closed the connection of a replica while its acknowledgement was being read. mysqld read the rest for ever, and no other replica's: every write waited for seven seconds.
-func TestADumpIsAskedToEndFirst(t *testing.T) {
+// A KILL while an acknowledgement is being read makes mysqld ignore all other acknowledgements, which blocks every
+// write.
+func TestEvictSendsKillQueryToDumpThreadFirst(t *testing.T) {
 	f := &fakeServer{answer: func(string) [][]driver.Value {
 		return [][]driver.Value{{int64(5), "keelson_repl_2", "10.0.0.2:5000", true}}
 	}}
@@ -53,30 +55,30 @@ func TestADumpIsAskedToEndFirst(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s.asked[5] = s.asked[5].Add(-askedFor)
+	s.killQuerySent[5] = s.killQuerySent[5].Add(-dumpExitTimeout)
 	if _, err := s.Evict(t.Context(), Eviction{Accounts: []string{"keelson_repl_2"}, Last: 8}); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := f.about("KILL"), []string{"KILL QUERY 5", "KILL QUERY 5", "KILL 5"}; !slices.Equal(got, want) {
-		t.Errorf("it said %q, want %q", got, want)
+	if got, want := f.withPrefix("KILL"), []string{"KILL QUERY 5", "KILL QUERY 5", "KILL 5"}; !slices.Equal(got, want) {
+		t.Errorf("statements = %q, want %q", got, want)
 	}
 }
 
-// The time that a dump has to end ran from before it was asked. Where that failed, or took as long, its connection was closed unasked.
-func TestTheTimeOfADumpBeginsWhenItWasAsked(t *testing.T) {
-	f := &fakeServer{refuses: context.DeadlineExceeded}
+// If the timeout started before KILL QUERY, a failed or slow KILL QUERY would be followed by a plain KILL.
+func TestDumpExitTimeoutStartsAfterKillQuery(t *testing.T) {
+	f := &fakeServer{execErr: context.DeadlineExceeded}
 	s, dump := f.open(), Session{ID: 5, IsDumpThread: true}
-	if err := s.end(t.Context(), dump); err == nil {
-		t.Fatal("the refusal is not told")
+	if err := s.terminate(t.Context(), dump); err == nil {
+		t.Fatal("the error was not returned")
 	}
-	for id, at := range s.asked { // time passes
-		s.asked[id] = at.Add(-askedFor)
+	for id, at := range s.killQuerySent { // time passes
+		s.killQuerySent[id] = at.Add(-dumpExitTimeout)
 	}
-	f.refuses = nil
-	if err := s.end(t.Context(), dump); err != nil {
+	f.execErr = nil
+	if err := s.terminate(t.Context(), dump); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := f.about("KILL"), []string{"KILL QUERY 5", "KILL QUERY 5"}; !slices.Equal(got, want) {
-		t.Errorf("it said %q, want %q", got, want)
+	if got, want := f.withPrefix("KILL"), []string{"KILL QUERY 5", "KILL QUERY 5"}; !slices.Equal(got, want) {
+		t.Errorf("statements = %q, want %q", got, want)
 	}
 }

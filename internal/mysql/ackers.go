@@ -8,45 +8,48 @@ import (
 	"slices"
 )
 
-// Excluded is a replica that acknowledged and was nobody's to count.
+// Excluded is a semi-sync replica that is not a member.
 type Excluded struct {
 	Session
-	// Own tells that it came with an account of the operator, which stays as it is: others need it, or it is locked already.
+	// Own is true if it used one of the operator's accounts. Such an account is not changed: others need it, or it is
+	// already locked.
 	Own bool
-	// Locked tells that its account is locked now; otherwise that has lost REPLICATION SLAVE, unless it is the operator's.
+	// Locked is true if its account is now locked. Otherwise the account has lost REPLICATION SLAVE, unless it is the
+	// operator's.
 	Locked bool
 }
 
-// ExcludeSemiSyncNonMembers ends the sessions of replicas that acknowledge and have none of the members' accounts, and returns whose they were. Ended alone
-// they would be back at once: so accounts that are not the operator's are kept out, here only.
+// ExcludeSemiSyncNonMembers kills and returns the sessions of semi-sync replicas that do not use a member's account.
+// They would reconnect at once, so accounts that are not the operator's are also barred from replicating, on this
+// server only.
 func (s *Server) ExcludeSemiSyncNonMembers(ctx context.Context, members []string) (excluded []Excluded, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	found, err := s.ackers(ctx)
 	if err != nil {
-		return nil, classify("look for replicas that acknowledge", err)
+		return nil, classify("list semi-sync replicas", err)
 	}
 	for _, one := range found {
 		if slices.Contains(members, one.User) {
 			continue
 		}
 		own := s.isOwn(one.User)
-		if !own && one.ID > s.keptOut[one.User].last {
-			err = s.local(ctx, "exclude replicas that acknowledge", func(ctx context.Context, conn *sql.Conn) error { return s.exclude(ctx, conn, one) })
+		if !own && one.ID > s.exclusions[one.User].last {
+			err = s.local(ctx, "exclude semi-sync replicas", func(ctx context.Context, conn *sql.Conn) error { return s.exclude(ctx, conn, one) })
 		}
 		if err == nil {
-			err = classify("end replicas that acknowledge", s.end(ctx, one))
+			err = classify("disconnect semi-sync replicas", s.terminate(ctx, one))
 		}
 		if err != nil {
 			return excluded, err
 		}
-		excluded = append(excluded, Excluded{Session: one, Own: own, Locked: s.keptOut[one.User].locked})
+		excluded = append(excluded, Excluded{Session: one, Own: own, Locked: s.exclusions[one.User].locked})
 	}
 	return excluded, nil
 }
 
-// ackers returns the sessions of replicas that acknowledge. Whether one does is told by the variable that its semi-sync plugin sets before it
-// asks for the binlog.
+// ackers returns the sessions of semi-sync replicas, identified by the user variable that the plugin sets before it
+// requests the binlog.
 func (s *Server) ackers(ctx context.Context) (list []Session, err error) {
 	rows, err := s.db.QueryContext(ctx, `SELECT DISTINCT t.PROCESSLIST_ID, t.PROCESSLIST_USER, t.PROCESSLIST_HOST FROM performance_schema.threads t
 		JOIN performance_schema.user_variables_by_thread v USING (THREAD_ID)
@@ -60,11 +63,11 @@ func (s *Server) ackers(ctx context.Context) (list []Session, err error) {
 	return list, err
 }
 
-// keptOut is what was done to the accounts of one name.
-type keptOut struct {
+// exclusionState records how the accounts of one user name were excluded.
+type exclusionState struct {
 	locked bool
-	// last is the newest session that may have logged in before. One that is killed is still there for up to a second, and the right is
-	// gone by then: only a later session proves that it was not enough to take that.
+	// last is the newest session that may have logged in before the exclusion. A killed session stays visible for up to a
+	// second, so only a later session proves that revoking the privilege was not enough.
 	last uint64
 }
 
@@ -78,14 +81,14 @@ func (s *Server) exclude(ctx context.Context, conn *sql.Conn, one Session) error
 		return err
 	}
 	last, err := s.LastConnectionID(ctx)
-	s.keptOut[one.User] = keptOut{locked: locked, last: max(last, one.ID)}
+	s.exclusions[one.User] = exclusionState{locked: locked, last: max(last, one.ID)}
 	return err
 }
 
 // grantee is one of the accounts that share a name.
 type grantee struct {
 	host string
-	// replicates tells that it has REPLICATION SLAVE itself, not by a role.
+	// replicates is true if it has REPLICATION SLAVE directly, not through a role.
 	replicates bool
 }
 
@@ -100,9 +103,9 @@ func accountsOf(ctx context.Context, conn *sql.Conn, user string) (list []grante
 	return list, err
 }
 
-// exclusion returns what keeps a replica from coming back with these accounts. They lose the right to replicate, and can be used for all
-// else. Where none has it, and one was used to replicate all the same, the right is that of a role, which others may need: taken from the
-// account it would stay, and the replica be back after each kill, and acknowledge. Such accounts are locked.
+// exclusion returns the statements that keep a replica from reconnecting with these accounts. They lose REPLICATION
+// SLAVE and stay usable for everything else. If none has the privilege directly, it comes from a role that others may
+// need, and a REVOKE on the account would have no effect. Such accounts are locked instead.
 func exclusion(user string, accounts []grantee) (statements []string, locked bool) {
 	locked = len(accounts) > 0 && !slices.ContainsFunc(accounts, func(a grantee) bool { return a.replicates })
 	for _, a := range accounts {

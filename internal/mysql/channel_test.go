@@ -29,7 +29,7 @@ func TestNeedsClone(t *testing.T) {
 	}
 }
 
-func TestTheTextOfAReceiverErrorStandsStill(t *testing.T) {
+func TestReceiverErrorOmitsAttemptCounter(t *testing.T) {
 	const text = "Error connecting to source 'keelson_catchup@127.0.0.1:3306'. This was attempt 7/0, with a delay of 1 " +
 		"seconds between attempts. Message: Can't connect"
 	const want = "Error connecting to source 'keelson_catchup@127.0.0.1:3306'. Message: Can't connect"

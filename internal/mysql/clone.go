@@ -9,7 +9,7 @@ import (
 	"fmt"
 )
 
-// Donor is whom to clone from.
+// Donor is the server to clone from.
 type Donor struct {
 	Host     string
 	Port     int
@@ -18,18 +18,18 @@ type Donor struct {
 	Settings map[string]string // as PrepareDonor returns them
 }
 
-// cloneSettings are what mysqld compares before it clones, and refuses when it differs (error 3868). The last two are set in this order: a
-// character set brings its own collation.
+// cloneSettings are the variables that must be equal on donor and recipient (error 3868). The order matters: setting a
+// character set resets the collation.
 func cloneSettings() []string {
 	return []string{"character_set_filesystem", "character_set_server", "collation_server"}
 }
 
-// clonePacket is the least max_allowed_packet of a donor, in bytes (error 3957).
+// clonePacket is the minimum max_allowed_packet of a donor, in bytes (error 3957).
 const clonePacket = 2 << 20
 
-// PrepareDonor makes this server one that can be cloned from, and returns the variables that a recipient must share with it. A cluster
-// with a collation of its own, or the max_allowed_packet of an old my.cnf, never had a replica. The latter stays raised until the next start: whoever
-// may send more than was asked for is not harmed.
+// PrepareDonor makes this server ready to be cloned and returns the variables that the recipient must match. Without
+// it, a cluster with a custom collation or a small max_allowed_packet could never get a replica. max_allowed_packet
+// stays raised until the next start, which is harmless.
 func (s *Server) PrepareDonor(ctx context.Context) (map[string]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -53,9 +53,9 @@ func (s *Server) PrepareDonor(ctx context.Context) (map[string]string, error) {
 	return out, nil
 }
 
-// Clone copies the donor's data into the folder, which must not exist. This server is left alone. It returns when
-// the copy is complete, the donor says no, or ctx ends.
-func (s *Server) Clone(ctx context.Context, d Donor, folder string) error {
+// Clone copies the donor's data into a directory that must not exist yet. This server's own data is unchanged. It
+// returns when the copy is complete, the donor refuses, or ctx is done.
+func (s *Server) Clone(ctx context.Context, d Donor, dir string) error {
 	if err := s.exec(ctx, "allow donor", `SET GLOBAL clone_valid_donor_list = ?`, fmt.Sprintf("%s:%d", d.Host, d.Port)); err != nil {
 		return err
 	}
@@ -67,17 +67,17 @@ func (s *Server) Clone(ctx context.Context, d Donor, folder string) error {
 		}
 	}
 	_, err := s.db.ExecContext(ctx, fmt.Sprintf(`CLONE INSTANCE FROM %s@%s:%d IDENTIFIED BY %s DATA DIRECTORY = %s REQUIRE SSL`,
-		quote(d.User), quote(d.Host), d.Port, quote(d.Password), quote(folder)))
+		quote(d.User), quote(d.Host), d.Port, quote(d.Password), quote(dir)))
 	return classify("clone", err)
 }
 
-// CloneProgress tells how far the clone is that this server receives.
+// CloneProgress is the progress of the clone that this server receives.
 type CloneProgress struct {
 	Stage           string
 	Bytes, Estimate int64
 }
 
-// CloneProgress reads it.
+// CloneProgress returns the progress of the running clone.
 func (s *Server) CloneProgress(ctx context.Context) (CloneProgress, error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()

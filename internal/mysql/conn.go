@@ -13,21 +13,21 @@ import (
 )
 
 const (
-	// CallTimeout bounds what mysqld answers from memory.
+	// CallTimeout is the timeout for queries that mysqld answers from memory.
 	CallTimeout = 3 * time.Second
 	// loginTimeout bounds a login over the socket.
 	loginTimeout = 2 * time.Second
-	// Connections are one for the status, one for orders, three for Nudge, one for CommitEmpty and one for SetOwner, and two that calls
-	// which ran into their deadline have spoilt.
+	// Connections is the pool size: one for the status, one for orders, three for CommitNoOp, one each for CommitEmpty
+	// and SetOwner, and two to replace connections that are unusable after a timeout.
 	Connections = 9
 )
 
-// Config tells how to log in.
+// Config holds the connection settings.
 type Config struct {
 	Socket   string
 	User     string
 	Password string
-	// Prefix begins the names of the operator's own accounts: Status tells of those of them that may replicate.
+	// Prefix is the name prefix of the operator's accounts. Status lists those that may replicate.
 	Prefix string
 }
 
@@ -36,14 +36,15 @@ type Server struct {
 	db        *sql.DB
 	connector driver.Connector
 	password  *atomic.Pointer[string]
-	user      string // whom we log in as
+	user      string // the account of our own sessions
 	prefix    string
-	// locals is the session that ran the last statements which are not binlogged.
+	// locals is the ID of the last session that ran statements without binary logging.
 	locals atomic.Uint64
-	// asked is when dumps were asked to end, by session. As keptOut it belongs to whoever lets members in and leaves them out.
-	asked map[uint64]time.Time
-	// keptOut belongs to ExcludeSemiSyncNonMembers, by user.
-	keptOut map[string]keptOut
+	// killQuerySent is when each binlog dump thread got KILL QUERY, by session. Like exclusions, it may be used only by
+	// the goroutine that admits and evicts members.
+	killQuerySent map[uint64]time.Time
+	// exclusions is the state of ExcludeSemiSyncNonMembers, by user.
+	exclusions map[string]exclusionState
 }
 
 // Open returns a Server; it does not connect yet.
@@ -57,31 +58,31 @@ func Open(c Config) (*Server, error) {
 	db := sql.OpenDB(connector)
 	db.SetMaxOpenConns(Connections)
 	db.SetMaxIdleConns(Connections)
-	return &Server{db: db, connector: connector, password: password, user: c.User, prefix: c.Prefix, keptOut: map[string]keptOut{}, asked: map[uint64]time.Time{}}, nil
+	return &Server{db: db, connector: connector, password: password, user: c.User, prefix: c.Prefix, exclusions: map[string]exclusionState{}, killQuerySent: map[uint64]time.Time{}}, nil
 }
 
-// session returns what our sessions begin with, whatever the cluster's settings make the default. With autocommit off, no statement
-// could be kept out of the binlog, and what was read once would never change.
+// session returns the variables of our sessions, which override the cluster's defaults. With autocommit off,
+// sql_log_bin could not be changed, and reads would keep returning the same snapshot.
 func session() map[string]string {
 	return map[string]string{
 		"autocommit": "1", "completion_type": "NO_CHAIN", "max_execution_time": "0", "sql_mode": "''", "transaction_read_only": "0",
 	}
 }
 
-// UsePassword makes new connections log in with that password; those that are open stay.
+// UsePassword sets the password for new connections. Open connections are unaffected.
 func (s *Server) UsePassword(password string) { s.password.Store(&password) }
 
 // Close closes the connections.
 func (s *Server) Close() error { return s.db.Close() }
 
-// Ping tells whether mysqld lets us in and answers.
+// Ping checks that mysqld accepts our login and responds.
 func (s *Server) Ping(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	return classify("ping mysqld", s.db.PingContext(ctx))
 }
 
-// WarmPool opens the connections that are missing, so that they are there when nobody can log in any more.
+// WarmPool opens the missing connections, so that they exist when logins are blocked.
 func (s *Server) WarmPool(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -98,7 +99,7 @@ func (s *Server) WarmPool(ctx context.Context) error {
 	for _, c := range conns {
 		errs = append(errs, c.Close())
 	}
-	return classify("open standing connections", errors.Join(errs...))
+	return classify("open pooled connections", errors.Join(errs...))
 }
 
 func (s *Server) exec(ctx context.Context, verb, statement string, args ...any) error {
@@ -108,9 +109,9 @@ func (s *Server) exec(ctx context.Context, verb, statement string, args ...any) 
 	return classify(verb, err)
 }
 
-// local runs f on a connection whose statements are not binlogged, and with super_read_only off if it was on: account
-// statements are refused under it (A6). read_only stays as it is, so nobody but accounts with CONNECTION_ADMIN could
-// write meanwhile; see SetNewSessionsWritable. The connection is given up if its state cannot be restored.
+// local runs f on a connection without binary logging. It turns super_read_only off for the duration, because that
+// refuses account-management statements (HA rule A6). read_only stays on, so only accounts with CONNECTION_ADMIN could
+// write meanwhile; see SetNewSessionsWritable. The connection is discarded if its state cannot be restored.
 func (s *Server) local(ctx context.Context, verb string, f func(context.Context, *sql.Conn) error) error {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -145,7 +146,8 @@ func (s *Server) locally(ctx context.Context, conn *sql.Conn, f func(context.Con
 		return err
 	}
 	s.locals.Store(session)
-	// What is given up here would be executed later all the same, and let in somebody who was locked out since: the server is to give it up.
+	// A statement that only the client abandons would still run later, and could admit an account that has been locked
+	// since. The lock timeout makes the server abandon it.
 	if _, err := conn.ExecContext(ctx, `SET SESSION sql_log_bin = 0, SESSION lock_wait_timeout = 1`); err != nil {
 		return err
 	}
@@ -162,7 +164,8 @@ func (s *Server) locally(ctx context.Context, conn *sql.Conn, f func(context.Con
 	return err
 }
 
-// closeAgain restores super_read_only on another connection and with time of its own: the first may be spoilt.
+// closeAgain restores super_read_only on another connection and with its own timeout, because the first connection may
+// be unusable.
 func (s *Server) closeAgain(ctx context.Context) error {
 	return s.SetReadOnly(context.WithoutCancel(ctx))
 }

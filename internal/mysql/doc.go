@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package mysql speaks to one mysqld over SQL, in verbs of the trade: gather its status, close and open it, point it
-// at a source, manage the operator's own accounts, clone.
+// Package mysql runs SQL against one mysqld: it reads the status, switches between read-only and writable, configures
+// replication, manages the operator's accounts, and clones. Every call has a deadline, from its context or its own.
 //
-// Every call has a deadline, its context's or its own. Connections are made ahead and kept: while a CREATE USER of an
-// application waits for its acknowledgement, mysqld lets nobody log in (ha-rules B1), and that is when its state must
-// be known most.
+// Connections are opened in advance and kept. While an application's CREATE USER waits for its acknowledgement, mysqld
+// accepts no logins (HA rule B1), and that is when its state matters most.
 //
-// Statements about accounts run with sql_log_bin=0 on a connection of their own: binlogged they could wait for ever
-// for the very replica that is being locked out, and they would travel to the next primary (A6).
+// Account-management statements run with sql_log_bin=0 on a dedicated connection. If they were binlogged, they could
+// wait forever for the replica that is being locked out, and they would replicate to the next primary (HA rule A6).
 package mysql

@@ -12,30 +12,30 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// Classes of errors, for callers that branch.
+// Error classes for use with errors.Is.
 var (
-	// ErrUnreachable tells that there is no connection, or it broke.
+	// ErrUnreachable means that the connection could not be opened or was lost.
 	ErrUnreachable = errors.New("mysqld is unreachable")
-	// ErrTimeout tells that the deadline passed. The statement may still be executed.
+	// ErrTimeout means that the deadline passed. The statement may still be executed.
 	ErrTimeout = errors.New("mysqld did not answer in time")
-	// ErrAccessDenied tells that the account or its password was refused.
+	// ErrAccessDenied means that the account or its password was refused.
 	ErrAccessDenied = errors.New("access denied")
-	// ErrReadOnly tells that the server is read-only.
+	// ErrReadOnly means that the server is read-only.
 	ErrReadOnly = errors.New("server is read-only")
 )
 
-// Numbers of server errors.
+// Server error numbers.
 const (
 	erAccessDenied      = 1045
 	erReadOnly          = 1290
 	erReadOnlyMode      = 1836
 	erLockWaitTimeout   = 1205
-	erStopApplier       = 1875 // it took longer than rpl_stop_replica_timeout, and may still end
+	erStopApplier       = 1875 // exceeded rpl_stop_replica_timeout; the thread may still stop
 	erStopReceiver      = 1876
 	erNoSuchThread      = 1094
 	erSourcePurged      = 1236
 	erSourcePurgedGTIDs = 1789
-	erSourceSaidFatal   = 13114 // what a receiver makes of a source's error, whose number is in the text
+	erSourceFatal       = 13114 // the receiver's wrapper for a source error, whose number is in the text
 )
 
 func classify(verb string, err error) error {
@@ -74,7 +74,7 @@ func classOfNumber(number uint16) error {
 	return nil
 }
 
-// IsLocked tells that a statement waited for somebody's lock until it gave up. For Status that is one on the accounts.
+// IsLocked reports whether a statement timed out waiting for a lock. For Status, that is a lock on the grant tables.
 func IsLocked(err error) bool { return isNumber(err, erLockWaitTimeout) }
 
 func isNumber(err error, number uint16) bool {

@@ -11,22 +11,22 @@ import (
 	"time"
 )
 
-// fakeServer stands for a mysqld whose answers a test knows, and notes what it was told.
+// fakeServer is a mysqld with scripted results that records the statements it receives.
 type fakeServer struct {
-	driver.Conn // what is not below is not used
+	driver.Conn // only the methods below are used
 
 	// answer returns the rows for a query.
-	answer func(query string) [][]driver.Value
-	said   []string
-	// refuses is what statements end with; nil: they are done.
-	refuses error
+	answer     func(query string) [][]driver.Value
+	statements []string
+	// execErr is the error that statements return.
+	execErr error
 	// closed counts the sessions that were closed.
 	closed int
 }
 
 // open returns a Server that talks to it.
 func (f *fakeServer) open() *Server {
-	return &Server{db: sql.OpenDB(fakeConnector{to: f}), user: "keelson", prefix: "keelson", keptOut: map[string]keptOut{}, asked: map[uint64]time.Time{}}
+	return &Server{db: sql.OpenDB(fakeConnector{to: f}), user: "keelson", prefix: "keelson", exclusions: map[string]exclusionState{}, killQuerySent: map[uint64]time.Time{}}
 }
 
 type fakeConnector struct{ to *fakeServer }
@@ -37,17 +37,17 @@ func (c fakeConnector) Driver() driver.Driver                        { return ni
 func (f *fakeServer) Close() error { f.closed++; return nil }
 
 func (f *fakeServer) ExecContext(_ context.Context, statement string, _ []driver.NamedValue) (driver.Result, error) {
-	f.said = append(f.said, statement)
-	return driver.ResultNoRows, f.refuses
+	f.statements = append(f.statements, statement)
+	return driver.ResultNoRows, f.execErr
 }
 
 func (f *fakeServer) QueryContext(_ context.Context, query string, _ []driver.NamedValue) (driver.Rows, error) {
 	return &fakeRows{left: f.answer(query)}, nil
 }
 
-// about returns what it was told that begins like this.
-func (f *fakeServer) about(start string) (statements []string) {
-	for _, one := range f.said {
+// withPrefix returns the recorded statements that begin with start.
+func (f *fakeServer) withPrefix(start string) (statements []string) {
+	for _, one := range f.statements {
 		if strings.HasPrefix(one, start) {
 			statements = append(statements, one)
 		}

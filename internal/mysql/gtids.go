@@ -11,16 +11,17 @@ import (
 	"time"
 )
 
-// fillSlice bounds one call of InjectEmpty: ten thousand would take longer than a manager may be silent.
-const fillSlice = time.Second
+// injectTimeSlice limits one call of InjectEmpty. Ten thousand transactions would take longer than the manager's loop
+// may block.
+const injectTimeSlice = time.Second
 
-// InjectEmpty commits an empty transaction for each GTID of missing: what it stood for has happened here already, or
-// never will, and its number must not be given out again (A2). Semi-sync must be off, or it would wait for ever. It ends
-// early after a while: call it until none are missing.
+// InjectEmpty commits an empty transaction for each missing GTID, whose change has already happened here or never
+// will, so that the GTID is not generated again (HA rule A2). Semi-sync must be off, or it would wait forever. It
+// returns early after injectTimeSlice; call it until none is missing.
 func (s *Server) InjectEmpty(ctx context.Context, missing []string) error {
-	slice, cancel := context.WithTimeout(ctx, fillSlice)
+	slice, cancel := context.WithTimeout(ctx, injectTimeSlice)
 	defer cancel()
-	return s.numbered(ctx, func(conn *sql.Conn) error {
+	return s.withGTIDSession(ctx, func(conn *sql.Conn) error {
 		if _, err := conn.ExecContext(ctx, `SET GLOBAL super_read_only = 0, GLOBAL read_only = 1`); err != nil {
 			return err
 		}
@@ -28,7 +29,7 @@ func (s *Server) InjectEmpty(ctx context.Context, missing []string) error {
 			if slice.Err() != nil {
 				break
 			}
-			if err := fillOne(ctx, conn, one); err != nil {
+			if err := injectOne(ctx, conn, one); err != nil {
 				return fmt.Errorf("%s: %w", one, err)
 			}
 		}
@@ -37,28 +38,28 @@ func (s *Server) InjectEmpty(ctx context.Context, missing []string) error {
 	})
 }
 
-// CommitEmpty commits one on an open server, as a client would: it returns once that is acknowledged, and has no deadline of its own. A
-// server that is closed refuses.
+// CommitEmpty commits one empty transaction on a writable server and waits for its acknowledgement, without a deadline
+// of its own. A read-only server refuses it.
 func (s *Server) CommitEmpty(ctx context.Context, missing string) error {
-	return s.numbered(ctx, func(conn *sql.Conn) error { return fillOne(ctx, conn, missing) })
+	return s.withGTIDSession(ctx, func(conn *sql.Conn) error { return injectOne(ctx, conn, missing) })
 }
 
-// numbered runs f on a connection, and gives that up when f fails.
-func (s *Server) numbered(ctx context.Context, f func(*sql.Conn) error) error {
+// withGTIDSession runs f on a connection, which is discarded if f fails.
+func (s *Server) withGTIDSession(ctx context.Context, f func(*sql.Conn) error) error {
 	conn, err := s.db.Conn(ctx)
 	if err != nil {
-		return classify("fill empty transactions", err)
+		return classify("inject empty transactions", err)
 	}
 	if err = f(conn); err != nil {
-		// The session's gtid_next is unknown now: whoever came next would write under that number.
+		// The session's gtid_next is unknown now, and the next user of the connection would write under that GTID.
 		_ = conn.Raw(func(any) error { return driver.ErrBadConn })
 	}
-	return classify("fill empty transactions", errors.Join(err, ignoreDone(conn.Close())))
+	return classify("inject empty transactions", errors.Join(err, ignoreDone(conn.Close())))
 }
 
-func fillOne(ctx context.Context, conn *sql.Conn, one string) error {
+func injectOne(ctx context.Context, conn *sql.Conn, one string) error {
 	return execAll(ctx, conn, []string{
-		// After a mere BEGIN a server under super_read_only would commit it, and have more than it has told.
+		// After a plain BEGIN, a server with super_read_only would commit it and hold more than it has reported.
 		`SET SESSION gtid_next = ` + quote(one), `START TRANSACTION READ WRITE`, `COMMIT`, `SET SESSION gtid_next = AUTOMATIC`,
 	})
 }

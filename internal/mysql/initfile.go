@@ -10,28 +10,29 @@ import (
 	"time"
 )
 
-// Accounts are those that every server of a cluster has, with the passwords of the Secrets.
+// Accounts are the accounts on every server of a cluster, with their passwords from the Secrets.
 type Accounts struct {
 	ManagerUser, ManagerPassword string
 	CloneUser, ClonePassword     string
 	CatchupUser, CatchupPassword string
-	// Members are the accounts that members replicate with. They are on every server, though only a primary unlocks them: a
-	// statement that names one goes to the replicas too, and would stop those that do not know it.
+	// Members are the replication accounts of the members. Only a primary unlocks them, but they exist on every server: a
+	// statement that names one is replicated and would stop a replica that lacks it.
 	Members              []string
 	Owner, OwnerPassword string // of the application; may be empty
-	SecretUser           string // remembers OwnerPassword; see SetOwner
-	// Mounted is when OwnerPassword came to this pod, where its Secret may have been changed since; zero: it has not been.
+	SecretUser           string // records OwnerPassword; see SetOwner
+	// Mounted is when OwnerPassword reached this pod, if the Secret may have changed since. It is zero if the password is
+	// known to be current.
 	Mounted time.Time
 }
 
-// InitialData is what a new cluster has.
+// InitialData is the content of a new cluster.
 type InitialData struct {
 	Accounts
 	Database string // may be empty
 }
 
-// InitializeFile returns the statements that mysqld executes while it makes a new datadir, which it does without a binlog:
-// no GTID may exist before the cluster does (I9).
+// InitializeFile returns the statements that mysqld runs while it initializes a data directory. It does so without a
+// binlog, because no GTID may exist before the cluster does (I9).
 func InitializeFile(f InitialData) string {
 	var b strings.Builder
 	for _, statement := range slices.Concat(f.own(), f.application(), []string{`DROP USER IF EXISTS 'root'@'localhost'`}) {
@@ -40,20 +41,20 @@ func InitializeFile(f InitialData) string {
 	return b.String()
 }
 
-// unrestricted frees an account of the operator from what the cluster's settings ask of all others.
+// unrestricted exempts an operator account from the cluster's connection limit and password expiry.
 const unrestricted = ` WITH MAX_USER_CONNECTIONS 1000 PASSWORD EXPIRE NEVER`
 
-// own returns the statements that make the operator's own accounts what they must be, whether or not they are there. Somebody may
-// have dropped them, or loaded a dump of another server over them.
+// own returns the statements that create or repair the operator's accounts. A user may have dropped them, or imported
+// another server's dump over them.
 func (a Accounts) own() []string {
 	var out []string
-	for _, one := range []struct{ account, password, require, first, rights string }{
+	for _, one := range []struct{ account, password, require, first, privileges string }{
 		{quote(a.ManagerUser) + `@'localhost'`, a.ManagerPassword, ``, ``, `GRANT ALL ON *.* TO %s WITH GRANT OPTION`},
 		{quote(a.CloneUser) + `@'%'`, a.ClonePassword, ` REQUIRE X509`, ``, `GRANT BACKUP_ADMIN, CONNECTION_ADMIN ON *.* TO %s`},
 		{quote(a.CatchupUser) + `@'%'`, a.CatchupPassword, ` REQUIRE X509`, ` ACCOUNT LOCK`, `GRANT REPLICATION SLAVE, CONNECTION_ADMIN ON *.* TO %s`},
 	} {
 		is := one.account + ` ` + identified(one.password) + one.require + unrestricted
-		out = append(out, `CREATE USER IF NOT EXISTS `+is+one.first, `ALTER USER `+is, fmt.Sprintf(one.rights, one.account))
+		out = append(out, `CREATE USER IF NOT EXISTS `+is+one.first, `ALTER USER `+is, fmt.Sprintf(one.privileges, one.account))
 	}
 	if len(a.Members) > 0 {
 		out = append(out, memberAccounts(a.Members)...)
@@ -61,13 +62,13 @@ func (a Accounts) own() []string {
 	return out
 }
 
-// memberAccounts returns the statements that make accounts for members: with all rights, and locked with a password that nobody knows
-// until a primary lets one in.
+// memberAccounts returns the statements that create the members' accounts. They have all their privileges, but are
+// locked and have a random password until a primary admits them.
 func memberAccounts(names []string) []string {
-	nobody := identified(rand.Text())
+	randomPassword := identified(rand.Text())
 	var made []string
 	for _, name := range names {
-		made = append(made, remote([]string{name})+` `+nobody)
+		made = append(made, remote([]string{name})+` `+randomPassword)
 	}
 	return []string{
 		`CREATE USER IF NOT EXISTS ` + strings.Join(made, `, `) + ` REQUIRE X509` + unrestricted + ` ACCOUNT LOCK`,
@@ -84,19 +85,21 @@ func (f InitialData) application() []string {
 		return out
 	}
 	owner := quote(f.Owner) + `@'%'`
-	out = append(out, fmt.Sprintf(`CREATE USER %s %s REQUIRE SSL`, owner, identified(f.OwnerPassword)), f.remember())
+	out = append(out, fmt.Sprintf(`CREATE USER %s %s REQUIRE SSL`, owner, identified(f.OwnerPassword)), f.recordPassword())
 	if f.Database != "" {
-		// _ and % are patterns in the name of a database that is granted on.
+		// In a GRANT, _ and % in a database name are wildcards.
 		pattern := strings.NewReplacer(`_`, `\_`, `%`, `\%`).Replace(f.Database)
 		out = append(out, fmt.Sprintf(`GRANT ALL ON %s.* TO %s`, quoteName(pattern), owner))
 	}
 	return out
 }
 
-// InitFile returns the statements that mysqld executes at each start before it listens: the operator's accounts as the Secret has them
-// now, every replication account locked, nothing binlogged. The application's is not among them: see SetOwner. It ends with the first that
-// fails, and the server goes on without the rest: locks come first. A session's statements about accounts are logged without what
-// identifies these, but not those of this file.
+// InitFile returns the statements that mysqld runs at each start before it accepts connections. They lock every
+// replication account and update the operator's accounts from the Secret, without binary logging. The application's
+// account is handled by SetOwner.
+//
+// The server skips everything after a failed statement, so the locks come first. The general log is turned off,
+// because credentials are masked in a session's account-management statements but not in those of an init file.
 func InitFile(a Accounts) string {
 	var b strings.Builder
 	b.WriteString("SET SESSION sql_log_bin = 0, SESSION sql_log_off = 1;\n")

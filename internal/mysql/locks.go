@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// LoginsBlocked tells whether mysqld, whose commits wait, lets nobody in: a new connection gets no answer, while those that are open work.
-// It is so while a statement about accounts waits for its acknowledgement (B1).
+// LoginsBlocked reports whether new connections get no response while open ones work. That happens while an
+// account-management statement waits for its acknowledgement (HA rule B1).
 func (s *Server) LoginsBlocked(ctx context.Context) bool {
 	if s.keepsChangingAccounts(ctx) {
 		return true
@@ -21,12 +21,13 @@ func (s *Server) LoginsBlocked(ctx context.Context) bool {
 	if err != nil {
 		return ctx.Err() != nil
 	}
-	_ = conn.Close() // it was only to see
+	_ = conn.Close() // only a probe
 	return false
 }
 
-// changesFor is between two looks at a statement about accounts: one that is done in a moment is there at one of them.
-const changesFor = 100 * time.Millisecond
+// accountStatementRecheck is the time between two checks for an account-management statement. A statement that
+// finishes quickly is seen by only one of them.
+const accountStatementRecheck = 100 * time.Millisecond
 
 func (s *Server) keepsChangingAccounts(ctx context.Context) bool {
 	session, err := s.AccountStatementSession(ctx)
@@ -36,15 +37,16 @@ func (s *Server) keepsChangingAccounts(ctx context.Context) bool {
 	select {
 	case <-ctx.Done():
 		return false
-	case <-time.After(changesFor): //nolint:forbidigo // a real server lives in real time
+	case <-time.After(accountStatementRecheck): //nolint:forbidigo // a real server lives in real time
 	}
 	again, err := s.AccountStatementSession(ctx)
 	return err == nil && again == session
 }
 
-// AccountStatementSession returns the session that executes a statement about accounts now, and keeps everybody from logging in meanwhile; 0 when
-// there is none. One that waits for its acknowledgement need not say so: it may wait for another commit that does. Our own statements, which
-// are not binlogged, never wait for one; but a person may use our account.
+// AccountStatementSession returns the session that is running an account-management statement and thereby blocks
+// logins, or 0. Its process state need not mention the acknowledgement, because it may be queued behind another
+// commit. Our own statements are not binlogged and never wait for one, so they are excluded by session ID; an
+// administrator may be using our account.
 func (s *Server) AccountStatementSession(ctx context.Context) (session uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -52,27 +54,29 @@ func (s *Server) AccountStatementSession(ctx context.Context) (session uint64, e
 		JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
 		WHERE l.OBJECT_TYPE = 'ACL CACHE' AND l.LOCK_TYPE = 'EXCLUSIVE' AND l.LOCK_STATUS = 'GRANTED'
 			AND t.PROCESSLIST_ID <> ?`, s.locals.Load()).Scan(&session)
-	return session, classify("look for statements about accounts", err)
+	return session, classify("check for account-management statements", err)
 }
 
-// LockHolder is a session that keeps statements about accounts waiting.
+// LockHolder is a session that blocks account-management statements.
 type LockHolder struct {
 	Session
-	// Accounts tells that it has locked or written a grant table, which is no backup.
+	// Accounts is true if it has locked or written a grant table, rather than taken a backup lock.
 	Accounts bool
-	// Waits is for how long commits have waited for an acknowledgement, its own among them; 0: its own does not. Then it was not ended: it would go on waiting, or be told that
-	// it had failed.
+	// Waits is how long commits have waited for an acknowledgement if this session's commit is among them, and otherwise
+	// 0. Such a session is not killed: it would keep waiting, or be told that its commit failed.
 	Waits time.Duration
 }
 
-// KillLockHolders ends the sessions of others that hold LOCK INSTANCE FOR BACKUP or FLUSH TABLES WITH READ LOCK, or that have locked or written a
-// grant table as any other: every statement about accounts waits behind them, and Status too, where such a table is locked. So it does behind one that waits for such
-// a lock itself: a backup had begun while a commit waited for a replica, which could not be left out then. And so it does behind an applier that waits for
-// whoever has only read such a table, and left the transaction open. It returns whose they are.
+// KillLockHolders kills and returns the other sessions that block account-management statements:
+//   - Those that hold or wait for LOCK INSTANCE FOR BACKUP or FLUSH TABLES WITH READ LOCK. Otherwise a backup that
+//     starts while a commit waits for a lost replica would keep that replica from being removed.
+//   - Those that have locked or written a grant table directly. A locked grant table also blocks Status.
+//   - Those that have read a grant table in an open transaction that an applier is waiting for.
 func (s *Server) KillLockHolders(ctx context.Context) (found []LockHolder, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
-	// A statement about accounts has the same locks for a moment, or waits for the next of them, and ALTER INSTANCE has that of a backup. What replicas apply is not theirs to end.
+	// Excluded are account-management statements, which briefly hold or wait for the same locks, ALTER INSTANCE, which
+	// holds the backup lock, and replication threads.
 	rows, err := s.db.QueryContext(ctx, `SELECT DISTINCT t.PROCESSLIST_ID, COALESCE(t.PROCESSLIST_USER, ''), COALESCE(t.PROCESSLIST_HOST, ''),
 			l.OBJECT_TYPE = 'TABLE', IF(t.PROCESSLIST_STATE REGEXP '^Waiting for (semi-sync ACK|handler commit)', 1 + (`+longestWait+`), 0)
 		FROM performance_schema.metadata_locks l JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
@@ -94,7 +98,8 @@ func (s *Server) KillLockHolders(ctx context.Context) (found []LockHolder, err e
 		var picoseconds int64
 		err := rows.Scan(&one.ID, &one.User, &one.Host, &one.Accounts, &picoseconds)
 		one.Waits = time.Duration((picoseconds + 999) / 1000)
-		if one.ID != s.locals.Load() && (one.User == s.user || !s.isOwn(one.User)) { // a person may use our account; a clone must go on
+		// An administrator may be using our account. Sessions of the other operator accounts, such as a clone, stay.
+		if one.ID != s.locals.Load() && (one.User == s.user || !s.isOwn(one.User)) {
 			found = append(found, one)
 		}
 		return err
@@ -104,18 +109,18 @@ func (s *Server) KillLockHolders(ctx context.Context) (found []LockHolder, err e
 			err = s.kill(ctx, one.ID)
 		}
 	}
-	return found, classify("end sessions that lock the instance", err)
+	return found, classify("kill sessions that lock the instance", err)
 }
 
-// BackupLock is a session during which nobody else changes accounts or the definition of a table: those who want to wait until its end.
-// Logins and writes go on.
+// BackupLock is a session that blocks account-management statements and DDL in all other sessions. Logins and writes
+// continue.
 type BackupLock struct {
 	conn *sql.Conn
-	// broken tells that the state of the session is unknown.
+	// broken is true if the state of the session is unknown.
 	broken bool
 }
 
-// LockForBackup begins a BackupLock. It fails where a long change of a table is under way.
+// LockForBackup takes a BackupLock. It fails while a long DDL statement is running.
 func (s *Server) LockForBackup(ctx context.Context) (*BackupLock, error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -138,10 +143,10 @@ func (l *BackupLock) exec(ctx context.Context, statements ...string) error {
 	return err
 }
 
-// Broken tells that a statement failed in it, so that nothing more can be said in it.
+// Broken reports whether a statement has failed in the session, which makes it unusable.
 func (l *BackupLock) Broken() bool { return l.broken }
 
-// Release lets the others go on; a nil BackupLock never began.
+// Release releases the lock. It does nothing on a nil BackupLock.
 func (l *BackupLock) Release(ctx context.Context) {
 	if l == nil {
 		return
@@ -155,11 +160,12 @@ func (l *BackupLock) Release(ctx context.Context) {
 	_ = l.conn.Close() // back to the pool
 }
 
-// Drop closes its session, which ends the lock too, and asks nothing of a server that ends or has ended.
+// Drop closes the session, which also releases the lock. It sends no statement, so it works when the server is
+// stopping or has exited.
 func (l *BackupLock) Drop() {
 	if l == nil {
 		return
 	}
-	_ = l.conn.Raw(func(any) error { return driver.ErrBadConn }) // the pool closes it for that, also when it is closed itself
-	_ = l.conn.Close()                                           // it is done already
+	_ = l.conn.Raw(func(any) error { return driver.ErrBadConn }) // makes the pool close it, even if the pool is closed
+	_ = l.conn.Close()                                           // already closed
 }

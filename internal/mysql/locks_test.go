@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// A primary could be killed for a CREATE USER that was done in a moment, while a commit waited for a slow replica.
-func TestAStatementAboutAccountsBlocksLoginsOnlyWhenItStays(t *testing.T) {
+// A primary must not be killed for a CREATE USER that finishes quickly while another commit waits for a slow replica.
+func TestLoginsBlockedIgnoresBriefAccountStatement(t *testing.T) {
 	for name, c := range map[string]struct {
 		looks []int64
 		want  bool
@@ -33,8 +33,8 @@ func TestAStatementAboutAccountsBlocksLoginsOnlyWhenItStays(t *testing.T) {
 	}
 }
 
-// A primary was stopped while it let a member in. The pool was closed, and the session that locked the instance stayed.
-func TestADroppedBackupLockLeavesNoSession(t *testing.T) {
+// If a primary stops while it admits a member, closing the pool does not close the session that holds the lock.
+func TestBackupLockDropClosesSession(t *testing.T) {
 	f := &fakeServer{}
 	s := f.open()
 	l, err := s.LockForBackup(t.Context())

@@ -7,25 +7,27 @@ import (
 	"slices"
 )
 
-// MaxConnections returns how many may be connected at a time.
-func (s *Server) MaxConnections(ctx context.Context) (most int, err error) {
+// MaxConnections returns max_connections.
+func (s *Server) MaxConnections(ctx context.Context) (limit int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
-	err = s.db.QueryRowContext(ctx, `SELECT @@GLOBAL.max_connections`).Scan(&most)
-	return most, classify("read how many may connect", err)
+	err = s.db.QueryRowContext(ctx, `SELECT @@GLOBAL.max_connections`).Scan(&limit)
+	return limit, classify("read max_connections", err)
 }
 
-// SetMaxConnections changes how many may be connected at a time; who is connected stays. With 1 nobody gets in, accounts with CONNECTION_ADMIN neither: those may be
-// one more, and our own sessions are. The administrative port is exempt, and nobody reaches it from elsewhere. It needs no lock, as whatever is said about accounts does.
-func (s *Server) SetMaxConnections(ctx context.Context, most int) error {
-	return s.exec(ctx, "set how many may connect", `SET GLOBAL max_connections = ?`, most)
+// SetMaxConnections sets max_connections; existing sessions are unaffected. A value of 1 blocks all new connections,
+// even with CONNECTION_ADMIN, because our own sessions use up the extra slot. The administrative port is exempt but
+// listens only on loopback. Unlike an account-management statement, this needs no lock.
+func (s *Server) SetMaxConnections(ctx context.Context, limit int) error {
+	return s.exec(ctx, "set max_connections", `SET GLOBAL max_connections = ?`, limit)
 }
 
-// EvictWhileBlocked ends the sessions of accounts, and all logins under way, while nobody else gets in. It returns whether none of them was left: call it until none is.
+// EvictWhileBlocked kills the sessions of accounts, and all pending logins, while new connections are blocked. It
+// reports whether none was left; call it until then.
 func (s *Server) EvictWhileBlocked(ctx context.Context, accounts []string) (gone bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
-	// One that was accepted a moment ago counts already, and is not on the list yet.
+	// A connection that was just accepted is already counted, but not listed yet.
 	var connected int
 	err = s.db.QueryRowContext(ctx, `SELECT VARIABLE_VALUE FROM performance_schema.global_status
 		WHERE VARIABLE_NAME = 'Threads_connected'`).Scan(&connected)
@@ -42,8 +44,8 @@ func (s *Server) EvictWhileBlocked(ctx context.Context, accounts []string) (gone
 			continue
 		}
 		gone = false
-		if err := s.end(ctx, session); err != nil {
-			return false, classify("expel sessions", err)
+		if err := s.terminate(ctx, session); err != nil {
+			return false, classify("evict sessions", err)
 		}
 	}
 	return gone, nil

@@ -9,35 +9,35 @@ import (
 	"time"
 )
 
-// SetOwner gives the application's account the password of the Secret, if that has changed since it last did. It is for the open primary, and
-// replicated: a password that somebody sets by SQL stays, and all instances have the same, also those that are away. An account that was
-// dropped stays so.
+// SetOwner sets the application account's password from the Secret, if the Secret has changed since the last time. It
+// runs on the open primary and is replicated, so a password set with SQL persists and all instances have the same one,
+// even those that are down. A dropped account is not recreated.
 //
-// What the Secret had is remembered as the password of an account, since a server tells that to nobody but those who may read mysql.user, and
-// keeps it out of its logs.
+// The Secret's last value is recorded as the password of a locked account, because the server shows that only to
+// readers of mysql.user and keeps it out of its logs.
 func (s *Server) SetOwner(ctx context.Context, a Accounts) (changed bool, err error) {
 	last, err := s.lastOwner(ctx, a)
 	switch {
 	case err != nil || a.Owner == "" || a.OwnerPassword == "" || isStored(a.OwnerPassword, last.password):
 		return false, err
 	case !a.Mounted.IsZero() && (last.password == "" || !a.Mounted.After(last.taken)):
-		return false, nil // another primary may have had a newer one
+		return false, nil // another primary may have seen a newer Secret
 	case last.password == "":
-		// An earlier release made the cluster, and let the Secret win; or the Secret was made anew for volumes that were restored. Remembering none
-		// has the password set next time.
+		// Either an earlier release, which always applied the Secret, created the cluster, or the Secret was recreated for
+		// restored volumes. Recording a random value makes the next call set the password.
 		a.OwnerPassword = rand.Text()
-		return false, s.exec(ctx, "remember the owner's password", a.remember())
+		return false, s.exec(ctx, "record the owner's password", a.recordPassword())
 	}
-	// In one statement: a container may end between two.
+	// One statement, because the container may stop between two.
 	return true, s.exec(ctx, "set the owner's password", fmt.Sprintf(`ALTER USER IF EXISTS %s@'%%' %s, %s@'localhost' %s`,
 		quote(a.Owner), identifiedBy(last.plugin, a.OwnerPassword), quote(a.SecretUser), identified(a.OwnerPassword)))
 }
 
-// lastOwner is what the application's account got from its Secret last.
+// lastOwner records the last password that the application's account got from its Secret.
 type lastOwner struct {
-	password string    // as it is stored; empty: nothing is remembered
-	taken    time.Time // a second later at most
-	plugin   string    // by which the account logs in now; empty where there is none
+	password string    // the stored hash; empty if none is recorded
+	taken    time.Time // rounded up to the next second
+	plugin   string    // the account's authentication plugin; empty if it does not exist
 }
 
 func (s *Server) lastOwner(ctx context.Context, a Accounts) (last lastOwner, err error) {
@@ -49,11 +49,11 @@ func (s *Server) lastOwner(ctx context.Context, a Accounts) (last lastOwner, err
 		COALESCE(MAX(IF(User = ? AND Host = 'localhost', UNIX_TIMESTAMP(password_last_changed), NULL)), 0)
 		FROM mysql.user`, a.SecretUser, a.Owner, a.SecretUser).Scan(&last.password, &last.plugin, &second)
 	last.taken = time.Unix(second+1, 0)
-	return last, classify("look for the owner's password", err)
+	return last, classify("read the owner's recorded password", err)
 }
 
-// remember returns the statement that notes the owner's password as that of the Secret.
-func (a Accounts) remember() string {
+// recordPassword returns the statement that records the Secret's current password.
+func (a Accounts) recordPassword() string {
 	return fmt.Sprintf(`CREATE USER IF NOT EXISTS %s@'localhost' %s ACCOUNT LOCK COMMENT 'remembers the password in the Secret of the application'`,
 		quote(a.SecretUser), identified(a.OwnerPassword))
 }

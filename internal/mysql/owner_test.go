@@ -10,9 +10,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
-// Somebody has changed the application's password by SQL, and it stays until the Secret is changed. On MySQL 8.4
-// the application may know mysql_native_password only, and would be shut out by a password of another kind.
-func TestTheOwnerKeepsItsPasswordUntilTheSecretChanges(t *testing.T) {
+// A password that was changed with SQL persists until the Secret changes. On MySQL 8.4 the application may support
+// only mysql_native_password, so the plugin must not change.
+func TestSetOwnerKeepsPasswordUntilSecretChanges(t *testing.T) {
 	server := mysqld.StartBare(t, "--server-id=1", "--loose-mysql-native-password=ON")
 	s, err := Open(Config{Socket: server.Socket, User: "root", Prefix: "keelson_"})
 	if err != nil {
@@ -69,7 +69,7 @@ func TestTheOwnerKeepsItsPasswordUntilTheSecretChanges(t *testing.T) {
 	}
 }
 
-// Nobody can log in with a longer password, whatever is stored: naming.MaxPassword is that.
+// MySQL refuses every login with a longer password, whatever is stored; see naming.MaxPassword.
 func TestLongestPassword(t *testing.T) {
 	server := mysqld.StartBare(t, "--server-id=1")
 	s, err := Open(Config{Socket: server.Socket, User: "root", Prefix: "keelson_"})

@@ -10,15 +10,15 @@ import (
 	"strings"
 )
 
-// identified returns the clause that gives an account its password, as the hash that the server itself would store. A password in
-// clear text is under the rules of the cluster: its history refuses one that is set again, and validate_password one without
-// special characters. Then no new primary could let its members in.
+// identified returns the clause that sets an account's password as a hash. A cleartext password is subject to the
+// cluster's password rules: the history refuses a repeated one, and validate_password one without special characters.
+// A new primary could then not admit its members.
 func identified(password string) string {
 	return `IDENTIFIED WITH caching_sha2_password AS ` + quote(stored(password, newSalt()))
 }
 
-// identifiedBy is identified for an account that exists. One that logs in by mysql_native_password, which MySQL 8.4 can still be made to let in,
-// goes on so: its clients may know nothing else.
+// identifiedBy is like identified, for an existing account. An account that uses mysql_native_password, which MySQL
+// 8.4 can still enable, keeps it, because its clients may support nothing else.
 func identifiedBy(plugin, password string) string {
 	if plugin != "mysql_native_password" {
 		return identified(password)
@@ -32,7 +32,7 @@ const (
 	// alphabet is that of crypt(3), in which hashes are written.
 	alphabet = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 	saltSize = 20
-	// thousands of rounds; passwords that nobody makes up need no more.
+	// thousands is the number of rounds in thousands. Generated passwords need no more.
 	thousands = 5
 )
 
@@ -45,19 +45,19 @@ func newSalt() string {
 	return string(b)
 }
 
-// stored returns what caching_sha2_password keeps of a password: kind A, thousands of rounds, salt, SHA-crypt.
+// stored returns the authentication string of caching_sha2_password: type A, rounds in thousands, salt, SHA-crypt.
 func stored(password, salt string) string {
 	return fmt.Sprintf("$A$%03X$%s%s", thousands, salt, shaCrypt(password, salt, thousands*1000))
 }
 
-// isStored tells whether that is kept of this password.
+// isStored reports whether kept is the authentication string of password.
 func isStored(password, kept string) bool {
 	const before = len("$A$005$")
 	return len(kept) > before+saltSize && stored(password, kept[before:before+saltSize]) == kept
 }
 
-// shaCrypt is U. Drepper's SHA-256 crypt ("Unix crypt using SHA-256 and SHA-512"), whose steps 1 to 22 these are. The server
-// differs in that it takes the whole salt.
+// shaCrypt implements steps 1 to 22 of U. Drepper's "Unix crypt using SHA-256 and SHA-512". Like the server, it does
+// not truncate the salt.
 func shaCrypt(password, salt string, rounds int) string {
 	sum := func(parts ...string) string {
 		digest := sha256.Sum256([]byte(strings.Join(parts, "")))
@@ -87,7 +87,7 @@ func shaCrypt(password, salt string, rounds int) string {
 		}
 		digest = sum(parts[:]...)
 	}
-	return spell(digest)
+	return encodeDigest(digest)
 }
 
 // stretch repeats text up to that length.
@@ -95,8 +95,8 @@ func stretch(text string, length int) string {
 	return strings.Repeat(text, length/len(text)+1)[:length]
 }
 
-// spell writes a digest in the alphabet, three bytes at a time, in crypt's own order.
-func spell(digest string) string {
+// encodeDigest encodes a digest three bytes at a time, in the byte order of crypt.
+func encodeDigest(digest string) string {
 	var b strings.Builder
 	write := func(high, middle, low byte, characters int) {
 		for n := uint32(high)<<16 | uint32(middle)<<8 | uint32(low); characters > 0; characters-- {

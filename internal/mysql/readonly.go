@@ -8,17 +8,17 @@ import (
 	"time"
 )
 
-// closeTimeout bounds lockBriefly. The server itself gives up after a second for each of the two locks that it takes.
+// closeTimeout is the timeout of lockBriefly. The server itself times out after a second for each of its two locks.
 const closeTimeout = 4 * time.Second
 
-// SetReadOnly closes the server to writes. ErrTimeout means that a statement or a commit does not end (B6); the server has
-// not closed then, and goes on as before.
+// SetReadOnly sets super_read_only. ErrTimeout means that a statement or commit did not finish (HA rule B6); the
+// server is then unchanged.
 func (s *Server) SetReadOnly(ctx context.Context) error {
 	return s.lockBriefly(ctx, "set read-only", `SET GLOBAL super_read_only = 1`)
 }
 
-// lockBriefly executes a statement that waits no longer than a second for each of its locks. Given up by its client alone, it would go on
-// waiting: it keeps out others meanwhile, who write or change tables, and has its effect when nobody wants that any more.
+// lockBriefly runs a statement that waits at most a second for each lock. If only the client timed out, the statement
+// would keep waiting, block writes and DDL, and take effect when it is no longer wanted.
 func (s *Server) lockBriefly(ctx context.Context, doing, statement string) error {
 	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
 	defer cancel()
@@ -34,18 +34,19 @@ func (s *Server) lockBriefly(ctx context.Context, doing, statement string) error
 	return classify(doing, err)
 }
 
-// SetOffline lets nobody in but accounts with CONNECTION_ADMIN: the operator's own, members' receivers included (F8).
+// SetOffline sets offline_mode, which admits only accounts with CONNECTION_ADMIN. The operator's accounts have it,
+// including those of the members' receivers (HA rule F8).
 func (s *Server) SetOffline(ctx context.Context, on bool) error {
 	return s.exec(ctx, "set offline mode", `SET GLOBAL offline_mode = ?`, on)
 }
 
-// SetNewSessionsWritable makes sessions that begin from now on able to write, or not: neither offline mode nor read_only binds accounts with CONNECTION_ADMIN. One
-// that insists can still make itself able.
+// SetNewSessionsWritable sets whether new sessions may write. It is needed because neither offline_mode nor read_only
+// restricts accounts with CONNECTION_ADMIN. A session can still override it.
 func (s *Server) SetNewSessionsWritable(ctx context.Context, may bool) error {
 	return s.exec(ctx, "set the mode of new sessions", `SET GLOBAL transaction_read_only = ?`, !may)
 }
 
-// BlockClientWrites ends the sessions of clients, and lets those that begin from now on not write.
+// BlockClientWrites kills the client sessions and makes new sessions read-only.
 func (s *Server) BlockClientWrites(ctx context.Context) error {
 	if err := s.SetNewSessionsWritable(ctx, false); err != nil {
 		return err
@@ -53,28 +54,28 @@ func (s *Server) BlockClientWrites(ctx context.Context) error {
 	return s.KillClientAndPendingSessions(ctx)
 }
 
-// OpenForWrites lets clients in and accepts their writes.
+// OpenForWrites makes the server writable and admits clients.
 func (s *Server) OpenForWrites(ctx context.Context) error {
-	// Writable before reachable: the first client must not meet a read-only primary.
+	// Writable first, so that no client finds a read-only primary.
 	if err := s.exec(ctx, "set writable", `SET GLOBAL super_read_only = 0, GLOBAL read_only = 0`); err != nil {
 		return err
 	}
 	return s.SetOffline(ctx, false)
 }
 
-// HasPreparedXA tells whether there are XA transactions that wait for their second phase.
+// HasPreparedXA reports whether any XA transaction is in the prepared state.
 func (s *Server) HasPreparedXA(ctx context.Context) (has bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	rows, err := s.db.QueryContext(ctx, `XA RECOVER`)
 	if err != nil {
-		return false, classify("look for prepared transactions", err)
+		return false, classify("list prepared XA transactions", err)
 	}
-	defer func() { _ = rows.Close() }() // only the first is looked at
-	return rows.Next(), classify("look for prepared transactions", rows.Err())
+	defer func() { _ = rows.Close() }() // only the first row is read
+	return rows.Next(), classify("list prepared XA transactions", rows.Err())
 }
 
-// ReloadTLS makes new connections use the certificate files as they are now; running ones are kept.
+// ReloadTLS reloads the certificate files for new connections. Existing connections are unaffected.
 func (s *Server) ReloadTLS(ctx context.Context) error {
 	if err := s.exec(ctx, "reload certificates", `ALTER INSTANCE RELOAD TLS`); err != nil {
 		return err

@@ -13,29 +13,31 @@ import (
 )
 
 const (
-	// sourceRetry and heartbeat: a receiver notices a lost source within some seconds and is back within one.
+	// sourceRetry and heartbeat are in seconds. A receiver detects a lost source within seconds and reconnects within
+	// one.
 	sourceRetry = 1
 	heartbeat   = 1
-	// retries is as good as for ever. 0 is not, by the source of MySQL before 9.7.2: a receiver stops then after the second attempt in a row.
+	// retries is effectively unlimited. 0 is not: according to the source of MySQL before 9.7.2, the receiver then stops
+	// after the second consecutive attempt.
 	retries = 1_000_000_000
 	// stopTimeout bounds STOP REPLICA, which waits for the event group being written or applied (M5).
 	stopTimeout = 10 * time.Second
 )
 
-// Source is whom to follow, and as whom.
+// Source is the server to replicate from, with the credentials to use.
 type Source struct {
 	Host     string
 	Port     int
 	User     string
-	Password string // empty: as stored
-	// First tells that there is no channel yet. What only a first configuration may set is set then.
+	Password string // empty keeps the stored password
+	// First is true if the channel does not exist yet. Some options can be set only then.
 	First bool
-	// CA, Cert and Key are files: the source's certificate is verified, and ours is shown.
+	// CA, Cert and Key are files for mutual TLS with the source.
 	CA, Cert, Key string
 }
 
-// ConfigureSource points the receiver, which must be stopped, at a source. The applier keeps running: with both
-// stopped the server purges what was received and not applied (A5d).
+// ConfigureSource points the stopped receiver at a source. The applier must keep running: with both threads stopped,
+// the server purges unapplied relay logs (HA rule A5d).
 func (s *Server) ConfigureSource(ctx context.Context, src Source) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, `CHANGE REPLICATION SOURCE TO SOURCE_HOST = %s, SOURCE_PORT = %d, SOURCE_USER = %s`,
@@ -44,7 +46,7 @@ func (s *Server) ConfigureSource(ctx context.Context, src Source) error {
 		fmt.Fprintf(&b, `, SOURCE_PASSWORD = %s`, quote(src.Password))
 	}
 	if src.First {
-		b.WriteString(`, SOURCE_AUTO_POSITION = 1`) // refused while the applier runs; it stays from then on
+		b.WriteString(`, SOURCE_AUTO_POSITION = 1`) // refused while the applier runs; it persists
 	}
 	fmt.Fprintf(&b, `, SOURCE_CONNECT_RETRY = %d, SOURCE_RETRY_COUNT = %d, SOURCE_HEARTBEAT_PERIOD = %d`,
 		sourceRetry, retries, heartbeat)
@@ -63,8 +65,8 @@ func (s *Server) StopReceiver(ctx context.Context) error {
 	return s.stop(ctx, "stop receiver", `STOP REPLICA IO_THREAD`)
 }
 
-// ReceiverThread returns the number that the operating system knows the receiver's thread by, 0 when there is none, and whether it is
-// connecting to its source, or about to.
+// ReceiverThread returns the operating system's ID of the receiver thread, or 0 if there is none, and whether the
+// receiver is connecting or about to.
 func (s *Server) ReceiverThread(ctx context.Context) (thread int, connecting bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -80,16 +82,17 @@ func (s *Server) StartApplier(ctx context.Context) error {
 
 // StopApplier stops the applier and returns once it is off.
 func (s *Server) StopApplier(ctx context.Context) error {
-	if err := s.abandonHalf(ctx); err != nil {
+	if err := s.abortPartialTransaction(ctx); err != nil {
 		return err
 	}
 	return s.stop(ctx, "stop applier", `STOP REPLICA SQL_THREAD`)
 }
 
-// abandonHalf ends an applier that has begun a transaction of which the rest does not come, because the source died or hung up in the
-// middle of it. Told to stop, or when the server is, it would wait for the rest for a minute (SLAVE_WAIT_GROUP_DONE in the server's
-// source); killed it does not. It must have ended before it is told: from then on it waits all the same.
-func (s *Server) abandonHalf(ctx context.Context) error {
+// abortPartialTransaction kills an applier that is in a transaction whose remainder will not arrive, because the
+// source failed or disconnected. After STOP REPLICA or a shutdown, it would wait a minute for the rest
+// (SLAVE_WAIT_GROUP_DONE in the server's source); after KILL it does not. It must have exited before STOP REPLICA is
+// sent, or it waits anyway.
+func (s *Server) abortPartialTransaction(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
 	for {
@@ -104,10 +107,10 @@ func (s *Server) abandonHalf(ctx context.Context) error {
 			err = s.kill(ctx, coordinator)
 		}
 		if err != nil || coordinator == 0 {
-			return classify("abandon half a transaction", err)
+			return classify("abort a partial transaction", err)
 		}
-		if _, err := s.db.ExecContext(ctx, `DO SLEEP(0.01)`); err != nil { // it ends in a moment; the server waits, since nothing here has a clock
-			return classify("abandon half a transaction", err)
+		if _, err := s.db.ExecContext(ctx, `DO SLEEP(0.01)`); err != nil { // sleep on the server: this package has no clock
+			return classify("abort a partial transaction", err)
 		}
 	}
 }
@@ -119,10 +122,11 @@ func (s *Server) stop(ctx context.Context, verb, statement string) error {
 	return classify(verb, err)
 }
 
-// failing is how mysqld names the transaction at which a worker of its applier stopped.
+// failing matches the transaction at which an applier worker stopped.
 var failing = regexp.MustCompile(`transaction '([^']+)'`)
 
-// FailedTransactions returns the transactions that could not be applied. The error of the channel may name another: the worker behind stops as well (3030).
+// FailedTransactions returns the transactions that could not be applied. The channel's error may name a different one,
+// because the next worker stops too (error 3030).
 func (s *Server) FailedTransactions(ctx context.Context) (failed gtid.Set, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -141,35 +145,35 @@ func (s *Server) FailedTransactions(ctx context.Context) (failed gtid.Set, err e
 		}
 		return nil
 	})
-	return failed, classify("look for what cannot be applied", err)
+	return failed, classify("read failed transactions", err)
 }
 
-// ResetReplica removes the channel with its relay logs: only for a server that has applied all it received.
+// ResetReplica removes the channel and its relay logs. The server must have applied everything it received.
 func (s *Server) ResetReplica(ctx context.Context) error {
 	return s.exec(ctx, "reset replica", `RESET REPLICA ALL`)
 }
 
-// SetAcknowledging switches the replica side of semi-sync; it takes effect when the receiver is started.
+// SetAcknowledging enables or disables semi-sync on the replica. It takes effect when the receiver starts.
 func (s *Server) SetAcknowledging(ctx context.Context, on bool) error {
-	return s.exec(ctx, "set acknowledging", `SET GLOBAL rpl_semi_sync_replica_enabled = ?`, on)
+	return s.exec(ctx, "set rpl_semi_sync_replica_enabled", `SET GLOBAL rpl_semi_sync_replica_enabled = ?`, on)
 }
 
-// WaitForAcks makes every commit wait for that many acknowledgements; 0 switches waiting off, which releases
-// commits that wait now.
+// WaitForAcks makes every commit wait for count acknowledgements. 0 disables semi-sync, which releases the waiting
+// commits.
 func (s *Server) WaitForAcks(ctx context.Context, count int) error {
 	if count == 0 {
-		return s.exec(ctx, "switch waiting off", `SET GLOBAL rpl_semi_sync_source_enabled = 0`)
+		return s.exec(ctx, "disable semi-sync", `SET GLOBAL rpl_semi_sync_source_enabled = 0`)
 	}
-	// The count first: enabled with the old, smaller count, a commit in between would be released too early.
+	// Set the count first. With the old, lower count, a commit in between would be released too early.
 	if err := s.exec(ctx, "set ack count", `SET GLOBAL rpl_semi_sync_source_wait_for_replica_count = ?`, count); err != nil {
 		return err
 	}
-	return s.exec(ctx, "switch waiting on", `SET GLOBAL rpl_semi_sync_source_enabled = 1`)
+	return s.exec(ctx, "enable semi-sync", `SET GLOBAL rpl_semi_sync_source_enabled = 1`)
 }
 
-// CommitNoOp commits a transaction that changes nothing, and returns once it is acknowledged: it has no deadline of its own,
-// since a session that waits for an acknowledgement goes on waiting when its client has gone.
+// CommitNoOp commits a no-op transaction and waits for its acknowledgement. It has no deadline of its own, because
+// such a session keeps waiting after its client disconnects.
 func (s *Server) CommitNoOp(ctx context.Context) error {
 	_, err := s.db.ExecContext(ctx, `FLUSH OPTIMIZER_COSTS`)
-	return classify("commit a transaction that changes nothing", err)
+	return classify("commit a no-op transaction", err)
 }

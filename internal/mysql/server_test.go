@@ -15,9 +15,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
-// MySQL 8.4 leaves logins under way out of performance_schema.processlist. A replica that was logging in when it was left out passed, was
-// never ended, and acknowledged what clients were told is kept.
-func TestALoginUnderWayIsEnded(t *testing.T) {
+// MySQL 8.4 omits pending logins from performance_schema.processlist. A replica that is logging in when it is removed
+// must still be killed, or it would keep acknowledging.
+func TestPendingLoginIsKilled(t *testing.T) {
 	server := mysqld.StartBare(t, "--server-id=1", "--gtid-mode=ON", "--enforce-gtid-consistency=ON")
 	s, err := Open(Config{Socket: server.Socket, User: "root", Prefix: "keelson"})
 	if err != nil {
@@ -25,7 +25,7 @@ func TestALoginUnderWayIsEnded(t *testing.T) {
 	}
 	defer func() { _ = s.Close() }()
 	for name, end := range map[string]func() error{
-		"of a replica that was left out": func() error {
+		"of a removed replica": func() error {
 			last, err := s.LastConnectionID(t.Context())
 			if err != nil {
 				return err
@@ -36,7 +36,7 @@ func TestALoginUnderWayIsEnded(t *testing.T) {
 			}
 			return err
 		},
-		"of whoever comes to write": func() error { return s.KillClientAndPendingSessions(t.Context()) },
+		"of a client": func() error { return s.KillClientAndPendingSessions(t.Context()) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			conn := beginLogin(t, server.Socket)
@@ -50,7 +50,7 @@ func TestALoginUnderWayIsEnded(t *testing.T) {
 	}
 }
 
-// beginLogin connects and is greeted, and says nothing.
+// beginLogin connects and reads the server greeting, but does not authenticate.
 func beginLogin(t *testing.T, socket string) net.Conn {
 	t.Helper()
 	conn, err := (&net.Dialer{}).DialContext(t.Context(), "unix", socket)
@@ -58,7 +58,7 @@ func beginLogin(t *testing.T, socket string) net.Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	soon := time.Now().Add(5 * time.Second) //nolint:forbidigo // a real server lives in real time, and gives up after ten seconds itself
+	soon := time.Now().Add(5 * time.Second) //nolint:forbidigo // real server; it times out after 10 s
 	if err := conn.SetDeadline(soon); err != nil {
 		t.Fatal(err)
 	}
@@ -68,8 +68,9 @@ func beginLogin(t *testing.T, socket string) net.Conn {
 	return conn
 }
 
-// The server notes for its own threads who started them: taken for a person's sessions, the appliers of a replica would end with those.
-func TestThreadsOfTheServerAreNoSessions(t *testing.T) {
+// Server threads carry the user that started them. If they counted as that user's sessions, killing those would stop a
+// replica's appliers.
+func TestServerThreadsAreNotKilled(t *testing.T) {
 	server := mysqld.StartBare(t, "--server-id=1", "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--event-scheduler=ON")
 	for _, statement := range []string{
 		"CREATE USER dba@localhost", "GRANT ALL ON *.* TO dba@localhost",
@@ -92,16 +93,16 @@ func TestThreadsOfTheServerAreNoSessions(t *testing.T) {
 		t.Fatal(err)
 	}
 	if found, err := s.Evict(t.Context(), Eviction{Accounts: []string{"dba"}, Last: 1000, Logins: true}); err != nil || found {
-		t.Errorf("found = %t, %v, and nobody is there", found, err)
+		t.Errorf("found = %t, %v, want no session", found, err)
 	}
 	if after := server.Query(t, threads); after != before {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)
 	}
 }
 
-// performance_schema_max_thread_instances: 2 in mysql.config hid every session: replicas that were left out stayed, and acknowledged. So this server
-// has the least of all that a person may set.
-func TestNoSettingHidesWhatWeAskFor(t *testing.T) {
+// A setting such as performance_schema_max_thread_instances=2 would hide every session, and removed replicas would
+// keep acknowledging. This server has the lowest value of every such setting that users may change.
+func TestStatusWorksWithMinimalInstrumentation(t *testing.T) {
 	server := mysqld.StartBare(t, append([]string{
 		"--server-id=1", "--log-bin=binlog", "--plugin-load-add=semisync_source.so", "--plugin-load-add=semisync_replica.so",
 	}, leastMeasured(t)...)...)
@@ -118,7 +119,7 @@ func TestNoSettingHidesWhatWeAskFor(t *testing.T) {
 	defer waits.Wait()
 	defer func() { _ = s.WaitForAcks(t.Context(), 0) }()
 	var st Status
-	for range 500 { // a second for each two hundred
+	for range 500 { // 200 attempts take about a second
 		if st, err = s.Status(t.Context()); err != nil || st.OldestWait > 0 {
 			break
 		}
@@ -135,7 +136,7 @@ func TestNoSettingHidesWhatWeAskFor(t *testing.T) {
 	}
 }
 
-// leastMeasured returns the smallest values of all options by which mysqld may measure less, unless the operator owns them.
+// leastMeasured returns the lowest value of every instrumentation option that the operator does not own.
 func leastMeasured(t *testing.T) (flags []string) {
 	t.Helper()
 	help, err := mysqld.Command(t.Context(), mysqld.Bin(t), "--no-defaults", "--verbose", "--help").Output()

@@ -17,7 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// Status is what a mysqld says of itself at one moment.
+// Status is the state of a mysqld at one moment.
 type Status struct {
 	Version    string
 	ServerUUID string
@@ -37,7 +37,7 @@ type Status struct {
 	ReplicaEnabled bool // rpl_semi_sync_replica_enabled
 	ReplicaStatus  bool
 
-	DumpThreads []Session // connected dump threads
+	DumpThreads []Session // connected binlog dump threads
 	Accounts    []Account // the operator's replication accounts
 	Channel     Channel
 }
@@ -47,7 +47,7 @@ type Session struct {
 	ID   uint64
 	User string
 	Host string
-	// IsDumpThread tells that the binlog is being sent to a replica.
+	// IsDumpThread is true if the session sends the binlog to a replica.
 	IsDumpThread bool
 }
 
@@ -55,7 +55,8 @@ type Session struct {
 type Account struct {
 	Name   string
 	Locked bool
-	// Incarnation of the member that its rights, password and certificate are for; empty until a primary has set them all.
+	// Incarnation is the member that the privileges, password and certificate belong to. It is empty until a primary has
+	// set all of them.
 	Incarnation string
 }
 
@@ -83,19 +84,19 @@ type Channel struct {
 	ReceiverErrno int
 	ReceiverError string
 	ApplierError  string
-	// Filtered tells that the applier leaves something out.
+	// Filtered is true if a replication filter is set.
 	Filtered bool
 	// LagSeconds of the applier; -1 when unknown.
 	LagSeconds int64
 }
 
-// NeedsClone tells whether the source has purged what this server lacks, so that only a clone can help.
+// NeedsClone reports whether the source has purged transactions that this server needs.
 func (c Channel) NeedsClone() bool {
 	switch c.ReceiverErrno {
 	case erSourcePurged, erSourcePurgedGTIDs:
 		return true
-	case erSourceSaidFatal:
-		// The source uses the number also to end the dump of a replica that comes with the UUID of another.
+	case erSourceFatal:
+		// The source uses the same number to disconnect a replica that has another replica's UUID.
 		return strings.Contains(c.ReceiverError, "fatal error 1236") && !strings.Contains(c.ReceiverError, "same server_uuid")
 	}
 	return false
@@ -104,10 +105,10 @@ func (c Channel) NeedsClone() bool {
 // Held returns what the server has, applied or not.
 func (s Status) Held() gtid.Set { return s.Executed.Union(s.Channel.Received) }
 
-// AcceptsWrites tells that clients are let in and may write.
+// AcceptsWrites reports whether clients can connect and write.
 func (s Status) AcceptsWrites() bool { return !s.ReadOnly && !s.SuperReadOnly && !s.Offline }
 
-// Status gathers all of it.
+// Status reads the server's status.
 func (s *Server) Status(ctx context.Context) (Status, error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -143,7 +144,7 @@ func gatherVariables(ctx context.Context, conn *sql.Conn, st *Status) error {
 	return errors.Join(parse(owned, &st.Owned), parse(executed, &st.Executed), parse(purged, &st.Purged))
 }
 
-// owner is how gtid_owned names the thread behind each GTID: "uuid:7#33:8#34#35".
+// owner matches the thread IDs in gtid_owned, as in "uuid:7#33:8#34#35".
 var owner = regexp.MustCompile(`#\d+`)
 
 func parse(text string, into *gtid.Set) (err error) {
@@ -151,8 +152,8 @@ func parse(text string, into *gtid.Set) (err error) {
 	return err
 }
 
-// MeasureWaits makes the server measure how long commits wait for an acknowledgement: nothing else tells that. It lasts
-// until the server ends.
+// MeasureWaits enables the instrument that times semi-sync waits, which nothing else reports. It lasts until the
+// server exits.
 func (s *Server) MeasureWaits(ctx context.Context) error {
 	if err := s.exec(ctx, "measure waits", `UPDATE performance_schema.setup_instruments SET ENABLED = 'YES', TIMED = 'YES'
 		WHERE NAME LIKE 'stage/semisync/%'`); err != nil {
@@ -211,8 +212,9 @@ func gatherDumps(ctx context.Context, conn *sql.Conn, st *Status) error {
 	})
 }
 
-// gatherAccounts also lists locked ones without any rights: a member that asks whether it is let in would take one that is missing for one
-// that is open, be refused, and try again only after a second. Somebody may have locked the table: IsLocked tells.
+// gatherAccounts also lists locked accounts without privileges. A member that checks whether it is admitted would
+// treat a missing account as unlocked, be refused, and retry only after a second. The table may be locked; see
+// IsLocked.
 func (s *Server) gatherAccounts(ctx context.Context, conn *sql.Conn, st *Status) error {
 	rows, err := conn.QueryContext(ctx, `SELECT /*+ SET_VAR(lock_wait_timeout = 1) */ User, account_locked = 'Y', COALESCE(User_attributes->>'$.metadata.incarnation', '') FROM mysql.user
 		WHERE LEFT(User, CHAR_LENGTH(?)) = ? AND (Repl_slave_priv = 'Y' OR account_locked = 'Y') ORDER BY User`, s.prefix, s.prefix)
@@ -228,7 +230,7 @@ func each(rows *sql.Rows, err error, f func() error) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = rows.Close() }() // Err below tells
+	defer func() { _ = rows.Close() }() // rows.Err reports any failure
 	for rows.Next() {
 		if err := f(); err != nil {
 			return err
@@ -262,7 +264,8 @@ func gatherChannel(ctx context.Context, conn *sql.Conn, st *Status) error {
 	})
 }
 
-// attempt counts up each second in the text of an error, which would be a change of the cluster's status each time.
+// attempt matches the retry counter in an error message. It changes every second, which would update the cluster's
+// status each time.
 var attempt = regexp.MustCompile(` ?This was attempt \d+/\d+,? with a delay of \d+ seconds between attempts\.`)
 
 func withoutAttempt(text string) string { return attempt.ReplaceAllString(text, "") }
@@ -283,7 +286,7 @@ func channel(row map[string]sql.NullString) (Channel, error) {
 	if err != nil {
 		return Channel{}, fmt.Errorf("parse received set: %w", err)
 	}
-	port, _ := strconv.Atoi(row["Source_Port"].String) // 0 when it is not a number: then it is not what is wanted
+	port, _ := strconv.Atoi(row["Source_Port"].String) // 0 if it is not a number, which matches no desired port
 	errno, _ := strconv.Atoi(row["Last_IO_Errno"].String)
 	lag, err := strconv.ParseInt(row["Seconds_Behind_Source"].String, 10, 64)
 	if err != nil {
@@ -299,7 +302,7 @@ func channel(row map[string]sql.NullString) (Channel, error) {
 	}, nil
 }
 
-// BinlogFile returns the name of the binlog file that is written now; empty when there is no binlog.
+// BinlogFile returns the name of the current binlog file, or "" if there is no binlog.
 func (s *Server) BinlogFile(ctx context.Context) (file string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -311,8 +314,8 @@ func (s *Server) BinlogFile(ctx context.Context) (file string, err error) {
 	return file, classify("name the current binlog file", err)
 }
 
-// RestoreVariables sets the global variables that are not what they must be, and returns their names. It reads them with @@: performance_schema asks
-// for the reader's rights, and so gives no answer while a statement about accounts waits, when this server is needed most.
+// RestoreVariables resets the global variables that differ from want, and returns their names. It reads them with @@,
+// because performance_schema checks the reader's privileges and so blocks while an account-management statement waits.
 func (s *Server) RestoreVariables(ctx context.Context, want map[string]string) (changed []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
@@ -332,20 +335,21 @@ func (s *Server) RestoreVariables(ctx context.Context, want map[string]string) (
 	return changed, classify("restore variables", err)
 }
 
-// EnableRedoLog switches the redo log on again, and tells whether it was off. People switch it off to load data sooner; a server that
-// crashes meanwhile never starts again, and none can be cloned from it.
+// EnableRedoLog re-enables the redo log and reports whether it was disabled. Users disable it to load data faster, but
+// a server that crashes in that state cannot restart, and it cannot be cloned.
 func (s *Server) EnableRedoLog(ctx context.Context) (was bool, err error) {
 	asking, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	var enabled string
 	err = s.db.QueryRowContext(asking, `SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Innodb_redo_log_enabled'`).Scan(&enabled)
 	if err != nil || enabled == "ON" {
-		return false, classify("look at the redo log", err)
+		return false, classify("read the redo log state", err)
 	}
-	return true, s.lockBriefly(ctx, "enable the redo log", `ALTER INSTANCE ENABLE INNODB REDO_LOG`) // it waits for statements that change tables
+	// The statement waits for running DDL.
+	return true, s.lockBriefly(ctx, "enable the redo log", `ALTER INSTANCE ENABLE INNODB REDO_LOG`)
 }
 
-// flag returns a value as @@ has it: there switches are numbers.
+// flag returns a value as @@ reports it, with ON and OFF as numbers.
 func flag(value string) string {
 	switch value {
 	case "ON":

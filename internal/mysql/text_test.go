@@ -22,7 +22,7 @@ func TestQuote(t *testing.T) {
 	}
 }
 
-func TestOwnersAreCutOff(t *testing.T) {
+func TestOwnedSetOmitsThreadIDs(t *testing.T) {
 	const u = "00000000-0000-0000-0000-00000000000a"
 	var set gtid.Set
 	if err := parse(owner.ReplaceAllString(u+":7#33:8#34#35:blue:1#2", ""), &set); err != nil {
@@ -33,7 +33,7 @@ func TestOwnersAreCutOff(t *testing.T) {
 	}
 }
 
-func TestFirstFile(t *testing.T) {
+func TestInitializeFileCreatesAccounts(t *testing.T) {
 	text := InitializeFile(InitialData{Database: "my_app", Accounts: Accounts{
 		ManagerUser: "m", ManagerPassword: "a'b", CloneUser: "c", ClonePassword: "p", CatchupUser: "k", CatchupPassword: "p",
 		Owner: "o", OwnerPassword: "p\nq",
@@ -47,7 +47,7 @@ func TestFirstFile(t *testing.T) {
 		}
 	}
 	if strings.Contains(text, "a'b") || strings.Contains(text, "a''b") {
-		t.Errorf("a password is in clear text, and so under the cluster's rules for passwords:\n%s", text)
+		t.Errorf("a password is in clear text, and so subject to the cluster's password rules:\n%s", text)
 	}
 	if bare := InitializeFile(InitialData{}); strings.Contains(bare, "DATABASE") || strings.Contains(bare, "REQUIRE SSL") {
 		t.Errorf("without database and owner:\n%s", bare)
@@ -57,8 +57,9 @@ func TestFirstFile(t *testing.T) {
 	}
 }
 
-// The server leaves out what follows a statement that fails: a replica would be let in by one that is not to be primary any more.
-func TestAnInitFileLocksFirst(t *testing.T) {
+// The server skips everything after a failed statement. If the locks came later, a former primary could admit
+// replicas.
+func TestInitFileLocksFirst(t *testing.T) {
 	text := InitFile(Accounts{
 		ManagerUser: "m", ManagerPassword: "secret", CloneUser: "c", ClonePassword: "secret", CatchupUser: "k",
 		CatchupPassword: "secret", Members: []string{"r0", "r1"}, Owner: "o", OwnerPassword: "secret",
@@ -68,12 +69,13 @@ func TestAnInitFileLocksFirst(t *testing.T) {
 		t.Errorf("it does not begin with\n%s:\n%s", first, text)
 	}
 	if strings.Contains(text, "secret") || strings.Contains(text, "UNLOCK") {
-		t.Errorf("it has a password, or lets somebody in:\n%s", text)
+		t.Errorf("it contains a password or unlocks an account:\n%s", text)
 	}
 }
 
-// An account that may log in without TLS shows its password to whoever listens. A locked one is unlocked some day.
-func TestNobodyLogsInOverTheNetworkWithoutTLS(t *testing.T) {
+// An account that may log in without TLS exposes its password. Locked accounts count too, because they may be
+// unlocked.
+func TestNetworkAccountsRequireTLS(t *testing.T) {
 	text := InitializeFile(InitialData{Accounts: Accounts{ManagerUser: "m", CloneUser: "c", CatchupUser: "k", Members: []string{"r0", "r1"}, Owner: "o"}})
 	for line := range strings.Lines(text) {
 		if strings.HasPrefix(line, "CREATE USER") && strings.Contains(line, `@'%'`) && !strings.Contains(line, " REQUIRE ") {
@@ -82,8 +84,9 @@ func TestNobodyLogsInOverTheNetworkWithoutTLS(t *testing.T) {
 	}
 }
 
-// The server judges the whole in the tests of the instance; what is wrong here would keep every login out there.
-func TestAHashIsThatOfCrypt(t *testing.T) {
+// A wrong hash would block every login. The instance tests check the whole authentication string against a real
+// server.
+func TestShaCryptMatchesOpenSSL(t *testing.T) {
 	// openssl passwd -5 -salt abcdefghijklmnop 'pässword-1'
 	if got := shaCrypt("pässword-1", "abcdefghijklmnop", 5000); got != "v09euLo/vZTWvw5BL8e5Mscj2i9Bt66SGAOwdkwq0B4" {
 		t.Errorf("shaCrypt() = %s", got)

@@ -11,9 +11,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// The source keeps in mind up to where it has heard a replica, as a file's name and a place in it. Compared as text, binlog.999999 is beyond
-// binlog.1000000, and commits are reported as done that nobody else has (ha-rules D6). So the instance manager has them begin at 1000000001.
-func TestAcknowledgementsGoOnAfterTheMillionthFile(t *testing.T) {
+// The source tracks each replica's acknowledged position as a file name and offset. Compared as text, binlog.999999 is
+// after binlog.1000000, and commits would be acknowledged that no replica has (HA rule D6). The instance manager
+// therefore starts the numbering at 1000000001.
+func TestSemiSyncWaitsAfterMillionthBinlog(t *testing.T) {
 	p := realPair(t, "--plugin-load-add=semisync_source.so", "--plugin-load-add=semisync_replica.so", "--loose-rpl-semi-sync-replica-enabled=ON",
 		"--loose-rpl-semi-sync-source-timeout=18446744073709551615")
 	p.execute(t, "CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY)")
@@ -34,7 +35,7 @@ func TestAcknowledgementsGoOnAfterTheMillionthFile(t *testing.T) {
 	})
 	faulty := version.MySQL{Major: 8, Minor: 4, Patch: 2} // MySQL bug 115861
 	if v := mysqld.Version(t); released != (v == faulty) {
-		t.Errorf("MySQL %s reports a commit as done that no replica has: %t", v, released)
+		t.Errorf("MySQL %s acknowledges a commit that no replica has: %t", v, released)
 	}
 	p.replica.Query(t, "START REPLICA IO_THREAD")
 	eventually(t, "the commit is acknowledged", func() bool { return ended(waits) })

@@ -20,7 +20,8 @@ type id struct {
 	number int64
 }
 
-// decodeGTID decodes the classic event: flags, UUID, number; what follows has grown with each version and is not needed.
+// decodeGTID decodes the untagged GTID event: flags, UUID, number. The remaining fields vary by version and are not
+// needed.
 func decodeGTID(data []byte) (id, error) {
 	c := cursor{data: data}
 	c.byte()
@@ -28,8 +29,8 @@ func decodeGTID(data []byte) (id, error) {
 	return c.gtid(i)
 }
 
-// decodeTagged decodes the event of 8.3 and later for GTIDs with a tag, a message of the server's library
-// mysql::serialization: version, size, last field that must be known, then fields, each after its number.
+// decodeTagged decodes the tagged GTID event of MySQL 8.3 and later. It is a mysql::serialization message: version,
+// size, last mandatory field, and then the fields, each preceded by its number.
 func decodeTagged(data []byte) (id, error) {
 	c := cursor{data: data}
 	c.varint()
@@ -64,8 +65,8 @@ func (c *cursor) gtid(i id) (id, error) {
 	return i, nil
 }
 
-// decodePrevious decodes Previous_gtids, in the classic format or in that for tags, where each pair of UUID and tag is
-// an entry of its own.
+// decodePrevious decodes Previous_gtids in the classic format or in the tagged format, where each pair of UUID and tag
+// is a separate entry.
 func decodePrevious(data []byte) (gtid.Set, error) {
 	d := cursor{data: data}
 	head := d.uint64()
@@ -136,7 +137,8 @@ func (c *cursor) bytes(n int) []byte {
 
 func (c *cursor) byte() byte { return c.bytes(1)[0] }
 
-// varint reads an integer of 1 to 9 bytes: the ones at the low end of the first byte tell how many bytes follow.
+// varint reads an integer of 1 to 9 bytes. The trailing one bits of the first byte give the number of bytes that
+// follow.
 func (c *cursor) varint() uint64 {
 	first := c.byte()
 	more := bits.TrailingZeros8(^first)
@@ -152,9 +154,9 @@ func (c *cursor) varint() uint64 {
 
 func (c *cursor) uint64() uint64 { return binary.LittleEndian.Uint64(c.bytes(8)) }
 
-// decodeQuery returns the statement of a query event: thread 4, time 4, schema length 1, error 2, status length 2,
-// then status variables, schema, a zero byte, the statement. atomic tells that the engine commits or rolls back what the
-// statement did together with the event.
+// decodeQuery returns the statement of a query event. The layout is thread (4 bytes), time (4), schema length (1),
+// error (2), status length (2), status variables, schema, a zero byte, and the statement. atomic is true if the engine
+// commits or rolls back the statement together with the event.
 func decodeQuery(data []byte) (statement string, atomic bool, err error) {
 	const post = 13
 	if len(data) < post {
@@ -168,7 +170,7 @@ func decodeQuery(data []byte) (statement string, atomic bool, err error) {
 	return string(data[at:]), hasXID(data[post:status]), nil
 }
 
-// Codes of a query event's status variables whose values have no fixed size, and the one that is looked for.
+// Codes of the variable-length status variables of a query event, and of the DDL XID.
 const (
 	statusCatalog  = 2
 	statusTimeZone = 5
@@ -178,8 +180,8 @@ const (
 	statusXID      = 17
 )
 
-// hasXID looks for the number under which the engine has prepared a statement that is no part of a transaction (DDL). The
-// server writes variables in a fixed order; one that is not known here ends the search, and the answer is no.
+// hasXID reports whether the status variables hold the XID under which the engine prepared a DDL statement. The server
+// writes the variables in a fixed order; an unknown one ends the search with false.
 func hasXID(status []byte) bool {
 	c := cursor{data: status}
 	for len(c.data) > 0 && !c.short {
@@ -206,7 +208,7 @@ func hasXID(status []byte) bool {
 	return false
 }
 
-// schemas skips a list of names, each with a zero at its end.
+// schemas skips a list of zero-terminated names.
 func (c *cursor) schemas() {
 	const tooMany = 254 // then none is listed
 	count := c.byte()
@@ -220,7 +222,7 @@ func (c *cursor) schemas() {
 	}
 }
 
-// statusSizes are those of the status variables with a fixed size, by code.
+// statusSizes returns the sizes of the fixed-length status variables by code.
 func statusSizes() map[byte]int {
 	return map[byte]int{0: 4, 1: 8, 3: 4, 4: 6, 7: 2, 8: 2, 9: 8, 10: 4, 13: 3, 16: 1, 18: 2, 19: 1, 20: 1}
 }
@@ -228,13 +230,14 @@ func statusSizes() map[byte]int {
 type statementClass int
 
 const (
-	classChange   statementClass = iota // whatever is not known to be one of the others
-	classBegin                          // more of the transaction follows
-	classEnd                            // the transaction ends here
-	classHarmless                       // its effect does not depend on the binlog
+	classChange statementClass = iota // any statement that is not in another class
+	classBegin                        // more of the transaction follows
+	classEnd                          // the transaction ends here
+	classNoOp                         // its effect does not depend on the binlog
 )
 
-// firstWord cuts a statement behind its first word. Some tools begin each with a comment; one with an exclamation mark is executed.
+// firstWord splits a statement after its first word. It skips leading comments, which some tools add, but not
+// executable comments (/*!).
 func firstWord(statement string) (word, rest string) {
 	statement = strings.TrimSpace(statement)
 	for strings.HasPrefix(statement, "/*") && !strings.HasPrefix(statement, "/*!") {
@@ -248,7 +251,7 @@ func firstWord(statement string) (word, rest string) {
 	return statement[:end], strings.TrimSpace(statement[end:])
 }
 
-// class sorts a statement by its first word.
+// class classifies a statement by its first word.
 func class(statement string) statementClass {
 	word, rest := firstWord(statement)
 	switch strings.ToUpper(strings.TrimSuffix(word, ";")) {
@@ -258,28 +261,30 @@ func class(statement string) statementClass {
 		return classOfXA(rest)
 	case "COMMIT", "ROLLBACK":
 		if strings.HasPrefix(strings.ToUpper(rest), "TO") {
-			return classHarmless // ROLLBACK TO a savepoint, inside a transaction
+			return classNoOp // ROLLBACK TO a savepoint, inside a transaction
 		}
 		return classEnd
 	case "SAVEPOINT", "ANALYZE", "OPTIMIZE", "REPAIR", "FLUSH":
-		return classHarmless
+		return classNoOp
 	}
 	return classChange
 }
 
-// classOfXA: XA START opens a group that XA_PREPARE closes; XA COMMIT and ROLLBACK stand alone; XA END says nothing.
+// classOfXA classifies an XA statement. XA START opens a group that XA_PREPARE closes, XA COMMIT and XA ROLLBACK stand
+// alone, and XA END has no effect.
 func classOfXA(rest string) statementClass {
 	word, _ := firstWord(rest)
 	switch strings.ToUpper(word) {
 	case "START", "BEGIN":
 		return classBegin
 	case "END":
-		return classHarmless
+		return classNoOp
 	}
 	return classChange
 }
 
-// isXA tells that the statement ends a prepared XA transaction, which recovery prepares again when the event is gone.
+// isXA reports whether the statement ends a prepared XA transaction, which recovery prepares again if the event is
+// removed.
 func isXA(statement string) bool {
 	word, _ := firstWord(statement)
 	return strings.EqualFold(word, "XA")

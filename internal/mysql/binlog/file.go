@@ -15,10 +15,10 @@ import (
 const (
 	headerSize   = 19
 	checksumSize = 4
-	// checksumAt is where the format description says which checksum follows, from its end: the byte before its own
-	// checksum, which it always has.
+	// checksumAt is the offset of the checksum algorithm from the end of the format description event. It is the byte
+	// before that event's own checksum, which is always present.
 	checksumAt = checksumSize + 1
-	// maxBody bounds what is read into memory of one event that is looked into.
+	// maxBody is the largest event body that is read into memory.
 	maxBody = 64 << 20
 )
 
@@ -40,7 +40,7 @@ const (
 // fileScan reads one file.
 type fileScan struct {
 	found, substantial *collector
-	// ended, when it is not nil, is told of each complete transaction.
+	// ended, if not nil, is called for each complete transaction.
 	ended func(tx)
 
 	previous  gtid.Set
@@ -48,7 +48,7 @@ type fileScan struct {
 	format    part  // the last format description
 	truncated bool
 
-	at, next int64 // where the event begins that is being read, and where it ends
+	at, next int64 // start and end of the current event
 
 	checksums bool // events end in a checksum
 	current   tx
@@ -61,9 +61,8 @@ type tx struct {
 	at          int64 // where it begins in the file
 	began       bool  // BEGIN was seen: it ends with COMMIT or an XID
 	substantial bool
-	// lasting tells that recovery does not undo it when its events are gone: it changed something that knows no
-	// transactions.
-	lasting bool
+	// nonTransactional is true if recovery does not undo the transaction when its events are removed.
+	nonTransactional bool
 }
 
 func (s *fileScan) scan(path string) error {
@@ -77,7 +76,7 @@ func (s *fileScan) scan(path string) error {
 		return err
 	}
 	if r.left < 4 {
-		s.truncated = true // made, and not yet begun
+		s.truncated = true // created but still empty
 		return nil
 	}
 	magic, err := r.read(4)
@@ -89,7 +88,7 @@ func (s *fileScan) scan(path string) error {
 	case "\xfdbin":
 		return ErrEncrypted
 	default:
-		return fmt.Errorf("%w: no binlog begins so", ErrDamaged)
+		return fmt.Errorf("%w: wrong magic number", ErrDamaged)
 	}
 	for r.left > 0 {
 		more, err := s.event(r)
@@ -137,10 +136,10 @@ func (s *fileScan) event(r *reader) (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	return true, s.look(kind, data)
+	return true, s.decodeEvent(kind, data)
 }
 
-// wanted tells which events are read and not skipped.
+// wanted reports whether an event's body is read rather than skipped.
 func wanted(kind eventType) bool {
 	switch kind {
 	case eventFormat, eventPrevious, eventGTID,
@@ -150,8 +149,9 @@ func wanted(kind eventType) bool {
 	return false
 }
 
-// note takes in an event whose kind says enough. Any that is in a transaction stands for a change: a replica may keep its data because
-// there was none (LOAD DATA into a table without transactions has no rows and no XID).
+// note handles an event whose type is all that matters. Any such event in a transaction counts as a change, because a
+// replica may keep its data if there was none, and LOAD DATA into a non-transactional table has neither row events nor
+// an XID.
 func (s *fileScan) note(kind eventType) {
 	s.current.substantial = true
 	switch kind {
@@ -160,7 +160,7 @@ func (s *fileScan) note(kind eventType) {
 	}
 }
 
-func (s *fileScan) look(kind eventType, data []byte) error {
+func (s *fileScan) decodeEvent(kind eventType, data []byte) error {
 	if kind == eventFormat {
 		s.format = part{s.at, s.next}
 		if len(data) < checksumAt {
@@ -189,8 +189,8 @@ func (s *fileScan) look(kind eventType, data []byte) error {
 			decode = decodeTagged
 		}
 		id, err := decode(data)
-		// A GTID before the end of the transaction before: a receiver that lost its source threw that away, and the
-		// whole transaction comes again.
+		// A GTID event inside an open transaction means that the receiver lost its source and dropped that transaction,
+		// which is sent again in full.
 		s.current = tx{open: true, id: id, at: s.at}
 		return err
 	case eventQuery:
@@ -208,14 +208,14 @@ func (s *fileScan) query(data []byte) error {
 	case classBegin:
 		s.current.began = true
 	case classEnd:
-		// A transaction of the engine ends with an XID.
-		s.current.lasting = s.current.substantial
+		// A transactional change would end with an XID event instead.
+		s.current.nonTransactional = s.current.substantial
 		s.end()
-	case classHarmless:
+	case classNoOp:
 		s.endUnlessBegan()
 	case classChange:
 		s.current.substantial = true
-		s.current.lasting = !s.current.began && !atomic && !isXA(statement)
+		s.current.nonTransactional = !s.current.began && !atomic && !isXA(statement)
 		s.endUnlessBegan()
 	}
 	return nil

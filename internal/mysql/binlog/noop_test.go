@@ -10,8 +10,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 )
 
-// A replica keeps its data when what it has on its own has changed none. A change that is taken for FLUSH would stay there for good.
-func TestAChangeIsNotTakenForAFlush(t *testing.T) {
+// A replica keeps its data if its errant transactions are no-ops. A change that is mistaken for a FLUSH would stay
+// there forever.
+func TestAreNoOpsDetectsChanges(t *testing.T) {
 	s, datadir := realServer(t, "--secure-file-priv=")
 	index, file := filepath.Join(datadir, mycnf.BinlogIndex), filepath.Join(filepath.Dir(datadir), "rows")
 	wrote := func(sql string) gtid.Set {
@@ -37,7 +38,7 @@ func TestAChangeIsNotTakenForAFlush(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if are, err := AreNoOps(index, c.all); are != c.want || err != nil {
-				t.Errorf("Harmless(%s) = %v, %v, want %v", c.all, are, err, c.want)
+				t.Errorf("AreNoOps(%s) = %v, %v, want %v", c.all, are, err, c.want)
 			}
 		})
 	}

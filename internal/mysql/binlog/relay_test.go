@@ -15,7 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
-// pair is a source, and a replica that receives and never applies: all that it has is in its relay logs.
+// pair is a source and a replica that receives but never applies, so that its transactions are only in its relay logs.
 type pair struct {
 	source, replica *mysqld.Server
 	datadir         string // of the source
@@ -31,7 +31,7 @@ func realPair(t *testing.T, more ...string) pair {
 	replica, datadir := realServer(t, append(more, "--server-id=2", "--relay-log=relay", "--relay-log-index="+mycnf.RelayIndex, "--relay-log-recovery=OFF")...)
 	replica.Query(t, fmt.Sprintf(`CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1', SOURCE_PORT=%d, SOURCE_USER='r', SOURCE_PASSWORD='r',
 		GET_SOURCE_PUBLIC_KEY=1, SOURCE_AUTO_POSITION=1, SOURCE_CONNECT_RETRY=1; START REPLICA IO_THREAD`, port))
-	t.Cleanup(func() { source.Kill(t) }) // a clean end waits ten seconds for the replica's connection
+	t.Cleanup(func() { source.Kill(t) }) // a clean stop waits ten seconds for the replica's connection
 	return pair{source: source, replica: replica, datadir: data, relay: filepath.Join(datadir, mycnf.RelayIndex)}
 }
 
@@ -82,8 +82,9 @@ func TestScanRelayFindsWhatWasReceived(t *testing.T) {
 	}
 }
 
-// Somebody had removed all relay logs of a full disk. The replica passed for one that had received nothing, and could be elected without what it had acknowledged.
-func TestScanRelayWithoutAnyFile(t *testing.T) {
+// If all relay logs are deleted, for example from a full disk, the replica must not appear to have received nothing:
+// it could be elected without writes that it acknowledged.
+func TestScanRelayFailsWithoutFiles(t *testing.T) {
 	index := filepath.Join(t.TempDir(), "relay.index")
 	if err := os.WriteFile(index, []byte("./relay.000001\n./relay.000002\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -93,8 +94,8 @@ func TestScanRelayWithoutAnyFile(t *testing.T) {
 	}
 }
 
-// A node reset cuts a relay log anywhere: what was received in part does not count, and what was received whole does.
-func TestScanRelayOfATruncatedFile(t *testing.T) {
+// A node reset can truncate a relay log anywhere. Only complete transactions count.
+func TestScanRelayIgnoresPartialTransaction(t *testing.T) {
 	p := realPair(t)
 	p.execute(t, "CREATE DATABASE first")
 	paths, _, err := readIndex(p.relay)
@@ -107,7 +108,7 @@ func TestScanRelayOfATruncatedFile(t *testing.T) {
 		set := p.execute(t, statement)
 		ends = append(ends, end{fileSize(t, path), set})
 	}
-	cutEverywhere(t, path, ends, ScanRelay)
+	scanTruncations(t, path, ends, ScanRelay)
 }
 
 func fileSize(t *testing.T, path string) int64 {

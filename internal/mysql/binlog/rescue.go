@@ -13,11 +13,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// Rescue saves transactions of a datadir that is given up. index is that of its binlog or of its relay-log files. Each file that has
-// some of them becomes one whose name begins with prefix, with these alone, as a binlog of its own that mysqlbinlog reads. What came
-// later under the same server_uuid is saved as well: somebody may have gone on writing since the set was told.
-//
-// A file that cannot be read is moved as it is, and so is one that cannot be copied, since that takes no room. Rescue may be repeated.
+// Rescue saves the lost transactions of a data directory that is about to be replaced. index is its binlog or
+// relay-log index. For each file that has some of them, it writes a standalone binlog with only those transactions,
+// readable by mysqlbinlog and named with prefix. Later transactions of the same server_uuid are saved too, because
+// writes may have continued since the set was computed. A file that cannot be read or copied is moved instead, which
+// needs no space. Rescue is idempotent.
 func Rescue(index string, lost gtid.Set, prefix string) (saved []string, err error) {
 	// The index may name a file that an earlier attempt has moved.
 	files, err := filepath.Glob(strings.TrimSuffix(index, "index") + "[0-9]*")
@@ -26,7 +26,7 @@ func Rescue(index string, lost gtid.Set, prefix string) (saved []string, err err
 	}
 	// By number: after binlog.999999 comes binlog.1000000.
 	slices.SortFunc(files, func(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) })
-	without := 0 // files in a row before which there was nothing to save, as they say
+	without := 0 // consecutive files whose Previous_gtids has none of the transactions
 	for _, path := range slices.Backward(files) {
 		to := prefix + filepath.Base(path)
 		some, more, err := rescueFile(path, to, lost)
@@ -39,7 +39,8 @@ func Rescue(index string, lost gtid.Set, prefix string) (saved []string, err err
 		if some {
 			saved = append(saved, to)
 		}
-		// A commit without an XID that waits while the binlog is rotated is in the file before, and the next one does not know it.
+		// If the binlog is rotated while a commit without an XID waits, that commit is in the older file but not in the
+		// newer file's Previous_gtids.
 		if without++; more {
 			without = 0
 		} else if without == 2 {
@@ -49,7 +50,7 @@ func Rescue(index string, lost gtid.Set, prefix string) (saved []string, err err
 	return saved, nil
 }
 
-// rescueFile tells whether the file had some of the transactions, and whether older files may have more.
+// rescueFile reports whether the file had some of the transactions, and whether older files may have more.
 func rescueFile(path, to string, lost gtid.Set) (some, more bool, err error) {
 	var parts []part
 	var format part
@@ -58,7 +59,8 @@ func rescueFile(path, to string, lost gtid.Set) (some, more bool, err error) {
 		if low := lost.Lowest(uuidText(t.id.uuid), t.id.tag); low == 0 || t.id.number < low {
 			return
 		}
-		// A relay log has, after its own, the format description of each connection's source: mysqlbinlog reads no rows without that.
+		// After its own format description, a relay log has one from the source for each connection. mysqlbinlog needs it to
+		// read row events.
 		if f.format != format && f.format.from >= f.header {
 			format = f.format
 			parts = append(parts, format)

@@ -14,7 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
-// rescued saves and returns what mysqlbinlog can read of it.
+// rescued calls Rescue and returns what mysqlbinlog can read of the result.
 func rescued(t *testing.T, index string, lost gtid.Set) (names string, found gtid.Set) {
 	t.Helper()
 	dir := t.TempDir()
@@ -31,14 +31,14 @@ func rescued(t *testing.T, index string, lost gtid.Set) (names string, found gti
 	}
 	all := filepath.Join(dir, mycnf.BinlogIndex)
 	write(t, all, []byte(strings.Join(readable, "\n")))
-	r, err := ScanRelay(all) // no file of these goes on where another ends
+	r, err := ScanRelay(all) // the saved files are not contiguous
 	if err != nil {
 		t.Fatal(err)
 	}
 	return names, r.Found
 }
 
-// A datadir is given up. Of its binlogs those transactions are kept that nobody else has, and no others: they stay on the volume.
+// Only the transactions that no other instance has are saved, because they stay on the volume.
 func TestRescue(t *testing.T) {
 	const foreign = "11111111-2222-3333-4444-555555555555:"
 	s, datadir := realServer(t)
@@ -49,11 +49,11 @@ func TestRescue(t *testing.T) {
 	s.Query(t, "FLUSH BINARY LOGS; INSERT INTO app.t VALUES (5); FLUSH BINARY LOGS")
 	s.Query(t, "SET gtid_next = '"+foreign+"79'; INSERT INTO app.t VALUES (6)")
 	s.Kill(t)
-	write(t, filepath.Join(datadir, "binlog.000005"), nil) // it may have been made to give the next ones their numbers, and has nothing to save
+	write(t, filepath.Join(datadir, "binlog.000005"), nil) // an empty file that only sets the next file number
 	index, want := filepath.Join(datadir, mycnf.BinlogIndex), gtid.MustParse(foreign+"77-79")
 	check := func(wantNames string) {
 		t.Helper()
-		// 79 was written after somebody had looked.
+		// 79 was written after the set was computed.
 		if names, found := rescued(t, index, gtid.MustParse(foreign+"77-78")); names != wantNames || !found.Equal(want) {
 			t.Errorf("saved %s in %s; want %s in %s", found, names, want, wantNames)
 		}
@@ -61,11 +61,12 @@ func TestRescue(t *testing.T) {
 	check("7-binlog.000004 7-binlog.000002 ")
 	write(t, filepath.Join(datadir, "binlog.000003"), []byte("the disk has lost it"))
 	check("7-binlog.000004 7-binlog.000003 7-binlog.000002 ")
-	check("7-binlog.000004 7-binlog.000002 ") // it was moved; an attempt that was interrupted is repeated
+	check("7-binlog.000004 7-binlog.000002 ") // the damaged file was moved; a repeated call succeeds
 }
 
-// After binlog.999999 comes binlog.1000000, which is the newest. The oldest was looked at first, had nothing, and nothing was saved.
-func TestRescueKnowsTheNewestFileByItsNumber(t *testing.T) {
+// binlog.1000000 is newer than binlog.999999. Sorted as text, the search would start at the oldest file and save
+// nothing.
+func TestRescueSortsFilesByNumber(t *testing.T) {
 	const foreign = "11111111-2222-3333-4444-555555555555:"
 	s, datadir := realServer(t)
 	s.Query(t, "CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY); FLUSH BINARY LOGS")
@@ -82,8 +83,9 @@ func TestRescueKnowsTheNewestFileByItsNumber(t *testing.T) {
 	}
 }
 
-// A commit waited for its acknowledgement when the binlog was rotated. The next file did not know it, and nothing was saved.
-func TestRescueLooksFurtherThanTheNextFileKnows(t *testing.T) {
+// A commit that waits for its acknowledgement during a rotation is missing from the next file's Previous_gtids, but
+// must still be saved.
+func TestRescueFindsCommitMissingFromPreviousGTIDs(t *testing.T) {
 	s, datadir := realServer(t, "--plugin-load-add=semisync_source.so", "--loose-rpl-semi-sync-source-timeout=18446744073709551615")
 	s.Query(t, "CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY)")
 	s.Query(t, "XA START 'x'; INSERT INTO app.t VALUES (1); XA END 'x'; XA PREPARE 'x'")
@@ -105,7 +107,8 @@ func TestRescueLooksFurtherThanTheNextFileKnows(t *testing.T) {
 	}
 }
 
-// What a replica has received and not applied is in its relay logs only. Rows were saved there so that mysqlbinlog refused them.
+// Transactions that a replica has received but not applied are only in its relay logs. They must be saved in a form
+// that mysqlbinlog accepts.
 func TestRescueFromRelayLogs(t *testing.T) {
 	p := realPair(t)
 	before := p.execute(t, "CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY)")

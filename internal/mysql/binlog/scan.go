@@ -16,9 +16,9 @@ import (
 )
 
 var (
-	// ErrEncrypted tells that the file is encrypted (binlog_encryption) and cannot be read without the server.
+	// ErrEncrypted means that the file is encrypted (binlog_encryption) and cannot be read without the server.
 	ErrEncrypted = errors.New("binlog file is encrypted")
-	// ErrDamaged tells that the file is not what its name says, or is broken elsewhere than at the end of the last one.
+	// ErrDamaged means that the file is not a binlog, or is corrupt anywhere but at the end of the last file.
 	ErrDamaged = errors.New("binlog file is damaged")
 )
 
@@ -30,30 +30,31 @@ type Result struct {
 	Previous gtid.Set
 	// Found are the GTIDs of all complete transactions.
 	Found gtid.Set
-	// Substantial are those of Found that stand for a change which a restart must not lose: rows, XA, DDL. The others
-	// are empty transactions and ANALYZE and its like, whose effect does not depend on the binlog (A2).
+	// Substantial is the part of Found that changed data: rows, XA and DDL. The rest are empty transactions and
+	// statements such as ANALYZE, whose effect does not depend on the binlog (HA rule A2).
 	Substantial gtid.Set
-	// Truncated tells that the last file ends inside an event or a transaction.
+	// Truncated reports whether the last file ends inside an event or a transaction.
 	Truncated bool
 }
 
-// All returns everything the files speak of.
+// All returns Previous and Found together.
 func (r Result) All() gtid.Set { return r.Previous.Union(r.Found) }
 
-// Scan reads the binlog files that the index file names, oldest first. No index file: an empty result.
+// Scan reads the binlog files that the index lists, oldest first. If the index does not exist, the result is empty.
 func Scan(index string) (Result, error) { return series{}.scan(index) }
 
-// ScanFrom is Scan without the files before the one of that name, if the index names it.
+// ScanFrom is like Scan, but starts at the file named first if the index lists it.
 func ScanFrom(index, first string) (Result, error) { return series{first: first}.scan(index) }
 
-// ScanRelay reads relay-log files. Any of them may end early: a server that was killed begins a new file, and receives
-// the transaction anew that it had received in part.
+// ScanRelay reads relay-log files. Any of them may be truncated: after a crash, the server starts a new file and
+// receives the partial transaction again.
 func ScanRelay(index string) (Result, error) { return series{torn: true}.scan(index) }
 
-// newest bounds how far back Harmless looks: what is asked about was written a moment ago.
-const newest = 16
+// maxNoOpFiles is how many of the newest files AreNoOps reads. The transactions in question are recent.
+const maxNoOpFiles = 16
 
-// AreNoOps tells whether the newest binlog files hold all of these transactions, and none of them is substantial. The server may run.
+// AreNoOps reports whether the newest binlog files hold all of these transactions and none of them changed data. The
+// server may be running.
 func AreNoOps(index string, all gtid.Set) (are bool, err error) {
 	files, _, err := readIndex(index)
 	if err != nil {
@@ -61,7 +62,7 @@ func AreNoOps(index string, all gtid.Set) (are bool, err error) {
 	}
 	found, substantial := newCollector(), newCollector()
 	without := 0 // as in Rescue
-	for _, path := range slices.Backward(files[max(0, len(files)-newest):]) {
+	for _, path := range slices.Backward(files[max(0, len(files)-maxNoOpFiles):]) {
 		f := fileScan{found: found, substantial: substantial}
 		if err := f.scan(path); err != nil {
 			return false, fmt.Errorf("scan %s: %w", filepath.Base(path), err)
@@ -80,15 +81,15 @@ func AreNoOps(index string, all gtid.Set) (are bool, err error) {
 	return err == nil && there.Contains(all) && changes.Intersect(all).IsEmpty(), err
 }
 
-// series is a kind of files.
+// series describes how to scan a sequence of files.
 type series struct {
-	torn  bool   // any file may end early
-	first string // where to begin; empty, or not in the index: at the beginning
+	torn  bool   // any file may be truncated
+	first string // the file to start at; ignored if empty or not in the index
 }
 
 func (k series) scan(index string) (Result, error) {
 	files, gap, err := readIndex(index)
-	if k.torn { // nothing says what other relay logs held
+	if k.torn { // the content of a missing relay log is recorded nowhere
 		err = errors.Join(err, gap)
 	}
 	if err != nil {
@@ -106,7 +107,7 @@ func (k series) scan(index string) (Result, error) {
 		}
 		last := i == len(files)-1
 		if f.truncated && !last && !k.torn {
-			return Result{}, fmt.Errorf("scan %s: %w: it ends early and is not the last", filepath.Base(path), ErrDamaged)
+			return Result{}, fmt.Errorf("scan %s: %w: it is truncated and is not the last file", filepath.Base(path), ErrDamaged)
 		}
 		if i == 0 {
 			r.Previous = f.previous
@@ -121,10 +122,12 @@ func (k series) scan(index string) (Result, error) {
 	return r, err
 }
 
-// readIndex returns the paths of the files after the last gap; gap tells that there is one before them, and of which file. Whoever lacks space removes
-// binlogs by hand, and a server starts without them: what they held is in Previous_gtids of the next, as after a purge. A purge removes the oldest
-// before it writes the index, which is no gap. It never removes the newest, without which nobody knows what that held: somebody had removed all relay logs of a
-// full disk, and the replica passed for one that had received nothing.
+// readIndex returns the paths of the files after the last missing one. gap is the error for that missing file.
+//
+// Administrators delete binlogs by hand to free space, and the server starts without them: their GTIDs are in the next
+// file's Previous_gtids, as after a purge. Missing files at the start are not a gap, because a purge deletes them
+// before it rewrites the index. A missing newest file is an error, because its content is unknown: a replica whose
+// relay logs were all deleted would otherwise appear to have received nothing.
 func readIndex(index string) (paths []string, gap, err error) {
 	f, err := os.Open(index) //nolint:gosec // a file of our own datadir
 	if errors.Is(err, os.ErrNotExist) {
@@ -135,7 +138,7 @@ func readIndex(index string) (paths []string, gap, err error) {
 	}
 	defer func() { _ = f.Close() }() // only read
 	lines := bufio.NewScanner(f)
-	var missing error // the last file that was looked for
+	var missing error // the result for the last file
 	for lines.Scan() {
 		name := strings.TrimSpace(lines.Text())
 		if name == "" {
@@ -170,7 +173,7 @@ type reader struct {
 	left int64 // bytes of the file after the current position
 }
 
-// bufferSize is the most that is read at once; of a shorter file, all of it.
+// bufferSize is the largest single read.
 const bufferSize = 1 << 20
 
 func newReader(f *os.File) (*reader, error) {

@@ -15,7 +15,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
-// initialized is a datadir, copied for each server: making one anew takes longer than most of these tests.
+// initialized is a data directory that is copied for each server, because initializing one takes longer than most of
+// these tests.
 var initialized string // the tests of this package run one after the other
 
 func TestMain(m *testing.M) {
@@ -66,7 +67,7 @@ func startServer(t *testing.T, datadir string, more ...string) *mysqld.Server {
 	}, more...)...)
 }
 
-// statements are everything that ends a transaction in its own way; each line is one GTID unless it begins with a dash.
+// statements cover every way in which a transaction can end. Each line is one GTID unless it begins with a dash.
 var statements = []string{
 	"CREATE DATABASE app",
 	"CREATE TABLE app.t (id INT PRIMARY KEY, v LONGTEXT)",
@@ -114,10 +115,10 @@ func TestScanFindsWhatTheServerExecuted(t *testing.T) {
 			t.Fatalf("after %q: scanned %s, executed %s", statement, r.All(), after)
 		}
 		if r.Truncated {
-			t.Errorf("after %q: the file looks cut off", statement)
+			t.Errorf("after %q: the file is reported as truncated", statement)
 		}
 		substantial := !after.Subtract(before).Intersect(r.Substantial).IsEmpty()
-		if want := !harmless(statement); substantial != want {
+		if want := !isNoOp(statement); substantial != want {
 			t.Errorf("after %q: substantial is %v, want %v", statement, substantial, want)
 		}
 		if i%5 == 4 {
@@ -145,7 +146,7 @@ func TestScanFindsWhatTheServerExecuted(t *testing.T) {
 	if r.Previous.IsEmpty() || r.Files[0] != "binlog.000003" {
 		t.Errorf("after a purge the oldest file is %s with Previous_gtids %s", r.Files[0], r.Previous)
 	}
-	// A single instance never started again after a crash when somebody had made room with `rm`.
+	// A single instance must still start after a crash if a binlog was deleted by hand.
 	remove(t, filepath.Join(datadir, r.Files[1]))
 	if r, err := Scan(index); err != nil || !r.All().Equal(executed(t, s)) {
 		t.Errorf("without one of its files: scanned %s, %v, executed %s", r.All(), err, executed(t, s))
@@ -163,7 +164,7 @@ func remove(t *testing.T, path string) {
 	}
 }
 
-func harmless(statement string) bool {
+func isNoOp(statement string) bool {
 	for _, word := range []string{"ANALYZE", "OPTIMIZE", "FLUSH", "- SET gtid_next='1", "- SET gtid_next='aaaa"} {
 		if strings.HasPrefix(statement, word) {
 			return true
@@ -172,8 +173,8 @@ func harmless(statement string) bool {
 	return false
 }
 
-// A transaction counts only when its last event is in the file, wherever the file is cut.
-func TestScanOfATruncatedFile(t *testing.T) {
+// A transaction counts only when its last event is in the file, wherever the file is truncated.
+func TestScanIgnoresPartialTransaction(t *testing.T) {
 	s, datadir := realServer(t)
 	path := filepath.Join(datadir, "binlog.000001")
 	var ends []end
@@ -181,17 +182,17 @@ func TestScanOfATruncatedFile(t *testing.T) {
 		s.Query(t, strings.TrimPrefix(statement, "- "))
 		ends = append(ends, end{fileSize(t, path), executed(t, s)})
 	}
-	cutEverywhere(t, path, ends, Scan)
+	scanTruncations(t, path, ends, Scan)
 }
 
-// end is how long a file was when it held a set, and nothing of what came next.
+// end is the size of a file when it held exactly this set.
 type end struct {
 	size int64
 	set  gtid.Set
 }
 
-// cutEverywhere scans the file cut at many places behind the first of ends.
-func cutEverywhere(t *testing.T, path string, ends []end, scan func(index string) (Result, error)) {
+// scanTruncations scans the file truncated at many offsets after the first of ends.
+func scanTruncations(t *testing.T, path string, ends []end, scan func(index string) (Result, error)) {
 	t.Helper()
 	whole, err := os.ReadFile(path)
 	if err != nil {
@@ -201,7 +202,7 @@ func cutEverywhere(t *testing.T, path string, ends []end, scan func(index string
 	index, cut := filepath.Join(dir, mycnf.BinlogIndex), filepath.Join(dir, "cut")
 	write(t, index, []byte("./cut\n"))
 	write(t, cut, whole)
-	// From the end to the beginning: each cut makes the file of the one before shorter.
+	// Go backwards, so that each truncation shortens the previous file.
 	for i, next := len(ends)-1, int64(len(whole)); i >= 0; i, next = i-1, ends[i].size-1 {
 		for _, size := range places(ends[i].size, next) {
 			if err := os.Truncate(cut, size); err != nil {
@@ -221,8 +222,8 @@ func cutEverywhere(t *testing.T, path string, ends []end, scan func(index string
 	}
 }
 
-// places returns where to cut, the last one first: byte by byte at the beginning of a transaction, and with ever longer leaps over
-// long rows. After each cut the whole file is read, and 15,000 cuts took 200 s.
+// places returns the offsets to truncate at, last first: every byte at the start of a transaction, and growing steps
+// through long rows. Each offset costs a full scan, so testing all of them would take minutes.
 func places(begin, last int64) []int64 {
 	var out []int64
 	for size := begin; size <= last; size++ {

@@ -12,22 +12,22 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// ErrNoTail tells that transactions cannot be cut off the binlog.
-var ErrNoTail = errors.New("they cannot be cut off the binlog")
+// ErrNoTail means that transactions cannot be truncated from the binlog.
+var ErrNoTail = errors.New("they cannot be truncated from the binlog")
 
-// maxTail bounds what is kept in memory. A tail is what clients waited for at one moment.
+// maxTail limits memory use. A tail consists of the commits that were waiting at one moment.
 const maxTail = 100_000
 
-// Tail is the end of the last binlog file, from the beginning of a transaction on.
+// Tail is the end of the last binlog file, starting at a transaction boundary.
 type Tail struct {
 	Path   string
 	Offset int64
-	header int64 // size of what any binlog file must begin with
+	header int64 // size of the file header
 }
 
-// FindTail finds the place where discard begins. A server that was killed and finds the file cut there rolls back what it
-// had prepared, as if it had never been written. So discard must be all that follows there, in the last file, and nothing
-// that an engine without transactions did (ha-rules A2, C1): ErrNoTail says what is in the way.
+// FindTail finds the offset at which discard begins. If the binlog of a killed server is truncated there, crash
+// recovery rolls back those prepared transactions. discard must therefore be exactly the end of the last file and
+// contain no non-transactional change (HA rules A2, C1). Otherwise the error wraps ErrNoTail and gives the reason.
 func FindTail(index string, discard gtid.Set) (Tail, error) {
 	files, _, err := readIndex(index)
 	if err != nil {
@@ -38,7 +38,7 @@ func FindTail(index string, discard gtid.Set) (Tail, error) {
 		return Tail{}, fmt.Errorf("%w: %d transactions in %d files", ErrNoTail, discard.Count(), len(files))
 	}
 	path := files[len(files)-1]
-	end := lastOnes{most: count}
+	end := lastTransactions{limit: count}
 	f := fileScan{found: newCollector(), substantial: newCollector(), ended: end.add}
 	if err := f.scan(path); err != nil {
 		return Tail{}, fmt.Errorf("find the end of the binlog: %w", err)
@@ -49,22 +49,22 @@ func FindTail(index string, discard gtid.Set) (Tail, error) {
 	return Tail{Path: path, Offset: end.list()[0].at, header: f.header}, nil
 }
 
-// lastOnes keeps the last transactions of a file.
-type lastOnes struct {
-	most int
-	all  []tx
+// lastTransactions keeps the last transactions of a file.
+type lastTransactions struct {
+	limit int
+	all   []tx
 }
 
-func (l *lastOnes) add(t tx) {
-	if len(l.all) >= 2*l.most {
+func (l *lastTransactions) add(t tx) {
+	if len(l.all) >= 2*l.limit {
 		l.all = append(l.all[:0], l.list()...)
 	}
 	l.all = append(l.all, t)
 }
 
-func (l *lastOnes) list() []tx { return l.all[max(0, len(l.all)-l.most):] }
+func (l *lastTransactions) list() []tx { return l.all[max(0, len(l.all)-l.limit):] }
 
-func (l *lastOnes) check(discard gtid.Set) error {
+func (l *lastTransactions) check(discard gtid.Set) error {
 	ids := newCollector()
 	for _, t := range l.list() {
 		ids.add(t.id)
@@ -77,23 +77,23 @@ func (l *lastOnes) check(discard gtid.Set) error {
 		return fmt.Errorf("%w: they are not the end of its last file", ErrNoTail)
 	}
 	for _, t := range l.list() {
-		if t.lasting {
-			return fmt.Errorf("%w: %s:%d changed what knows no transactions", ErrNoTail, uuidText(t.id.uuid), t.id.number)
+		if t.nonTransactional {
+			return fmt.Errorf("%w: %s:%d made a non-transactional change", ErrNoTail, uuidText(t.id.uuid), t.id.number)
 		}
 	}
 	return nil
 }
 
-// Save writes what Cut removes to a new file, as a binlog of its own that mysqlbinlog reads, and returns once it is on the
-// disk. What an earlier attempt left there is replaced.
+// Save writes the tail to a standalone binlog that mysqlbinlog can read, and syncs it. It replaces the file of an
+// earlier attempt.
 func (t Tail) Save(path string) error {
 	return copyParts(t.Path, path, part{0, t.header}, part{t.Offset, math.MaxInt64})
 }
 
-// part is what a file holds from one place up to another.
+// part is a byte range of a file.
 type part struct{ from, to int64 }
 
-// copyParts writes parts of a file to a new one, and returns once that is on the disk.
+// copyParts writes parts of a file to a new file and syncs it.
 func copyParts(path, to string, parts ...part) error {
 	in, err := os.Open(path) //nolint:gosec // a file of our own datadir
 	if err != nil {
@@ -110,20 +110,20 @@ func copyParts(path, to string, parts ...part) error {
 		}
 	}
 	if err := errors.Join(err, out.Sync(), out.Close()); err != nil {
-		_ = os.Remove(to) // half of it is worth nothing, and may have taken the last room
+		_ = os.Remove(to) // a partial copy is useless and may have filled the volume
 		return fmt.Errorf("save from binlog: %w", err)
 	}
 	return nil
 }
 
-// Cut removes what follows offset, and returns once that is on the disk. It may be repeated.
+// Cut truncates the file at offset and syncs it. It is idempotent.
 func Cut(path string, offset int64) error {
 	f, err := os.OpenFile(path, os.O_RDWR, 0) //nolint:gosec // a file of our own datadir
 	if err != nil {
-		return fmt.Errorf("cut binlog: %w", err)
+		return fmt.Errorf("truncate binlog: %w", err)
 	}
 	if err := errors.Join(f.Truncate(offset), f.Sync(), f.Close()); err != nil {
-		return fmt.Errorf("cut binlog: %w", err)
+		return fmt.Errorf("truncate binlog: %w", err)
 	}
 	return nil
 }

@@ -16,20 +16,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
-// unheard is a server whose commits wait for an acknowledgement that never comes.
-type unheard struct {
+// unackedServer is a server whose commits wait for an acknowledgement that never arrives.
+type unackedServer struct {
 	*mysqld.Server
 	datadir, index string
 	start          func() *mysqld.Server
 }
 
-func newUnheard(t *testing.T, prepare string, more ...string) *unheard {
+func newUnackedServer(t *testing.T, prepare string, more ...string) *unackedServer {
 	t.Helper()
 	options := append([]string{
 		"--plugin-load-add=semisync_source.so", "--rpl-semi-sync-source-timeout=18446744073709551615", "--sync-binlog=1", "--skip-replica-start",
 	}, more...)
 	s, datadir := realServer(t, options...)
-	u := &unheard{Server: s, datadir: datadir, index: filepath.Join(datadir, mycnf.BinlogIndex)}
+	u := &unackedServer{Server: s, datadir: datadir, index: filepath.Join(datadir, mycnf.BinlogIndex)}
 	u.start = func() *mysqld.Server { return startServer(t, datadir, options...) }
 	s.Query(t, prepare)
 	s.Query(t, "SET GLOBAL rpl_semi_sync_source_enabled = 1")
@@ -37,7 +37,7 @@ func newUnheard(t *testing.T, prepare string, more ...string) *unheard {
 }
 
 // wait begins the statement and returns once it is in the binlog.
-func (u *unheard) wait(t *testing.T, statement string) {
+func (u *unackedServer) wait(t *testing.T, statement string) {
 	t.Helper()
 	before := u.scan(t)
 	done := begin(t, u.Server, statement)
@@ -49,7 +49,7 @@ func (u *unheard) wait(t *testing.T, statement string) {
 	})
 }
 
-// begin runs the statement on another goroutine. done is closed when it has ended, at the latest with the server.
+// begin runs the statement on another goroutine. done is closed when it finishes or the server exits.
 func begin(t *testing.T, s *mysqld.Server, statement string) (done <-chan struct{}) {
 	t.Helper()
 	over := make(chan struct{})
@@ -79,13 +79,13 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	for !ok() {
 		select {
 		case <-deadline.C:
-			t.Fatalf("still not: %s", what)
+			t.Fatalf("timed out waiting until %s", what)
 		case <-again.C:
 		}
 	}
 }
 
-func (u *unheard) scan(t *testing.T) gtid.Set {
+func (u *unackedServer) scan(t *testing.T) gtid.Set {
 	t.Helper()
 	r, err := Scan(u.index)
 	if err != nil {
@@ -94,10 +94,10 @@ func (u *unheard) scan(t *testing.T) gtid.Set {
 	return r.All()
 }
 
-// What waits when a primary is killed was told to nobody. With it cut off the binlog the server knows nothing of it when it
-// is back, whatever kind of statement it was, and whenever the cutting was interrupted.
-func TestACutServerForgetsWhatItsClientsWaitedFor(t *testing.T) {
-	u := newUnheard(t, `CREATE DATABASE app; CREATE DATABASE gone; CREATE TABLE gone.t (id INT PRIMARY KEY);
+// Commits that are waiting when a primary is killed are unacknowledged. After truncation, the restarted server has no
+// trace of them, for every kind of statement and wherever the rewind was interrupted.
+func TestCutRollsBackWaitingCommits(t *testing.T) {
+	u := newUnackedServer(t, `CREATE DATABASE app; CREATE DATABASE gone; CREATE TABLE gone.t (id INT PRIMARY KEY);
 		CREATE TABLE app.rows_ (id INT PRIMARY KEY); CREATE TABLE app.read_ (id INT PRIMARY KEY); CREATE TABLE app.altered (id INT PRIMARY KEY); CREATE TABLE app.dropped (id INT PRIMARY KEY);
 		CREATE TABLE app.emptied (id INT PRIMARY KEY); INSERT INTO app.emptied VALUES (1); CREATE TABLE app.named (id INT PRIMARY KEY);
 		CREATE TABLE app.xa (id INT PRIMARY KEY); XA START 'old'; INSERT INTO app.xa VALUES (1); XA END 'old'; XA PREPARE 'old'`)
@@ -110,8 +110,8 @@ func TestACutServerForgetsWhatItsClientsWaitedFor(t *testing.T) {
 		"ALTER TABLE app.altered ADD COLUMN c INT", "DROP TABLE app.dropped", "TRUNCATE TABLE app.emptied", "RENAME TABLE app.named TO app.renamed",
 		"CREATE DATABASE fresh", "DROP DATABASE gone", "XA COMMIT 'old'",
 		"XA START 'new'; INSERT INTO app.xa VALUES (2); XA END 'new'; XA PREPARE 'new'",
-		"ANALYZE TABLE app.rows_", "FLUSH OPTIMIZER_COSTS", // the manager itself sends this one after a commit that waits
-		"CREATE USER late@localhost", // after it nobody can log in
+		"ANALYZE TABLE app.rows_", "FLUSH OPTIMIZER_COSTS", // the manager's no-op transaction
+		"CREATE USER late@localhost", // last, because it blocks logins
 	} {
 		u.wait(t, statement)
 	}
@@ -129,7 +129,7 @@ func TestACutServerForgetsWhatItsClientsWaitedFor(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for range 2 { // interrupted after it was cut
+	for range 2 { // interrupted after it was truncated
 		if err := Cut(tail.Path, tail.Offset); err != nil {
 			t.Fatal(err)
 		}
@@ -147,8 +147,8 @@ func TestACutServerForgetsWhatItsClientsWaitedFor(t *testing.T) {
 	checkSaved(t, saved, discard)
 }
 
-// describe returns what the server holds, but for its own tables.
-func (u *unheard) describe(t *testing.T, s *mysqld.Server) string {
+// describe returns the server's user-visible content.
+func (u *unackedServer) describe(t *testing.T, s *mysqld.Server) string {
 	t.Helper()
 	return s.Query(t, `SELECT SCHEMA_NAME FROM information_schema.SCHEMATA ORDER BY 1;
 		SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA IN ('app', 'gone', 'fresh') ORDER BY 1, 2, 3;
@@ -168,10 +168,10 @@ func checkSaved(t *testing.T, path string, want gtid.Set) {
 	}
 }
 
-// Only what recovery takes back may be cut: a row of an engine without transactions would stay, and its GTID be given out
-// again (ha-rules C1).
-func TestWhatCannotBeCut(t *testing.T) {
-	u := newUnheard(t, `CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY); CREATE TABLE app.my (id INT) ENGINE = MyISAM;
+// Only transactions that recovery rolls back may be truncated. A non-transactional row would remain, and its GTID
+// would be reused (HA rule C1).
+func TestFindTailRefusesUnsafeTails(t *testing.T) {
+	u := newUnackedServer(t, `CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY); CREATE TABLE app.my (id INT) ENGINE = MyISAM;
 		CREATE TABLE app.dropped (id INT) ENGINE = MyISAM`)
 	refused := func(what string, discard gtid.Set) {
 		t.Helper()
@@ -182,7 +182,7 @@ func TestWhatCannotBeCut(t *testing.T) {
 	before := u.scan(t)
 	u.wait(t, "ANALYZE TABLE app.t")
 	analyzed := u.scan(t).Subtract(before)
-	u.Query(t, "FLUSH BINARY LOGS") // it does not wait for a statement that is no transaction (ha-rules A2)
+	u.Query(t, "FLUSH BINARY LOGS") // it does not wait for a statement without an XID (HA rule A2)
 	refused("what is in the file before", analyzed)
 
 	before = u.scan(t)
@@ -204,10 +204,11 @@ func TestWhatCannotBeCut(t *testing.T) {
 	}
 }
 
-// What can be cut is in the last file. Commits that wait go on in it beyond max_binlog_size, and FLUSH BINARY LOGS waits for them (ha-rules D14).
-func TestWhatWaitsStaysInTheLastFile(t *testing.T) {
+// A tail is always in the last file: waiting commits extend it beyond max_binlog_size, and FLUSH BINARY LOGS waits for
+// them (HA rule D14).
+func TestWaitingCommitsStayInLastFile(t *testing.T) {
 	const limit = 4096
-	u := newUnheard(t, "CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY, v TEXT); INSERT INTO app.t VALUES (0, REPEAT('x', 5000))",
+	u := newUnackedServer(t, "CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY, v TEXT); INSERT INTO app.t VALUES (0, REPEAT('x', 5000))",
 		fmt.Sprintf("--max-binlog-size=%d", limit), "--performance-schema-consumer-events-waits-current=ON",
 		"--performance-schema-instrument=wait/synch/cond/sql/MYSQL_BIN_LOG::prep_xids_cond=ON")
 	files, before := u.files(t), u.scan(t)
@@ -238,7 +239,7 @@ func TestWhatWaitsStaysInTheLastFile(t *testing.T) {
 	}
 }
 
-func (u *unheard) files(t *testing.T) []string {
+func (u *unackedServer) files(t *testing.T) []string {
 	t.Helper()
 	r, err := Scan(u.index)
 	if err != nil {
@@ -247,8 +248,8 @@ func (u *unheard) files(t *testing.T) []string {
 	return r.Files
 }
 
-// cut starts the server that was killed without these transactions.
-func (u *unheard) cut(t *testing.T, discard gtid.Set) *mysqld.Server {
+// cut truncates these transactions from the killed server's binlog and restarts it.
+func (u *unackedServer) cut(t *testing.T, discard gtid.Set) *mysqld.Server {
 	t.Helper()
 	tail, err := FindTail(u.index, discard)
 	if err != nil {
@@ -260,10 +261,10 @@ func (u *unheard) cut(t *testing.T, discard gtid.Set) *mysqld.Server {
 	return u.start()
 }
 
-// A transaction that the engine has committed, and everybody could read, may not be in the redo log yet when the server is killed. The cut takes it
-// back then, with its GTID; where it stays the GTID tells (ha-rules D8, C2).
-func TestACutOfWhatWasCommittedInMemory(t *testing.T) {
-	u := newUnheard(t, "CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY, v INT, KEY (v))",
+// A transaction that the engine has committed may not be in the redo log yet when the server is killed. Truncation
+// then removes both the row and its GTID. If the row remains, so does the GTID (HA rules D8, C2).
+func TestCutKeepsRowAndGTIDConsistent(t *testing.T) {
+	u := newUnackedServer(t, "CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY, v INT, KEY (v))",
 		"--innodb-log-writer-threads=OFF", "--innodb-flush-log-at-timeout=2700")
 	for range 5 { // now and then the server writes the redo log for another reason
 		before := u.scan(t)
@@ -290,9 +291,9 @@ func TestACutOfWhatWasCommittedInMemory(t *testing.T) {
 	t.Error("the redo log was written each time before the server was killed")
 }
 
-// Recovery rolls a statement back only if the engine has prepared it; every kind must be told apart from what was done for
-// good at once.
-func TestWhatLasts(t *testing.T) {
+// Recovery rolls back only statements that the engine has prepared, so every other kind must be recognized as
+// non-transactional.
+func TestScanDetectsNonTransactionalChanges(t *testing.T) {
 	s, datadir := realServer(t)
 	lasts := []string{
 		"CREATE TABLE app.my (id INT) ENGINE=MyISAM", "INSERT INTO app.my VALUES (1)", "DROP TABLE app.my",
@@ -304,8 +305,8 @@ func TestWhatLasts(t *testing.T) {
 		if err := f.scan(filepath.Join(datadir, "binlog.000001")); err != nil {
 			t.Fatal(err)
 		}
-		if want := slices.Contains(lasts, statement); last.lasting != want {
-			t.Errorf("%s: lasting is %v, want %v", statement, last.lasting, want)
+		if want := slices.Contains(lasts, statement); last.nonTransactional != want {
+			t.Errorf("%s: nonTransactional is %v, want %v", statement, last.nonTransactional, want)
 		}
 	}
 }
