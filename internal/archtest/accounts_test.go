@@ -36,7 +36,7 @@ func TestEveryInstanceHasAnAccount(t *testing.T) {
 
 // A manager that took more connections than are kept from applications left none for members, and writes hung.
 func TestConnectionsAreLeftForMembers(t *testing.T) {
-	if members := (naming.MaxInstances - 1) / 2; mycnf.Kept < mysql.Connections+members {
-		t.Errorf("%d connections are kept, and the instance manager has %d", mycnf.Kept, mysql.Connections)
+	if members := (naming.MaxInstances - 1) / 2; mycnf.ReservedConnections < mysql.Connections+members {
+		t.Errorf("%d connections are kept, and the instance manager has %d", mycnf.ReservedConnections, mysql.Connections)
 	}
 }

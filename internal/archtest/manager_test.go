@@ -84,7 +84,7 @@ func localTypeName(expr ast.Expr) string {
 // If components took the connection that a member needs to log in and acknowledge commits, writes would hang.
 func TestComponentConnectionsFitReserve(t *testing.T) {
 	members := (naming.MaxInstances - 1) / 2
-	if need := mysql.Connections + component.MaxConnections + members; need > mycnf.Kept {
-		t.Errorf("the manager, its components and the members need %d connections, but only %d are reserved", need, mycnf.Kept)
+	if need := mysql.Connections + component.MaxConnections + members; need > mycnf.ReservedConnections {
+		t.Errorf("the manager, its components and the members need %d connections, but only %d are reserved", need, mycnf.ReservedConnections)
 	}
 }

@@ -69,7 +69,7 @@ func malformed() map[string]string {
 		"a UUID alone":                           u1,
 		"a UUID and a colon":                     u1 + ":",
 		"a UUID that is too short":               u1[:35] + ":1",
-		"a UUID with a foreign sign":             "g" + u1[1:] + ":1",
+		"a UUID with an invalid character":       "g" + u1[1:] + ":1",
 		"dashes in wrong places":                 "1111-11111111-1111-1111-111111111111:1",
 		"zero":                                   u1 + ":0",
 		"a range from zero":                      u1 + ":0-3",
@@ -189,11 +189,11 @@ func TestJSON(t *testing.T) {
 		t.Errorf("Unmarshal() = %v, %v", back, err)
 	}
 	if err := json.Unmarshal([]byte(`{"gtid":"x"}`), &back); !errors.Is(err, ErrSyntax) || back.GTID.IsEmpty() {
-		t.Errorf("Unmarshal() of rubbish = %v, %v, want ErrSyntax and the old value", back, err)
+		t.Errorf("Unmarshal() of invalid text = %v, %v, want ErrSyntax and the old value", back, err)
 	}
 }
 
-func TestMustParsePanicsOnRubbish(t *testing.T) {
+func TestMustParsePanicsOnInvalidText(t *testing.T) {
 	defer func() {
 		if recover() == nil {
 			t.Error("MustParse() did not panic")

@@ -11,8 +11,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
-// TestSetsAgreeWithTheServer compares with GTID_SUBSET and GTID_SUBTRACT of a real mysqld: a planner that disagrees with
-// the server about what a set holds promotes the wrong instance.
+// TestSetsAgreeWithTheServer compares with GTID_SUBSET and GTID_SUBTRACT of a real mysqld. A planner that disagreed
+// with the server about a set could promote the wrong instance.
 func TestSetsAgreeWithTheServer(t *testing.T) {
 	server := mysqld.StartBare(t)
 	t.Run("2,000 random pairs", func(t *testing.T) { agreeOnPairs(t, server) })
@@ -49,13 +49,13 @@ func agreeOnPairs(t *testing.T, server *mysqld.Server) {
 	}
 }
 
-// agreeOnTexts: what Parse refuses the server refuses too, but for a few texts that no server writes.
+// agreeOnTexts checks that the server refuses what Parse refuses, except for a few texts that no server writes.
 func agreeOnTexts(t *testing.T, server *mysqld.Server) {
 	t.Helper()
 	lenient := map[string]bool{
 		"a UUID alone": true, "a tag without interval": true, "a tag after a tag": true, "a tag at the end": true,
 		"an interval that ends before it begins": true, "a UUID in braces": true, "a UUID without dashes": true,
-		// Read, but refused in SET gtid_next (error 1774), so that no transaction can have such a tag.
+		// Parsed, but refused by SET gtid_next (error 1774), so no transaction can have such a tag.
 		"letters outside ASCII": true,
 	}
 	for name, text := range malformed() {

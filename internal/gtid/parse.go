@@ -15,10 +15,10 @@ var ErrSyntax = errors.New("bad GTID set")
 
 const maxTagLength = 32
 
-// Parse reads a GTID set as the server accepts it: white space anywhere between tokens, upper case, overlapping and
-// unordered intervals, repeated UUIDs and empty members are all allowed. What the server takes but never writes is
-// refused, since a set that means nothing is a mistake of whoever wrote it: a UUID or tag without an interval, an
-// interval that ends before it begins, a UUID in braces or without dashes. The error wraps ErrSyntax and names the part.
+// Parse parses a GTID set as the server does. It allows white space between tokens, upper case, overlapping and
+// unordered intervals, repeated UUIDs and empty members. It refuses some forms that the server accepts but never
+// writes, because they indicate a mistake: a UUID or tag without an interval, a reversed interval, and a UUID in
+// braces or without dashes. The error wraps ErrSyntax and names the invalid part.
 func Parse(text string) (Set, error) {
 	sources := map[source][]interval{}
 	for member := range strings.SplitSeq(text, ",") {
@@ -135,7 +135,7 @@ func parseUUID(text string) (string, error) {
 
 func isHex(c byte) bool { return '0' <= c && c <= '9' || 'a' <= c && c <= 'f' }
 
-// isTag: a letter or underscore, then letters, digits and underscores, at most 32 in all.
+// isTag reports whether text is a letter or underscore followed by letters, digits and underscores, at most 32 in all.
 func isTag(text string) bool {
 	if text == "" || len(text) > maxTagLength {
 		return false

@@ -11,14 +11,14 @@ import (
 	"testing"
 )
 
-// twin is a set that nobody can get wrong: single GTIDs.
-type twin map[string]bool
+// referenceSet is a trivially correct set of single GTIDs.
+type referenceSet map[string]bool
 
 func key(uuid, tag string, n int) string { return fmt.Sprintf("%s:%s:%d", uuid, tag, n) }
 
-// random returns a set of a small universe, so that overlaps are frequent, and a text for it as messy as is allowed.
-func random(r *rand.Rand) (twin, string) {
-	want := twin{}
+// random returns a set from a small universe, so that overlaps are frequent, and a non-canonical text for it.
+func random(r *rand.Rand) (referenceSet, string) {
+	want := referenceSet{}
 	var members []string
 	for range r.IntN(6) {
 		uuid := []string{u1, ua, uf}[r.IntN(3)]
@@ -60,9 +60,9 @@ func scramble(r *rand.Rand, text string) string {
 func space(r *rand.Rand) string { return []string{"", "", "", " ", "\n"}[r.IntN(5)] }
 
 // expand returns the single GTIDs of a set, read from its canonical text alone.
-func expand(t *testing.T, s Set) twin {
+func expand(t *testing.T, s Set) referenceSet {
 	t.Helper()
-	out := twin{}
+	out := referenceSet{}
 	if s.IsEmpty() {
 		return out
 	}
@@ -91,13 +91,13 @@ func expand(t *testing.T, s Set) twin {
 	return out
 }
 
-func filter(in twin, keep func(string) bool) twin {
+func filter(in referenceSet, keep func(string) bool) referenceSet {
 	out := maps.Clone(in)
 	maps.DeleteFunc(out, func(k string, _ bool) bool { return !keep(k) })
 	return out
 }
 
-func TestSetsAgreeWithADumbTwin(t *testing.T) {
+func TestSetsAgreeWithReferenceSet(t *testing.T) {
 	for seed := range uint64(5000) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		ta, textA := random(r)
@@ -114,7 +114,7 @@ func TestSetsAgreeWithADumbTwin(t *testing.T) {
 		union := maps.Clone(ta)
 		maps.Copy(union, tb)
 		for what, c := range map[string]struct {
-			want twin
+			want referenceSet
 			got  Set
 		}{
 			"Parse":     {ta, a},

@@ -17,17 +17,17 @@ type Set struct {
 	sources map[source][]interval
 }
 
-// source is what numbers are unique in: the server's UUID in lower case, and the tag, which may be empty.
+// source is the scope of a transaction number: the server's UUID in lower case and a tag, which may be empty.
 type source struct{ uuid, tag string }
 
 // interval is the numbers first to last, both included. Invariant: 1 <= first <= last.
 type interval struct{ first, last int64 }
 
-// IsEmpty tells whether the set holds nothing.
+// IsEmpty reports whether the set is empty.
 func (s Set) IsEmpty() bool { return len(s.sources) == 0 }
 
-// Count returns the number of GTIDs in the set, or the largest int64 where it is larger: one source alone may have
-// 2^63-2 of them, and a negative count would make a full set look smaller than an empty one.
+// Count returns the number of GTIDs in the set, capped at the largest int64. One source alone may have 2^63-2, and an
+// overflow would make a full set look smaller than an empty one.
 func (s Set) Count() int64 {
 	var n int64
 	for _, list := range s.sources {
@@ -42,7 +42,7 @@ func (s Set) Count() int64 {
 	return n
 }
 
-// Lowest returns the lowest number that the set has of a server, in lower case, and a tag, which may be empty; 0: it has none.
+// Lowest returns the lowest number for a lower-case UUID and a tag, which may be empty. It returns 0 if there is none.
 func (s Set) Lowest(uuid, tag string) int64 {
 	if list := s.sources[source{uuid, tag}]; len(list) > 0 {
 		return list[0].first
@@ -72,17 +72,17 @@ func (s Set) Subtract(o Set) Set {
 // Intersect returns what is both in s and in o.
 func (s Set) Intersect(o Set) Set { return s.Subtract(s.Subtract(o)) }
 
-// Contains tells whether every GTID of o is in s. Every set contains the empty set.
+// Contains reports whether every GTID of o is in s. Every set contains the empty set.
 func (s Set) Contains(o Set) bool { return o.Subtract(s).IsEmpty() }
 
-// Without returns what is of other servers than that of the UUID, in lower case.
+// Without returns the set without the GTIDs of a lower-case UUID.
 func (s Set) Without(uuid string) Set {
 	out := maps.Clone(s.sources)
 	maps.DeleteFunc(out, func(src source, _ []interval) bool { return src.uuid == uuid })
 	return newSet(out)
 }
 
-// WithUUIDPrefix returns what is of servers whose UUIDs begin with these digits, in lower case and without hyphens.
+// WithUUIDPrefix returns the GTIDs whose UUID begins with digits, given in lower case and without hyphens.
 func (s Set) WithUUIDPrefix(digits string) Set {
 	out := maps.Clone(s.sources)
 	maps.DeleteFunc(out, func(src source, _ []interval) bool {
@@ -91,7 +91,7 @@ func (s Set) WithUUIDPrefix(digits string) Set {
 	return newSet(out)
 }
 
-// NewestUUID returns the highest UUID of which there is something in s; empty when there is nothing.
+// NewestUUID returns the highest UUID in s, or "" if s is empty.
 func (s Set) NewestUUID() string {
 	newest := ""
 	for src := range s.sources {
@@ -100,7 +100,7 @@ func (s Set) NewestUUID() string {
 	return newest
 }
 
-// Equal tells whether both sets hold the same GTIDs.
+// Equal reports whether both sets hold the same GTIDs.
 func (s Set) Equal(o Set) bool {
 	return maps.EqualFunc(s.sources, o.sources, slices.Equal[[]interval])
 }
@@ -142,7 +142,7 @@ func compareSources(a, b source) int {
 	return strings.Compare(a.tag, b.tag)
 }
 
-// newSet makes a set of sources it now owns; sources without intervals are left out.
+// newSet takes ownership of sources and drops those without intervals.
 func newSet(sources map[source][]interval) Set {
 	maps.DeleteFunc(sources, func(_ source, list []interval) bool { return len(list) == 0 })
 	if len(sources) == 0 {
@@ -151,7 +151,7 @@ func newSet(sources map[source][]interval) Set {
 	return Set{sources: sources}
 }
 
-// normalize sorts a list it owns and joins what overlaps or touches.
+// normalize sorts a list in place and merges overlapping or adjacent intervals.
 func normalize(list []interval) []interval {
 	slices.SortFunc(list, func(a, b interval) int {
 		switch {

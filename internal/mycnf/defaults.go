@@ -13,18 +13,19 @@ const (
 	giB = int64(1) << 30
 )
 
-// Sizes that do not follow from the memory.
+// Values that do not depend on the memory limit.
 const (
-	// maxBinlogSize bounds what is read through before a member that has logged in can acknowledge, for which clients wait (0.4 s for
-	// 128 MiB on two cores), the file that is scanned after a crash of a primary, and what one file holds back from being purged on a
-	// small volume. The server's default is 1 GiB.
+	// maxBinlogSize is smaller than the server's default of 1 GiB. It limits how much the primary reads before a newly
+	// connected member can acknowledge, which clients wait for (0.4 s for 128 MiB on two cores). It also limits the scan
+	// after a primary crashes, and the space that one file keeps from being purged on a small volume.
 	maxBinlogSize = 64 * miB
-	// binlogDays is how long an instance that was away can catch up without a clone.
+	// binlogDays is how long an instance can be down and still catch up without a clone.
 	binlogDays = 7
-	// Kept are the connections that no single account can take: the instance manager has mysql.Connections of them, members log in to
-	// acknowledge, and commits that wait for them hold on to theirs. The server itself keeps one.
-	Kept = 16
-	// assumedLimit stands in for a missing memory limit: small, because nobody promised more.
+	// ReservedConnections is the number of connections that no single account can use up. The instance manager needs
+	// mysql.Connections of them, members must log in to acknowledge, and the commits that wait for them keep their
+	// connections. The server itself reserves only one.
+	ReservedConnections = 16
+	// assumedLimit is used when there is no memory limit. It is small, because no more is guaranteed.
 	assumedLimit = giB
 )
 
@@ -43,10 +44,10 @@ func defaults(in Input) []option {
 		size("innodb_redo_log_capacity", clamp(roundDown(limit/4, 64*miB), 128*miB, 4*giB)),
 		size("innodb_log_buffer_size", clamp(roundDown(limit/64, miB), 8*miB, 64*miB)),
 		number("max_connections", connections),
-		number("max_user_connections", ofOneAccount(in.Settings, connections)),
+		number("max_user_connections", maxUserConnections(in.Settings, connections)),
 		number("table_open_cache", openTables),
 		number("table_definition_cache", clamp(openTables/2, 400, 4000)),
-		// The server takes 3 % of the node's memory, and 1 GiB at least.
+		// The server's default is 3% of the node's memory, and at least 1 GiB.
 		size("temptable_max_ram", clamp(roundDown(limit/32, miB), 16*miB, giB)),
 	}
 	out = append(out, containerAware(in.Version)...)
@@ -55,34 +56,35 @@ func defaults(in Input) []option {
 		size("max_binlog_size", maxBinlogSize),
 		number("binlog_expire_logs_seconds", binlogDays*24*60*60),
 		number("replica_parallel_workers", 4),
-		// A STOP REPLICA that waits for a long statement keeps others waiting, for a year by MySQL's default.
+		// A STOP REPLICA that waits for a long statement blocks other sessions, for a year by default.
 		number("rpl_stop_replica_timeout", 10),
 		option{"tls_version", "TLSv1.2,TLSv1.3"},
-		// Else an application without SUPER can create no trigger and no function, and a dump that has one ends there with error 1419. It guards
-		// replication by statements, which there is none of: rows are replicated.
+		// Without this, an application without SUPER cannot create triggers or functions, and importing a dump that has one
+		// fails with error 1419. The check protects only statement-based replication, which is not used.
 		option{"log_bin_trust_function_creators", "ON"},
-		// InnoDB orders a table without a key by when rows were inserted, which is another order on each instance. A column that numbered them made
-		// the data differ, and updates by that number destroyed other rows of the replicas (ADR 0028).
+		// InnoDB orders a table without a key by insertion, which differs between instances. Adding an auto-increment column
+		// later would number the rows differently, and updates by that number would hit other rows on the replicas (ADR
+		// 0028).
 		option{"sql_generate_invisible_primary_key", "ON"},
-		option{"log_error_services", "log_filter_internal;log_sink_internal"}, // the manager reads it and writes JSON
+		option{"log_error_services", "log_filter_internal;log_sink_internal"}, // parsed by the manager
 		number("log_error_verbosity", 2),
 	)
 }
 
-// ofOneAccount returns how many connections one account may have of those that the settings allow, or else the default.
-func ofOneAccount(s Settings, connections int64) int64 {
+// maxUserConnections returns the connection limit of one account, based on the configured or default max_connections.
+func maxUserConnections(s Settings, connections int64) int64 {
 	if set, ok := s.Config["max_connections"]; ok {
 		n, err := strconv.ParseInt(set, 10, 64)
 		if err != nil {
-			return 0 // no limit: mysqld also reads 4K
+			return 0 // no limit: the value has a suffix such as 4K
 		}
 		connections = n
 	}
-	return max(connections-Kept, connections/2, 0)
+	return max(connections-ReservedConnections, connections/2, 0)
 }
 
-// containerAware lets the server's own sizing see the container instead of the node; 8.4 does not know the variable.
-// server_memory, which would do the same, stops mysqld where the limit is above the memory of the node.
+// containerAware makes the server size itself by the container instead of the node. 8.4 lacks the variable.
+// server_memory would do the same, but stops mysqld if the limit exceeds the node's memory.
 func containerAware(v version.MySQL) []option {
 	if v.Compare(version.MySQL{Major: 9, Minor: 7}) < 0 {
 		return nil
@@ -92,11 +94,11 @@ func containerAware(v version.MySQL) []option {
 
 type pool struct{ bytes, instances int64 }
 
-// bufferPool returns three quarters of what is left beside mysqld's own needs. Those were measured on 9.7.4: 310 MiB
-// resident with an empty pool, 100 connections and performance_schema; 400 MiB leaves room for the connections' memory.
+// bufferPool returns three quarters of the memory that mysqld does not need otherwise. MySQL 9.7.4 has 310 MiB
+// resident with an empty pool, 100 connections and performance_schema; 400 MiB leaves room for per-connection memory.
 //
-// The server rounds the pool up to a multiple of chunk × instances: with 128 MiB chunks and 8 instances by up to
-// 1 GiB, beyond the limit. So both are chosen here, and the pool is rounded down to fit them.
+// The server rounds the pool up to a multiple of chunk × instances, which with 128 MiB chunks and 8 instances can
+// exceed the limit by up to 1 GiB. So the number of instances is chosen here, and the pool is rounded down to fit.
 func bufferPool(limit int64) pool {
 	const reserved, chunk, smallest = 400 * miB, 128 * miB, 64 * miB
 	want := (limit - reserved) / 4 * 3
@@ -113,7 +115,7 @@ func roundDown(n, unit int64) int64 { return n / unit * unit }
 
 func number(name string, n int64) option { return option{name, strconv.FormatInt(n, 10)} }
 
-// size writes bytes in the largest unit that divides them, as a person would.
+// size formats bytes in the largest unit that divides them.
 func size(name string, n int64) option {
 	switch {
 	case n%giB == 0:

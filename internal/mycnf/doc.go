@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package mycnf turns the settings of a cluster into what mysqld is started with. It is pure.
+// Package mycnf turns the settings of a cluster into mysqld's configuration. It is pure.
 //
-// There are two places, and which option goes where is a matter of safety, not of taste:
+// Where an option goes matters for data safety:
 //
-//   - Render writes my.cnf: sizes that follow from the memory limit, and the user's mysql.config over them.
-//   - SafetyFlags gives mysqld's command line: all that the safety of the data rests on. SET PERSIST beats my.cnf but
-//     not the command line (ha-rules C5: a primary that crashes must not come back writable before it has its role).
+//   - Render writes my.cnf: the sizes derived from the memory limit, overridden by the user's mysql.config.
+//   - SafetyFlags returns the command line, with every option that data safety depends on. SET PERSIST overrides
+//     my.cnf but not the command line, and a crashed primary must not restart writable (HA rule C5).
 //
-// The variables of the second place are owned: OwnedKeys lists them with the reason, Owned is asked by validation and
-// again by Render, and CELRules writes the same list for the API server. docs/reference/config.md is generated from it.
+// The operator owns the command-line variables. OwnedKeys lists them with reasons, and validation and Render check
+// them with Owned. The API's CEL rules and docs/reference/config.md are derived from the same list.
 package mycnf

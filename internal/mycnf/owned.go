@@ -10,24 +10,24 @@ import (
 // OwnedKey is a variable, or a family of variables, that mysql.config may not set.
 type OwnedKey struct {
 	Name   string
-	Prefix bool // Name is what the variables of a family begin with
+	Prefix bool // Name is the prefix of a family of variables
 	Reason string
 }
 
 // Reasons why a key is owned, in the order of the documentation.
 const (
-	reasonIdentity = "Equal GTID sets must mean equal data: a filter, a skipped error or a re-used identity would make two instances differ without a trace."
-	reasonDurable  = "A write is acknowledged only when it is on the primary's disk and every instance in sync has received it; this setting decides what reaches the disk."
-	reasonLogs     = "The manager reads binary and relay logs while mysqld is stopped, to find what an instance holds after a crash."
-	reasonClosed   = "mysqld starts closed and read-only, and is opened by the manager when its role is known; otherwise a crashed primary would come back writable."
-	reasonAck      = "Who acknowledges a write, and how a lost source is noticed, is decided by the operator's in-sync set."
-	reasonSight    = "The manager sees sessions, locks and waiting commits in performance_schema; half blind, it would leave in who acknowledges and is no member."
-	reasonNetwork  = "Services, certificates and the manager's own connections rest on it; every network account requires TLS."
-	reasonFiles    = "The manager lays out the volumes, and files elsewhere would be lost, or missed by a clone."
-	reasonFormat   = "It is fixed when the data directory is made, and all instances must agree in it."
-	reasonMemory   = "Sizes follow from the memory limit of the container, not from the memory of the node."
-	reasonMode     = "It is not a setting but another way of running mysqld, and the manager runs it."
-	reasonOption   = "It is a prefix that turns one option into another; name the variable itself and give it a value."
+	reasonIdentity        = "Equal GTID sets must mean equal data. A filter, a skipped error or a reused identity would make instances diverge silently."
+	reasonDurable         = "A write is acknowledged only when it is on the primary's disk and every in-sync instance has received it. These settings control durability."
+	reasonLogs            = "The instance manager reads the binary and relay logs while mysqld is stopped, to determine what an instance holds after a crash."
+	reasonClosed          = "mysqld starts read-only and offline until the instance manager knows its role. Otherwise a crashed primary would restart writable."
+	reasonAck             = "The in-sync set determines which replicas acknowledge writes and how a lost source is detected."
+	reasonInstrumentation = "The instance manager finds sessions, locks and waiting commits in performance_schema. Without it, a replica that is not a member could keep acknowledging."
+	reasonNetwork         = "Services, certificates and the instance manager's connections depend on these settings. Every network account requires TLS."
+	reasonFiles           = "The instance manager controls the volume layout. Files in other locations would be lost or missed by a clone."
+	reasonFormat          = "These settings are fixed when the data directory is initialized, and must be equal on all instances."
+	reasonMemory          = "Sizes are derived from the container's memory limit, not from the node's memory."
+	reasonMode            = "These options change how mysqld is run, which the instance manager controls."
+	reasonOption          = "These prefixes modify other options. Set the variable itself instead."
 )
 
 // OwnedKeys returns every owned key. This is the only list: validation, the CEL rules of the API, and
@@ -45,7 +45,7 @@ func OwnedKeys() []OwnedKey {
 
 type ownedGroup struct{ reason, names string }
 
-// ownedGroups has a star after the name of a family. Old names (slave) are listed beside the new ones: mysqld knows both.
+// ownedGroups marks a family with a trailing star. Old names (slave) are listed too, because mysqld accepts both.
 func ownedGroups() []ownedGroup {
 	return []ownedGroup{
 		{reasonIdentity, `server_id server_id_bits server_uuid gtid_mode enforce_gtid_consistency gtid_next gtid_purged
@@ -60,7 +60,7 @@ func ownedGroups() []ownedGroup {
 		{reasonClosed, `read_only super_read_only offline_mode init_file persisted_globals_load`},
 		{reasonAck, `rpl_semi_sync_* replication_sender_observe_commit_only replica_net_timeout slave_net_timeout plugin_*
 			early_plugin_load clone clone_ssl_* clone_valid_donor_list group_replication_*`},
-		{reasonSight, `performance_schema performance_schema_instrument performance_schema_consumer_global_instrumentation
+		{reasonInstrumentation, `performance_schema performance_schema_instrument performance_schema_consumer_global_instrumentation
 			performance_schema_max_thread_classes performance_schema_max_thread_instances performance_schema_setup_actors_size
 			performance_schema_max_metadata_locks performance_schema_max_stage_classes thread_handling`},
 		{reasonNetwork, `port socket protocol_compression_algorithms bind_address admin_* create_admin_listener_thread mysqlx mysqlx_* report_*
@@ -78,14 +78,15 @@ func ownedGroups() []ownedGroup {
 	}
 }
 
-// optionPrefixes are mysqld's own: loose_server_id sets server_id, and skip_log_bin clears log_bin. A few variables
-// begin with one of them (skip_show_database); they cannot be set, for the sake of a rule without exceptions.
+// optionPrefixes are mysqld's option modifiers: loose_server_id sets server_id, and skip_log_bin clears log_bin. A few
+// variables, such as skip_show_database, begin with one of them. They cannot be set, so that the rule has no
+// exceptions.
 func optionPrefixes() []string { return []string{"loose_", "skip_", "enable_", "disable_", "maximum_"} }
 
-// Normalize returns the one spelling of a variable's name that mysqld treats alike: lower case with underscores.
+// Normalize returns the canonical spelling of a variable name: lower case with underscores.
 func Normalize(key string) string { return strings.ReplaceAll(strings.ToLower(key), "-", "_") }
 
-// Owned tells whether the operator owns the variable, in whichever spelling.
+// Owned reports whether the operator owns the variable, in any spelling.
 func Owned(key string) bool {
 	key = Normalize(key)
 	return slices.ContainsFunc(OwnedKeys(), func(o OwnedKey) bool {
@@ -93,8 +94,9 @@ func Owned(key string) bool {
 	})
 }
 
-// LogsEnough tells whether mysqld, with this setting, still logs what the manager reads: warnings, and among them MY-012985 (ER_IB_MSG_1160), by
-// which it notices that the storage engine stands still. A setting that is older than this rule does not keep mysqld from starting.
+// LogsEnough reports whether mysqld still logs the warnings that the manager reads with this setting. They include
+// MY-012985 (ER_IB_MSG_1160), which signals a stalled storage engine. A setting that predates this rule does not keep
+// mysqld from starting.
 func LogsEnough(key, value string) bool {
 	switch key {
 	case "log_error_verbosity":
@@ -105,11 +107,11 @@ func LogsEnough(key, value string) bool {
 	return true
 }
 
-// MessageLog is what a setting is told that would silence mysqld, the same in the CEL rule of the API.
+// MessageLog is the validation message for a setting that fails LogsEnough. The API's CEL rule uses the same text.
 const MessageLog = "log_error_verbosity must be 2 or 3, and log_error_suppression_list may not have MY-012985: by that warning the operator " +
 	"notices that the storage engine stands still, and replaces the primary"
 
-// MessageOwned is what a refused key is told, the same in the CEL rules of the API.
+// MessageOwned is the validation message for an owned key. The API's CEL rules use the same text.
 const MessageOwned = "mysql.config has a key that the operator owns (such as server_id, gtid_mode, log_bin, read_only, datadir, " +
 	"port, ssl_*, plugin_load, rpl_semi_sync_*): remove it; the safety of the data rests on it, and docs/reference/config.md lists " +
 	"them all"

@@ -47,12 +47,12 @@ func TestEverySafetyFlagIsOwned(t *testing.T) {
 	for _, flag := range SafetyFlags(testServer("/d"))[1:] {
 		name, _, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
 		if !Owned(name) {
-			t.Errorf("%s is on the command line, so mysql.config could set it only in vain: own it", name)
+			t.Errorf("%s is on the command line, so mysql.config cannot change it: add it to the owned keys", name)
 		}
 	}
 }
 
-func TestNoDefaultIsOwnedUnlessItIsSaidTo(t *testing.T) {
+func TestDefaultsAreNotOwned(t *testing.T) {
 	for _, o := range defaults(Input{Version: v97(), MemoryLimit: giB}) {
 		switch o.name {
 		case "log_error_services", "container_aware":
@@ -113,8 +113,8 @@ func TestOwnedKeysExist(t *testing.T) {
 	}
 }
 
-// The API server enforces the same list while no operator runs.
-func TestCELRulesOfTheAPIAreThese(t *testing.T) {
+// The API server enforces the same list when no operator is running.
+func TestCELRulesMatchOwnedKeys(t *testing.T) {
 	source, err := os.ReadFile("../../api/v1/mysqlcluster_types.go")
 	if err != nil {
 		t.Fatal(err)
@@ -126,8 +126,8 @@ func TestCELRulesOfTheAPIAreThese(t *testing.T) {
 	}
 }
 
-// ownedMarkers returns the rules of the API's mysql.config that refuse owned names and owned prefixes. They look names up
-// in the map, rather than each key in a list: the API server refuses a rule whose estimated cost is too high.
+// ownedMarkers returns the CEL rules that refuse owned names and prefixes in mysql.config. They look up each name in
+// the map rather than each key in a list, because the API server refuses a rule whose estimated cost is too high.
 func ownedMarkers() []string {
 	var names, prefixes []string
 	for _, k := range OwnedKeys() {
@@ -144,14 +144,14 @@ func ownedMarkers() []string {
 	}
 }
 
-// logMarker returns the rule that says what LogsEnough says.
+// logMarker returns the CEL equivalent of LogsEnough.
 func logMarker() string {
 	return marker("(!('log_error_verbosity' in self) || self['log_error_verbosity'] in ['2', '3']) && "+
 		"(!('log_error_suppression_list' in self) || !self['log_error_suppression_list'].matches('12985|_1160'))",
 		MessageLog, "['log_error_verbosity', 'log_error_suppression_list'].filter(k, k in self).map(k, self[k])")
 }
 
-// marker returns a rule of a map. The API server names the value that it refuses unless that is a map, so the expression does.
+// marker returns a rule for a map field. The API server does not print a refused map, so the message expression does.
 func marker(rule, message, refused string) string {
 	return fmt.Sprintf("// +kubebuilder:validation:XValidation:rule=%q,message=%q,messageExpression=\"'%%s: %s'.format([%s])\"\n",
 		rule, message, message, refused)
@@ -164,14 +164,6 @@ func TestReferencePage(t *testing.T) {
 func page() string {
 	var b strings.Builder
 	b.WriteString(pageHead)
-	for _, g := range ownedGroups() {
-		b.WriteString("\n**" + g.reason + "**\n\n")
-		names := strings.Fields(g.names)
-		slices.Sort(names)
-		for _, name := range names {
-			b.WriteString("* `" + name + "`\n")
-		}
-	}
 	b.WriteString(pageDefaults)
 	b.WriteString("\n| | 512Mi | 1Gi | 4Gi | 16Gi | 64Gi |\n|---|---|---|---|---|---|\n")
 	var columns [][]option
@@ -185,15 +177,21 @@ func page() string {
 		}
 		b.WriteString(" |\n")
 	}
-	b.WriteString("\n`container_aware` is set for MySQL 9.7 only; 8.4 does not know it.\n")
+	b.WriteString("\n`container_aware` is set only for MySQL 9.7; 8.4 does not have it.\n")
+	b.WriteString(pageOwned)
+	for _, g := range ownedGroups() {
+		b.WriteString("\n" + g.reason + "\n\n> ")
+		names := strings.Fields(g.names)
+		slices.Sort(names)
+		b.WriteString("`" + strings.Join(names, "`, `") + "`\n")
+	}
 	return b.String()
 }
 
 const pageHead = `<!-- Written by go test ./internal/mycnf -run TestReferencePage -update; do not edit. -->
-
 # MySQL settings
 
-` + "`spec.mysql.config`" + ` takes any system variable of mysqld, written in lower case with underscores:
+` + "`spec.mysql.config`" + ` sets system variables of mysqld. Write their names in lower case with underscores:
 
 ` + "```yaml" + `
 spec:
@@ -202,27 +200,31 @@ spec:
       max_connections: "500"
       sql_mode: STRICT_TRANS_TABLES
 ` + "```" + `
-
-A change takes effect when an instance is restarted; the condition ` + "`UpToDate`" + ` with reason ` + "`RestartPending`" + ` names the
-instances that wait for it. mysqld does not start with a variable that it does not know, and the condition then says so;
-variables of a component (` + "`validate_password.policy`" + `) take effect where the component is installed: on each instance for itself, for ` + "`INSTALL COMPONENT`" + ` is
-not replicated.
-
-` + "`SET GLOBAL`" + ` works until the next restart. ` + "`SET PERSIST`" + ` does too, but is not read at the next start
-(` + "`persisted_globals_load=OFF`" + `): every instance runs with what the spec says, also after it was cloned anew.
-What acknowledged writes rest on, say ` + "`sync_binlog`" + `, the instance sets back within a second or two.
-
-` + "`log_error_verbosity`" + ` may be 2 or 3, and ` + "`log_error_suppression_list`" + ` may not have MY-012985: by that warning the operator notices that
-the storage engine stands still, and replaces the primary.
-
-## What cannot be set
-
-The operator owns these, and refuses them in the spec. One that an earlier release took is left out of ` + "`my.cnf`" + `. A star stands for the rest of a name.
 `
 
 const pageDefaults = `
 ## Defaults
 
-These follow from the memory limit of the container (1Gi is assumed where there is none), and ` + "`spec.mysql.config`" + ` replaces
-them.
+The defaults depend on the container's memory limit; without a limit, 1Gi is assumed. ` + "`spec.mysql.config`" + ` overrides
+them, unless the variable is [owned by the operator](#variables-that-the-operator-owns).
+`
+
+const pageOwned = `
+## Changing a setting
+
+- A change takes effect when an instance restarts. The condition ` + "`UpToDate`" + ` with reason ` + "`RestartPending`" + ` lists the
+  instances that still need a restart.
+- mysqld does not start with an unknown variable. The condition then reports the error.
+- A component's variable, such as ` + "`validate_password.policy`" + `, takes effect only where the component is installed. Run
+  ` + "`INSTALL COMPONENT`" + ` on each instance, because it is not replicated.
+- ` + "`SET GLOBAL`" + ` and ` + "`SET PERSIST`" + ` last until the next restart (` + "`persisted_globals_load=OFF`" + `), so every instance starts
+  with the settings of the spec, also after a re-clone.
+- The instance manager reverts changes to durability settings, such as ` + "`sync_binlog`" + `, within a second or two.
+- ` + "`log_error_verbosity`" + ` must be 2 or 3, and ` + "`log_error_suppression_list`" + ` must not contain MY-012985. The operator needs
+  that warning to detect a stalled storage engine and fail over.
+
+## Variables that the operator owns
+
+These variables are rejected in the spec. One that an earlier release accepted is omitted from ` + "`my.cnf`" + `. A ` + "`*`" + ` matches
+the rest of a name.
 `

@@ -11,10 +11,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// Input is what my.cnf follows from.
+// Input is everything that my.cnf depends on.
 type Input struct {
 	Settings Settings
-	// Version is that of the mysqld binary at hand.
+	// Version is the version of the mysqld binary.
 	Version version.MySQL
 	// MemoryLimit of the container in bytes; 0 when there is none.
 	MemoryLimit int64
@@ -23,8 +23,8 @@ type Input struct {
 // option is one line of my.cnf.
 type option struct{ name, value string }
 
-// Render writes my.cnf. The user's settings come after the defaults and replace them. An owned key is left out: the API refuses it, but a former release may
-// have taken it, and no instance would start any more after the upgrade.
+// Render returns my.cnf. The user's settings override the defaults. An owned key is omitted rather than refused: an
+// earlier release may have accepted it, and no instance would start after the upgrade.
 func Render(in Input) ([]byte, error) {
 	if err := version.Supported(in.Version); err != nil {
 		return nil, fmt.Errorf("render my.cnf: %w", err)
@@ -33,8 +33,8 @@ func Render(in Input) ([]byte, error) {
 		return nil, fmt.Errorf("render my.cnf: %w", err)
 	}
 	var b strings.Builder
-	b.WriteString("# Written by the instance manager at every start of mysqld; edits are lost. What the safety of the data\n" +
-		"# rests on is on mysqld's command line.\n[mysqld]\n")
+	b.WriteString("# Written by the instance manager at every start of mysqld; edits are lost. The options that data safety\n" +
+		"# depends on are on mysqld's command line.\n[mysqld]\n")
 	fmt.Fprintf(&b, "\n# Defaults for MySQL %s", in.Version.Series())
 	if in.MemoryLimit > 0 {
 		fmt.Fprintf(&b, " with a memory limit of %d MiB", in.MemoryLimit/miB)
@@ -50,7 +50,7 @@ func Render(in Input) ([]byte, error) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(in.Settings.Config)) {
 		if Owned(key) {
-			fmt.Fprintf(&b, "# %s is left out: it belongs to the operator\n", key)
+			fmt.Fprintf(&b, "# %s is omitted: the operator owns it\n", key)
 			continue
 		}
 		fmt.Fprintf(&b, "%s = %s\n", optional(key), quote(in.Settings.Config[key]))
@@ -58,8 +58,8 @@ func Render(in Input) ([]byte, error) {
 	return []byte(b.String()), nil
 }
 
-// optional lets mysqld start without the component that a variable is of. INSTALL COMPONENT is not replicated: after it has been
-// executed on the primary, every other instance would end with its next start.
+// optional lets mysqld start without the component that a variable belongs to. INSTALL COMPONENT is not replicated, so
+// every instance but the primary would otherwise fail at its next start.
 func optional(key string) string {
 	if strings.Contains(key, ".") {
 		return "loose_" + key

@@ -19,7 +19,7 @@ import (
 func v84() version.MySQL { return version.MySQL{Major: 8, Minor: 4, Patch: 6} }
 func v97() version.MySQL { return version.MySQL{Major: 9, Minor: 7, Patch: 4} }
 
-// renderCases are the golden files: the name of the file, and what it follows from.
+// renderCases maps the name of each golden file to its input.
 func renderCases() map[string]Input {
 	user := map[string]string{
 		"max_connections":   "500",
@@ -58,8 +58,8 @@ func TestRender(t *testing.T) {
 	golden.NoOrphans(t, "testdata", wanted)
 }
 
-// A golden file cannot be consistently wrong when its real reader judges it. What is written for 8.4 is a subset of what 9.7
-// knows, so that one judges all of them; `make test-mysql MYSQL_SERIES=8.4` has an 8.4 judge its own.
+// The real mysqld validates the golden files. The options for 8.4 are a subset of those for 9.7, so 9.7 checks all
+// files; `make test-mysql MYSQL_SERIES=8.4` checks the 8.4 files with 8.4.
 func TestGoldenFilesAreAcceptedByMysqld(t *testing.T) {
 	bin, reader := mysqld.Bin(t), mysqld.Version(t)
 	cases := renderCases()
@@ -80,7 +80,7 @@ func TestGoldenFilesAreAcceptedByMysqld(t *testing.T) {
 			}
 			for line := range strings.Lines(string(out)) {
 				if strings.Contains(line, "deprecated") || strings.Contains(line, "MY-000081") {
-					t.Errorf("mysqld finds fault with %s: %s", file, line)
+					t.Errorf("mysqld warns about %s: %s", file, line)
 				}
 			}
 		})
@@ -91,7 +91,7 @@ func TestMysqldRefusesAWrongFile(t *testing.T) {
 	s := testServer(t.TempDir())
 	args := append(SafetyFlags(s), "--no-such-variable=1", "--validate-config")
 	if out, err := mysqld.Command(t.Context(), mysqld.Bin(t), args...).CombinedOutput(); err == nil {
-		t.Errorf("mysqld accepts an unknown variable, so it judges nothing:\n%s", out)
+		t.Errorf("mysqld accepts an unknown variable, so it validates nothing:\n%s", out)
 	}
 }
 
@@ -121,8 +121,8 @@ func TestRenderRefuses(t *testing.T) {
 	}
 }
 
-// A release owns more variables than the one before, which had taken them. After the upgrade no instance would have started any more.
-func TestAnOwnedVariableThatWasTakenOnceKeepsNoServerFromStarting(t *testing.T) {
+// A new release may own a variable that the previous one accepted. Instances must still start after the upgrade.
+func TestRenderOmitsOwnedVariables(t *testing.T) {
 	for _, key := range []string{"gtid_mode", "rpl_semi_sync_source_timeout", "loose_server_id"} {
 		out, err := Render(Input{Version: v97(), Settings: Settings{Config: map[string]string{key: "5"}}})
 		if err != nil || strings.Contains(string(out), "\n"+key) {
@@ -131,7 +131,7 @@ func TestAnOwnedVariableThatWasTakenOnceKeepsNoServerFromStarting(t *testing.T) 
 	}
 }
 
-func TestAnotherPatchOfTheSeriesIsRendered(t *testing.T) {
+func TestRenderAcceptsAnotherPatchVersion(t *testing.T) {
 	if _, err := Render(Input{Version: version.MySQL{Major: 9, Minor: 7, Patch: 5}, Settings: Settings{Version: "9.7.4"}}); err != nil {
 		t.Errorf("Render() = %v, want nil: within a series data files are compatible", err)
 	}
@@ -175,7 +175,7 @@ func TestQuote(t *testing.T) {
 	}
 }
 
-// FuzzRender: whatever is accepted stays within its own line.
+// FuzzRender checks that an accepted setting stays on its own line.
 func FuzzRender(f *testing.F) {
 	f.Add("init_connect", `SET @a = "b # c\"`)
 	f.Add("x", "a\r\nb")
@@ -188,7 +188,7 @@ func FuzzRender(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// A replaced default takes its line away, the heading adds two.
+		// An overridden default removes one line, and the heading adds two.
 		extra := strings.Count(string(out), "\n") - strings.Count(string(plain), "\n")
 		if extra != 3 && extra != 2 {
 			t.Errorf("Render(%q = %q) added %d lines:\n%s", key, value, extra, out)

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Names of files in the datadir that others look for.
+// Names of files in the data directory that other packages read.
 const (
 	// BinlogIndex lists the binlog files.
 	BinlogIndex = "binlog.index"
@@ -16,7 +16,7 @@ const (
 	RelayIndex = "relay.index"
 )
 
-// Paths are the files that mysqld is told of.
+// Paths are the files and directories that mysqld uses.
 type Paths struct {
 	Config   string // my.cnf; empty: none is read
 	Datadir  string
@@ -24,15 +24,15 @@ type Paths struct {
 	PIDFile  string
 	Tmpdir   string
 	InitFile string // SQL run at start before any connection; empty: none
-	// TLSCA, TLSCert and TLSKey are the instance's own certificate, which it shows as a server and as a client.
+	// TLSCA, TLSCert and TLSKey are the instance's certificate files, used both as a server and as a client.
 	TLSCA, TLSCert, TLSKey string
 }
 
 // Server is what distinguishes one mysqld from another.
 type Server struct {
 	Paths Paths
-	// ServerID is derived from the server_uuid: a server drops events with its own server_id, and ACKs are kept by it,
-	// so both change together (ha-rules F6, C13).
+	// ServerID is derived from the server_uuid, and the two change together: a server drops events with its own
+	// server_id, and the source tracks ACKs by it (HA rules F6, C13).
 	ServerID uint32
 	// ReportHost is the name of the instance, shown by SHOW REPLICAS.
 	ReportHost  string
@@ -41,24 +41,24 @@ type Server struct {
 	AdminPort   int // on loopback
 }
 
-// SafetyFlags returns mysqld's whole command line for a normal start. Neither my.cnf nor SET PERSIST beats it. The
-// server comes up read-only, offline to clients, not receiving and not acknowledging; the manager changes that at run
-// time when it knows the role.
+// SafetyFlags returns mysqld's complete command line for a normal start. Neither my.cnf nor SET PERSIST overrides it.
+// The server starts read-only and offline, with replication and semi-sync off; the manager changes that once it knows
+// the role.
 func SafetyFlags(s Server) []string {
 	flags := []string{defaultsFile(s.Paths.Config)}
 	for _, group := range [][]option{
 		files(s.Paths), network(s), identity(s), closed(), durable(), plugins(), acknowledgement(),
 	} {
-		flags = append(flags, spell(group)...)
+		flags = append(flags, formatFlags(group)...)
 	}
 	return flags
 }
 
-// InitializeFlags returns the command line that makes a new datadir with a passwordless root@localhost. It reads no
-// my.cnf: plugins are not loaded then, so that one of their variables there would make it fail. Nothing is logged to
-// a binlog (I9: no local GTID before the data is complete).
+// InitializeFlags returns the command line that initializes a data directory with a passwordless root@localhost. It
+// reads no my.cnf, because plugins are not loaded then and their variables would make it fail. Binary logging is off
+// (I9: no local GTID before the data is complete).
 func InitializeFlags(p Paths) []string {
-	return append([]string{"--no-defaults", "--initialize-insecure"}, spell(append([]option{
+	return append([]string{"--no-defaults", "--initialize-insecure"}, formatFlags(append([]option{
 		{"datadir", p.Datadir},
 		{"tmpdir", p.Tmpdir},
 		{"skip_log_bin", ""},
@@ -67,10 +67,10 @@ func InitializeFlags(p Paths) []string {
 	}, small()...))...)
 }
 
-// ScratchFlags returns the command line of the throw-away server that receives a clone: reachable through its socket
-// only, with the certificate to log in at the donor.
+// ScratchFlags returns the command line of the temporary server that receives a clone. It listens only on its socket
+// and has the certificate for logging in to the donor.
 func ScratchFlags(p Paths) []string {
-	return append([]string{"--no-defaults"}, spell(append([]option{
+	return append([]string{"--no-defaults"}, formatFlags(append([]option{
 		{"datadir", p.Datadir},
 		{"socket", p.Socket},
 		{"pid_file", p.PIDFile},
@@ -93,8 +93,8 @@ func ScratchFlags(p Paths) []string {
 	}, small()...))...)
 }
 
-// small keeps a server that serves nobody within the least memory that validation accepts: with the server's own
-// defaults it takes 545 MiB, and a clone would be killed by the kernel where mysqld afterwards runs well.
+// small keeps a server without clients within the smallest memory limit that validation accepts. With the server's
+// defaults it needs 545 MiB, and a clone would be OOM-killed under a limit that is enough for normal operation.
 func small() []option {
 	return []option{
 		{"innodb_buffer_pool_size", "64M"},
@@ -123,7 +123,7 @@ func network(s Server) []option {
 	out := []option{
 		{"bind_address", s.BindAddress},
 		{"port", strconv.Itoa(s.Port)},
-		// A thread of its own: an administrator still gets in when max_connections is exhausted.
+		// A separate listener, so that an administrator can connect when max_connections is exhausted.
 		{"admin_address", "127.0.0.1"},
 		{"admin_port", strconv.Itoa(s.AdminPort)},
 		{"create_admin_listener_thread", "ON"},
@@ -139,12 +139,12 @@ func network(s Server) []option {
 			option{"ssl_ca", s.Paths.TLSCA},
 			option{"ssl_cert", s.Paths.TLSCert},
 			option{"ssl_key", s.Paths.TLSKey},
-			// The admin listener borrows the certificate above, but not for the check below. Reload both when it changes:
+			// The admin listener inherits the certificate above, but not for the validation below. Reload both when it changes:
 			// ALTER INSTANCE RELOAD TLS, and again FOR CHANNEL mysql_admin.
 			option{"admin_ssl_ca", s.Paths.TLSCA},
 			option{"admin_ssl_cert", s.Paths.TLSCert},
 			option{"admin_ssl_key", s.Paths.TLSKey},
-			// A bad certificate stops the start, or the reload keeps the old one, instead of running without TLS.
+			// A bad certificate fails the start or the reload, instead of disabling TLS.
 			option{"tls_certificates_enforced_validation", "ON"},
 		)
 	}
@@ -163,20 +163,21 @@ func identity(s Server) []option {
 		{"replica_preserve_commit_order", "ON"},
 		{"replica_exec_mode", "STRICT"},
 		{"replica_skip_errors", "OFF"},
-		// Rows of other engines survive a cut binlog while their GTID is gone (ha-rules C1).
+		// Rows of other engines would survive a rewind that removes their GTID (HA rule C1).
 		{"disabled_storage_engines", "MyISAM,MRG_MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE"},
 	}
 }
 
-// closed: see ha-rules C5, A8 and F8. Members' accounts have CONNECTION_ADMIN, so offline_mode keeps out clients only.
+// closed implements HA rules C5, A8 and F8. Members' accounts have CONNECTION_ADMIN, so offline_mode blocks only
+// clients.
 func closed() []option {
 	return []option{
 		{"read_only", "ON"},
 		{"super_read_only", "ON"},
 		{"offline_mode", "ON"},
 		{"skip_replica_start", "ON"},
-		// The settings of the cluster are the spec's: what SET PERSIST wrote would be on one instance only, be lost with
-		// a clone, and could keep mysqld from starting where no edit of the spec helps.
+		// The spec is the only source of settings. A SET PERSIST value would exist on one instance only, be lost with a
+		// clone, and could keep mysqld from starting in a way that no spec change fixes.
 		{"persisted_globals_load", "OFF"},
 	}
 }
@@ -193,19 +194,19 @@ func durable() []option {
 		{"binlog_gtid_simple_recovery", "ON"},
 		{"innodb_flush_log_at_trx_commit", "1"},
 		{"innodb_doublewrite", "ON"},
-		// Names that do not contain the host's: a volume outlives its pod.
+		// Names without the host name, because a volume outlives its pod.
 		{"relay_log", "relay"},
 		{"relay_log_index", RelayIndex},
 		{"relay_log_purge", "ON"},
-		// ON would drop the relay logs at start, and with them transactions that were acknowledged (ha-rules A5).
+		// ON would drop the relay logs at start, and with them transactions that were acknowledged (HA rule A5).
 		{"relay_log_recovery", "OFF"},
 		// A receiver that stops at a full limit no longer acknowledges.
 		{"relay_log_space_limit", "0"},
 	}
 }
 
-// Guarded returns those of the flags that SET GLOBAL can change, and that decide whether what was acknowledged is kept and how soon a
-// lost source is noticed. Advice to change them for more speed is easily found.
+// Guarded returns the flags that SET GLOBAL can change and that control durability or the detection of a lost source.
+// Tuning guides often recommend changing them.
 func Guarded() map[string]string {
 	names := strings.Fields(`sync_binlog innodb_flush_log_at_trx_commit binlog_error_action replica_exec_mode replica_net_timeout
 		rpl_semi_sync_source_timeout rpl_semi_sync_source_wait_no_replica rpl_semi_sync_source_wait_point
@@ -219,7 +220,7 @@ func Guarded() map[string]string {
 	return out
 }
 
-// permanent makes the start fail without the plugin, and UNINSTALL PLUGIN too.
+// permanent makes the start fail without the plugin, and forbids UNINSTALL PLUGIN.
 const permanent = "FORCE_PLUS_PERMANENT"
 
 func plugins() []option {
@@ -234,8 +235,8 @@ func plugins() []option {
 	}
 }
 
-// acknowledgement: see ha-rules C10, C13 and F7. Both sides are off at start: with the source side on, a replica's
-// applier would wait for acknowledgements of replicas that it does not have.
+// acknowledgement implements HA rules C10, C13 and F7. Semi-sync starts off on both sides: with the source side on, a
+// replica's applier would wait for acknowledgements that never come.
 func acknowledgement() []option {
 	return []option{
 		{"rpl_semi_sync_source_enabled", "OFF"},
@@ -244,7 +245,7 @@ func acknowledgement() []option {
 		{"rpl_semi_sync_source_wait_no_replica", "ON"},
 		{"rpl_semi_sync_source_wait_point", "AFTER_SYNC"},
 		{"replication_sender_observe_commit_only", "OFF"},
-		// With a heartbeat of 1 s: a replica says that its source is gone within the failure threshold (3 s).
+		// With a heartbeat of 1 s, a replica detects a lost source within the failure threshold (3 s).
 		{"replica_net_timeout", "3"},
 	}
 }
@@ -256,7 +257,7 @@ func defaultsFile(path string) string {
 	return "--defaults-file=" + path
 }
 
-func spell(options []option) []string {
+func formatFlags(options []option) []string {
 	out := make([]string, 0, len(options))
 	for _, o := range options {
 		if o.value == "" {

@@ -41,7 +41,7 @@ func TestCommandLines(t *testing.T) {
 	golden.NoOrphans(t, filepath.Join("testdata", "flags"), wanted)
 }
 
-func TestDefaultsFileComesFirstOrIsRefusedByMysqld(t *testing.T) {
+func TestDefaultsFileFlagComesFirst(t *testing.T) {
 	if got := SafetyFlags(Server{Paths: Paths{Config: "/c"}})[0]; got != "--defaults-file=/c" {
 		t.Errorf("first flag is %s, want --defaults-file=/c", got)
 	}
@@ -50,8 +50,9 @@ func TestDefaultsFileComesFirstOrIsRefusedByMysqld(t *testing.T) {
 	}
 }
 
-// TestPersistedVariablesNeverOpenAServer is C5 on a real server: whatever an administrator persists, the next start
-// is read-only, offline, and acknowledges nothing. Values of mysql.config reach the server unchanged on the way.
+// TestPersistedVariablesNeverOpenAServer checks HA rule C5 on a real server: whatever an administrator persists, the
+// next start is read-only and offline, with semi-sync off. It also checks that mysql.config values reach the server
+// unchanged.
 func TestPersistedVariablesNeverOpenAServer(t *testing.T) {
 	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket may have at most 107 characters
 	if err != nil {
@@ -86,7 +87,7 @@ func TestPersistedVariablesNeverOpenAServer(t *testing.T) {
 	if diff := cmp.Diff(odd+"\t\t123", first.Query(t, "SELECT @@init_connect, @@sql_mode, @@max_connections")); diff != "" {
 		t.Errorf("values of my.cnf mismatch (-want +got):\n%s", diff)
 	}
-	// An init file may write although super_read_only is on from the start: lost passwords heal that way.
+	// An init file may write despite super_read_only, which is how lost passwords are repaired.
 	if got := first.Query(t, "SELECT COUNT(*) FROM mysql.user WHERE user = 'probe'"); got != "1" {
 		t.Errorf("the init file made %s accounts, want 1", got)
 	}
@@ -97,7 +98,7 @@ func TestPersistedVariablesNeverOpenAServer(t *testing.T) {
 		SET PERSIST rpl_semi_sync_source_enabled = ON; SET PERSIST rpl_semi_sync_source_timeout = 100; SET PERSIST sync_binlog = 0;
 		SET PERSIST innodb_flush_log_at_trx_commit = 0; SET PERSIST_ONLY skip_replica_start = OFF; SET PERSIST_ONLY relay_log_recovery = ON;
 		SET PERSIST max_connections = 321`)
-	// Without its plugin a primary would acknowledge what nobody else has.
+	// Without its plugin, a primary would acknowledge writes that no replica has.
 	for _, plugin := range []string{"rpl_semi_sync_source", "rpl_semi_sync_replica", "clone"} {
 		const erPluginIsPermanent = "ERROR 1702 "
 		if out, err := first.Client(t, "UNINSTALL PLUGIN "+plugin, "--user=root", "--socket="+first.Socket); err == nil || !strings.Contains(out, erPluginIsPermanent) {
@@ -128,7 +129,8 @@ func write(t *testing.T, path, text string) {
 	}
 }
 
-// TestScratchServer starts the server that receives a clone: it has the plugins of a donor, no network, and fits.
+// TestScratchServer checks that the server that receives a clone has the donor's plugins, no network, and a small
+// footprint.
 func TestScratchServer(t *testing.T) {
 	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket may have at most 107 characters
 	if err != nil {

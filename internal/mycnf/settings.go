@@ -15,11 +15,11 @@ import (
 var (
 	// ErrSetting means that a key or value of the settings cannot be written to my.cnf.
 	ErrSetting = errors.New("bad setting")
-	// ErrSeries means that the settings are for another series than the mysqld at hand.
+	// ErrSeries means that the settings are for a different series than the mysqld binary.
 	ErrSeries = errors.New("settings are for another MySQL series")
 )
 
-// Settings is what the ConfigMap of a cluster holds: what the user asked of mysqld.
+// Settings is the content of a cluster's ConfigMap: the user's settings for mysqld.
 type Settings struct {
 	// Version is spec.version, empty where spec.image names the image.
 	Version string `json:"version"`
@@ -30,11 +30,11 @@ type Settings struct {
 const (
 	maxKey   = 80
 	maxValue = 1024
-	// maxLine: mysqld reads option files through a buffer of 4096 bytes and would take the rest for a line of its own.
+	// maxLine is below mysqld's 4096-byte buffer for option files. It would read the rest of a longer line as a new line.
 	maxLine = 4000
 )
 
-// ValidKey tells whether a key can be a variable's name as mysql.config writes it.
+// ValidKey reports whether a key is a valid variable name for mysql.config.
 func ValidKey(key string) bool {
 	if key == "" || len(key) > maxKey || key[0] < 'a' || key[0] > 'z' {
 		return false
@@ -42,7 +42,7 @@ func ValidKey(key string) bool {
 	return strings.Trim(key, "abcdefghijklmnopqrstuvwxyz0123456789_.") == ""
 }
 
-// ValidValue tells whether a value is one line that mysqld can read back.
+// ValidValue reports whether a value is one line that mysqld can read back.
 func ValidValue(value string) bool {
 	if len([]rune(value)) > maxValue || maxKey+len(" = ")+len(quote(value)) > maxLine {
 		return false
@@ -50,7 +50,7 @@ func ValidValue(value string) bool {
 	return !strings.ContainsFunc(value, func(r rune) bool { return r < ' ' && r != '\t' || r == 0x7f })
 }
 
-// check refuses what validation should have refused before; the settings may have been edited by hand.
+// check repeats the validation, because the ConfigMap may have been edited by hand.
 func (s Settings) check(running version.MySQL) error {
 	if s.Version != "" {
 		v, err := version.ParseMySQL(s.Version)
@@ -72,7 +72,7 @@ func (s Settings) check(running version.MySQL) error {
 	return nil
 }
 
-// bare is what needs no quotes in an option file.
+// bare holds the characters that need no quotes in an option file.
 const bare = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.,:/+-@%"
 
 // quote writes a value so that mysqld reads exactly it: unquoted, '#' would begin a comment and "\n" be a new line.

@@ -13,19 +13,20 @@ const AccountPrefix = "keelson_"
 
 // MySQL accounts. Each network account requires TLS with a client certificate of the cluster's CA.
 const (
-	// AccountManager is the instance manager's own, reachable through the unix socket only ('keelson'@'localhost').
+	// AccountManager is the instance manager's account, usable only through the Unix socket ('keelson'@'localhost').
 	AccountManager = "keelson"
-	// AccountClone is what a recipient logs in with at its donor.
+	// AccountClone is the account with which a clone recipient logs in to its donor.
 	AccountClone = AccountPrefix + "clone"
-	// AccountCatchup is what an instance that is not in the member list replicates with. It never acknowledges: a
-	// catching-up replica whose ACK counted would release a commit that no member holds (ha-rules A4, M11).
+	// AccountCatchup is the replication account of instances that are not on the member list. It never acknowledges: an
+	// ACK from a replica that is catching up would release a commit that a member lacks (HA rules A4, M11).
 	AccountCatchup = AccountPrefix + "catchup"
-	// AccountSecret is nobody's, and locked. Its password is the one that the Secret had when the application's was last taken from there.
+	// AccountSecret is a locked account whose password records the last value that the application's account got from its
+	// Secret.
 	AccountSecret = AccountPrefix + "secret"
 )
 
 // AccountReplication returns the replication account of the member with that ordinal. Its password belongs to one
-// incarnation, so an old incarnation of the same ordinal cannot log in and acknowledge (ha-rules F4).
+// incarnation, so an old incarnation of the same ordinal cannot log in and acknowledge (HA rule F4).
 func AccountReplication(ordinal int) string { return accountReplication + strconv.Itoa(ordinal) }
 
 const accountReplication = AccountPrefix + "repl_"
@@ -48,7 +49,8 @@ const (
 	KeyReplicationKey  = "replication-key"
 )
 
-// MaxPassword is how many bytes a password of the application may have. MySQL refuses every login with a longer one, also where it is right.
+// MaxPassword is the maximum length of the application's password in bytes. MySQL refuses every login with a longer
+// one, even if it is correct.
 const MaxPassword = 256
 
 // Keys of the Secret SecretApp.

@@ -40,23 +40,23 @@ const (
 	AnnotationPaused = Group + "/paused"
 	// AnnotationCreatedBy is the user who created a MySQLCluster, as the webhook saw it.
 	AnnotationCreatedBy = Group + "/created-by"
-	// AnnotationPromote asks for another primary (v1.PromoteRequest).
+	// AnnotationPromote requests a new primary (v1.PromoteRequest).
 	AnnotationPromote = Group + "/promote"
-	// AnnotationConfigHash is the hash of the MySQL settings in the pod template: a changed setting is a changed
-	// template, and so visible as a pending restart.
+	// AnnotationConfigHash is the hash of the MySQL settings in the pod template, so that a changed setting shows as a
+	// pending restart.
 	AnnotationConfigHash = Group + "/config-hash"
 	// AnnotationV1Spec holds the v1 spec of a cluster that is read in v1alpha1; in v1 it does not exist.
 	AnnotationV1Spec = Group + "/v1-spec"
 	// AnnotationV1Alpha1Backup holds spec.backup of v1alpha1 on the v1 object, which has no field for it yet.
 	AnnotationV1Alpha1Backup = Group + "/v1alpha1-backup"
-	// AnnotationUnconfirmed is on a volume claim that the operator did not make, until its instance has found the cluster's data there. Such a claim
-	// is never deleted.
+	// AnnotationUnconfirmed marks a PVC that the operator did not create, until its instance has found the cluster's data
+	// on it. Such a PVC is never deleted.
 	AnnotationUnconfirmed = Group + "/unconfirmed"
 )
 
-// AnnotationFence returns the annotation of a MySQLCluster that wants an instance stopped. Its value is the UID of the
-// MySQLCluster that is meant: one that was copied with a manifest, or restored, stops nothing. There is one for each instance,
-// so that two people who each stop one do not undo each other's wish.
+// AnnotationFence returns the MySQLCluster annotation that requests fencing of an instance. Its value is the cluster's
+// UID, so that a copied or restored annotation has no effect. Each instance has its own annotation, so that concurrent
+// requests do not overwrite each other.
 func AnnotationFence(instance string) string { return Group + "/fence." + instance }
 
 // Finalizer guards the cleanup that ownership alone cannot do: PVCs and Secrets by deletionPolicy.
@@ -68,7 +68,7 @@ const (
 	OwnerRole    = "mysql-operator/role"
 	OwnerStatus  = "mysql-operator/status"
 	OwnerWebhook = "mysql-operator/webhook"
-	// OwnerIntegrations writes what OLM does not install everywhere.
+	// OwnerIntegrations owns the objects that OLM does not install everywhere.
 	OwnerIntegrations = "mysql-operator/integrations"
 )
 

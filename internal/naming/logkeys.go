@@ -2,7 +2,7 @@
 
 package naming
 
-// Log keys. The same thing has the same key everywhere; they are lowerCamel.
+// Log keys, in lowerCamelCase. Use the same key for the same thing everywhere.
 const (
 	LogInstance = "instance"
 	LogPrimary  = "primary"

@@ -12,13 +12,13 @@ import (
 // StatefulSet controller adds an eleven-character revision suffix to a label: 40 leaves room for both in 63.
 const MaxClusterName = 40
 
-// MaxInstances is how many a cluster may have, as the API bounds spec.replicas; archtest compares.
+// MaxInstances is the API's maximum for spec.replicas; archtest compares the two.
 const MaxInstances = 9
 
 // StatefulSet returns the name of the StatefulSet, which is the cluster's own.
 func StatefulSet(cluster string) string { return cluster }
 
-// Instance returns the name of instance number ordinal: its pod, its certificate and its word in every log line.
+// Instance returns the name of an instance, used for its pod, its certificate and in logs.
 func Instance(cluster string, ordinal int) string { return cluster + "-" + strconv.Itoa(ordinal) }
 
 // Ordinal returns the number at the end of an instance name of that cluster; ok is false for any other name.
@@ -34,7 +34,7 @@ func Ordinal(cluster, instance string) (ordinal int, ok bool) {
 	return n, true
 }
 
-// PVC returns the name of an instance's data volume claim, as the StatefulSet controller forms it.
+// PVC returns the name of an instance's data PVC, as the StatefulSet controller forms it.
 func PVC(instance string) string { return VolumeData + "-" + instance }
 
 // Headless returns the name of the headless Service that gives every instance a DNS name, Ready or not.
@@ -52,7 +52,7 @@ func ServiceR(cluster string) string { return cluster + "-r" }
 // ConfigMap returns the name of the ConfigMap with the MySQL settings (key SettingsKey).
 func ConfigMap(cluster string) string { return cluster + "-config" }
 
-// SecretCA returns the name of the Secret with the cluster's certificate authority; only the operator reads it.
+// SecretCA returns the name of the Secret with the cluster's CA. Only the operator reads it.
 func SecretCA(cluster string) string { return cluster + "-ca" }
 
 // SecretTLS returns the name of the Secret with the instances' certificates: ca.crt, and <instance>.crt and

@@ -47,29 +47,29 @@ const (
 	PathInternal = "/etc/keelson/internal"
 	PathApp      = "/etc/keelson/app"
 	PathTLS      = "/etc/keelson/tls"
-	PathHosts    = "/etc/hosts" // FileHosts, in the place of the kubelet's
+	PathHosts    = "/etc/hosts" // FileHosts, mounted over the kubelet's
 
 	// BinaryName is the manager binary in PathBin.
 	BinaryName = "manager"
 )
 
-// Folders and files below the data volume (relative to PathData). The marker lies outside the datadir: a clone or
-// a rewind never touches it.
+// Directories and files on the data volume, relative to PathData. The marker is outside mysqld's data directory, so
+// that a clone or rewind never touches it.
 const (
 	DirDatadir  = "data"          // mysqld's datadir
 	DirManager  = "keelson"       // marker
 	DirIncoming = "incoming"      // a datadir being initialised or cloned; removed at every start
-	DirScratch  = "scratch"       // the throw-away server that receives a clone; removed at every start
+	DirScratch  = "scratch"       // the temporary server that receives a clone; removed at every start
 	FileMarker  = "marker"        // in DirManager
-	DirLost     = "lost+found"    // in DirManager: what was cut off binlogs or cloned over; names begin with the epoch
-	SettingsKey = "settings.json" // key of the ConfigMap, and the file the init container snapshots to PathRun
+	DirLost     = "lost+found"    // in DirManager: transactions saved by a rewind or re-clone, by epoch
+	SettingsKey = "settings.json" // ConfigMap key, and the file that the init container copies to PathRun
 	FileSocket  = "mysqld.sock"   // in PathRun
 	FileConfig  = "my.cnf"        // in PathRun
 	FileHosts   = "hosts"         // in PathRun
 )
 
-// LeastGrace is the shortest grace period of an instance pod, in seconds: another one takes over within it. With 0 Kubernetes forgets a pod at once, and starts a
-// second one beside a mysqld that may run.
+// LeastGrace is the minimum termination grace period of an instance pod in seconds, enough for a switchover. With 0,
+// Kubernetes would remove a pod at once and start a second one while mysqld may still be running.
 const LeastGrace = 60
 
 // Environment of an instance pod.

@@ -11,5 +11,6 @@ const (
 	ProbeReadiness = "/readyz"
 )
 
-// SlowDiskWrite is how long a small file may take to be written and synced until that is called slow, by the condition Degraded and by the alert alike.
+// SlowDiskWrite is the time to write and sync a small file above which both the Degraded condition and the alert
+// report a slow disk.
 const SlowDiskWrite = 300 * time.Millisecond

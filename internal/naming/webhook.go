@@ -6,12 +6,12 @@ package naming
 const (
 	// WebhookService is the Service through which the API server reaches the webhooks.
 	WebhookService = "mysql-operator-webhook-service"
-	// WebhookSecret holds the certificate that the operator makes for them.
+	// WebhookSecret holds the certificate that the operator issues for the webhooks.
 	WebhookSecret = "mysql-operator-webhook-certificate" //nolint:gosec // the name of a Secret, not its content
-	// WebhookMutating and WebhookValidating tell the API server when to ask.
+	// WebhookMutating and WebhookValidating are the webhook configurations.
 	WebhookMutating   = "mysql-operator-mutating-webhook-configuration"
 	WebhookValidating = "mysql-operator-validating-webhook-configuration"
 )
 
-// ClusterCRD is the custom resource definition of MySQLCluster.
+// ClusterCRD is the name of the MySQLCluster CRD.
 const ClusterCRD = "mysqlclusters." + Group

@@ -14,16 +14,16 @@ import (
 	"time"
 )
 
-// ErrCA means that a certificate authority cannot be used.
-var ErrCA = errors.New("unusable certificate authority")
+// ErrCA means that a CA cannot be used.
+var ErrCA = errors.New("unusable CA")
 
 const (
 	organization = "keelson"
 
-	// caLifetime is long, since every client of the application holds a copy of the authority's certificate.
+	// caLifetime is long, because every application client holds a copy of the CA certificate.
 	caLifetime = 10 * 365 * 24 * time.Hour
-	// leafLifetime is short, since a key that leaked is of use so long. Renewal begins when a third is left: 30 days
-	// for an operator that is down to come back.
+	// leafLifetime is short, to limit the use of a leaked key. Renewal begins when a third is left, which tolerates an
+	// operator outage of 30 days.
 	leafLifetime = 90 * 24 * time.Hour
 	// backdate allows for clocks that are behind the operator's.
 	backdate = time.Hour
@@ -35,7 +35,7 @@ type CA struct {
 	key  *ecdsa.PrivateKey
 }
 
-// NewCA makes an authority. Each has a name of its own, so that old and new ones are told apart during a rotation.
+// NewCA creates a CA. Each has a unique name, so that old and new can be told apart during a rotation.
 func NewCA(now time.Time) (CA, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -60,16 +60,16 @@ func NewCA(now time.Time) (CA, error) {
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
-		return CA{}, fmt.Errorf("sign authority: %w", err)
+		return CA{}, fmt.Errorf("sign CA certificate: %w", err)
 	}
 	cert, err := x509.ParseCertificate(der)
 	if err != nil {
-		return CA{}, fmt.Errorf("read signed authority: %w", err)
+		return CA{}, fmt.Errorf("parse CA certificate: %w", err)
 	}
 	return CA{cert: cert, key: key}, nil
 }
 
-// ParseCA reads an authority as CertPEM and KeyPEM wrote it. The error wraps ErrCA.
+// ParseCA parses the output of CertPEM and KeyPEM. The error wraps ErrCA.
 func ParseCA(certPEM, keyPEM []byte) (CA, error) {
 	cert, err := ParseCertificate(certPEM)
 	if err != nil {
@@ -80,7 +80,7 @@ func ParseCA(certPEM, keyPEM []byte) (CA, error) {
 		return CA{}, fmt.Errorf("%w: %w", ErrCA, err)
 	}
 	if !cert.IsCA {
-		return CA{}, fmt.Errorf("%w: its certificate is not that of an authority", ErrCA)
+		return CA{}, fmt.Errorf("%w: the certificate is not a CA certificate", ErrCA)
 	}
 	if !key.PublicKey.Equal(cert.PublicKey) {
 		return CA{}, fmt.Errorf("%w: the key belongs to another certificate", ErrCA)
@@ -88,16 +88,16 @@ func ParseCA(certPEM, keyPEM []byte) (CA, error) {
 	return CA{cert: cert, key: key}, nil
 }
 
-// CertPEM returns the authority's certificate.
+// CertPEM returns the CA certificate in PEM.
 func (ca CA) CertPEM() []byte { return certPEM(ca.cert.Raw) }
 
-// KeyPEM returns the authority's key.
+// KeyPEM returns the CA's private key in PEM.
 func (ca CA) KeyPEM() ([]byte, error) { return keyPEM(ca.key) }
 
-// Certificate returns the authority's certificate.
+// Certificate returns the CA certificate.
 func (ca CA) Certificate() *x509.Certificate { return ca.cert }
 
-// NeedsRenewal tells whether a certificate has less than a third of its life left, or is not valid yet.
+// NeedsRenewal reports whether a certificate has less than a third of its life left, or is not valid yet.
 func NeedsRenewal(cert *x509.Certificate, now time.Time) bool {
 	return !now.Before(RenewalTime(cert)) || now.Before(cert.NotBefore)
 }
@@ -110,7 +110,7 @@ func RenewalTime(cert *x509.Certificate) time.Time {
 func newSerial() (*big.Int, error) {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
-		return nil, fmt.Errorf("draw serial number: %w", err)
+		return nil, fmt.Errorf("generate serial number: %w", err)
 	}
 	return serial.Add(serial, big.NewInt(1)), nil
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package pki is the certificates of one cluster: its authority, what the authority issues, and the TLS configurations
-// that trust nothing else.
+// Package pki manages the certificates of one cluster: its CA, the certificates that the CA issues, and TLS
+// configurations that trust only that CA.
 //
-// Who a peer is, its certificate says in one URI SAN, keelson://<namespace>/<cluster>/<role>[/<instance>]. DNS names are
-// not asked: a name can point to another pod's address for a moment, an identity cannot. DNS names are in the
-// certificates for the applications, which know MySQL by the names of its Services.
+// A peer is identified by one URI SAN, keelson://<namespace>/<cluster>/<role>[/<instance>]. DNS names are not checked,
+// because a name can briefly resolve to another pod. They are in the certificates for applications, which connect
+// through the Services.
 //
-// Time is a parameter everywhere. Certificates are replaced while servers and clients run: they take them from a Source
-// at each handshake.
+// The current time is always a parameter. Servers and clients get their certificates from a Source at each handshake,
+// so certificates can be replaced without a restart.
 package pki

@@ -13,10 +13,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// ErrIdentity means that a peer is not who it should be, or does not say who it is.
+// ErrIdentity means that a peer has the wrong identity or none.
 var ErrIdentity = errors.New("peer refused")
 
-// Identity is who a certificate speaks for.
+// Identity is the holder of a certificate.
 type Identity struct {
 	Namespace string
 	Cluster   string
@@ -29,12 +29,12 @@ func (i Identity) String() string {
 	return naming.Identity(i.Namespace, i.Cluster, i.Role, i.Instance)
 }
 
-// ParseIdentity reads what String wrote, and nothing that only looks like it.
+// ParseIdentity parses the output of String, and accepts no other spelling.
 func ParseIdentity(text string) (Identity, error) {
 	rest, ok := strings.CutPrefix(text, "keelson://")
 	parts := strings.Split(rest, "/")
 	if !ok || len(parts) < 3 || len(parts) > 4 {
-		return Identity{}, fmt.Errorf("%w: %q is no identity", ErrIdentity, text)
+		return Identity{}, fmt.Errorf("%w: %q is not an identity", ErrIdentity, text)
 	}
 	id := Identity{Namespace: parts[0], Cluster: parts[1], Role: parts[2]}
 	if len(parts) == 4 {
@@ -44,16 +44,16 @@ func ParseIdentity(text string) (Identity, error) {
 		return Identity{}, err
 	}
 	if id.String() != text {
-		return Identity{}, fmt.Errorf("%w: %q is not how %s is written", ErrIdentity, text, id)
+		return Identity{}, fmt.Errorf("%w: %q is not the canonical form of %s", ErrIdentity, text, id)
 	}
 	return id, nil
 }
 
-// check refuses an identity whose text could be read in another way, and a role that nobody has.
+// check refuses an ambiguous identity and an unknown role.
 func (i Identity) check() error {
 	for _, part := range []string{i.Namespace, i.Cluster} {
 		if !isName(part) {
-			return fmt.Errorf("%w: %q in %s is no name", ErrIdentity, part, i)
+			return fmt.Errorf("%w: %q in %s is not a valid name", ErrIdentity, part, i)
 		}
 	}
 	switch i.Role {
@@ -63,7 +63,7 @@ func (i Identity) check() error {
 		}
 	case naming.IdentityOperator, naming.IdentityBackup, naming.IdentityMetrics:
 		if i.Instance != "" {
-			return fmt.Errorf("%w: %s is no instance, but names one", ErrIdentity, i)
+			return fmt.Errorf("%w: %s names an instance but has another role", ErrIdentity, i)
 		}
 	default:
 		return fmt.Errorf("%w: %s has no known role", ErrIdentity, i)
@@ -71,7 +71,7 @@ func (i Identity) check() error {
 	return nil
 }
 
-// isName: what Kubernetes allows in names of namespaces and clusters.
+// isName reports whether text has only the characters that Kubernetes allows in namespace and cluster names.
 func isName(text string) bool {
 	return text != "" && strings.Trim(text, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }
@@ -84,28 +84,28 @@ func CertificateIdentity(cert *x509.Certificate) (Identity, error) {
 	return ParseIdentity(cert.URIs[0].String())
 }
 
-// PeerIdentity returns who is at the other end of a connection that ServerTLS or ClientTLS accepted.
+// PeerIdentity returns the identity of the peer on a connection that ServerTLS or ClientTLS accepted.
 func PeerIdentity(state tls.ConnectionState) (Identity, error) {
 	if len(state.PeerCertificates) == 0 {
-		return Identity{}, fmt.Errorf("%w: it showed no certificate", ErrIdentity)
+		return Identity{}, fmt.Errorf("%w: it presented no certificate", ErrIdentity)
 	}
 	return CertificateIdentity(state.PeerCertificates[0])
 }
 
-// Accept tells whether a peer is welcome; an error wraps ErrIdentity and says why not.
+// Accept authorizes a peer. An error wraps ErrIdentity and gives the reason.
 type Accept func(Identity) error
 
-// AcceptCluster accepts every role of one cluster. What each may do is for the caller to decide.
+// AcceptCluster accepts every role of one cluster. The caller decides what each role may do.
 func AcceptCluster(namespace, cluster string) Accept {
 	return func(peer Identity) error {
 		if peer.Namespace != namespace || peer.Cluster != cluster {
-			return fmt.Errorf("%w: %s is not of %s/%s", ErrIdentity, peer, namespace, cluster)
+			return fmt.Errorf("%w: %s does not belong to %s/%s", ErrIdentity, peer, namespace, cluster)
 		}
 		return nil
 	}
 }
 
-// AcceptOnly accepts one identity: who calls db-1 must not be answered by db-2.
+// AcceptOnly accepts one identity, so that a call to db-1 is not answered by db-2.
 func AcceptOnly(want Identity) Accept {
 	return func(peer Identity) error {
 		if peer != want {

@@ -16,11 +16,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// Request is what a certificate is wanted for. All certificates serve both ends: mysqld shows the same one as a server
-// and, as a replica, as a client.
+// Request describes a certificate to issue. Every certificate is valid for both server and client use, because mysqld
+// presents the same one as a server and as a replica.
 type Request struct {
 	Identity Identity
-	// DNSNames are what applications may call an instance; empty for clients.
+	// DNSNames are the host names under which applications reach an instance; empty for clients.
 	DNSNames []string
 }
 
@@ -34,7 +34,7 @@ func MySQLSubject(namespace, instance string) string {
 	return "/O=" + organization + "/OU=" + namespace + "/CN=" + instance
 }
 
-// subject is that of MySQLSubject: crypto/x509 writes O, OU and CN in this order.
+// subject returns the name that MySQLSubject describes. crypto/x509 writes O, OU and CN in this order.
 func (r Request) subject() pkix.Name {
 	name := r.Identity.Instance
 	if name == "" {
@@ -47,7 +47,7 @@ func (r Request) subject() pkix.Name {
 	}
 }
 
-// Issue makes a key and signs a certificate for it. It does not outlive the authority.
+// Issue generates a key and signs a certificate for it. The certificate expires no later than the CA.
 func (ca CA) Issue(r Request, now time.Time) (Pair, error) {
 	uri, err := r.Identity.uri()
 	if err != nil {
@@ -87,7 +87,7 @@ func (ca CA) Issue(r Request, now time.Time) (Pair, error) {
 	return Pair{CertPEM: certPEM(der), KeyPEM: keyText}, nil
 }
 
-// Stale returns why a stored pair must be issued again, or "" when it is as Issue would make it now.
+// Stale returns why a stored pair must be reissued, or "" if it is current.
 func (ca CA) Stale(p Pair, r Request, now time.Time) string {
 	if len(p.CertPEM) == 0 || len(p.KeyPEM) == 0 {
 		return "it does not exist"
@@ -101,28 +101,29 @@ func (ca CA) Stale(p Pair, r Request, now time.Time) string {
 	case err != nil || !key.PublicKey.Equal(cert.PublicKey):
 		return "its key cannot be used"
 	case !r.describes(cert):
-		return "it is another's"
+		return "it belongs to another identity"
 	case !slices.Equal(cert.DNSNames, r.DNSNames):
 		return "its names changed"
 	case cert.CheckSignatureFrom(ca.cert) != nil:
-		return "it is from another authority"
+		return "it was issued by another CA"
 	case NeedsRenewal(cert, now):
 		return expires
 	}
 	return ""
 }
 
-// expires is why a certificate is stale that has little of its life left.
-const expires = "it expires"
+// expires is the reason for a certificate that is due for renewal.
+const expires = "it is due for renewal"
 
-// describes tells whether a certificate speaks for whom the request names, to gRPC peers and to MySQL alike.
+// describes reports whether a certificate has the requested identity, both as URI SAN for gRPC and as subject for
+// MySQL.
 func (r Request) describes(cert *x509.Certificate) bool {
 	id, err := CertificateIdentity(cert)
 	return err == nil && id == r.Identity && cert.Subject.String() == r.subject().String()
 }
 
-// InstanceRequest returns the request of an instance: its identity, and the names under which it and the cluster's
-// Services are called, inside and outside the namespace.
+// InstanceRequest returns the request for an instance: its identity, and the DNS names of the instance and the
+// cluster's Services, inside and outside the namespace.
 func InstanceRequest(namespace, cluster, instance string) Request {
 	var names []string
 	add := func(host string) {
@@ -139,7 +140,7 @@ func InstanceRequest(namespace, cluster, instance string) Request {
 	}
 }
 
-// ClientRequest returns the request of a role that only calls: operator, backup, metrics.
+// ClientRequest returns the request for a client role: operator, backup or metrics.
 func ClientRequest(namespace, cluster, role string) Request {
 	return Request{Identity: Identity{Namespace: namespace, Cluster: cluster, Role: role}}
 }

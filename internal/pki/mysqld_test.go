@@ -46,10 +46,10 @@ func issue(t *testing.T, ca pki.CA, r pki.Request) pki.Pair {
 	return p
 }
 
-// now is the real time: mysqld has no other.
+// now returns the real time, which mysqld uses.
 func now() time.Time { return time.Now() } //nolint:forbidigo // see above
 
-func authority(t *testing.T) pki.CA {
+func newTestCA(t *testing.T) pki.CA {
 	t.Helper()
 	ca, err := pki.NewCA(now())
 	if err != nil {
@@ -58,10 +58,10 @@ func authority(t *testing.T) pki.CA {
 	return ca
 }
 
-// TestMySQLSubjectIsWhatOpenSSLWrites: MySQL compares REQUIRE SUBJECT with OpenSSL's one-line text.
+// MySQL compares REQUIRE SUBJECT with OpenSSL's one-line format.
 func TestMySQLSubjectIsWhatOpenSSLWrites(t *testing.T) {
 	dir := t.TempDir()
-	cert, key := files(t, dir, "db-1", issue(t, authority(t), pki.InstanceRequest("shop", "db", "db-1")))
+	cert, key := files(t, dir, "db-1", issue(t, newTestCA(t), pki.InstanceRequest("shop", "db", "db-1")))
 	out, err := exec.CommandContext(t.Context(), "openssl", "x509", "-in", cert, "-noout", "-subject", "-nameopt", "compat").CombinedOutput()
 	if err != nil {
 		t.Fatalf("openssl (Debian package openssl) reads the certificate: %v: %s", err, out)
@@ -75,15 +75,15 @@ func TestMySQLSubjectIsWhatOpenSSLWrites(t *testing.T) {
 	}
 }
 
-// TestMysqldTakesTheCertificates starts a real server with an instance's certificate and two authorities, and logs in as
-// a replica would: by certificate and subject.
+// TestMysqldTakesTheCertificates starts a real server with an instance's certificate and two CAs, and logs in like a
+// replica, by certificate and subject.
 func TestMysqldTakesTheCertificates(t *testing.T) {
 	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket may have at most 107 characters
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	ca, next, stranger := authority(t), authority(t), authority(t)
+	ca, next, stranger := newTestCA(t), newTestCA(t), newTestCA(t)
 	bundle := filepath.Join(dir, "ca.crt")
 	write(t, bundle, slices.Concat(next.CertPEM(), ca.CertPEM()))
 	cert, key := files(t, dir, "db-0", issue(t, ca, pki.InstanceRequest("shop", "db", "db-0")))
@@ -113,10 +113,10 @@ func TestMysqldTakesTheCertificates(t *testing.T) {
 		ok      bool
 	}{
 		"the instance itself":                     {ca, pki.InstanceRequest("shop", "db", "db-1"), true},
-		"the instance, by the next authority":     {next, pki.InstanceRequest("shop", "db", "db-1"), true},
+		"the instance, by the next CA":            {next, pki.InstanceRequest("shop", "db", "db-1"), true},
 		"another instance of the cluster":         {ca, pki.InstanceRequest("shop", "db", "db-2"), false},
 		"the instance of another namespace":       {ca, pki.InstanceRequest("bank", "db", "db-1"), false},
-		"the instance, by an unknown authority":   {stranger, pki.InstanceRequest("shop", "db", "db-1"), false},
+		"the instance, by an unknown CA":          {stranger, pki.InstanceRequest("shop", "db", "db-1"), false},
 		"the operator, which is not the instance": {ca, pki.ClientRequest("shop", "db", naming.IdentityOperator), false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -126,12 +126,12 @@ func TestMysqldTakesTheCertificates(t *testing.T) {
 		})
 	}
 
-	// The next authority takes over while the server runs.
+	// Rotate to the next CA while the server runs.
 	onlyNext := filepath.Join(dir, "next.crt")
 	write(t, onlyNext, next.CertPEM())
 	replica := issue(t, next, pki.InstanceRequest("shop", "db", "db-1"))
 	if ok, _ := login(t, replica, onlyNext); ok {
-		t.Error("the server shows a certificate of the next authority before it has one")
+		t.Error("the server shows a certificate of the next CA before it has one")
 	}
 	files(t, dir, "db-0", issue(t, next, pki.InstanceRequest("shop", "db", "db-0")))
 	s.Query(t, "ALTER INSTANCE RELOAD TLS; ALTER INSTANCE RELOAD TLS FOR CHANNEL mysql_admin")

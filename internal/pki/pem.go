@@ -17,7 +17,7 @@ const (
 	blockKey         = "PRIVATE KEY"
 )
 
-// ErrPEM means that a text is not the PEM of what was asked for.
+// ErrPEM means that a text is not PEM of the expected type.
 var ErrPEM = errors.New("bad PEM")
 
 // ParseCertificate reads the first certificate of a PEM text.
@@ -29,7 +29,7 @@ func ParseCertificate(text []byte) (*x509.Certificate, error) {
 	return certs[0], nil
 }
 
-// ParseRoots reads a bundle of authorities: one, or the old and the new one during a rotation.
+// ParseRoots parses a CA bundle: one CA, or the old and the new one during a rotation.
 func ParseRoots(bundle []byte) (*x509.CertPool, error) {
 	certs, err := parseCertificates(bundle)
 	if err != nil {
@@ -42,14 +42,14 @@ func ParseRoots(bundle []byte) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// Bundle joins authorities in the given order, each once, without those that have expired.
+// Bundle concatenates CA certificates in the given order, without duplicates and expired ones.
 func Bundle(now time.Time, texts ...[]byte) ([]byte, error) {
 	var out bytes.Buffer
 	seen := map[string]bool{}
 	for _, text := range texts {
 		certs, err := parseCertificates(text)
 		if err != nil {
-			return nil, fmt.Errorf("join authorities: %w", err)
+			return nil, fmt.Errorf("build CA bundle: %w", err)
 		}
 		for _, c := range certs {
 			if seen[string(c.Raw)] || now.After(c.NotAfter) {

@@ -56,7 +56,7 @@ func TestCAReadsBackAsWritten(t *testing.T) {
 	}
 	p := mustIssue(t, again, InstanceRequest("ns", "db", "db-0"), start())
 	if err := mustParse(t, p).CheckSignatureFrom(ca.Certificate()); err != nil {
-		t.Errorf("what the re-read authority issued is not the authority's: %v", err)
+		t.Errorf("what the re-read CA issued is not the CA's: %v", err)
 	}
 }
 
@@ -74,8 +74,8 @@ func TestParseCARefuses(t *testing.T) {
 	for name, c := range map[string]struct{ cert, key []byte }{
 		"nothing":                         {},
 		"a certificate without its key":   {cert: ca.CertPEM()},
-		"the key of another authority":    {cert: ca.CertPEM(), key: otherKey},
-		"a certificate of no authority":   {cert: leaf.CertPEM, key: leaf.KeyPEM},
+		"the key of another CA":           {cert: ca.CertPEM(), key: otherKey},
+		"a certificate of no CA":          {cert: leaf.CertPEM, key: leaf.KeyPEM},
 		"a key in place of a certificate": {cert: key, key: key},
 		"a certificate in place of a key": {cert: ca.CertPEM(), key: ca.CertPEM()},
 		"half a certificate":              {cert: ca.CertPEM()[:100], key: key},
@@ -153,12 +153,12 @@ func TestIssueRefusesAWrongIdentity(t *testing.T) {
 	}
 }
 
-func TestIssuedCertificateDoesNotOutliveItsAuthority(t *testing.T) {
+func TestIssuedCertificateDoesNotOutliveCA(t *testing.T) {
 	ca := mustCA(t)
 	late := ca.Certificate().NotAfter.Add(-24 * time.Hour)
 	cert := mustParse(t, mustIssue(t, ca, InstanceRequest("ns", "db", "db-0"), late))
 	if !cert.NotAfter.Equal(ca.Certificate().NotAfter) {
-		t.Errorf("NotAfter = %v, want the authority's %v", cert.NotAfter, ca.Certificate().NotAfter)
+		t.Errorf("NotAfter = %v, want the CA's %v", cert.NotAfter, ca.Certificate().NotAfter)
 	}
 }
 
@@ -201,10 +201,10 @@ func TestStale(t *testing.T) {
 		"no key":                    {Pair{CertPEM: good.CertPEM}, r, start(), "it does not exist"},
 		"rubbish":                   {Pair{CertPEM: []byte("x"), KeyPEM: good.KeyPEM}, r, start(), "its certificate cannot be read"},
 		"another's key":             {Pair{CertPEM: good.CertPEM, KeyPEM: mustIssue(t, ca, r, start()).KeyPEM}, r, start(), "its key cannot be used"},
-		"another instance's":        {good, InstanceRequest("ns", "db", "db-1"), start(), "it is another's"},
+		"another instance's":        {good, InstanceRequest("ns", "db", "db-1"), start(), "it belongs to another identity"},
 		"other names":               {good, renamed, start(), "its names changed"},
-		"another authority's":       {mustIssue(t, other, r, start()), r, start(), "it is from another authority"},
-		"in the last third of life": {good, r, start().Add(61 * 24 * time.Hour), "it expires"},
+		"another CA's":              {mustIssue(t, other, r, start()), r, start(), "it was issued by another CA"},
+		"in the last third of life": {good, r, start().Add(61 * 24 * time.Hour), "it is due for renewal"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(c.want, ca.Stale(c.pair, c.req, c.now)); diff != "" {
@@ -214,8 +214,9 @@ func TestStale(t *testing.T) {
 	}
 }
 
-// A certificate was due for renewal on the day after its authority was replaced, and was issued by the new one, which nobody had heard of.
-func TestARenewalWaitsForTheSuccession(t *testing.T) {
+// A certificate that is due for renewal just after a CA rotation must not be issued by the new CA, which peers do not
+// trust yet.
+func TestRenewalWaitsForRotationOverlap(t *testing.T) {
 	before, request := mustCA(t), InstanceRequest("ns", "db", "db-0")
 	p := mustIssue(t, before, request, start())
 	cert, err := ParseCertificate(p.CertPEM)
@@ -236,8 +237,9 @@ func TestARenewalWaitsForTheSuccession(t *testing.T) {
 	}
 }
 
-// A cluster was made while the operator's clock was ahead, and then its authority was made anew, as the condition said. Instances refused each other for a day more.
-func TestAPairThatIsNotValidYetIsNotKept(t *testing.T) {
+// If a cluster was created while the operator's clock was ahead and its CA is then recreated, keeping the old
+// certificates would make instances refuse each other for another day.
+func TestRotationReplacesPairThatIsNotValidYet(t *testing.T) {
 	ahead, err := NewCA(start().Add(7 * 24 * time.Hour))
 	if err != nil {
 		t.Fatal(err)
@@ -246,7 +248,7 @@ func TestAPairThatIsNotValidYetIsNotKept(t *testing.T) {
 	p := mustIssue(t, ahead, request, start().Add(7*24*time.Hour))
 	now := mustCA(t)
 	if why := now.StaleAmong(slices.Concat(now.CertPEM(), ahead.CertPEM()), p, request, start().Add(time.Hour)); why == "" {
-		t.Error("it stays, and nobody accepts it")
+		t.Error("a certificate that is not valid yet was kept")
 	}
 }
 

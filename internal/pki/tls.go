@@ -11,28 +11,28 @@ import (
 	"time"
 )
 
-// ErrNoCertificate means that a Source has nothing yet.
+// ErrNoCertificate means that a Source has no certificate yet.
 var ErrNoCertificate = errors.New("no certificate yet")
 
-// Material is what one handshake uses: a certificate, and whom it trusts at that moment.
+// Material is what one handshake uses: a certificate and the trusted CAs.
 type Material struct {
 	Certificate tls.Certificate
 	Roots       *x509.CertPool
 }
 
-// Source gives the current material, at each handshake anew. It must be safe for concurrent use.
+// Source returns the current material for each handshake. It must be safe for concurrent use.
 type Source interface {
 	Material() (Material, error)
 }
 
-// Store is a Source that is filled from outside when a file or a Secret changes. The zero value is empty.
+// Store is a Source that the caller updates when a file or Secret changes. The zero value is empty.
 type Store struct {
 	current atomic.Pointer[Material]
 }
 
 var _ Source = (*Store)(nil)
 
-// Set replaces the material. With an error the old one stays in use: half a change must not end the service.
+// Set replaces the material. On an error, the old material stays in use, so that a partial update causes no outage.
 func (s *Store) Set(p Pair, bundle []byte) error {
 	m, err := ParseMaterial(p, bundle)
 	if err != nil {
@@ -50,7 +50,7 @@ func (s *Store) Material() (Material, error) {
 	return Material{}, ErrNoCertificate
 }
 
-// ParseMaterial reads a pair and a bundle of authorities.
+// ParseMaterial parses a pair and a CA bundle.
 func ParseMaterial(p Pair, bundle []byte) (Material, error) {
 	cert, err := tls.X509KeyPair(p.CertPEM, p.KeyPEM)
 	if err != nil {
@@ -58,13 +58,13 @@ func ParseMaterial(p Pair, bundle []byte) (Material, error) {
 	}
 	roots, err := ParseRoots(bundle)
 	if err != nil {
-		return Material{}, fmt.Errorf("read authorities: %w", err)
+		return Material{}, fmt.Errorf("read CA bundle: %w", err)
 	}
 	return Material{Certificate: cert, Roots: roots}, nil
 }
 
-// ServerTLS returns the configuration of a server that talks only to peers of its own authority that accept welcomes.
-// now is the clock, time.Now outside tests.
+// ServerTLS returns a server configuration that admits only peers from a trusted CA that accept authorizes. now is the
+// clock: time.Now outside tests.
 func ServerTLS(source Source, accept Accept, now func() time.Time) *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13,
@@ -80,7 +80,7 @@ func ServerTLS(source Source, accept Accept, now func() time.Time) *tls.Config {
 				ClientCAs:    m.Roots,
 				NextProtos:   protocols(),
 				Time:         now,
-				// A resumed session would trust an authority that has been taken away since.
+				// A resumed session would keep trusting a CA that has since been removed.
 				SessionTicketsDisabled: true,
 				VerifyConnection: func(state tls.ConnectionState) error {
 					return acceptPeer(state, accept)
@@ -90,8 +90,8 @@ func ServerTLS(source Source, accept Accept, now func() time.Time) *tls.Config {
 	}
 }
 
-// ClientTLS returns the configuration of a client that talks only to servers of its own authority that accept welcomes,
-// whatever address or name it dialled.
+// ClientTLS returns a client configuration that connects only to servers from a trusted CA that accept authorizes,
+// whatever address or name was dialed.
 func ClientTLS(source Source, accept Accept, now func() time.Time) *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13,
@@ -104,7 +104,7 @@ func ClientTLS(source Source, accept Accept, now func() time.Time) *tls.Config {
 			}
 			return &m.Certificate, nil
 		},
-		// The peer is verified below, by chain and identity: crypto/tls would ask for a DNS name.
+		// The peer is verified below by chain and identity. crypto/tls would check a DNS name.
 		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection does what this turns off
 		VerifyConnection: func(state tls.ConnectionState) error {
 			m, err := material(source)
@@ -119,7 +119,7 @@ func ClientTLS(source Source, accept Accept, now func() time.Time) *tls.Config {
 	}
 }
 
-// material refuses a source without authorities: crypto/x509 would then ask those of the system.
+// material refuses a source without CAs, because crypto/x509 would then use the system roots.
 func material(source Source) (Material, error) {
 	m, err := source.Material()
 	if err != nil {
@@ -133,7 +133,7 @@ func material(source Source) (Material, error) {
 
 func verifyServer(state tls.ConnectionState, roots *x509.CertPool, now time.Time) error {
 	if len(state.PeerCertificates) == 0 {
-		return fmt.Errorf("%w: it showed no certificate", ErrIdentity)
+		return fmt.Errorf("%w: it presented no certificate", ErrIdentity)
 	}
 	between := x509.NewCertPool()
 	for _, c := range state.PeerCertificates[1:] {
@@ -156,5 +156,5 @@ func acceptPeer(state tls.ConnectionState, accept Accept) error {
 	return accept(peer)
 }
 
-// protocols: gRPC insists on h2 in ALPN.
+// protocols returns the ALPN protocols. gRPC requires h2.
 func protocols() []string { return []string{"h2", "http/1.1"} }

@@ -13,7 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// store returns a Source with a certificate that ca issued, and the bundle as whom it trusts.
+// store returns a Source with a certificate that ca issued and the given CA bundle.
 func store(t *testing.T, ca CA, r Request, bundle []byte) *Store {
 	t.Helper()
 	s := &Store{}
@@ -23,16 +23,16 @@ func store(t *testing.T, ca CA, r Request, bundle []byte) *Store {
 	return s
 }
 
-// ends is what became of a handshake at either end, and whom the server saw.
-type ends struct {
+// handshakeResult is the outcome of a handshake on both sides, and the peer that the server saw.
+type handshakeResult struct {
 	server, client error
 	peer           Identity
 }
 
-func (e ends) ok() bool { return e.server == nil && e.client == nil }
+func (e handshakeResult) ok() bool { return e.server == nil && e.client == nil }
 
 // handshake connects the two ends.
-func handshake(t *testing.T, server, client *tls.Config) ends {
+func handshake(t *testing.T, server, client *tls.Config) handshakeResult {
 	t.Helper()
 	a, b := net.Pipe()
 	s, c := tls.Server(a, server), tls.Client(b, client)
@@ -45,7 +45,7 @@ func handshake(t *testing.T, server, client *tls.Config) ends {
 		_ = a.Close()
 		done <- err
 	}()
-	out := ends{}
+	out := handshakeResult{}
 	out.client = c.HandshakeContext(t.Context())
 	if out.client == nil {
 		// In TLS 1.3 a client learns only now that the server refused its certificate.
@@ -83,14 +83,14 @@ func TestHandshake(t *testing.T) {
 			server: store(t, ca, InstanceRequest("ns", "db", "db-1"), ca.CertPEM()), client: store(t, ca, op, ca.CertPEM()),
 			clientWant: AcceptOnly(db0.Identity),
 		},
-		"a caller of another cluster, same authority": {
+		"a caller of another cluster, same CA": {
 			server: store(t, ca, db0, ca.CertPEM()), client: store(t, ca, ClientRequest("ns", "dc", naming.IdentityOperator), ca.CertPEM()),
 			clientWant: AcceptOnly(db0.Identity),
 		},
-		"a caller of another authority": {
+		"a caller of another CA": {
 			server: store(t, ca, db0, ca.CertPEM()), client: store(t, other, op, both), clientWant: inCluster,
 		},
-		"a server of another authority": {
+		"a server of another CA": {
 			server: store(t, other, db0, both), client: store(t, ca, op, ca.CertPEM()), clientWant: inCluster,
 		},
 		"during a rotation each end may be the new one's": {
@@ -163,7 +163,7 @@ func TestCertificatesAreReplacedWhileServersRun(t *testing.T) {
 	try("the old one is no longer trusted", false)
 }
 
-func TestStoreKeepsWhatItHasWhenHalfAChangeArrives(t *testing.T) {
+func TestStoreIgnoresPartialUpdate(t *testing.T) {
 	ca := mustCA(t)
 	s := store(t, ca, InstanceRequest("ns", "db", "db-0"), ca.CertPEM())
 	before, err := s.Material()
@@ -175,7 +175,7 @@ func TestStoreKeepsWhatItHasWhenHalfAChangeArrives(t *testing.T) {
 		t.Error("Set() with half a key = nil, want an error")
 	}
 	if err := s.Set(next, nil); !errors.Is(err, ErrPEM) {
-		t.Errorf("Set() without authorities = %v, want ErrPEM", err)
+		t.Errorf("Set() without CAs = %v, want ErrPEM", err)
 	}
 	after, err := s.Material()
 	if err != nil || after.Roots != before.Roots {
@@ -183,7 +183,7 @@ func TestStoreKeepsWhatItHasWhenHalfAChangeArrives(t *testing.T) {
 	}
 }
 
-// rootless forgets its authorities.
+// rootless is a Source without CAs.
 type rootless struct{ Source }
 
 func (r rootless) Material() (Material, error) {
@@ -192,15 +192,15 @@ func (r rootless) Material() (Material, error) {
 	return m, err
 }
 
-func TestASourceWithoutAuthoritiesTrustsNobody(t *testing.T) {
+func TestSourceWithoutCAsRefusesPeers(t *testing.T) {
 	ca := mustCA(t)
 	db0, op := InstanceRequest("ns", "db", "db-0"), ClientRequest("ns", "db", naming.IdentityOperator)
 	full, client := store(t, ca, db0, ca.CertPEM()), store(t, ca, op, ca.CertPEM())
 	accept := AcceptCluster("ns", "db")
 	if got := handshake(t, ServerTLS(rootless{full}, accept, start), ClientTLS(client, accept, start)); got.client == nil {
-		t.Error("a server without authorities accepted a client")
+		t.Error("a server without CAs accepted a client")
 	}
 	if got := handshake(t, ServerTLS(full, accept, start), ClientTLS(rootless{client}, accept, start)); !errors.Is(got.client, ErrNoCertificate) {
-		t.Errorf("a client without authorities: %v, want ErrNoCertificate", got.client)
+		t.Errorf("a client without CAs: %v, want ErrNoCertificate", got.client)
 	}
 }

@@ -8,11 +8,11 @@ type Evidence string
 const (
 	// EvidenceRun means that the end-to-end tests of this repository have passed on it.
 	EvidenceRun Evidence = "run"
-	// EvidenceNone means that it is accepted, and that nobody here has tried it.
+	// EvidenceNone means that it is accepted but has not been tested.
 	EvidenceNone Evidence = "not run"
 )
 
-// And returns what is known of two things together: no more than of the one that is known less.
+// And returns the evidence for a combination, which is the weaker of the two.
 func (e Evidence) And(other Evidence) Evidence {
 	if e == EvidenceRun && other == EvidenceRun {
 		return EvidenceRun
@@ -20,17 +20,17 @@ func (e Evidence) And(other Evidence) Evidence {
 	return EvidenceNone
 }
 
-// OldestKubernetes is the oldest Kubernetes whose API server understands every rule of the custom resource definitions:
-// it is the first that lets a rule speak of an old value that may be absent (optionalOldSelf).
+// OldestKubernetes is the oldest version whose API server supports every rule in the CRDs. It is the first with
+// optionalOldSelf.
 const OldestKubernetes = "1.30"
 
-// Tried is a version, or a range of them, and what is known of it.
+// Tried is a version or version range with its test evidence.
 type Tried struct {
 	Versions string
 	Evidence Evidence
 }
 
-// Edge is a release that may be replaced by a newer one in place.
+// Edge is a release that can be upgraded in place.
 type Edge struct {
 	From     string
 	Evidence Evidence
@@ -41,14 +41,14 @@ type Release struct {
 	Version    string
 	Kubernetes []Tried
 	MySQL      []Tried
-	Replaces   []Edge // releases that it may be installed over while databases run
+	Replaces   []Edge // releases that can be upgraded to it while databases run
 }
 
-// Releases returns every release of the operator, the newest first. Whoever makes a release adds it, and writes
-// EvidenceRun only for what was run: people plan upgrades by this table.
+// Releases returns every release of the operator, newest first. Add each new release here, and use EvidenceRun only
+// for what was run: users plan upgrades with this table.
 func Releases() []Release {
 	kubernetes := []Tried{{"1.37", EvidenceRun}, {OldestKubernetes + " to 1.36", EvidenceNone}}
-	// Debian's build of 9.7 and conda-forge's of 8.4 can be had where this project is developed.
+	// The tests use Debian's build of 9.7 and conda-forge's build of 8.4.
 	mysql := []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.2", EvidenceRun}, {"other 8.4.x", EvidenceNone}}
 	return []Release{
 		{

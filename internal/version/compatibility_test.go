@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestEvidenceOfTwoIsThatOfTheWeaker(t *testing.T) {
+func TestEvidenceAndReturnsWeaker(t *testing.T) {
 	for name, c := range map[string]struct{ one, other, want Evidence }{
 		"both were run":    {EvidenceRun, EvidenceRun, EvidenceRun},
 		"one was not run":  {EvidenceRun, EvidenceNone, EvidenceNone},
@@ -24,8 +24,8 @@ func TestEvidenceOfTwoIsThatOfTheWeaker(t *testing.T) {
 	}
 }
 
-// TestReleasesFormOneChain fails when a release replaces one that does not exist or is not older: OLM and people would
-// follow an edge that leads nowhere.
+// TestReleasesFormOneChain fails if a release replaces one that does not exist or is not older, which would give OLM
+// and users a dead upgrade path.
 func TestReleasesFormOneChain(t *testing.T) {
 	releases := Releases()
 	for i, r := range releases {
@@ -40,8 +40,8 @@ func TestReleasesFormOneChain(t *testing.T) {
 	}
 }
 
-// TestEveryReleaseSpeaksOfEverySupportedSeries fails when a series is accepted and the table is silent about it.
-func TestEveryReleaseSpeaksOfEverySupportedSeries(t *testing.T) {
+// TestReleasesCoverSupportedSeries fails if a supported series is missing from the table.
+func TestReleasesCoverSupportedSeries(t *testing.T) {
 	for _, r := range Releases() {
 		for _, series := range SupportedSeries() {
 			if !slices.ContainsFunc(r.MySQL, func(m Tried) bool { return strings.Contains(m.Versions, series+".") }) {

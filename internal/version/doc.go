@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package version tells the operator's own version and which MySQL versions it supports.
+// Package version lists the operator's releases and the MySQL versions that they support.
 package version

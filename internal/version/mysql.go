@@ -27,13 +27,13 @@ func ParseMySQL(text string) (MySQL, error) {
 	number, _, _ = strings.Cut(number, "+")
 	parts := strings.Split(number, ".")
 	if len(parts) != 3 {
-		return MySQL{}, fmt.Errorf("%w: %q has not the form 9.7.4", ErrSyntax, text)
+		return MySQL{}, fmt.Errorf("%w: %q is not of the form 9.7.4", ErrSyntax, text)
 	}
 	var n [3]int
 	for i, part := range parts {
 		value, err := strconv.ParseUint(part, 10, 16)
 		if err != nil || strconv.FormatUint(value, 10) != part {
-			return MySQL{}, fmt.Errorf("%w: %q has not the form 9.7.4", ErrSyntax, text)
+			return MySQL{}, fmt.Errorf("%w: %q is not of the form 9.7.4", ErrSyntax, text)
 		}
 		n[i] = int(value)
 	}
@@ -50,8 +50,8 @@ func ParseBanner(text string) (MySQL, error) {
 	return ParseMySQL(fields[0])
 }
 
-// ParseImage reads the version from the tag of an image reference; ok is false for an image that does not tell,
-// such as one with a digest alone, the tag latest, or a tag that does not begin with a full version.
+// ParseImage reads the version from the tag of an image reference. ok is false if there is only a digest, or if the
+// tag, such as latest, does not begin with a full version.
 func ParseImage(image string) (v MySQL, ok bool) {
 	image, _, _ = strings.Cut(image, "@")
 	// A colon before the last slash belongs to the port of a registry.
@@ -78,14 +78,13 @@ func (v MySQL) Compare(o MySQL) int {
 // SupportedSeries returns the series that this operator runs, oldest first.
 func SupportedSeries() []string { return []string{"8.4", "9.7"} }
 
-// Messages of refused versions, the same in the CEL rules of the API.
+// Messages for refused versions. The API's CEL rules use the same text.
 const (
 	MessageEndOfLife     = "MySQL 8.0 is at its end of life and not supported: use a version of series 8.4 or 9.7"
 	MessageUnknownSeries = "version must be a full version of a supported series, 8.4.x or 9.7.x, for example 9.7.4"
 )
 
-// Supported returns nil for a version that this operator runs, else an error whose text says what to use. It wraps
-// ErrUnsupported.
+// Supported returns nil for a supported version. Otherwise the error wraps ErrUnsupported and says what to use.
 func Supported(v MySQL) error {
 	switch v.Series() {
 	case "8.4", "9.7":
@@ -96,7 +95,7 @@ func Supported(v MySQL) error {
 	return refusal(MessageUnknownSeries)
 }
 
-// refusal is an error whose whole text is a sentence for the user.
+// refusal is an error whose whole text is a message for the user.
 type refusal string
 
 func (r refusal) Error() string { return string(r) }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package golden compares what a test got with files in testdata. `go test -update` writes them, never a hand; a file
-// that no test asks for any more is an error. Only tests may import it.
+// Package golden compares test output with files in testdata. `go test -update` writes them; do not edit them by hand.
+// A file that no test uses is an error. Only tests may import this package.
 package golden

@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var update = flag.Bool("update", false, "write golden files instead of comparing with them") //nolint:gochecknoglobals // flags are globals by design
+var update = flag.Bool("update", false, "write golden files instead of comparing with them") //nolint:gochecknoglobals // a flag
 
 // Compare fails the test when got differs from the file (a path relative to the package, such as
 // testdata/small.golden.cnf).
@@ -33,7 +33,7 @@ func Compare(t *testing.T, file string, got []byte) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("%s mismatch (-want +got); write it with `go test -update` only when the difference is meant:\n%s", file, diff)
+		t.Errorf("%s mismatch (-want +got); if the change is intended, run `go test -update`:\n%s", file, diff)
 	}
 }
 
@@ -51,16 +51,16 @@ func Hex(t *testing.T, file string) []byte {
 	return raw
 }
 
-// NoOrphans fails the test when the folder holds a golden file (a name with .golden.) that is not among the wanted.
-// With -update it removes them.
-func NoOrphans(t *testing.T, folder string, wanted map[string]bool) {
+// NoOrphans fails the test if the directory has a golden file (a name with .golden.) that is not wanted. With -update
+// it removes such files.
+func NoOrphans(t *testing.T, dir string, wanted map[string]bool) {
 	t.Helper()
-	entries, err := os.ReadDir(folder)
+	entries, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		path := filepath.Join(folder, e.Name())
+		path := filepath.Join(dir, e.Name())
 		if !strings.Contains(e.Name(), ".golden.") || wanted[path] {
 			continue
 		}

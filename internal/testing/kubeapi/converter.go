@@ -15,13 +15,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/webhook/convert"
 )
 
-// converter is the conversion webhook. Without it the API server would serve the stored shape under the name of any version.
+// converter is the conversion webhook. Without it, the API server would serve the stored object unconverted under
+// every version.
 type converter struct {
 	server *httptest.Server
 	down   atomic.Bool
 }
 
-// start serves conversions, and tells the definitions where.
+// start serves conversions and points the CRDs at this server.
 func (c *converter) start(definitions []*apiextensionsv1.CustomResourceDefinition) error {
 	handler, err := convert.Handler()
 	if err != nil {
@@ -29,7 +30,7 @@ func (c *converter) start(definitions []*apiextensionsv1.CustomResourceDefinitio
 	}
 	c.server = httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c.down.Load() {
-			http.Error(w, "the test took the conversion webhook away", http.StatusServiceUnavailable)
+			http.Error(w, "the test stopped the conversion webhook", http.StatusServiceUnavailable)
 			return
 		}
 		handler.ServeHTTP(w, r)
@@ -52,7 +53,7 @@ func (c *converter) start(definitions []*apiextensionsv1.CustomResourceDefinitio
 
 func (c *converter) stop() { c.server.Close() }
 
-// StopConverting takes the conversion webhook away until the test ends.
+// StopConverting makes the conversion webhook fail until the test ends.
 func (s *Server) StopConverting(t *testing.T) {
 	t.Helper()
 	s.converter.down.Store(true)

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
-// Install gives the API kinds of somebody else, which stay until the server stops. Their objects may hold anything.
+// Install adds CRDs for third-party kinds, which accept any content and stay until the server stops.
 func (s *Server) Install(t *testing.T, group, version string, kinds ...string) {
 	t.Helper()
 	options := envtest.CRDInstallOptions{}
@@ -19,7 +19,7 @@ func (s *Server) Install(t *testing.T, group, version string, kinds ...string) {
 		options.CRDs = append(options.CRDs, definition(group, version, kind))
 	}
 	if _, err := envtest.InstallCRDs(s.Config(t), options); err != nil {
-		t.Fatalf("install definitions of %s: %v", group, err)
+		t.Fatalf("install CRDs of %s: %v", group, err)
 	}
 }
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package kubeapi gives tests a real kube-apiserver and etcd with the product's
-// custom resource definitions installed: one server per test package, started by the
-// first test that asks and stopped after the last.
+// Package kubeapi gives tests a real kube-apiserver and etcd with the product's CRDs installed. There is one server
+// per test package, started by the first test that uses it and stopped after the last.
 //
 //	var server kubeapi.Server
 //
@@ -14,8 +13,8 @@
 //		…
 //	}
 //
-// Objects are converted between the versions of the API as in a real installation: the server asks a webhook, which runs in
-// the test's process. StopConverting takes it away.
+// As in a real installation, the server converts between API versions through a webhook, which runs in the test
+// process. StopConverting makes it fail.
 //
 // The binaries come from KUBEBUILDER_ASSETS, or are built by test/devcluster and cached.
 package kubeapi

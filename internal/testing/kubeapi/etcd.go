@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// StoredVersion is the version in which etcd holds a MySQLCluster. The API server tells nobody.
+// StoredVersion returns the API version in which etcd stores a MySQLCluster, which the API server does not expose.
 func (s *Server) StoredVersion(t *testing.T, cluster client.ObjectKey) string {
 	t.Helper()
 	s.Config(t)

@@ -39,7 +39,7 @@ type Server struct {
 	err         error
 }
 
-// Main runs the tests of a package and then stops the server, if a test started it. What controllers log is not printed.
+// Main runs the tests of a package and then stops the server, if a test started it. Controller logs are discarded.
 func (s *Server) Main(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
 	m.Run()
@@ -48,7 +48,7 @@ func (s *Server) Main(m *testing.M) {
 	}
 }
 
-// Config tells how to reach the server as a cluster administrator; it starts the server.
+// Config starts the server if needed and returns a cluster administrator's client configuration.
 func (s *Server) Config(t *testing.T) *rest.Config {
 	t.Helper()
 	s.mutex.Lock()
@@ -64,7 +64,7 @@ func (s *Server) Config(t *testing.T) *rest.Config {
 	return rest.CopyConfig(s.config)
 }
 
-// Client talks to the server without a cache; it starts the server.
+// Client starts the server if needed and returns an uncached client.
 func (s *Server) Client(t *testing.T) client.Client {
 	t.Helper()
 	config := s.Config(t)
@@ -123,18 +123,18 @@ func (s *Server) start(ctx context.Context) error {
 		return err
 	}
 	s.environment = &envtest.Environment{BinaryAssetsDirectory: assets}
-	// The default range has 254 addresses, and nobody gives back those of the Services that tests leave behind.
+	// The default range has 254 addresses, and the Services that tests leave behind never release theirs.
 	s.environment.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
-	// No kube-proxy serves the addresses of Services here: webhooks are asked at their endpoints.
+	// There is no kube-proxy, so webhooks are called at their endpoints.
 	s.environment.ControlPlane.GetAPIServer().Configure().Set("enable-aggregator-routing", "true")
-	// OpenShift has it, and refuses what other platforms allow: to change the owner of what one may not delete.
+	// OpenShift enables this plugin. It forbids changing the owner of an object that the user may not delete.
 	s.environment.ControlPlane.GetAPIServer().Configure().Set("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
 	s.config, err = s.environment.Start()
 	if err != nil {
 		// Start may have left etcd running behind an API server that did not come up.
 		return errors.Join(fmt.Errorf("start kube-apiserver and etcd from %s: %w", assets, err), s.environment.Stop())
 	}
-	// Environment.Start would install them too, and take the conversion away.
+	// Environment.Start could install them too, but would remove the conversion webhook.
 	if _, err := envtest.InstallCRDs(s.config, envtest.CRDInstallOptions{CRDs: definitions.CRDs}); err != nil {
 		return errors.Join(fmt.Errorf("install custom resource definitions: %w", err), s.environment.Stop())
 	}
@@ -156,29 +156,29 @@ func (s *Server) stop() error {
 	return nil
 }
 
-// findAssets is the folder that holds kube-apiserver and etcd.
+// findAssets returns the directory with kube-apiserver and etcd.
 func findAssets(ctx context.Context, top string) (string, error) {
-	//nolint:forbidigo // envtest's own variable; a test has no command line to be told by
+	//nolint:forbidigo // envtest's own variable; a test has no flags for it
 	if assets := os.Getenv("KUBEBUILDER_ASSETS"); assets != "" {
 		return assets, nil
 	}
-	const advice = "set KUBEBUILDER_ASSETS to a folder with kube-apiserver and etcd, or build them once with: go run -C test/devcluster ./cmd/devcluster assets"
+	const advice = "set KUBEBUILDER_ASSETS to a directory with kube-apiserver and etcd, or build them once with: go run -C test/devcluster ./cmd/devcluster assets"
 	command := exec.CommandContext(ctx, "go", "run", "./cmd/devcluster", "assets")
 	command.Dir = filepath.Join(top, "test", "devcluster")
-	command.Stderr = os.Stderr // building takes minutes; let the progress be seen
+	command.Stderr = os.Stderr // building takes minutes, so show the progress
 	output, err := command.Output()
 	if err != nil {
 		return "", fmt.Errorf("build kube-apiserver and etcd (%s): %w", advice, err)
 	}
 	lines := strings.Fields(string(output))
 	if len(lines) == 0 {
-		return "", errors.New("test/devcluster printed no folder; " + advice)
+		return "", errors.New("test/devcluster printed no directory; " + advice)
 	}
 
 	return lines[len(lines)-1], nil
 }
 
-// root is the top of the checkout, known from where this file was compiled.
+// root returns the root of the checkout, derived from this file's compile-time path.
 func root() (string, error) {
 	_, file, _, known := runtime.Caller(0)
 	if !known || !filepath.IsAbs(file) {

@@ -19,7 +19,7 @@ var server kubeapi.Server
 
 func TestMain(m *testing.M) { server.Main(m) }
 
-// newCluster is the smallest cluster that the definition takes.
+// newCluster returns the smallest cluster that the CRD accepts.
 func newCluster(t *testing.T, name string) *mysqlv1.MySQLCluster {
 	t.Helper()
 
@@ -46,7 +46,7 @@ func TestClusterIsCreatedAndRead(t *testing.T) {
 		t.Errorf("the API server gave uid %q and generation %d, want a uid and generation 1", read.UID, read.Generation)
 	}
 	if read.Spec.Replicas == nil || *read.Spec.Replicas != 3 {
-		t.Errorf("spec.replicas is %v, want the default of 3 that the definition sets", read.Spec.Replicas)
+		t.Errorf("spec.replicas is %v, want the CRD's default of 3", read.Spec.Replicas)
 	}
 }
 

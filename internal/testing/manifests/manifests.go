@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
 
-// Build returns the objects of a folder below config/, in the order in which kustomize writes them.
-func Build(t *testing.T, folder string) []*unstructured.Unstructured {
+// Build returns the objects of a directory under config/, in kustomize's output order.
+func Build(t *testing.T, dir string) []*unstructured.Unstructured {
 	t.Helper()
 	_, file, _, known := runtime.Caller(0)
 	if !known || !filepath.IsAbs(file) {
@@ -23,9 +23,9 @@ func Build(t *testing.T, folder string) []*unstructured.Unstructured {
 	top := filepath.Join(filepath.Dir(file), "..", "..", "..")
 	options := krusty.MakeDefaultOptions()
 	options.Reorder = krusty.ReorderOptionLegacy // as the command does: namespaces first
-	built, err := krusty.MakeKustomizer(options).Run(filesys.MakeFsOnDisk(), filepath.Join(top, "config", folder))
+	built, err := krusty.MakeKustomizer(options).Run(filesys.MakeFsOnDisk(), filepath.Join(top, "config", dir))
 	if err != nil {
-		t.Fatalf("build config/%s: %v", folder, err)
+		t.Fatalf("build config/%s: %v", dir, err)
 	}
 	var objects []*unstructured.Unstructured
 	for _, resource := range built.Resources() {
@@ -56,10 +56,10 @@ func Find(t *testing.T, objects []*unstructured.Unstructured, kind, name string)
 	return nil
 }
 
-// Install applies the objects of a folder below config/, as `kubectl apply --server-side` does.
-func Install(t *testing.T, c client.Client, folder string) {
+// Install applies the objects of a directory under config/, like `kubectl apply --server-side`.
+func Install(t *testing.T, c client.Client, dir string) {
 	t.Helper()
-	for _, object := range Build(t, folder) {
+	for _, object := range Build(t, dir) {
 		if object.GetKind() == "CustomResourceDefinition" {
 			replace(t, c, object)
 			continue
@@ -71,8 +71,8 @@ func Install(t *testing.T, c client.Client, folder string) {
 	}
 }
 
-// replace updates a definition that the test's API server has already. An apply would leave it the address of the converter in
-// the test's process beside the Service of the manifests, and a webhook has one of them.
+// replace updates a CRD that the test's API server already has. An apply would keep the URL of the in-process
+// converter beside the Service from the manifests, and a webhook may have only one of the two.
 func replace(t *testing.T, c client.Client, object *unstructured.Unstructured) {
 	t.Helper()
 	live := object.DeepCopy()

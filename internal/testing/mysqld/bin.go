@@ -13,13 +13,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// EnvBin names a folder with mysqld and mysql to use instead of the development cluster's.
+// EnvBin names a directory with mysqld and mysql to use instead of the development cluster's.
 const EnvBin = "KEELSON_MYSQL_BIN"
 
-// Bin returns the folder with mysqld and mysql.
+// Bin returns the directory with mysqld and mysql.
 func Bin(t *testing.T) string {
 	t.Helper()
-	if dir := os.Getenv(EnvBin); dir != "" { //nolint:forbidigo // a test is started by a person or by make, and has no flags of its own
+	if dir := os.Getenv(EnvBin); dir != "" { //nolint:forbidigo // a test has no flags for it
 		return dir
 	}
 	cache, err := os.UserCacheDir()
@@ -32,12 +32,12 @@ func Bin(t *testing.T) string {
 	}
 	if len(found) == 0 {
 		t.Fatalf("this test needs a real mysqld and found none: run `go run -C test/devcluster ./cmd/devcluster mysql-bin` once "+
-			"(it makes one below %s), or name a folder with mysqld and mysql in %s", cache, EnvBin)
+			"(it installs one under %s), or name a directory with mysqld and mysql in %s", cache, EnvBin)
 	}
 	return filepath.Dir(slices.MaxFunc(found, func(a, b string) int { return versionOf(t, a).Compare(versionOf(t, b)) }))
 }
 
-// versionOf reads the version from the folder's name, <cache>/keelson/mysql/<version>/mysql-bin/mysqld.
+// versionOf reads the version from the path <cache>/keelson/mysql/<version>/mysql-bin/mysqld.
 func versionOf(t *testing.T, path string) version.MySQL {
 	t.Helper()
 	v, err := version.ParseMySQL(filepath.Base(filepath.Dir(filepath.Dir(path))))
@@ -47,7 +47,7 @@ func versionOf(t *testing.T, path string) version.MySQL {
 	return v
 }
 
-// Version asks the mysqld at hand for its version.
+// Version returns the version of the mysqld binary.
 func Version(t *testing.T) version.MySQL {
 	t.Helper()
 	out, err := Command(t.Context(), Bin(t), "--no-defaults", "--version").Output()
@@ -61,8 +61,8 @@ func Version(t *testing.T) version.MySQL {
 	return v
 }
 
-// Command returns a command that runs mysqld of the folder with its whole command line. Started by root, as in a
-// container for CI, mysqld must be told that this is meant.
+// Command returns a command that runs the mysqld in bin with the given arguments. As root, for example in a CI
+// container, it adds --user=root, which mysqld then requires.
 func Command(ctx context.Context, bin string, args ...string) *exec.Cmd {
 	if os.Geteuid() == 0 {
 		args = append(args, "--user=root")

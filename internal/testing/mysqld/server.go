@@ -21,10 +21,10 @@ import (
 	"time"
 )
 
-// startDeadline is long: other tests share the machine, and a server that does not start says so by exiting.
+// startDeadline is long, because other tests share the machine and a server that cannot start exits anyway.
 const startDeadline = 2 * time.Minute
 
-// Server is a mysqld that a test runs. It ends with the test.
+// Server is a mysqld that is stopped when its test ends.
 type Server struct {
 	Socket string
 
@@ -34,7 +34,7 @@ type Server struct {
 	ended chan struct{}
 }
 
-// Initialize makes a datadir with the options of the command line that follow --no-defaults.
+// Initialize runs mysqld with the given arguments to initialize a data directory.
 func Initialize(t *testing.T, args ...string) {
 	t.Helper()
 	out, err := Command(t.Context(), Bin(t), args...).CombinedOutput()
@@ -43,14 +43,14 @@ func Initialize(t *testing.T, args ...string) {
 	}
 }
 
-// Start runs mysqld with the given command line, which names socket as its socket, and waits until it answers there.
+// Start runs mysqld with the given arguments and waits until it responds on socket, which the arguments must name.
 func Start(t *testing.T, socket string, args ...string) *Server {
 	t.Helper()
 	s := &Server{Socket: socket, bin: Bin(t), log: &bytes.Buffer{}, ended: make(chan struct{})}
-	// Not the test's context: it ends before the cleanup, which stops mysqld in order.
+	// The test's context is canceled before the cleanup, which stops mysqld gracefully.
 	s.cmd = Command(context.WithoutCancel(t.Context()), s.bin, args...)
 	s.cmd.Stdout, s.cmd.Stderr = s.log, s.log
-	// A test that is killed takes its server with it.
+	// Kill the server if the test process dies.
 	s.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := s.cmd.Start(); err != nil {
 		t.Fatalf("start mysqld: %v", err)
@@ -64,7 +64,7 @@ func Start(t *testing.T, socket string, args ...string) *Server {
 	return s
 }
 
-// StartBare initializes a server in a folder of the test and starts it with nothing but a socket, and these flags.
+// StartBare initializes a server in a temporary directory and starts it with only a socket and these flags.
 func StartBare(t *testing.T, flags ...string) *Server {
 	t.Helper()
 	// Not t.TempDir: the path of a socket may have at most 107 characters.
@@ -90,7 +90,7 @@ func (s *Server) await(t *testing.T) {
 	for {
 		select {
 		case <-s.ended:
-			t.Fatalf("mysqld ended at once:\n%s", s.log)
+			t.Fatalf("mysqld exited during startup:\n%s", s.log)
 		case <-deadline.C:
 			t.Fatalf("mysqld does not answer on %s", s.Socket)
 		case <-again.C:
@@ -101,8 +101,7 @@ func (s *Server) await(t *testing.T) {
 	}
 }
 
-// Client runs SQL with the options of the mysql client, which say where to and as whom, and returns what it prints, on
-// both streams.
+// Client runs SQL with the mysql client and the given connection options, and returns its combined output.
 func (s *Server) Client(t *testing.T, sql string, options ...string) (string, error) {
 	t.Helper()
 	args := append([]string{"--no-defaults", "--batch", "--raw", "--skip-column-names"}, options...)
@@ -112,7 +111,8 @@ func (s *Server) Client(t *testing.T, sql string, options ...string) (string, er
 	return strings.TrimSuffix(string(out), "\n"), err
 }
 
-// Binlog reads a binlog file with mysqlbinlog and writes its text, which is larger than the file. The error holds the complaints.
+// Binlog decodes a binlog file with mysqlbinlog and streams the text, which is larger than the file. The error
+// includes its standard error.
 func Binlog(t *testing.T, path string, text io.Writer) error {
 	t.Helper()
 	var complaints bytes.Buffer
@@ -124,17 +124,17 @@ func Binlog(t *testing.T, path string, text io.Writer) error {
 	return nil
 }
 
-// given are the ports that FreePort has returned.
-var given sync.Map //nolint:gochecknoglobals // the tests of a package run beside each other
+// usedPorts holds the ports that FreePort has returned.
+var usedPorts sync.Map //nolint:gochecknoglobals // shared by the parallel tests of a package
 
-// FreePort returns a TCP port of loopback that nobody uses, and returns it once. It is below the range that the kernel gives to clients, and to
-// servers that do not mind: one of those, free now, may be somebody else's when mysqld starts.
+// FreePort returns an unused loopback TCP port, never the same one twice. It is below the kernel's ephemeral range,
+// where a port that is free now could be taken by the time mysqld starts.
 func FreePort(t *testing.T) int {
 	t.Helper()
 	const lowest, highest, tries = 12000, 32000, 100
 	for range tries {
 		port := lowest + rand.IntN(highest-lowest) //nolint:gosec // no secret
-		if _, taken := given.LoadOrStore(port, true); taken {
+		if _, taken := usedPorts.LoadOrStore(port, true); taken {
 			continue
 		}
 		if listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port))); err == nil {
@@ -146,7 +146,7 @@ func FreePort(t *testing.T) int {
 	return 0
 }
 
-// Query runs SQL as root@localhost and returns what the client prints: rows as lines, columns parted by tabs.
+// Query runs SQL as root@localhost and returns one line per row, with tab-separated columns.
 func (s *Server) Query(t *testing.T, sql string) string {
 	t.Helper()
 	out, err := s.client(t.Context(), sql).Output()
@@ -166,7 +166,7 @@ func (s *Server) client(ctx context.Context, sql string) *exec.Cmd {
 	return cmd
 }
 
-// Stop ends mysqld in order. It may be called again.
+// Stop stops mysqld gracefully. It may be called more than once.
 func (s *Server) Stop(t *testing.T) {
 	t.Helper()
 	select {
@@ -180,7 +180,7 @@ func (s *Server) Stop(t *testing.T) {
 	<-s.ended
 }
 
-// Kill ends mysqld with SIGKILL, as a crash does.
+// Kill sends SIGKILL to mysqld and waits for it to exit.
 func (s *Server) Kill(t *testing.T) {
 	t.Helper()
 	if err := s.cmd.Process.Kill(); err != nil {
@@ -202,7 +202,7 @@ func (s *Server) ResidentMiB(t *testing.T) int {
 	_, rest, _ := strings.Cut(string(text), "VmHWM:")
 	fields := strings.Fields(rest)
 	if len(fields) == 0 {
-		t.Fatal("the kernel tells no VmHWM")
+		t.Fatal("the kernel reports no VmHWM")
 	}
 	kib, err := strconv.Atoi(fields[0])
 	if err != nil {
