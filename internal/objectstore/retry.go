@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package objectstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+)
+
+// limits are the sizes and timeouts of an S3 store. Tests reduce them.
+type limits struct {
+	// singlePut is the size of the largest object that is sent in one request. Larger ones are split into parts.
+	singlePut, part int64
+	// retryFor is how long a request is retried after its first failure.
+	retryFor, firstDelay, maxDelay time.Duration
+	// stall is how long a request may make no progress.
+	stall time.Duration
+	// abort bounds the cleanup of a failed upload. It is shorter than a pod's default termination grace period.
+	abort time.Duration
+}
+
+func defaultLimits() limits {
+	return limits{
+		singlePut: 64 << 20, part: 32 << 20,
+		retryFor: 2 * time.Minute, firstDelay: 200 * time.Millisecond, maxDelay: 10 * time.Second,
+		stall: 30 * time.Second, abort: 20 * time.Second,
+	}
+}
+
+type finalError struct{ error }
+
+func (e finalError) Unwrap() error { return e.error }
+
+// final marks an error that is not retried.
+func final(err error) error { return finalError{err} }
+
+func isFinal(err error) bool {
+	_, marked := errors.AsType[finalError](err)
+	return marked || errors.Is(err, ErrConfiguration) || errors.Is(err, ErrNotFound)
+}
+
+// retry runs attempt until it succeeds or fails with a final error, with exponential backoff and jitter. The time limit
+// starts at the first failure and does not interrupt an attempt, so a slow transfer that makes progress can finish.
+func (l limits) retry(ctx context.Context, attempt func() error) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	err := attempt()
+	if err == nil {
+		return nil
+	}
+	budget, cancel := context.WithTimeout(ctx, l.retryFor)
+	defer cancel()
+	for delay := l.firstDelay; err != nil && !isFinal(err); delay = min(2*delay, l.maxDelay) {
+		pause, stop := context.WithTimeout(budget, delay/2+rand.N(delay/2)) //nolint:gosec // jitter
+		<-pause.Done()
+		stop()
+		switch {
+		case ctx.Err() != nil && errors.Is(err, ctx.Err()):
+			return err
+		case ctx.Err() != nil:
+			return fmt.Errorf("%w; last error: %w", ctx.Err(), err)
+		case budget.Err() != nil:
+			return fmt.Errorf("still failing after %s of retries; check the S3 endpoint and the network: %w", l.retryFor, err)
+		}
+		err = attempt()
+	}
+	return err
+}

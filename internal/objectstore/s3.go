@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package objectstore
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/s3utils"
+	"golang.org/x/sync/errgroup"
+)
+
+// parallelDeletes is the number of concurrent DELETE requests. Not every S3 implementation has the batch request.
+const parallelDeletes = 16
+
+// bucket stores objects in S3.
+type bucket struct {
+	path, name string
+	// prefix is empty or ends with a slash.
+	prefix    string
+	limits    limits
+	connector connector
+}
+
+func newBucket(c Config, name, prefix string) (Store, error) {
+	if err := s3utils.CheckValidBucketName(name); err != nil {
+		return nil, misconfigured("correct the bucket name in %s: %w", c.Path, err)
+	}
+	if prefix != "" {
+		prefix += "/"
+	}
+	return &bucket{path: c.Path, name: name, prefix: prefix, limits: defaultLimits(), connector: connector{config: c}}, nil
+}
+
+func (b *bucket) String() string { return b.path }
+
+// do runs one request with retries. Each attempt uses the current content of the Secret.
+func (b *bucket) do(ctx context.Context, action string, request func(*minio.Core) error) error {
+	err := b.limits.retry(ctx, func() error {
+		client, err := b.connector.client(b.limits.stall)
+		if err != nil {
+			return err
+		}
+		return b.classify(request(client))
+	})
+	if err != nil {
+		return fmt.Errorf("%s in %s: %w", action, b, err)
+	}
+	return nil
+}
+
+func (b *bucket) List(ctx context.Context, dir string) ([]Object, error) {
+	objects, err := b.list(ctx, dir, minio.ListObjectsOptions{Recursive: true})
+	// Consoles create empty objects whose keys end with a slash to represent directories.
+	return slices.DeleteFunc(objects, func(o Object) bool { return o.Key == "" || strings.HasSuffix(o.Key, "/") }), err
+}
+
+func (b *bucket) Directories(ctx context.Context, dir string) ([]string, error) {
+	objects, err := b.list(ctx, dir, minio.ListObjectsOptions{})
+	var names []string
+	for _, object := range objects {
+		if name, ok := strings.CutSuffix(object.Key, "/"); ok && name != strings.TrimSuffix(dir, "/") {
+			names = append(names, path.Base(name))
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), err
+}
+
+func (b *bucket) list(ctx context.Context, dir string, options minio.ListObjectsOptions) ([]Object, error) {
+	if err := checkDirectory(dir); err != nil {
+		return nil, err
+	}
+	options.Prefix, options.FetchOwner = b.prefix, new(false)
+	if dir != "" {
+		options.Prefix += strings.TrimSuffix(dir, "/") + "/"
+	}
+	var objects []Object
+	err := b.do(ctx, "list "+dir+"/", func(client *minio.Core) error {
+		objects = nil
+		for info := range client.ListObjectsIter(ctx, b.name, options) {
+			if info.Err != nil {
+				return info.Err
+			}
+			objects = append(objects, Object{Key: strings.TrimPrefix(info.Key, b.prefix), Size: info.Size})
+		}
+		// The iterator stops without an error when the context is canceled, which would look like a complete listing.
+		return ctx.Err()
+	})
+	if err != nil {
+		return nil, err
+	}
+	slices.SortFunc(objects, compareKeys)
+	return objects, nil
+}
+
+func (b *bucket) Delete(ctx context.Context, keys ...string) error {
+	if err := checkKeys(keys); err != nil {
+		return err
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelDeletes)
+	for _, key := range keys {
+		group.Go(func() error {
+			return b.do(ctx, "delete "+key, func(client *minio.Core) error {
+				err := client.RemoveObject(ctx, b.name, b.prefix+key, minio.RemoveObjectOptions{})
+				if errorCode(err) == minio.NoSuchKey {
+					return nil
+				}
+				return err
+			})
+		})
+	}
+	return group.Wait()
+}
