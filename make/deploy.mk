@@ -19,10 +19,12 @@ APPLY = $(KUBECTL) apply --server-side --force-conflicts -f
 install: manifests $(TOOL_kustomize) ## Install the CRDs.
 	$(TOOL_kustomize) build config/crd | $(APPLY) -
 
-# The finalizers of the custom resources need the operator, so uninstall must run before undeploy.
+# The finalizers of the custom resources need the operator, so uninstall must run before undeploy. The clusters are
+# deleted first, because deletionPolicy BackupThenDelete needs the MySQLBackup CRD for its final backup.
 .PHONY: uninstall
 uninstall: $(TOOL_kustomize) ## Delete the CRDs and all of their objects. Run it before undeploy.
-	$(TOOL_kustomize) build config/crd | $(KUBECTL) delete --ignore-not-found=$(IGNORE_NOT_FOUND) -f -
+	$(KUBECTL) delete --ignore-not-found=$(IGNORE_NOT_FOUND) customresourcedefinition mysqlclusters.mysql.keelson.dev
+	$(TOOL_kustomize) build config/crd | $(KUBECTL) delete --ignore-not-found -f -
 
 # The image is set in a separate kustomization under _output, so that no tracked file changes.
 .PHONY: render

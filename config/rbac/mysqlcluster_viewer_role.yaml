@@ -11,7 +11,10 @@ rules:
 - apiGroups:
   - mysql.keelson.dev
   resources:
+  - mysqlbackups
+  - mysqlbackupschedules
   - mysqlclusters
+  - mysqlrestores
   verbs:
   - get
   - list
@@ -19,12 +22,16 @@ rules:
 - apiGroups:
   - mysql.keelson.dev
   resources:
+  - mysqlbackups/status
+  - mysqlbackupschedules/status
   - mysqlclusters/status
+  - mysqlrestores/status
   verbs:
   - get
 - apiGroups:
   - mysql.keelson.dev
   resources:
+  - mysqlbackups/scale
   - mysqlclusters/scale
   verbs:
   - get

@@ -1,4 +1,7 @@
 resources:
 - mysql_v1_mysqlcluster.yaml
 - mysql_v1alpha1_mysqlcluster.yaml
+- mysql_v1_mysqlbackup.yaml
+- mysql_v1_mysqlbackupschedule.yaml
+- mysql_v1_mysqlrestore.yaml
 # +kubebuilder:scaffold:manifestskustomizesamples
