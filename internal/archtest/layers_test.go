@@ -58,7 +58,7 @@ var layers = []row{
 	{path: "internal/mysql", layer: layerAdapters, may: []string{"internal/gtid", "internal/version"}, ban: kubernetes, why: "client for one mysqld"},
 	{path: "internal/pki", layer: layerAdapters, may: []string{"internal/naming"}, ban: []string{"k8s.io/"}, why: "issues and verifies certificates"},
 	{path: "internal/objectstore", layer: layerAdapters, ban: kubernetes, why: "client for one bucket"},
-	{path: "internal/backup/engine", layer: layerAdapters, may: []string{"internal/mysql", "internal/objectstore", "internal/backup/plan", "internal/gtid", "internal/wire"}, ban: kubernetes, why: "moves data between mysqld and a bucket"},
+	{path: "internal/backup", layer: layerAdapters, may: []string{"internal/backup", "internal/mysql", "internal/objectstore", "internal/gtid", "internal/wire", "internal/naming", "internal/pki", "internal/version"}, ban: kubernetes, why: "moves data between mysqld and a bucket"},
 	{path: "internal/resources", layer: layerAdapters, may: []string{"api", "internal/naming", "internal/mycnf", "internal/version"}, ban: []string{"sigs.k8s.io/controller-runtime", "k8s.io/client-go/dynamic", "k8s.io/client-go/tools/cache"}, why: "builds desired objects, never sends them"},
 	{path: "internal/kube", layer: layerAdapters, may: []string{"api", "internal/naming"}, ban: []string{self("internal/planner"), self("internal/mysql")}, why: "Kubernetes client helpers; no MySQL"},
 	{path: "internal/olm", layer: layerAdapters, may: []string{"internal/naming"}, ban: []string{self("internal/mysql")}, why: "the OLM OperatorCondition"},

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package source
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/pki"
+)
+
+// Credentials are the contents of the mounted Secret naming.SecretBackup.
+type Credentials struct {
+	CAFile, CertFile, KeyFile       string
+	BackupPassword, CatchupPassword string
+}
+
+// ReadCredentials reads the passwords in a directory and checks that the certificate files are usable.
+func ReadCredentials(dir string) (Credentials, error) {
+	c := certificateFiles(dir)
+	var errBackup, errCatchup error
+	c.BackupPassword, errBackup = readPassword(filepath.Join(dir, naming.KeyBackupPassword))
+	c.CatchupPassword, errCatchup = readPassword(filepath.Join(dir, naming.KeyCatchupPassword))
+	_, errTLS := certificates(dir).Material()
+	if err := errors.Join(errBackup, errCatchup, errTLS); err != nil {
+		return Credentials{}, fmt.Errorf("read the backup client Secret: %w", err)
+	}
+	return c, nil
+}
+
+func certificateFiles(dir string) Credentials {
+	return Credentials{
+		CAFile:   filepath.Join(dir, naming.KeyCACert),
+		CertFile: filepath.Join(dir, naming.KeyTLSCert),
+		KeyFile:  filepath.Join(dir, naming.KeyTLSKey),
+	}
+}
+
+func readPassword(file string) (string, error) {
+	text, err := os.ReadFile(file) //nolint:gosec // a mounted Secret
+	if err != nil {
+		return "", err
+	}
+	password := strings.TrimSpace(string(text))
+	if password == "" {
+		return "", fmt.Errorf("%s is empty", file)
+	}
+	return password, nil
+}
+
+// certificates is the directory of the Secret. It is read at each handshake, because certificates are renewed in place.
+type certificates string
+
+// Material implements pki.Source.
+func (dir certificates) Material() (pki.Material, error) {
+	files := certificateFiles(string(dir))
+	bundle, errCA := os.ReadFile(files.CAFile)
+	cert, errCert := os.ReadFile(files.CertFile)
+	key, errKey := os.ReadFile(files.KeyFile)
+	if err := errors.Join(errCA, errCert, errKey); err != nil {
+		return pki.Material{}, err
+	}
+	return pki.ParseMaterial(pki.Pair{CertPEM: cert, KeyPEM: key}, bundle)
+}
