@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package replay reads archived binlog files and applies them with the parallel applier of a temporary server.
+package replay
+
+import (
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+)
+
+// Scan returns the transactions of a binlog file in order. It fails if an event has a wrong checksum or the file ends
+// inside a transaction.
+func Scan(file io.Reader) ([]plan.Transaction, error) {
+	var found []plan.Transaction
+	err := forEach(file, func(_ *binlog.Stream, tx *binlog.Transaction) error {
+		found = append(found, plan.Transaction{GTID: tx.GTID.String(), Committed: tx.Committed})
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("scan binlog: %w", err)
+	}
+	return found, nil
+}
+
+func forEach(file io.Reader, visit func(*binlog.Stream, *binlog.Transaction) error) error {
+	stream, err := binlog.NewStream(file)
+	var tx binlog.Transaction
+	for err == nil {
+		if tx, err = stream.Next(); errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err == nil {
+			err = visit(stream, &tx)
+		}
+	}
+	return err
+}
