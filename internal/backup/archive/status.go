@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package archive
+
+import (
+	"cmp"
+	"context"
+	"sync"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+)
+
+// status is the state that the archiver's goroutines share. Every change is published to the reporter.
+type status struct {
+	report *task.Reporter
+	log    logr.Logger
+	// reread asks for the history to be read again.
+	reread chan struct{}
+
+	mu      sync.Mutex
+	archive task.ArchiveStatus
+	// complete is the last time at which the archive held everything that the primary had committed.
+	complete                   time.Time
+	archiveError, historyError string
+
+	// recoverable is nil until the history has been read. lastCommit is the latest commit time of this process's uploads.
+	recoverable *plan.Range
+	lastCommit  time.Time
+	// current describes what has been written, and read what had been written when the history was last read.
+	current, read written
+	lost          bool
+}
+
+// written identifies a state of the archiver's own records.
+type written struct {
+	// run is the ID of the current run.
+	run string
+	// changes counts the new epochs and gaps. Uploads extend only a range that was read after the last of them.
+	changes int
+}
+
+func newStatus(timeline string, report *task.Reporter, log logr.Logger) *status {
+	s := &status{
+		report: report, log: log, reread: make(chan struct{}, 1),
+		archive: task.ArchiveStatus{Timeline: timeline}, complete: time.Now(),
+	}
+	s.update(func() {})
+	return s
+}
+
+func (s *status) update(change func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	change()
+	if s.recoverable != nil && s.read.changes == s.current.changes {
+		s.recoverable = new(extend(*s.recoverable, s.lastCommit))
+	}
+	archive := s.archive
+	archive.LagSeconds, archive.Error = time.Since(s.complete).Seconds(), cmp.Or(s.archiveError, s.historyError)
+	s.report.Update(func(out *task.Status) { out.Archive, out.Range = &archive, s.recoverable })
+}
+
+// refreshLag keeps the lag current while the other goroutines are blocked.
+func (s *status) refreshLag(ctx context.Context) {
+	for sleep(ctx, pollInterval) {
+		s.update(func() {})
+	}
+}
+
+func (s *status) loaded(archived gtid.Set) {
+	s.update(func() { s.archive.GTIDSet, s.current.run, s.lost = archived.String(), "", false })
+}
+
+func (s *status) connected(primary string) {
+	s.update(func() { s.archive.Primary = primary })
+}
+
+func (s *status) runBegan(run plan.Run) {
+	s.update(func() { s.archive.GTIDSet, s.current.run = run.Start.String(), run.ID() })
+}
+
+func (s *status) historyChanged() {
+	s.update(func() { s.current.changes++ })
+	select {
+	case s.reread <- struct{}{}:
+	default:
+	}
+}
+
+func (s *status) uploaded(header plan.SegmentHeader) {
+	s.update(func() {
+		s.archive.GTIDSet, s.lastCommit, s.archiveError = header.After().String(), later(s.lastCommit, header.Last), ""
+	})
+}
+
+func (s *status) caughtUp(at time.Time) {
+	s.update(func() { s.complete, s.archiveError = at, "" })
+}
+
+// failed reports an error, and logs it unless it repeats the previous one.
+func (s *status) failed(err error) {
+	s.update(func() {
+		if err.Error() != s.archiveError {
+			s.log.Error(err, "Binlog archiving failed and will be retried")
+		}
+		s.archiveError = err.Error()
+	})
+}
+
+// historyPolled reports the outcome of looking for a changed history.
+func (s *status) historyPolled(err error) {
+	message := ""
+	if err != nil {
+		message = "read the recoverable range: " + err.Error()
+	}
+	s.update(func() {
+		if err != nil && message != s.historyError {
+			s.log.Error(err, "Failed to read the recoverable range")
+		}
+		s.historyError = message
+	})
+}
+
+func (s *status) written() written {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.current
+}
+
+// historyRead takes in a history whose reading began in the state before.
+func (s *status) historyRead(before written, history plan.History) {
+	found := before.run == ""
+	for _, run := range history.Runs {
+		found = found || run.ID() == before.run
+	}
+	recoverable := history.Range()
+	s.update(func() {
+		s.recoverable, s.read = &recoverable, before
+		if !found && before.run == s.current.run {
+			s.lost, s.lastCommit = true, time.Time{}
+		}
+	})
+}
+
+// runLost reports whether the record of the current run has disappeared, so that its segments cannot be restored.
+func (s *status) runLost() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.lost
+}

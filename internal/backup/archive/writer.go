@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package archive
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/backup/source"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+)
+
+// writer appends segments to the archive and begins runs as needed. It outlives the connections to a primary.
+type writer struct {
+	repo     *repository.Repository
+	timeline plan.Timeline
+	dir      string
+	status   *status
+	log      logr.Logger
+
+	stored position
+	// end is the set that the next segment continues from.
+	end gtid.Set
+	// mustRecord is true while a run has to be stored even if it has no segment.
+	mustRecord bool
+
+	// run is the most recent run. Its record may not have been stored if unconfirmed is true.
+	run         plan.Run
+	unconfirmed bool
+	// segments is nil if the next segment needs a new run.
+	segments *repository.SegmentWriter
+	// superseded is a run without segments that run replaces.
+	superseded *plan.Run
+}
+
+// resume prepares for the transactions of a primary. The current run continues if they follow it directly.
+func (w *writer) resume(primary source.Primary) error {
+	stored := w.stored
+	if w.unconfirmed && primary.Epoch < w.run.Epoch {
+		stored.epoch = w.run.Epoch // its record may exist
+	}
+	from, err := startFrom(stored, w.timeline.Fork, primary)
+	if err != nil {
+		return err
+	}
+	if !from.gap.IsEmpty() {
+		w.log.Info("The primary has purged binlogs that are not archived; a full backup is needed",
+			"primary", primary.Instance.Name, "missing", from.gap.String())
+	}
+	if from.record || !from.set.Equal(w.end) {
+		w.segments = nil
+	}
+	w.end, w.mustRecord = from.set, from.record
+	return nil
+}
+
+// recordStart stores a new epoch, a gap or the beginning of the archive.
+func (w *writer) recordStart(ctx context.Context, primary source.Primary) error {
+	if !w.mustRecord {
+		return nil
+	}
+	return w.beginRun(ctx, primary)
+}
+
+func (w *writer) beginRun(ctx context.Context, primary source.Primary) error {
+	// A store outage must not leave a run for each attempt. So an unconfirmed record is written again under the same
+	// name, and a run whose first segment failed is deleted once another has taken its place.
+	sameStart := !w.run.Created.IsZero() && w.run.Epoch == primary.Epoch && w.run.Start.Equal(w.end)
+	if !sameStart || !w.unconfirmed {
+		if previous := w.run; sameStart {
+			w.superseded = &previous
+		}
+		// Runs are ordered by time, and the previous archiver's clock may have been ahead.
+		w.stored.created = later(time.Now().UTC(), w.stored.created.Add(time.Microsecond))
+		w.run = plan.Run{
+			Epoch: primary.Epoch, Created: w.stored.created, Primary: primary.Instance.Name,
+			PrimarySet: primary.Executed, Start: w.end,
+		}
+	}
+	segments, err := w.repo.BeginRun(ctx, w.timeline.ID, w.run, w.dir)
+	if w.unconfirmed = err != nil; err != nil {
+		return fmt.Errorf("begin an archive run: %w", err)
+	}
+	w.log.Info("Began an archive run", "run", w.run.ID(), "primary", w.run.Primary, "start", w.end.String())
+	w.segments = segments
+	w.stored.exists, w.stored.epoch, w.stored.archived = true, primary.Epoch, w.end
+	w.status.runBegan(w.run)
+	if w.mustRecord {
+		w.mustRecord = false
+		w.status.historyChanged()
+	}
+	w.deleteSuperseded(ctx)
+	return nil
+}
+
+func (w *writer) deleteSuperseded(ctx context.Context) {
+	if w.superseded == nil {
+		return
+	}
+	if err := w.repo.DeleteRun(ctx, w.timeline.ID, *w.superseded); err != nil {
+		w.log.Error(err, "Failed to delete an empty archive run", "run", w.superseded.ID())
+	}
+	w.superseded = nil
+}
+
+// put stores the next segment.
+func (w *writer) put(ctx context.Context, primary source.Primary, header plan.SegmentHeader, file io.Reader) error {
+	if w.segments == nil {
+		if err := w.beginRun(ctx, primary); err != nil {
+			return err
+		}
+	}
+	header.Before = w.end
+	if err := w.segments.Put(ctx, header, file); err != nil {
+		w.segments = nil
+		return fmt.Errorf("upload binlogs: %w", err)
+	}
+	w.end = header.After()
+	w.stored.archived = w.end
+	w.status.uploaded(header)
+	return nil
+}
