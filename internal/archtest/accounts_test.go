@@ -14,7 +14,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// TestEveryInstanceHasAnAccount: an account that no server makes and locks would let its member in before it is admitted.
+// TestEveryInstanceHasAnAccount checks that servers create and lock a replication account for every ordinal that the
+// CRD allows. Without one, a replica could log in as a member before it is admitted.
 func TestEveryInstanceHasAnAccount(t *testing.T) {
 	text, err := os.ReadFile("../../config/crd/bases/mysql.keelson.dev_mysqlclusters.yaml")
 	if err != nil {
@@ -34,9 +35,9 @@ func TestEveryInstanceHasAnAccount(t *testing.T) {
 	}
 }
 
-// A manager that took more connections than are kept from applications left none for members, and writes hung.
+// If the manager used all of the reserved connections, members could not log in and commits would hang.
 func TestConnectionsAreLeftForMembers(t *testing.T) {
 	if members := (naming.MaxInstances - 1) / 2; mycnf.ReservedConnections < mysql.Connections+members {
-		t.Errorf("%d connections are kept, and the instance manager has %d", mycnf.ReservedConnections, mysql.Connections)
+		t.Errorf("%d connections are reserved, and the instance manager has %d", mycnf.ReservedConnections, mysql.Connections)
 	}
 }

@@ -21,8 +21,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// TestOldestKubernetesUnderstandsTheRules compiles every CEL rule as the API server of version.OldestKubernetes does, so
-// that nobody is promised a Kubernetes that refuses the definitions.
+// TestOldestKubernetesUnderstandsTheRules compiles every CEL rule as the API server of version.OldestKubernetes does,
+// so that the oldest supported version accepts the CRDs.
 func TestOldestKubernetesUnderstandsTheRules(t *testing.T) {
 	oldest := utilversion.MustParse(version.OldestKubernetes)
 	if refused := refusedRules(t, oldest); len(refused) > 0 {
@@ -34,14 +34,14 @@ func TestOldestKubernetesUnderstandsTheRules(t *testing.T) {
 	}
 }
 
-// optionalOldSelf is the Kubernetes that first knows the field of this name of a rule without being told to. One before drops it,
-// and then the rule says something else.
+// optionalOldSelf is the first Kubernetes version that enables the rule field of this name by default. Older versions
+// drop the field, which changes the meaning of the rule.
 var optionalOldSelf = utilversion.MustParse("1.30")
 
-// refusedRules returns the rules that an API server of that version does not accept in a new definition.
+// refusedRules returns the rules that an API server of that version does not accept in a new CRD.
 func refusedRules(t *testing.T, server *utilversion.Version) []string {
 	t.Helper()
-	// For new rules an API server takes only what the one before it could read, so that it can be rolled back.
+	// An API server accepts a new rule only if the previous version can compile it, to allow a rollback.
 	rules := compiler{t: t, environment: environment.MustBaseEnvSet(server.SubtractMinor(1)), optional: server.AtLeast(optionalOldSelf)}
 	for _, name := range files(t, "config/crd/bases/*.yaml") {
 		var crd apiextensionsv1.CustomResourceDefinition

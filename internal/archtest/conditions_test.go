@@ -127,7 +127,7 @@ var (
 	listItem    = regexp.MustCompile(`(?m)^\s*[-*] `)
 	statusLabel = regexp.MustCompile(` ` + itemMark + `?(True|False|Unknown):`)
 	// openingPhrase matches the words that only link an identifier to its description.
-	openingPhrase = regexp.MustCompile(`^(?:: | (?:(?:means|tells|reports|indicates|records|signals) that|means) )`)
+	openingPhrase = regexp.MustCompile(`^(?:: | (?:(?:means|tells|reports|indicates|records|signals) that|means|is (?:recorded|emitted) when) )`)
 )
 
 // conditionText renders the comment of a condition type with one bullet per status.

@@ -13,8 +13,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/manifests"
 )
 
-// TestWebhookNamesAreThoseOfTheManifests: the operator looks its own objects up by name.
-func TestWebhookNamesAreThoseOfTheManifests(t *testing.T) {
+// TestWebhookNamesMatchManifests checks the names by which the operator looks up its own objects.
+func TestWebhookNamesMatchManifests(t *testing.T) {
 	for _, overlay := range []string{"default", "overlays/development", "overlays/production", "overlays/certmanager"} {
 		t.Run(overlay, func(t *testing.T) {
 			objects := manifests.Build(t, overlay)
@@ -32,15 +32,15 @@ func TestWebhookNamesAreThoseOfTheManifests(t *testing.T) {
 			for _, service := range services {
 				got, _ := service.(map[string]any)
 				if got["name"] != naming.WebhookService || got["namespace"] != naming.OperatorNamespace {
-					t.Errorf("a webhook is asked through %v, want %s in %s", got, naming.WebhookService, naming.OperatorNamespace)
+					t.Errorf("a webhook is called through %v, want %s in %s", got, naming.WebhookService, naming.OperatorNamespace)
 				}
 			}
 		})
 	}
 }
 
-// TestWebhooksNeverBlock: status, finalizers and failover must work while no operator answers (ADR 0017). OLM refuses what
-// narrows a webhook.
+// TestWebhooksNeverBlock checks that status updates, finalizers and failover work while no webhook responds (ADR 0017).
+// OLM does not install match conditions or namespace selectors.
 func TestWebhooksNeverBlock(t *testing.T) {
 	for _, object := range manifests.Build(t, "webhook") {
 		if object.GetKind() == "Service" {
@@ -55,18 +55,18 @@ func TestWebhooksNeverBlock(t *testing.T) {
 			}
 			for _, rule := range list(t, &unstructured.Unstructured{Object: webhook}, "rules") {
 				if diff := cmp.Diff([]any{"mysqlclusters"}, rule["resources"]); diff != "" {
-					t.Errorf("%v is asked about other resources (-want +got):\n%s", webhook["name"], diff)
+					t.Errorf("%v matches other resources (-want +got):\n%s", webhook["name"], diff)
 				}
 			}
 		}
 	}
 }
 
-// TestOnlyOneMakesTheCertificate: with cert-manager the operator must neither make one nor be allowed to.
-func TestOnlyOneMakesTheCertificate(t *testing.T) {
+// TestWebhookCertificateHasOneIssuer checks that, with cert-manager, the operator neither issues one nor may do so.
+func TestWebhookCertificateHasOneIssuer(t *testing.T) {
 	const role = "mysql-operator-webhook-certificates-role"
-	has := func(folder string) bool {
-		return slices.ContainsFunc(manifests.Build(t, folder), func(o *unstructured.Unstructured) bool { return o.GetName() == role })
+	has := func(dir string) bool {
+		return slices.ContainsFunc(manifests.Build(t, dir), func(o *unstructured.Unstructured) bool { return o.GetName() == role })
 	}
 	if !has("overlays/production") || has("overlays/certmanager") {
 		t.Errorf("role %s: production has it %v, want true; certmanager has it %v, want false", role, has("overlays/production"), has("overlays/certmanager"))

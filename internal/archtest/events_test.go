@@ -21,7 +21,7 @@ const eventsHead = `# Events
 ` + "`kubectl describe mysqlcluster NAME`" + ` shows the events of a cluster. An identical event for the same object is emitted at most
 once in five minutes. Words in angle brackets stand for values.
 
-| Reason | Type | Action | Meaning | Message |
+| Reason | Type | Action | Emitted when | Message |
 |---|---|---|---|---|
 `
 

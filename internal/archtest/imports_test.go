@@ -78,7 +78,7 @@ func rowOf(rows []row, name string) (found row, known bool) {
 	return found, known
 }
 
-// inside says whether the import path is the prefix or lies below it.
+// inside reports whether the import path is the prefix or lies below it.
 // "k8s.io/" and "k8s.io" mean the same; "k8s.io/api" does not cover "k8s.io/apimachinery".
 func inside(importPath, prefix string) bool {
 	prefix = strings.TrimSuffix(prefix, "/")
@@ -86,7 +86,7 @@ func inside(importPath, prefix string) bool {
 	return importPath == prefix || strings.HasPrefix(importPath, prefix+"/")
 }
 
-// allows says whether the row lets its package import another package of this module.
+// allows reports whether the row lets its package import another package of this module.
 func (r row) allows(rows []row, name, imported string) bool {
 	if slices.Contains(r.may, anything) {
 		return true
@@ -101,12 +101,12 @@ func (r row) allows(rows []row, name, imported string) bool {
 	return slices.ContainsFunc(r.may, func(pattern string) bool { return tree(pattern, imported) != "" })
 }
 
-// helperOfTests says whether a package exists for tests: internal/testing, and names such as plannertest.
-func helperOfTests(name string) bool {
+// isTestHelper reports whether a package exists for tests: internal/testing, and names such as plannertest.
+func isTestHelper(name string) bool {
 	return tree("internal/testing", name) != "" || strings.HasSuffix(name, "test") || tree("test", name) != ""
 }
 
-// violations is every way in which the packages break the table.
+// violations returns every import that the table does not allow.
 func violations(rows []row, packages []listed) []string {
 	var broken []string
 	for _, p := range packages {
@@ -120,8 +120,8 @@ func violations(rows []row, packages []listed) []string {
 			other, ours := strings.CutPrefix(imported, module+"/")
 			switch {
 			case !ours:
-			case helperOfTests(other) && !helperOfTests(name):
-				broken = append(broken, fmt.Sprintf("%s imports %s: only tests may import helpers of tests", name, other))
+			case isTestHelper(other) && !isTestHelper(name):
+				broken = append(broken, fmt.Sprintf("%s imports %s: only tests may import test helpers", name, other))
 			case !r.allows(rows, name, other):
 				broken = append(broken, fmt.Sprintf("%s imports %s: the row %s does not allow it (%s)", name, other, r.path, r.why))
 			}
@@ -151,8 +151,8 @@ func TestLayers(t *testing.T) {
 	}
 }
 
-// TestLayersCheckSees keeps the checker itself honest: a rule that matches nothing is silent.
-func TestLayersCheckSees(t *testing.T) {
+// TestLayersCheckReportsViolations tests the checker itself, because a rule that matches nothing would pass silently.
+func TestLayersCheckReportsViolations(t *testing.T) {
 	tests := map[string]struct {
 		give listed
 		want string
@@ -185,7 +185,7 @@ func TestLayersCheckSees(t *testing.T) {
 			give: listed{ImportPath: self("internal/instance/client"), Imports: []string{self("internal/instance/supervisor")}},
 			want: "internal/instance/client imports internal/instance/supervisor",
 		},
-		"a product package that imports helpers of tests": {
+		"a product package that imports test helpers": {
 			give: listed{ImportPath: self("cmd/manager"), Imports: []string{self("internal/testing/kubeapi")}},
 			want: "only tests may import",
 		},

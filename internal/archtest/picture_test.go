@@ -16,14 +16,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var update = flag.Bool("update", false, "rewrite the files that these tests keep true")
+var update = flag.Bool("update", false, "rewrite the generated files instead of comparing them")
 
 const (
 	beginPicture = "<!-- begin: drawn by internal/archtest; make generate rewrites it -->"
 	endPicture   = "<!-- end: drawn by internal/archtest -->"
 )
 
-// TestLayersPicture fails when docs/development/imports.md shows other rules, or other imports, than there are.
+// TestLayersPicture checks that docs/development/imports.md matches the rules and the actual imports.
 func TestLayersPicture(t *testing.T) {
 	file := filepath.Join(root(t), "docs", "development", "imports.md")
 	have, err := os.ReadFile(file)
@@ -50,7 +50,7 @@ func compareOrUpdate(t *testing.T, file string, want []byte) {
 		return
 	}
 	if !*update {
-		t.Fatalf("%s is not what it should be; make generate rewrites it (-want +got):\n%s", filepath.Base(file), cmp.Diff(string(want), string(have)))
+		t.Fatalf("%s is out of date; run make generate (-want +got):\n%s", filepath.Base(file), cmp.Diff(string(want), string(have)))
 	}
 	if err := os.WriteFile(file, want, 0o644); err != nil {
 		t.Fatal(err)
@@ -79,7 +79,7 @@ func draw(rows []row, packages []listed) string {
 }
 
 // drawImports draws the imports that exist now between trees of the product.
-// cmd is left out: it constructs everything, so its arrows would hide the others.
+// It omits cmd, which imports everything, because its arrows would hide the others.
 func drawImports(out *strings.Builder, rows []row, packages []listed) {
 	nodes, edges := map[string]map[string]bool{}, map[string]bool{}
 	for _, p := range packages {
@@ -112,7 +112,7 @@ func drawImports(out *strings.Builder, rows []row, packages []listed) {
 	out.WriteString("```\n")
 }
 
-// id is a name that the drawing language takes.
+// id returns a valid Mermaid node name.
 func id(name string) string {
 	return strings.NewReplacer("/", "_", "*", "each", " ", "_").Replace("n_" + name)
 }

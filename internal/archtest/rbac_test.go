@@ -15,7 +15,7 @@ import (
 )
 
 // TestRBACIsExpected compares every role in config with expected.txt, one line per resource,
-// so that no privilege grows unseen: the diff of that file is part of the review.
+// so that every new privilege shows up in a review.
 func TestRBACIsExpected(t *testing.T) {
 	const header = "# What each role may do. Rewritten by make generate; a new line here is a new privilege: say why in the commit.\n"
 	var lines []string
@@ -38,13 +38,13 @@ func TestRBACHasNoWildcard(t *testing.T) {
 	}
 }
 
-// excessive says what is wrong with a privilege, or nothing.
+// excessive returns why a privilege is too broad, or an empty string.
 func excessive(line string) string {
 	switch words := strings.Fields(line); {
 	case strings.Contains(line, "*"):
 		return "holds a wildcard"
 	case slices.ContainsFunc(words, func(word string) bool { return word == "bind" || word == "escalate" || word == "impersonate" }):
-		return "lets its holder become somebody else"
+		return "allows privilege escalation"
 	}
 
 	return ""

@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-// root is the top of the checkout; tests run in their package's folder.
+// root is the top of the checkout; tests run in their package's directory.
 func root(t *testing.T) string {
 	t.Helper()
 	top, err := filepath.Abs(filepath.Join("..", ".."))
@@ -53,7 +53,7 @@ func read(t *testing.T, name string) []byte {
 	return content
 }
 
-func TestEveryPackageSaysWhatItIsFor(t *testing.T) {
+func TestEveryPackageHasDocComment(t *testing.T) {
 	for _, p := range goList(t) {
 		name := strings.TrimPrefix(p.ImportPath, module+"/")
 		if tree("api/*/applyconfiguration", name) != "" {
@@ -150,7 +150,8 @@ func TestHostsAreReadFromConfiguration(t *testing.T) {
 	}
 }
 
-// An object that was made anew under the same name was deleted by who had looked at the one before: a healthy pod, or data. kube.DeleteExact names the one that was seen.
+// A delete by name could remove an object that was recreated since it was read, such as a healthy pod or a PVC.
+// kube.DeleteExact deletes only the object that was read.
 func TestNothingIsDeletedByItsName(t *testing.T) {
 	deletes := regexp.MustCompile(`\.Delete(AllOf|Collection)?\(ctx\b`)
 	may := []string{"internal/kube/delete.go", "internal/plugin/restart.go"}

@@ -22,13 +22,13 @@ type workflow struct {
 }
 
 var (
-	// call is a line that a person can type as well: one target, with variables.
+	// call matches a command that also works locally: one make target, with variables.
 	call = regexp.MustCompile(`^make ([a-z0-9-]+)( [A-Z_]+=("\$[A-Z_]+"|[a-z0-9-]+))*$`)
-	// pinned is an action by its commit. A tag can be moved to other code, which then has the workflow's rights.
+	// pinned matches an action named by commit. A tag could be moved to code that abuses the workflow's permissions.
 	pinned = regexp.MustCompile(`^[a-z-]+/[a-z-]+@[0-9a-f]{40}$`)
 )
 
-// TestWorkflowsOnlyCallMake keeps what GitHub runs equal to what runs here: a step of its own would be tried there first.
+// TestWorkflowsOnlyCallMake checks that every workflow step can also be run and tested locally.
 func TestWorkflowsOnlyCallMake(t *testing.T) {
 	var makefiles strings.Builder
 	for _, name := range files(t, "Makefile", "make/*.mk") {

@@ -16,8 +16,8 @@ import (
 // health is what a health script returns.
 type health struct{ Status, Message string }
 
-// argoHealth runs a health script as Argo CD does: the object in the global obj, one second, and of Lua's libraries only the
-// basic one and that of tables. A script that uses string functions works in its author's shell and fails there.
+// argoHealth runs a health script as Argo CD does: with the object in the global obj, a time limit, and only Lua's base
+// and table libraries. A script that uses string functions would work locally and fail in Argo CD.
 func argoHealth(ctx context.Context, script string, object *unstructured.Unstructured) (health, error) {
 	state := lua.NewState(lua.Options{SkipOpenLibs: true})
 	defer state.Close()
@@ -26,7 +26,7 @@ func argoHealth(ctx context.Context, script string, object *unstructured.Unstruc
 			return health{}, fmt.Errorf("open library %q: %w", name, err)
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // Argo CD gives one; a machine that is busy may need more
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // Argo CD allows 1 s; a busy test machine may need more
 	defer cancel()
 	state.SetContext(ctx)
 	state.SetGlobal("obj", luaValue(state, object.Object))

@@ -22,10 +22,10 @@ type schema struct {
 	Items      *schema           `json:"items"`
 }
 
-// TestNoDefaultShowsAsADifference fails when the API server fills in a field inside a list. Argo CD and Flux compare lists
-// of custom resources as a whole, so a manifest without that field would differ for ever.
+// TestNoDefaultShowsAsADifference fails if the API server sets a default inside a list. Argo CD and Flux compare the
+// lists of a custom resource as a whole, so a manifest without that field would always be out of sync.
 func TestNoDefaultShowsAsADifference(t *testing.T) {
-	// Kubernetes itself has this one. An entry without a name names no Secret, so nobody leaves it out.
+	// This default comes from Kubernetes. It is harmless, because an entry without a name is useless.
 	want := []string{"spec.imagePullSecrets[].name"}
 	if diff := cmp.Diff(want, defaultsInLists(v1Schema(t), "")); diff != "" {
 		t.Errorf("defaults inside lists mismatch (-want +got):\n%s", diff)
@@ -76,6 +76,6 @@ func v1Schema(t *testing.T) schema {
 			return v.Schema.OpenAPIV3Schema
 		}
 	}
-	t.Fatal("the definition has no version v1")
+	t.Fatal("the CRD has no version v1")
 	return schema{}
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package gitops shows what the operator says of a cluster to the health checks of docs/gitops.md, as Argo CD and Flux run
-// them. It is a module of its own, so that what these tools are made of stays out of the product's.
+// Package gitops runs the health checks of docs/gitops.md against the operator's statuses, as Argo CD and Flux do. It
+// is a separate module so that the dependencies of those tools stay out of the product.
 package gitops

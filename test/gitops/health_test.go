@@ -29,14 +29,14 @@ const (
 	end      = "<!-- end: drawn by test/gitops -->"
 )
 
-// verdict is what each tool makes of one status.
+// verdict is the health that each tool reports for one status.
 type verdict struct {
 	Argo     string
 	Flux     string // with nothing configured; helm --wait says the same
 	FluxExpr string // with the expressions of the page
 }
 
-func TestToolsJudgeAsThePageSays(t *testing.T) {
+func TestHealthChecksMatchManual(t *testing.T) {
 	want := map[string]verdict{
 		"just created":                {"Progressing", "InProgress", "InProgress"},
 		"spec was just changed":       {"Progressing", "InProgress", "InProgress"},
@@ -65,7 +65,7 @@ func TestToolsJudgeAsThePageSays(t *testing.T) {
 			t.Fatalf("%s: run the Lua script: %v", name, err)
 		}
 		if argo.Message == "" {
-			t.Errorf("%s: Argo CD shows no sentence", name)
+			t.Errorf("%s: Argo CD shows no message", name)
 		}
 		generic, err := status.Compute(cluster)
 		if err != nil {
@@ -83,8 +83,7 @@ func TestToolsJudgeAsThePageSays(t *testing.T) {
 	compareTable(t, table(got))
 }
 
-// clusters returns what the operator says in each situation, as internal/controller/mysqlcluster wrote it down, and two
-// situations before it has said anything.
+// clusters returns the controller's golden status for each situation, and two clusters whose spec it has not observed.
 func clusters(t *testing.T) map[string]*unstructured.Unstructured {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(statuses, "*.golden.yaml"))
@@ -107,14 +106,14 @@ func clusters(t *testing.T) map[string]*unstructured.Unstructured {
 	return all
 }
 
-// created is a cluster at which no operator has looked: its status is the default of the definition.
+// created returns a cluster that no operator has observed. Its status is the default from the CRD.
 func created(t *testing.T) *unstructured.Unstructured {
 	t.Helper()
 	filled, _ := v1Schema(t).Properties["status"].Default.(map[string]any)
 	// YAML reads a number as float64; a client of the API server gives an integer.
 	observed, ok := filled["observedGeneration"].(float64)
 	if !ok {
-		t.Fatal("the definition has no default for status.observedGeneration: tools would take a new cluster for finished")
+		t.Fatal("the CRD has no default for status.observedGeneration, so tools would report a new cluster as ready")
 	}
 	cluster := &unstructured.Unstructured{Object: map[string]any{
 		"metadata": map[string]any{"name": "c", "generation": int64(1)},
@@ -138,7 +137,7 @@ func object(t *testing.T, text []byte) *unstructured.Unstructured {
 	return u
 }
 
-// checks reads the script and the expressions from the page, so that what people copy is what was tried.
+// checks reads the script and the expressions from the page, so that users copy what was tested.
 func checks(t *testing.T) (script string, expressions kustomize.HealthCheckExpressions) {
 	t.Helper()
 	text, err := os.ReadFile(page)
@@ -171,7 +170,7 @@ func checks(t *testing.T) (script string, expressions kustomize.HealthCheckExpre
 
 func table(verdicts map[string]verdict) string {
 	var out strings.Builder
-	out.WriteString("\n| situation | Argo CD | Flux, `helm --wait` | Flux with the expressions |\n|---|---|---|---|\n")
+	out.WriteString("\n| Situation | Argo CD | Flux, `helm --wait` | Flux with the expressions |\n|---|---|---|---|\n")
 	for _, name := range slices.Sorted(maps.Keys(verdicts)) {
 		v := verdicts[name]
 		fmt.Fprintf(&out, "| %s | %s | %s | %s |\n", name, v.Argo, v.Flux, v.FluxExpr)
@@ -194,7 +193,7 @@ func compareTable(t *testing.T, want string) {
 		return
 	}
 	if !*update {
-		t.Fatalf("the table in %s is not what it should be; make generate rewrites it (-want +got):\n%s", page, cmp.Diff(want, have))
+		t.Fatalf("the table in %s is out of date; run make generate (-want +got):\n%s", page, cmp.Diff(want, have))
 	}
 	if err := os.WriteFile(page, []byte(before+begin+"\n"+want+end+after), 0o644); err != nil {
 		t.Fatal(err)
