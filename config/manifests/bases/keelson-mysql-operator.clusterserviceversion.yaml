@@ -64,8 +64,8 @@ spec:
     * **No rolling restarts.** A setting that needs a restart takes effect when you restart the instances one at a time.
     * Scale-in and upgrades between MySQL series are rejected.
 
-    The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image has not been
-    tested. This is an alpha release: use it only with data of which you have another copy.
+    The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
+    cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.
 
     ## Prerequisites
 
@@ -92,13 +92,15 @@ spec:
     ## Upgrades
 
     Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
+    Use manual approval, and restart the instances before the next upgrade.
 
     ## Links
 
     * [How failover works](https://github.com/keelson-dev/mysql-operator/blob/main/docs/high-availability.md), and
       [benchmarks](https://github.com/keelson-dev/mysql-operator/blob/main/docs/benchmarks.md)
     * [Troubleshooting](https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md)
-    * [Installing, upgrading and uninstalling with OLM](https://github.com/keelson-dev/mysql-operator/blob/main/docs/installation.md)
+    * [Installation](https://github.com/keelson-dev/mysql-operator/blob/main/docs/installation.md) and
+      [upgrades](https://github.com/keelson-dev/mysql-operator/blob/main/docs/upgrades.md)
   keywords:
   - mysql
   - database
