@@ -6,6 +6,7 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
+	"strings"
 )
 
 // AccountBackup is the account that backup Jobs clone and dump with. It cannot replicate: the archiver and incremental
@@ -54,3 +55,62 @@ const EnvRestoreReplaces = "KEELSON_RESTORE_REPLACES"
 
 // OwnerRestore is the field owner of status.restore and status.origin.
 const OwnerRestore = "mysql-operator/restore"
+
+// OwnerBackup is the field owner of status.backup, the backup conditions and the objects that backups need.
+const OwnerBackup = "mysql-operator/backup"
+
+// ContainerTask is the container of a backup pod that runs the task.
+const ContainerTask = "task"
+
+// LabelTaskOwner is the UID of the object that owns a backup Job. It is set on the Job and on its pod.
+const LabelTaskOwner = Group + "/task-owner"
+
+// LabelUsesPVC returns the label of the backup pods that mount a PVC. The name is hashed to fit into a label key.
+func LabelUsesPVC(pvc string) string { return Group + "/pvc-" + ShortHash(pvc) }
+
+// BackupNetworkPolicy returns the name of the NetworkPolicy of a cluster's backup pods. The dot keeps it distinct from
+// the NetworkPolicy of any other cluster's instances.
+func BackupNetworkPolicy(cluster string) string { return cluster + ".backup" }
+
+// AnnotationServesBackups is set on instance pods whose manager can serve backups. Pods of release 0.2.0 lack it.
+const AnnotationServesBackups = Group + "/serves-backups"
+
+// LabelTrigger is set on the MySQLBackups that the operator creates. Its value is one of the Trigger constants.
+const LabelTrigger = Group + "/trigger"
+
+// Values of LabelTrigger.
+const (
+	// TriggerAutomatic is the first backup of a timeline or storage path, or the backup after an archive gap.
+	TriggerAutomatic = "automatic"
+	// TriggerCluster is a run of spec.backup.schedule.
+	TriggerCluster = "cluster-schedule"
+	// TriggerSchedule is a run of a MySQLBackupSchedule.
+	TriggerSchedule = "backup-schedule"
+	// TriggerFinal is the backup of deletionPolicy BackupThenDelete.
+	TriggerFinal = "final"
+)
+
+// Annotations on the MySQLBackups of a MySQLBackupSchedule.
+const (
+	// AnnotationSchedule is the name of the MySQLBackupSchedule.
+	AnnotationSchedule = Group + "/schedule"
+	// AnnotationKeep is the number of the schedule's backups to retain.
+	AnnotationKeep = Group + "/keep"
+)
+
+// BackupFinalizer is set on a MySQLBackup with deletionPolicy Delete.
+const BackupFinalizer = Group + "/delete-data"
+
+// ShortHash returns eight hexadecimal digits that stand for the given values in a name.
+func ShortHash(values ...string) string {
+	sum := sha256.Sum256([]byte(strings.Join(values, "\x00")))
+	return hex.EncodeToString(sum[:4])
+}
+
+// WithSuffix returns NAME-SUFFIX as a DNS label, which a Job name must be. NAME is shortened to fit, so the suffix must
+// make the result unique.
+func WithSuffix(name, suffix string) string {
+	const maxLabel = 63
+	name = strings.ReplaceAll(name, ".", "-")
+	return strings.TrimRight(name[:min(len(name), maxLabel-len(suffix)-1)], "-") + "-" + suffix
+}

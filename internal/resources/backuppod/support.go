@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backuppod
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
+	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+)
+
+// DefaultPVC returns the default backup PVC of a cluster. It has no owner, so that it outlives the cluster. It lacks
+// naming.LabelCluster, so that deleting the instances' PVCs by label does not delete the backups too.
+func DefaultPVC(c *mysqlv1.MySQLCluster) *corev1.PersistentVolumeClaim {
+	settings, _ := spec.ForCluster(c)
+	labels := Selector(c.Name)
+	labels[naming.LabelAppManagedBy] = naming.AppManagedBy
+	return &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Name: naming.BackupPVC(c.Name), Namespace: c.Namespace, Labels: labels},
+		Spec:       pvcSpec(c, *settings.VolumeSize),
+	}
+}
+
+// NetworkPolicy admits the operator to the status port of a cluster's backup pods, and the cluster's instances to the
+// MySQL port, from which they clone restored data.
+func NetworkPolicy(in resources.Input) *networkingv1ac.NetworkPolicyApplyConfiguration {
+	status := ingressRule(task.StatusPort)
+	// An operator that runs outside Kubernetes cannot be selected.
+	if namespace := in.Platform.OperatorNamespace; namespace != "" {
+		status.WithFrom(networkingv1ac.NetworkPolicyPeer().
+			WithNamespaceSelector(matching(map[string]string{corev1.LabelMetadataName: namespace})).
+			WithPodSelector(matching(map[string]string{naming.LabelControlPlane: naming.ControlPlane})))
+	}
+	clone := ingressRule(naming.PortMySQL).
+		WithFrom(networkingv1ac.NetworkPolicyPeer().WithPodSelector(matching(resources.Selector(in.Cluster))))
+	return networkingv1ac.NetworkPolicy(naming.BackupNetworkPolicy(in.Cluster.Name), in.Cluster.Namespace).
+		WithLabels(resources.Labels(in.Cluster)).
+		WithOwnerReferences(resources.Owner(in.Cluster)).
+		WithSpec(networkingv1ac.NetworkPolicySpec().
+			WithPodSelector(matching(Selector(in.Cluster.Name))).
+			WithPolicyTypes(networkingv1.PolicyTypeIngress).
+			WithIngress(status, clone))
+}
+
+func ingressRule(port int32) *networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration {
+	return networkingv1ac.NetworkPolicyIngressRule().
+		WithPorts(networkingv1ac.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt32(port)))
+}
+
+func matching(labels map[string]string) *metav1ac.LabelSelectorApplyConfiguration {
+	return metav1ac.LabelSelector().WithMatchLabels(labels)
+}

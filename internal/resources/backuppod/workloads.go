@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backuppod
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+)
+
+const (
+	defaultDeadline = 24 * time.Hour
+	// ttlSeconds is how long a finished Job, and with it the pod's log, is kept.
+	ttlSeconds int32 = 3600
+	// ttlSecondsWithVolume is shorter, because the work volume exists for as long as the pod does.
+	ttlSecondsWithVolume int32 = 600
+)
+
+// Job returns a Job that runs the task once. The caller decides about retries.
+func Job(p Pod) (*batchv1.Job, error) {
+	template, err := p.template()
+	if err != nil {
+		return nil, err
+	}
+	template.Spec.RestartPolicy = corev1.RestartPolicyNever
+	ttl := ttlSeconds
+	if size := p.workSize(); !size.IsZero() {
+		ttl = ttlSecondsWithVolume
+	}
+	return &batchv1.Job{
+		ObjectMeta: p.objectMeta(),
+		Spec: batchv1.JobSpec{
+			BackoffLimit:            new(int32(0)),
+			ActiveDeadlineSeconds:   new(int64(cmp.Or(p.Deadline, defaultDeadline).Seconds())),
+			TTLSecondsAfterFinished: &ttl,
+			Template:                template,
+		},
+	}, nil
+}
+
+// Timeline returns the current timeline of a cluster. Its ID is empty until the cluster has a cluster UID.
+func Timeline(c *mysqlv1.MySQLCluster) (plan.Timeline, error) {
+	timeline := plan.Timeline{Format: plan.FormatVersion, Created: c.CreationTimestamp.UTC()}
+	if c.Status.HA != nil {
+		timeline.ID = c.Status.HA.ClusterUID
+	}
+	origin := c.Status.Origin
+	if origin == nil {
+		return timeline, nil
+	}
+	fork, err := gtid.Parse(origin.GTIDSet)
+	if err != nil {
+		return plan.Timeline{}, fmt.Errorf("read status.origin.gtidSet of MySQLCluster %s: %w", c.Name, err)
+	}
+	timeline.Parent, timeline.Fork = origin.Timeline, fork
+	if !origin.Time.IsZero() {
+		timeline.Created = origin.Time.UTC()
+	}
+	return timeline, nil
+}
+
+// ForCluster describes a pod that belongs to a cluster and works on its storage path and its current timeline.
+func ForCluster(in resources.Input, name string, kind task.Kind) (Pod, error) {
+	settings, _ := spec.ForCluster(in.Cluster)
+	timeline, err := Timeline(in.Cluster)
+	return Pod{
+		Name:      name,
+		Owner:     OwnedBy(in.Cluster, "MySQLCluster"),
+		Namespace: in.Cluster.Namespace,
+		Cluster:   in.Cluster,
+		Platform:  in.Platform,
+		Paths:     []mysqlv1.StoragePath{settings.StoragePath},
+		Access:    settings.StorageAccess,
+		Task:      task.Task{Kind: kind, Timeline: timeline},
+	}, err
+}
+
+// ArchiverSelector returns the labels that select the archiver pod of a cluster.
+func ArchiverSelector(cluster string) map[string]string {
+	return map[string]string{naming.LabelBackupOf: cluster, naming.LabelTask: string(task.KindArchive)}
+}
+
+// Archiver returns the Deployment of a cluster's binlog archiver. The timeline is part of the pod template, so a new
+// timeline replaces the pod. The strategy Recreate keeps two archivers from running during a rollout.
+func Archiver(in resources.Input) (*appsv1ac.DeploymentApplyConfiguration, error) {
+	p, err := ForCluster(in, naming.Archiver(in.Cluster.Name), task.KindArchive)
+	if err != nil {
+		return nil, err
+	}
+	typed, err := p.template()
+	if err != nil {
+		return nil, err
+	}
+	template := corev1ac.PodTemplateSpec()
+	text, err := json.Marshal(typed)
+	if err == nil {
+		err = json.Unmarshal(text, template)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("convert the pod template of %s: %w", p.Name, err)
+	}
+	// The operator's cache selects the Deployment by naming.LabelCluster. Its pods do not inherit that label.
+	return appsv1ac.Deployment(p.Name, p.Namespace).
+		WithLabels(resources.Selector(in.Cluster)).
+		WithLabels(p.labels()).
+		WithOwnerReferences(resources.Owner(in.Cluster)).
+		WithSpec(appsv1ac.DeploymentSpec().
+			WithReplicas(1).
+			WithRevisionHistoryLimit(1).
+			WithStrategy(appsv1ac.DeploymentStrategy().WithType(appsv1.RecreateDeploymentStrategyType)).
+			WithSelector(metav1ac.LabelSelector().WithMatchLabels(ArchiverSelector(in.Cluster.Name))).
+			WithTemplate(template)), nil
+}
