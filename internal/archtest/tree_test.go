@@ -156,7 +156,8 @@ func TestNothingIsDeletedByItsName(t *testing.T) {
 	deletes := regexp.MustCompile(`\.Delete(AllOf|Collection)?\(ctx\b`)
 	may := []string{"internal/kube/delete.go", "internal/plugin/restart.go"}
 	seen := 0
-	for _, name := range files(t, "cmd/*.go", "internal/*.go") {
+	// The excluded packages cannot import Kubernetes. Their Delete calls go to an object store.
+	for _, name := range files(t, "cmd/*.go", "internal/*.go", ":(exclude)internal/backup", ":(exclude)internal/objectstore") {
 		if strings.HasSuffix(name, "_test.go") || !deletes.Match(read(t, name)) {
 			continue
 		}
