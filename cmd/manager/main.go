@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command manager is the one binary of the operator's image. Its sub-commands are
-// the processes of the system: the operator, and what runs in the database pods.
+// Command manager is the only binary in the operator image. Its subcommands run the operator and the processes in the
+// database pods.
 package main
 
 import (
@@ -15,17 +15,17 @@ import (
 // version is set by the linker (-X main.version=…).
 var version = "dev"
 
-// command is one process of the system.
+// command is one subcommand.
 type command struct {
 	name    string
 	summary string
 	run     func(args []string) error
 }
 
-// commands lists the sub-commands in the order in which help shows them.
+// commands lists the subcommands in the order in which help shows them.
 func commands() []command {
 	return []command{
-		{name: "operator", summary: "run the reconcilers: the process behind the operator's Deployment", run: runOperator},
+		{name: "operator", summary: "run the operator's controllers and webhooks", run: runOperator},
 		{name: "instance", summary: "run one MySQL instance, as PID 1 of its container", run: runInstance},
 		{name: "install", summary: "copy this binary and the settings into an instance pod, as its init container", run: runInstall},
 	}
@@ -41,7 +41,7 @@ func main() {
 
 func dispatch(commands []command, output io.Writer, args []string) error {
 	if len(args) == 0 {
-		return errors.New("name a sub-command; manager help lists them")
+		return errors.New("missing sub-command; run manager help for a list")
 	}
 	for _, c := range commands {
 		if c.name == args[0] {
@@ -57,7 +57,7 @@ func dispatch(commands []command, output io.Writer, args []string) error {
 		return help(commands, output)
 	}
 
-	return fmt.Errorf("%q is no sub-command; manager help lists them", args[0])
+	return fmt.Errorf("unknown sub-command %q; run manager help for a list", args[0])
 }
 
 func help(commands []command, output io.Writer) error {

@@ -22,8 +22,8 @@ func TestDispatch(t *testing.T) {
 		"a sub-command gets its arguments": {args: []string{"work", "--hard"}, wantArgs: []string{"--hard"}, wantError: "ran"},
 		"help lists the sub-commands":      {args: []string{"--help"}, want: "work"},
 		"version prints the version":       {args: []string{"version"}, want: "dev"},
-		"nothing is refused":               {args: nil, wantError: "name a sub-command"},
-		"an unknown word is refused":       {args: []string{"rest"}, wantError: `"rest" is no sub-command`},
+		"nothing is refused":               {args: nil, wantError: "missing sub-command"},
+		"an unknown word is refused":       {args: []string{"rest"}, wantError: `unknown sub-command "rest"`},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

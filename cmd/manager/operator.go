@@ -32,17 +32,18 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
-// leaderElectionID names the Lease; two releases must share it, or both would lead for a whole upgrade.
+// leaderElectionID names the Lease. It must be the same in all releases, or two leaders would run during an upgrade.
 const leaderElectionID = "mysql-operator.keelson.dev"
 
-// How the leader holds its Lease. When it is lost with its node nobody gives the Lease back, and nobody replaces a primary that was lost
-// with it, or leaves out a replica for which all writes wait, until the standby takes over. The defaults, 15, 10 and 2 seconds, suit
-// controllers that nobody waits for. Two that lead at once harm nothing: each decision is a compare-and-swap.
+// Leader election timing. If the leader's node fails, no failover happens and no failed replica is removed from the
+// in-sync set until the standby takes over, so the defaults (15, 10 and 2 seconds) are too slow. Two simultaneous
+// leaders are safe, because each decision is a compare-and-swap.
 const (
 	leaseDuration = 6 * time.Second
-	// renewDeadline is nearly as long as the Lease: a leader that ended at each hiccup of the API server would soon be in CrashLoopBackOff.
+	// renewDeadline is nearly as long as the Lease. A leader that exits on every brief API server outage would soon be in
+	// CrashLoopBackOff.
 	renewDeadline = 5 * time.Second
-	// electionRetry is how often it is renewed, and about how often the standby looks whether it was given back.
+	// electionRetry is how often the leader renews the Lease, and roughly how often the standby checks it.
 	electionRetry = time.Second
 )
 
@@ -55,7 +56,7 @@ func runOperator(args []string) error {
 	ctrl.SetLogger(zap.New(zap.UseFlagOptions(&options.logging)))
 
 	if proxies := ignoredProxies(); len(proxies) > 0 {
-		ctrl.Log.WithName("setup").Info("Using no proxy, since no connection leaves the cluster", "ignored", proxies)
+		ctrl.Log.WithName("setup").Info("Ignoring the proxy settings, because the operator connects only within the cluster", "ignored", proxies)
 	}
 	if err := exemptAPIServer(); err != nil {
 		return err
@@ -84,9 +85,8 @@ func newScheme() (*runtime.Scheme, error) {
 	return scheme, nil
 }
 
-// cacheOptions limits the cache to what is looked at: the namespaces asked for, and of every kind but MySQLClusters and Nodes only the
-// objects with our label. Nothing else is ever held in memory: no Secret of others, and none of the thousands of alerts that a
-// Kubernetes cluster may have.
+// cacheOptions limits the cache to the watched namespaces and, except for MySQLClusters and Nodes, to objects with the
+// cluster label. Unrelated Secrets and PrometheusRules are never held in memory.
 func cacheOptions(namespaces []string) (cache.Options, error) {
 	ours, err := labels.NewRequirement(naming.LabelCluster, selection.Exists, nil)
 	if err != nil {
@@ -123,10 +123,10 @@ func newManager(ctx context.Context, config *rest.Config, options *operatorOptio
 	mgr, err := ctrl.NewManager(config, ctrl.Options{
 		Scheme: scheme,
 		Cache:  cached,
-		// Only controllers get a logger by themselves. Without this one, what runs beside them (the keeper of the webhooks' certificate, for
-		// one) would tell nobody why it fails.
+		// Only controllers get a logger automatically. Other runnables, such as the webhook certificate keeper, need this
+		// one.
 		BaseContext: func() context.Context { return ctrl.LoggerInto(context.WithoutCancel(ctx), ctrl.Log) },
-		// A reconcile that does not see what the one before it wrote would decide the same again.
+		// A reconcile that does not see the previous one's writes would repeat its decision.
 		Client: client.Options{Cache: &client.CacheOptions{
 			Unstructured: true, EnableReadYourWritesConsistency: new(true),
 		}},
@@ -135,13 +135,13 @@ func newManager(ctx context.Context, config *rest.Config, options *operatorOptio
 		HealthProbeBindAddress: options.probeAddress,
 		LeaderElection:         options.leaderElection,
 		LeaderElectionID:       leaderElectionID,
-		// That of the pod; empty where there is none, and where it is found in another way.
+		// Empty outside a pod.
 		LeaderElectionNamespace: options.podNamespace,
 		LeaseDuration:           new(leaseDuration),
 		RenewDeadline:           new(renewDeadline),
 		RetryPeriod:             new(electionRetry),
-		// The process ends when the manager does, so the Lease can be given back at once:
-		// the standby acts within a moment instead of after the lease duration.
+		// The process exits when the manager stops, so the Lease can be released immediately and the standby need not wait
+		// for it to expire.
 		LeaderElectionReleaseOnCancel: true,
 	})
 	if err != nil {
@@ -151,13 +151,13 @@ func newManager(ctx context.Context, config *rest.Config, options *operatorOptio
 	return mgr, nil
 }
 
-// readyTimeout is how long a readiness check waits for caches: within the kubelet's own timeout of a second.
+// readyTimeout is how long a readiness check waits for the caches. It is below the kubelet's one-second timeout.
 const readyTimeout = 500 * time.Millisecond
 
-var errNotSynced = errors.New("caches are not filled yet")
+var errNotSynced = errors.New("caches are not synced yet")
 
-// synced is Ready once the caches are filled, on the standby too. A process that merely listens would let a rollout
-// stop the old operator before the new one knows anything.
+// synced reports Ready once the caches are synced, also on the standby. Otherwise a rollout could stop the old operator
+// before the new one is able to act.
 func synced(informers cache.Informers) healthz.Checker {
 	return func(request *http.Request) error {
 		ctx, cancel := context.WithTimeout(request.Context(), readyTimeout)
@@ -171,7 +171,7 @@ func synced(informers cache.Informers) healthz.Checker {
 }
 
 func startOperator(ctx context.Context, config *rest.Config, options *operatorOptions) error {
-	served := &pki.Store{} // the certificate of the webhooks
+	served := &pki.Store{} // the webhook serving certificate
 	mgr, err := newManager(ctx, config, options, served)
 	if err != nil {
 		return err

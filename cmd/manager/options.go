@@ -21,7 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/olm"
 )
 
-// operatorOptions is what the flags and the environment of `manager operator` say.
+// operatorOptions holds the flags and environment variables of `manager operator`.
 type operatorOptions struct {
 	metricsAddress  string
 	metricsSecure   bool
@@ -52,22 +52,22 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 		conditionName: getenv(olm.EnvName),
 	}
 	flags := flag.NewFlagSet("manager operator", flag.ContinueOnError)
-	flags.StringVar(&o.metricsAddress, "metrics-bind-address", "0", "Address of the metrics endpoint; 0 turns it off.")
-	flags.BoolVar(&o.metricsSecure, "metrics-secure", true, "Serve metrics over HTTPS to callers whom the API server lets in.")
-	flags.StringVar(&o.metricsCertPath, "metrics-cert-path", "", "Folder with tls.crt and tls.key for metrics; empty means a self-signed certificate.")
+	flags.StringVar(&o.metricsAddress, "metrics-bind-address", "0", "Address of the metrics endpoint; 0 disables it.")
+	flags.BoolVar(&o.metricsSecure, "metrics-secure", true, "Serve metrics over HTTPS, with authentication and authorization by the API server.")
+	flags.StringVar(&o.metricsCertPath, "metrics-cert-path", "", "Directory with tls.crt and tls.key for the metrics endpoint. If empty, a self-signed certificate is used.")
 	flags.StringVar(&o.probeAddress, "health-probe-bind-address", ":8081", "Address of /healthz and /readyz.")
-	flags.BoolVar(&o.leaderElection, "leader-elect", false, "Act only while holding the leader's Lease.")
-	flags.BoolVar(&o.enableHTTP2, "enable-http2", false, "Allow HTTP/2 on the endpoints of metrics and webhooks.")
-	flags.IntVar(&o.webhookPort, "webhook-port", 9443, "Port of the admission and conversion webhooks; -1 turns them off.")
-	flags.StringVar(&o.webhookCertPath, "webhook-cert-path", "", "Folder with tls.crt and tls.key for the webhooks, as OLM and cert-manager mount it; empty means that the operator makes its own and has the API server trust it.")
-	flags.IntVar(&o.concurrency, "max-concurrent-reconciles", 16, "How many clusters are worked on at once. Most wait for answers: a few whose writes hang must not hold up the others.")
-	flags.DurationVar(&o.retryBaseDelay, "rate-limit-base-delay", 5*time.Millisecond, "Wait before the first retry of one cluster; doubles with each further one.")
-	flags.DurationVar(&o.retryMaxDelay, "rate-limit-max-delay", 5*time.Minute, "Longest wait between two retries of one cluster.")
-	flags.Float64Var(&o.retryPerSecond, "rate-limit-qps", 10, "Retries a second over all clusters.")
-	flags.IntVar(&o.retryBurst, "rate-limit-burst", 100, "Retries over all clusters that may come at once.")
-	namespaces := flags.String("watch-namespace", getenv("WATCH_NAMESPACE"), "Namespaces to watch, separated by commas; empty means all. Default from WATCH_NAMESPACE.")
-	flags.StringVar(&o.mysqlRepository, "mysql-repository", "docker.io/library/mysql", "Image repository that spec.version is a tag of.")
-	flags.StringVar(&o.operatorImage, "operator-image", getenv("OPERATOR_IMAGE"), "Image of this operator, from which instances take the manager binary. Default from OPERATOR_IMAGE, else the image of this pod.")
+	flags.BoolVar(&o.leaderElection, "leader-elect", false, "Enable leader election, so that only one operator replica acts at a time.")
+	flags.BoolVar(&o.enableHTTP2, "enable-http2", false, "Enable HTTP/2 for the metrics and webhook servers.")
+	flags.IntVar(&o.webhookPort, "webhook-port", 9443, "Port of the admission and conversion webhooks; -1 disables them.")
+	flags.StringVar(&o.webhookCertPath, "webhook-cert-path", "", "Directory with tls.crt and tls.key for the webhooks, as mounted by OLM or cert-manager. If empty, the operator issues its own certificate and injects the CA bundle.")
+	flags.IntVar(&o.concurrency, "max-concurrent-reconciles", 16, "Maximum number of clusters that are reconciled concurrently. Keep it high enough that a few clusters with hanging API writes do not delay the others.")
+	flags.DurationVar(&o.retryBaseDelay, "rate-limit-base-delay", 5*time.Millisecond, "Delay before the first retry of a failed reconcile. It doubles with each further failure of the same cluster.")
+	flags.DurationVar(&o.retryMaxDelay, "rate-limit-max-delay", 5*time.Minute, "Maximum delay between retries of one cluster.")
+	flags.Float64Var(&o.retryPerSecond, "rate-limit-qps", 10, "Maximum retries per second across all clusters.")
+	flags.IntVar(&o.retryBurst, "rate-limit-burst", 100, "Maximum burst of retries across all clusters.")
+	namespaces := flags.String("watch-namespace", getenv("WATCH_NAMESPACE"), "Comma-separated namespaces to watch; empty means all. Defaults to WATCH_NAMESPACE.")
+	flags.StringVar(&o.mysqlRepository, "mysql-repository", "docker.io/library/mysql", "Image repository in which spec.version is a tag.")
+	flags.StringVar(&o.operatorImage, "operator-image", getenv("OPERATOR_IMAGE"), "Operator image from which instance pods copy the manager binary. Defaults to OPERATOR_IMAGE, or else the image of the operator's pod.")
 	o.logging.TimeEncoder = zapcore.RFC3339NanoTimeEncoder // a failover takes less than a second
 	o.logging.BindFlags(flags)
 	if err := flags.Parse(args); err != nil {
@@ -133,7 +133,7 @@ func (o *operatorOptions) tlsOptions() []func(*tls.Config) {
 	return []func(*tls.Config){func(c *tls.Config) { c.NextProtos = []string{"http/1.1"} }}
 }
 
-// parseNamespaces reads WATCH_NAMESPACE as OLM writes it: a comma separated list, empty for all namespaces.
+// parseNamespaces parses WATCH_NAMESPACE as OLM sets it: a comma-separated list, empty for all namespaces.
 func parseNamespaces(list string) []string {
 	var namespaces []string
 	for name := range strings.SplitSeq(list, ",") {

@@ -10,8 +10,8 @@ import (
 	"github.com/operator-framework/operator-lib/proxy"
 )
 
-// ignoredProxies returns the variables by which OLM, or a Subscription, named a proxy. The log tells of them, for whoever set one
-// and finds no traffic there. Names only: an address may hold a password.
+// ignoredProxies returns the proxy variables set by OLM or a Subscription, so that the log can explain why the proxy
+// gets no traffic. It returns only the names, because an address may contain a password.
 func ignoredProxies() []string {
 	var names []string
 	for _, variable := range proxy.ReadProxyVarsFromEnv() {
@@ -22,19 +22,19 @@ func ignoredProxies() []string {
 	return names
 }
 
-// exemptAPIServer keeps requests to the API server of this cluster off the proxy that the environment names, which would not know
-// the way. OLM hands on the proxy of an OpenShift cluster with its exceptions; but a Subscription that sets HTTPS_PROXY itself
-// loses them, and nobody else makes any. It must be called before anything asks for the proxy: Go reads the environment once.
+// exemptAPIServer adds the API server to NO_PROXY, because an external proxy cannot reach it. OLM passes on OpenShift's
+// cluster-wide exceptions, but they are dropped if a Subscription sets HTTPS_PROXY itself. It must run before the first
+// request, because Go reads the proxy variables only once.
 func exemptAPIServer() error {
 	host := os.Getenv("KUBERNETES_SERVICE_HOST")
-	if host == "" { // no pod
+	if host == "" { // not in a pod
 		return nil
 	}
 	exceptions := cmp.Or(os.Getenv("NO_PROXY"), os.Getenv("no_proxy"))
 	if exceptions != "" {
 		exceptions += ","
 	}
-	for _, name := range []string{"NO_PROXY", "no_proxy"} { // which of the two comes first depends on the version of the library
+	for _, name := range []string{"NO_PROXY", "no_proxy"} { // precedence depends on the library version
 		if err := os.Setenv(name, exceptions+host); err != nil {
 			return fmt.Errorf("exempt the API server from the proxy: %w", err)
 		}

@@ -4,8 +4,8 @@ package main
 
 import "strings"
 
-// relatedMySQL begins the variables that name the image of one MySQL version, as tools that fill mirrors expect it:
-// RELATED_IMAGE_MYSQL_9_7_4 is the image of 9.7.4.
+// relatedMySQL is the prefix of the variables that name the image of one MySQL version, in the form that mirroring
+// tools expect: RELATED_IMAGE_MYSQL_9_7_4 is the image of 9.7.4.
 const relatedMySQL = "RELATED_IMAGE_MYSQL_"
 
 // relatedMySQLImages returns the images that the environment names, by MySQL version.

@@ -16,14 +16,14 @@ import (
 	webhookv1 "github.com/keelson-dev/mysql-operator/internal/webhook/v1"
 )
 
-// servesWebhooks tells whether the API server can reach this process, and has reason to trust it: a process outside a pod
-// has no Service, unless somebody who gave it a certificate made one.
+// servesWebhooks reports whether the API server can reach and trust this process. Outside a pod there is no Service,
+// unless the user who provided a certificate also created one.
 func (o *operatorOptions) servesWebhooks() bool {
 	return o.webhookPort > 0 && (o.webhookCertPath != "" || o.podNamespace != "")
 }
 
-// webhookServer returns the server of the webhooks. Files are read by controller-runtime, which notices when they change;
-// without them the certificate is what addKeeper fills served with.
+// webhookServer returns the webhook server. controller-runtime reloads certificate files when they change. Without
+// files, the server uses the certificate that addKeeper puts in served.
 func (o *operatorOptions) webhookServer(served *pki.Store) webhook.Server {
 	options := webhook.Options{Port: o.webhookPort, CertDir: o.webhookCertPath, TLSOpts: o.tlsOptions()}
 	if o.webhookCertPath == "" {
@@ -37,7 +37,7 @@ func (o *operatorOptions) webhookServer(served *pki.Store) webhook.Server {
 func addWebhooks(ctx context.Context, mgr ctrl.Manager, options *operatorOptions, served *pki.Store) error {
 	log := ctrl.Log.WithName("setup")
 	if !options.servesWebhooks() {
-		log.Info("Serving no webhooks: they are switched off, or this is no pod and --webhook-cert-path is not given")
+		log.Info("Webhooks are not served: they are disabled, or the operator runs outside a pod without --webhook-cert-path")
 
 		return nil
 	}
@@ -56,8 +56,8 @@ func addWebhooks(ctx context.Context, mgr ctrl.Manager, options *operatorOptions
 	return nil
 }
 
-// addKeeper makes the certificate before anything starts, and has it kept. An error is no reason to stop serving databases:
-// the keeper tries again.
+// addKeeper issues the webhook certificate before the manager starts, and registers the keeper that renews it. An error
+// does not stop the operator, because the keeper retries.
 func addKeeper(ctx context.Context, mgr ctrl.Manager, options *operatorOptions, served *pki.Store) error {
 	uncached, err := client.NewWithWatch(mgr.GetConfig(), client.Options{Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
 	if err != nil {
@@ -65,10 +65,10 @@ func addKeeper(ctx context.Context, mgr ctrl.Manager, options *operatorOptions, 
 	}
 	keeper := &webhookcerts.Keeper{Client: uncached, Namespace: options.podNamespace, Clock: clock.RealClock{}, Served: served}
 	if _, err := keeper.Reconcile(ctx); err != nil {
-		ctrl.Log.WithName("setup").Error(err, "Making the certificate of the webhooks")
+		ctrl.Log.WithName("setup").Error(err, "Failed to issue the webhook certificate")
 	}
 	if err := mgr.Add(keeper); err != nil {
-		return fmt.Errorf("add keeper of the webhooks' certificate: %w", err)
+		return fmt.Errorf("add webhook certificate keeper: %w", err)
 	}
 
 	return nil

@@ -223,14 +223,14 @@ func TestWebhooksAnswerTheAPIServerAndAreNeverInItsWay(t *testing.T) {
 		if err := alice.Create(t.Context(), risky, client.DryRunAll); err != nil {
 			t.Fatal(err)
 		}
-		if got := warnings.take(); !strings.Contains(got, "spec.replicas: with two instances writes wait") {
+		if got := warnings.take(); !strings.Contains(got, "spec.replicas: with two instances, writes block") {
 			t.Errorf("the client was warned of %q, want two instances", got)
 		}
 	})
 	t.Run("what no rule of the definition says is refused with a sentence", func(t *testing.T) {
 		small := newCluster(namespace, "small")
 		small.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("100Mi")}
-		if err := alice.Create(t.Context(), small); !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "need 512Mi of memory at least") {
+		if err := alice.Create(t.Context(), small); !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "need at least 512Mi of memory") {
 			t.Errorf("the API server answered %v, want a refusal that says how much memory is needed", err)
 		}
 	})

@@ -34,13 +34,13 @@ const managerContainer = "manager"
 
 // addControllers constructs everything that the manager runs.
 func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOptions) error {
-	// A client without a cache: for what is read once, and for the OperatorCondition.
+	// The uncached client is for one-time reads and for the OperatorCondition.
 	uncached, err := client.New(mgr.GetConfig(), client.Options{Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
 	if err != nil {
 		return fmt.Errorf("create uncached client: %w", err)
 	}
-	// First: by its OperatorCondition, an operator that ends at each start must not keep out the release that mends it. Where there are clusters
-	// OLM asks for their conversion as well, and docs/upgrades.md says what helps.
+	// This comes first, so that a crash-looping operator can still release its OperatorCondition and let OLM install a
+	// fixed release. If clusters exist, OLM also needs the conversion webhook; see docs/upgrades.md.
 	if err := addOLM(ctx, mgr, uncached, options); err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 	}
 	operatorMetrics, err := metrics.New(controllermetrics.Registry)
 	if err != nil {
-		return fmt.Errorf("make metrics: %w", err)
+		return fmt.Errorf("create metrics: %w", err)
 	}
 	reconciler := &mysqlcluster.Reconciler{
 		Client:    kube.NewClient(mgr.GetClient(), uncached),
@@ -101,7 +101,7 @@ func addFeatures(mgr ctrl.Manager) (*kube.Features, error) {
 	return features, nil
 }
 
-// addMigrator refuses to go on where a newer operator has stored objects. The standby refuses too, before it could lead.
+// addMigrator fails if a newer operator has stored objects in an unknown version. The standby checks this too.
 func addMigrator(ctx context.Context, mgr ctrl.Manager, uncached client.Client) error {
 	migrator := &storageversion.Migrator{Client: uncached}
 	if err := migrator.Check(ctx); err != nil {
@@ -114,7 +114,8 @@ func addMigrator(ctx context.Context, mgr ctrl.Manager, uncached client.Client) 
 	return nil
 }
 
-// addOLM tells OLM when the operator may be upgraded, and makes what OLM does not. Elsewhere nobody asks.
+// addOLM maintains the Upgradeable condition and creates the objects that a bundle cannot hold. Without OLM it does
+// nothing.
 func addOLM(ctx context.Context, mgr ctrl.Manager, uncached client.Client, options *operatorOptions) error {
 	if options.conditionName == "" {
 		return nil
@@ -125,8 +126,8 @@ func addOLM(ctx context.Context, mgr ctrl.Manager, uncached client.Client, optio
 	}
 	reconciler := &upgradeable.Reconciler{Client: mgr.GetClient(), Condition: condition, Clock: clock.RealClock{}}
 	if err := reconciler.Release(ctx); err != nil {
-		// This is no reason to stop serving databases.
-		ctrl.Log.WithName("setup").Error(err, "Telling OLM that an upgrade has waited long enough")
+		// Do not stop managing clusters because of this.
+		ctrl.Log.WithName("setup").Error(err, "Failed to release an overdue Upgradeable condition")
 	}
 
 	writer := &integrations.Writer{Client: uncached, Namespace: options.podNamespace, Clock: clock.RealClock{}}
@@ -137,18 +138,18 @@ func addOLM(ctx context.Context, mgr ctrl.Manager, uncached client.Client, optio
 	return reconciler.SetupWithManager(mgr)
 }
 
-// findOperatorImage returns the image that instances take the manager binary from: the one asked for, else that of
-// the pod this process runs in. An operator outside Kubernetes must be operatorMetrics.
+// findOperatorImage returns the image from which instances copy the manager binary: the configured one, or else the
+// image of the operator's pod.
 func findOperatorImage(ctx context.Context, reader client.Reader, options *operatorOptions) (string, error) {
 	if options.operatorImage != "" {
 		return options.operatorImage, nil
 	}
 	if options.podName == "" || options.podNamespace == "" {
-		return "", errors.New("say with --operator-image (or OPERATOR_IMAGE) which image instances take the manager binary from: outside a pod it cannot be found out")
+		return "", errors.New("set --operator-image or OPERATOR_IMAGE: outside a pod the operator cannot detect the image that contains the manager binary")
 	}
 	pod := &corev1.Pod{}
 	if err := reader.Get(ctx, types.NamespacedName{Namespace: options.podNamespace, Name: options.podName}, pod); err != nil {
-		return "", fmt.Errorf("find out the operator's own image: %w", err)
+		return "", fmt.Errorf("detect the operator image: %w", err)
 	}
 	for _, c := range pod.Spec.Containers {
 		if c.Name == managerContainer {
@@ -156,5 +157,5 @@ func findOperatorImage(ctx context.Context, reader client.Reader, options *opera
 		}
 	}
 
-	return "", fmt.Errorf("pod %s has no container %s; say the image with --operator-image", options.podName, managerContainer)
+	return "", fmt.Errorf("pod %s has no container %s; set --operator-image", options.podName, managerContainer)
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
-// fields are those of an object of JSON.
+// fields is a JSON object.
 type fields = map[string]any
 
 // put sets a field, or removes it when there is no value.
@@ -30,7 +30,7 @@ func put(in fields, name string, value any) {
 	in[name] = value
 }
 
-// part returns a copy of an object inside in; an empty one when there is none.
+// part returns a copy of a nested object, or an empty one if it does not exist.
 func part(in fields, path ...string) (fields, error) {
 	found, _, err := unstructured.NestedMap(in, path...)
 	if found == nil {
@@ -39,7 +39,7 @@ func part(in fields, path ...string) (fields, error) {
 	return found, err //nolint:wrapcheck // it names the field
 }
 
-// MySQLClusterToV1alpha1 fills in a cluster of v1 as a client of v1alpha1 sees it. out has its apiVersion and kind already.
+// MySQLClusterToV1alpha1 converts a v1 cluster to v1alpha1. The apiVersion and kind of out must already be set.
 func MySQLClusterToV1alpha1(in, out *unstructured.Unstructured) error {
 	spec, err := part(in.Object, "spec")
 	if err != nil {
@@ -86,7 +86,7 @@ func viewOf(spec, status fields) (fields, error) {
 	return view, nil
 }
 
-// MySQLClusterFromV1alpha1 fills in the cluster of v1 that a client of v1alpha1 means. out has its apiVersion and kind already.
+// MySQLClusterFromV1alpha1 converts a v1alpha1 cluster to v1. The apiVersion and kind of out must already be set.
 func MySQLClusterFromV1alpha1(in, out *unstructured.Unstructured) error {
 	flat, err := part(in.Object, "spec")
 	if err != nil {
@@ -117,14 +117,14 @@ func MySQLClusterFromV1alpha1(in, out *unstructured.Unstructured) error {
 	return nil
 }
 
-// merge puts the flat fields into a spec of v1.
+// merge copies the v1alpha1 fields into a v1 spec.
 func merge(flat, spec fields) error {
 	version, _, err := unstructured.NestedString(flat, "version")
 	if err != nil {
 		return fmt.Errorf("spec%w", err)
 	}
 	if before, _ := spec["version"].(string); version != before {
-		// An image is used instead of the version: left as it is, it would make the change one in name only.
+		// image takes precedence over version, so the version change would have no effect if image were kept.
 		delete(spec, "image")
 		put(spec, "version", flat["version"])
 	}
@@ -138,12 +138,12 @@ func merge(flat, spec fields) error {
 	return nil
 }
 
-// specOf finds what the flat fields do not say. The annotation counts for new objects only: on a living one a client could have
-// written anything there, and where an admission webhook changes a bare manifest, the API server has converted that to v1 and back
-// before it adds the status.
+// specOf returns the v1 spec that holds the fields which v1alpha1 lacks. The annotation is used only for new objects.
+// On an existing object a client could have written anything there, and if an admission webhook changes a bare
+// manifest, the API server converts it to v1 and back before it adds the status.
 //
-// Whoever creates an object writes that text, and the API server stores what is made of it without a look at the rules of v1. One such
-// object that cannot be read, or takes hours, would leave every cluster without an operator.
+// The annotation is user input, and the API server stores the result without applying the v1 rules. A single stored
+// object that cannot be decoded, or takes hours to decode, would stop the operator for all clusters.
 func specOf(in *unstructured.Unstructured, annotations map[string]string) (fields, error) {
 	kept, found, err := unstructured.NestedMap(in.Object, "status", "v1", "spec")
 	if err != nil {
@@ -157,7 +157,7 @@ func specOf(in *unstructured.Unstructured, annotations map[string]string) (field
 	}
 	if text, noted := annotations[naming.AnnotationV1Spec]; noted {
 		if kept, err = readSpecAnnotation(text); err != nil {
-			return nil, fmt.Errorf("read annotation %s, which holds what only v1 can say (remove it, or write the object in v1): %w", naming.AnnotationV1Spec, err)
+			return nil, fmt.Errorf("read annotation %s, which holds the fields that exist only in v1 (remove it, or write the object in v1): %w", naming.AnnotationV1Spec, err)
 		}
 	}
 	if kept == nil {
@@ -166,7 +166,7 @@ func specOf(in *unstructured.Unstructured, annotations map[string]string) (field
 	return kept, nil
 }
 
-// readSpecAnnotation reads what storeSpecAnnotation wrote, or somebody else.
+// readSpecAnnotation parses and checks the v1-spec annotation, which a user may have edited.
 func readSpecAnnotation(text string) (fields, error) {
 	var kept fields
 	if err := utiljson.Unmarshal([]byte(text), &kept); err != nil {
@@ -176,7 +176,7 @@ func readSpecAnnotation(text string) (fields, error) {
 	return kept, err
 }
 
-// statusOf returns the status of v1; for an object that has none, what its flat status says.
+// statusOf returns the v1 status. If the object has none, it is derived from the v1alpha1 status.
 func statusOf(in *unstructured.Unstructured) (fields, error) {
 	kept, found, err := unstructured.NestedMap(in.Object, "status", "v1", "status")
 	if err != nil || found {
@@ -193,8 +193,8 @@ func statusOf(in *unstructured.Unstructured) (fields, error) {
 	return status, nil
 }
 
-// storeSpecAnnotation keeps the v1 spec with the object, so that a copy of it made elsewhere, which has no status, is complete. One that
-// is too large for an annotation is in the status only: an error here would end every list of clusters in v1alpha1.
+// storeSpecAnnotation stores the v1 spec in an annotation, so that a copy of the object without its status is complete.
+// A spec that is too large is omitted, because an error here would make every v1alpha1 list request fail.
 func storeSpecAnnotation(object *unstructured.Unstructured, annotations map[string]string, spec fields) error {
 	text, err := json.Marshal(spec)
 	if err != nil {
@@ -211,7 +211,7 @@ func storeSpecAnnotation(object *unstructured.Unstructured, annotations map[stri
 	return nil
 }
 
-// annotate sets annotations, or leaves the field out when there are none.
+// annotate sets the annotations, or omits the field if there are none.
 func annotate(object *unstructured.Unstructured, annotations map[string]string) {
 	if len(annotations) == 0 {
 		annotations = nil

@@ -12,15 +12,15 @@ import (
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
 )
 
-// phaseOf sums up a status in the four words of v1alpha1. What counts is whether the cluster accepts writes:
+// phaseOf maps a status to the four v1alpha1 phases, according to whether the cluster accepts writes:
 //
-//	it does, or nobody can tell               Running
-//	it does not, and a person must help       Failed
-//	it does not, and its first data is made   Initializing
-//	it does not for now                       Pending
+//	it does, or that is unknown               Running
+//	it does not, and user action is needed    Failed
+//	it does not, and is bootstrapping         Initializing
+//	it does not, temporarily                  Pending
 //
-// Failed is for what does not mend by itself. An image that cannot be pulled, a pod without a node and a primary that is down do:
-// a client that gave up on them would give up too early.
+// An image pull failure, an unschedulable pod and a primary that is down can resolve without user action, so they are
+// not Failed: a client would stop waiting too early.
 func phaseOf(status mysqlv1.MySQLClusterStatus) mysqlv1alpha1.Phase {
 	available := condition(status, mysqlv1.ConditionAvailable)
 	upToDate := condition(status, mysqlv1.ConditionUpToDate)
@@ -29,19 +29,19 @@ func phaseOf(status mysqlv1.MySQLClusterStatus) mysqlv1alpha1.Phase {
 		return mysqlv1alpha1.PhaseRunning
 	case slices.Contains(userActionReasons(), available.Reason) || slices.Contains(userActionReasons(), upToDate.Reason):
 		return mysqlv1alpha1.PhaseFailed
-	case status.Phase == string(mysqlv1alpha1.PhaseInitializing): // v1 has the same word for it
+	case status.Phase == string(mysqlv1alpha1.PhaseInitializing): // v1 has the same phase name
 		return mysqlv1alpha1.PhaseInitializing
 	}
 	return mysqlv1alpha1.PhasePending
 }
 
-// userActionReasons are the reasons with which a cluster that is closed stays so until somebody changes something. The first three
-// are the planner's.
+// userActionReasons returns the reasons for which a cluster stays unavailable until the user acts. The first three are
+// planner reasons.
 func userActionReasons() []string {
 	return []string{"MixedClusters", "AdoptRefused", "PrimaryLost", string(mysqlv1.ReasonSeriesRefused), string(mysqlv1.ReasonInvalidSpec)}
 }
 
-// condition returns the condition of that type; one without a status when there is none.
+// condition returns the condition of the given type, or the zero value.
 func condition(status mysqlv1.MySQLClusterStatus, t mysqlv1.ConditionType) metav1.Condition {
 	if c := meta.FindStatusCondition(status.Conditions, string(t)); c != nil {
 		return *c

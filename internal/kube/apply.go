@@ -40,9 +40,9 @@ type Kind[T client.Object, C Configuration] struct {
 	Extract func(object T, owner string) (C, error)
 }
 
-// Apply makes the fields of want those of the object in the API server, owned by owner, taking them from whoever
-// changed them. It writes nothing when the object already has them so, and returns that object (its name is empty
-// when it did not exist) and whether it wrote. Afterwards want is what the API server answered to a write.
+// Apply applies want with server-side apply and forced ownership, unless the object already has these fields. It
+// returns the object as it was before (with an empty name if it did not exist) and whether it wrote. After a write,
+// want holds the API server's response.
 func Apply[T client.Object, C Configuration](ctx context.Context, c *Client, owner string, kind Kind[T, C], want C) (live T, wrote bool, err error) {
 	live = kind.New()
 	var desired attempt
@@ -68,18 +68,19 @@ func Apply[T client.Object, C Configuration](ctx context.Context, c *Client, own
 	return live, true, nil
 }
 
-// try is what was written over which version of an object. Where that version is still there, the write changed nothing, and would not the next time: a
-// webhook may set another value each time, or the API server leave out an empty one. Each pass wrote it again, for ever.
+// attempt identifies what was applied to which resourceVersion. If that version is still current, the write changed
+// nothing, for example because a webhook overrides a value or the API server drops an empty one. Without this record,
+// every reconcile would repeat the write.
 type attempt struct {
 	of      owned
 	version string
 	desired [sha256.Size]byte
 }
 
-// reapplyAfter is when it is tried again: the webhook may have been mended, or be gone.
+// reapplyAfter is when such a write is tried again, in case the webhook was fixed or removed.
 const reapplyAfter = 10 * time.Minute
 
-// settled tells that there is nothing to write; else it returns what is about to be tried.
+// isApplied reports whether there is nothing to write. Otherwise it returns the attempt to record.
 func isApplied[T client.Object, C Configuration](c *Client, kind Kind[T, C], live T, owner string, want C) (bool, attempt, error) {
 	same, err := owns(c, kind, live, owner, want)
 	if err != nil || same {
@@ -87,14 +88,14 @@ func isApplied[T client.Object, C Configuration](c *Client, kind Kind[T, C], liv
 	}
 	text, err := json.Marshal(want)
 	if err != nil {
-		return false, attempt{}, fmt.Errorf("write the wish for %s as JSON: %w", live.GetName(), err)
+		return false, attempt{}, fmt.Errorf("encode the desired state of %s: %w", live.GetName(), err)
 	}
 	this := attempt{owned{live.GetUID(), owner}, live.GetResourceVersion(), sha256.Sum256(text)}
 	_, attempts := c.attempts.Get(this)
 	return attempts, this, nil
 }
 
-// owns tells whether owner's fields of live are exactly those of want.
+// owns reports whether owner's fields of live are exactly those of want.
 func owns[T client.Object, C Configuration](c *Client, kind Kind[T, C], live T, owner string, want C) (bool, error) {
 	key := owned{live.GetUID(), owner}
 	known, _ := c.read.Get(key)
@@ -109,11 +110,11 @@ func owns[T client.Object, C Configuration](c *Client, kind Kind[T, C], live T, 
 	return equality.Semantic.DeepEqual(want, got), nil
 }
 
-// patience bounds how long a list waits for writes under way.
+// listTimeout limits how long List waits for writes in progress.
 const listTimeout = 500 * time.Millisecond
 
-// List lists objects from the cache. It waits for writes of their kind that are under way, so that nobody decides the same twice; but those are the
-// writes of all clusters, and one that hung at a webhook would hold up every failover.
+// List lists objects from the cache. It waits for pending writes of that kind, so that a decision is not repeated. The
+// wait is limited because it covers all clusters, and one write that hangs in a webhook would delay every failover.
 func (c *Client) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
 	soon, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
@@ -121,48 +122,49 @@ func (c *Client) List(ctx context.Context, list client.ObjectList, options ...cl
 	if err != nil && soon.Err() != nil && ctx.Err() == nil {
 		err = c.Client.List(ctx, list, append(options, client.DisableReadYourWritesConsistency)...)
 	}
-	return err //nolint:wrapcheck // it stands in for the client's own
+	return err //nolint:wrapcheck // returns the client's errors unchanged
 }
 
-// TakenError tells that an object which the operator did not make has the name that it needs.
+// TakenError means that an object that the operator did not create has a name that the operator needs.
 type TakenError struct{ Kind, Name string }
 
-// Error says what to do.
+// Error describes the conflict and how to resolve it.
 func (t TakenError) Error() string {
-	return fmt.Sprintf("%s %s exists and was not made by the operator, which leaves it alone: delete or rename it, or give the cluster another name", t.Kind, t.Name)
+	return fmt.Sprintf("%s %s exists and was not created by the operator, which will not modify it: delete or rename it, or give the cluster another name", t.Kind, t.Name)
 }
 
-// Made tells whether the operator made an object or was given it: it has our label, or fields that owner wrote.
+// IsManaged reports whether the operator created or adopted an object: it has the cluster label, or fields owned by
+// owner.
 func IsManaged(object client.Object, owner string) bool {
 	return object.GetLabels()[naming.LabelCluster] != "" ||
 		slices.ContainsFunc(object.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Manager == owner })
 }
 
-// remembered bounds how many objects' fields a Client keeps, each some kilobytes.
+// cacheSize limits the number of objects whose fields a Client caches. Each takes a few kilobytes.
 const cacheSize = 4096
 
-// Client is one for Apply. It remembers the fields that it has read from objects: that took a third of the operator's time, which looks at each
-// object forty times a second while a replica joins.
+// Client is the client for Apply. It caches the fields extracted from each object, because extraction would otherwise
+// take a third of the operator's CPU time: while a replica joins, each object is checked about 40 times a second.
 type Client struct {
 	client.Client
 	uncached client.Reader
-	read     *lru.Cache            // extracted by owned
-	attempts *cache.LRUExpireCache // every try of late
+	read     *lru.Cache            // maps owned to extracted
+	attempts *cache.LRUExpireCache // recent attempts
 }
 
-// NewClient returns one that reads and writes through c, whose cache may lack objects that uncached finds.
+// NewClient returns a Client that reads and writes through c, and uses uncached for objects missing from the cache.
 func NewClient(c client.Client, uncached client.Reader) *Client {
 	return &Client{Client: c, uncached: uncached, read: lru.New(cacheSize), attempts: cache.NewLRUExpireCache(cacheSize)}
 }
 
-// Find gets an object from the cache or, where that has none, from the API server: the cache holds only objects with our label. One that
-// merely lost it must not be made anew, and one of another application that has our name must not be taken over.
+// Find gets an object from the cache, or from the API server if it is not cached. The cache holds only labeled objects,
+// but an object that lost its label must not be recreated, and another application's object must not be taken over.
 func (c *Client) Find(ctx context.Context, key client.ObjectKey, object client.Object) error {
 	err := c.Get(ctx, key, object)
 	if apierrors.IsNotFound(err) {
 		err = c.uncached.Get(ctx, key, object)
 	}
-	return err //nolint:wrapcheck // it stands in for the client's own
+	return err //nolint:wrapcheck // returns the client's errors unchanged
 }
 
 type owned struct {
@@ -171,6 +173,6 @@ type owned struct {
 }
 
 type extracted struct {
-	version string // of the object
+	version string // the object's resourceVersion
 	fields  any
 }

@@ -13,10 +13,10 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// maxMessage is where messages are cut: a person reads no more, and status stays small.
+// maxMessage is the length at which condition messages are truncated, to keep the status small.
 const maxMessage = 1024
 
-// Condition is a condition before it becomes strings.
+// Condition is a condition with a typed type and reason.
 type Condition struct {
 	Type    mysqlv1.ConditionType
 	Status  metav1.ConditionStatus
@@ -24,8 +24,8 @@ type Condition struct {
 	Message string
 }
 
-// SetCondition puts a condition into the list, which stays sorted by type. It is the only place where conditions
-// become strings: it cuts the message, and keeps the transition time unless the status changed.
+// SetCondition adds or replaces a condition and keeps the list sorted by type. It truncates the message, and keeps the
+// transition time unless the status changed.
 func SetCondition(list []metav1.Condition, condition Condition, generation int64, now time.Time) []metav1.Condition {
 	next := metav1.Condition{
 		Type:               string(condition.Type),
@@ -49,7 +49,7 @@ func SetCondition(list []metav1.Condition, condition Condition, generation int64
 	return list
 }
 
-// Truncate cuts text to at most limit bytes, at the end of a character, and shows that it was cut.
+// Truncate shortens text to at most limit bytes, at a character boundary, and marks the cut with an ellipsis.
 func Truncate(text string, limit int) string {
 	const ellipsis = "…"
 	if len(text) <= limit {

@@ -10,9 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// DeleteExact deletes the object as it was seen: another object of the same name, or one that changed since, is
-// left alone. It reports whether the object was still there. A pod that was replaced, or became Ready, between the
-// look and the delete would be lost otherwise.
+// DeleteExact deletes an object only if its UID and resourceVersion are unchanged, and reports whether it still
+// existed. Without these preconditions, a pod that was replaced or became Ready after it was read would be deleted.
 func DeleteExact(ctx context.Context, c client.Client, object client.Object, options ...client.DeleteOption) (deleted bool, err error) {
 	uid, version := object.GetUID(), object.GetResourceVersion()
 	options = append(options, client.Preconditions{UID: &uid, ResourceVersion: &version})
@@ -25,8 +24,8 @@ func DeleteExact(ctx context.Context, c client.Client, object client.Object, opt
 	return true, nil
 }
 
-// PatchExact writes the difference between before and after if the object is still as it was seen. It is for
-// objects that somebody else creates, and that an apply would create by mistake: volume claims and finalizers.
+// PatchExact patches the difference between before and after, if the resourceVersion is unchanged. Use it for objects
+// that the operator must not create by accident, as an apply would: PVCs, and the MySQLCluster itself.
 func PatchExact(ctx context.Context, c client.Client, before, after client.Object, owner string) error {
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 	if err := c.Patch(ctx, after, patch, client.FieldOwner(owner)); err != nil {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package kube is all there is of API client craft: server-side apply that writes only what differs, exact deletes,
-// the compare-and-swap of status.ha, conditions, the four ways a reconcile ends, watch predicates, and the count of
-// API requests.
+// Package kube contains the Kubernetes client helpers: server-side apply that skips unchanged objects, deletes with
+// preconditions, the compare-and-swap of status.ha, conditions, reconcile outcomes, watch predicates, and API request
+// counting.
 package kube

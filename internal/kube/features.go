@@ -14,8 +14,8 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// Features are the optional APIs that a Kubernetes cluster has. They are looked for at start and then now and then:
-// whoever installs Prometheus' operator after ours need not restart ours.
+// Features tracks the optional APIs of the Kubernetes cluster. They are discovered at startup and periodically, so that
+// installing the Prometheus operator later needs no operator restart.
 type Features struct {
 	api       discovery.ServerResourcesInterface
 	clock     clock.WithTicker
@@ -24,21 +24,21 @@ type Features struct {
 	openshift atomic.Bool
 }
 
-// NewFeatures returns the features of the cluster that api speaks to; none are known before Refresh.
+// NewFeatures returns a Features that uses api for discovery. No feature is reported before Refresh.
 func NewFeatures(api discovery.ServerResourcesInterface, c clock.WithTicker) *Features {
 	return &Features{api: api, clock: c}
 }
 
-// HasPodMonitors tells whether PodMonitors of the Prometheus operator can be made.
+// HasPodMonitors reports whether the PodMonitor API is installed.
 func (f *Features) HasPodMonitors() bool { return f.monitors.Load() }
 
-// HasPrometheusRules tells whether PrometheusRules of the Prometheus operator can be made.
+// HasPrometheusRules reports whether the PrometheusRule API is installed.
 func (f *Features) HasPrometheusRules() bool { return f.rules.Load() }
 
-// AssignsUsers tells whether the platform gives each namespace its own UIDs, as OpenShift does.
+// AssignsUsers reports whether the platform assigns UIDs per namespace, as OpenShift does.
 func (f *Features) AssignsUsers() bool { return f.openshift.Load() }
 
-// Refresh looks again.
+// Refresh runs discovery.
 func (f *Features) Refresh() error {
 	monitors, err := f.has("monitoring.coreos.com/v1", "podmonitors")
 	if err != nil {
@@ -64,7 +64,7 @@ func (f *Features) has(groupVersion, resource string) (bool, error) {
 	case apierrors.IsNotFound(err):
 		return false, nil
 	case err != nil:
-		return false, fmt.Errorf("look for API %s: %w", groupVersion, err)
+		return false, fmt.Errorf("discover API %s: %w", groupVersion, err)
 	}
 	for _, r := range list.APIResources {
 		if r.Name == resource {
@@ -74,7 +74,7 @@ func (f *Features) has(groupVersion, resource string) (bool, error) {
 	return false, nil
 }
 
-// Start looks again now and then until ctx ends. What could not be asked stays as it was.
+// Start refreshes periodically until ctx is canceled. After an error the previous results are kept.
 func (f *Features) Start(ctx context.Context) error {
 	ticker := f.clock.NewTicker(FeatureInterval)
 	defer ticker.Stop()
@@ -84,7 +84,7 @@ func (f *Features) Start(ctx context.Context) error {
 			return nil
 		case <-ticker.C():
 			if err := f.Refresh(); err != nil {
-				logr.FromContextOrDiscard(ctx).Error(err, "Looking for optional APIs")
+				logr.FromContextOrDiscard(ctx).Error(err, "Failed to discover optional APIs")
 			}
 		}
 	}

@@ -14,20 +14,20 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// ExpansionBlocker says why the claim's StorageClass does not let its volume grow; empty when it does.
+// ExpansionBlocker explains why a PVC cannot be expanded, or returns "" if its StorageClass allows it.
 func ExpansionBlocker(ctx context.Context, c client.Reader, claim *corev1.PersistentVolumeClaim) (string, error) {
 	name := ptr.Deref(claim.Spec.StorageClassName, "")
 	if name == "" {
-		return fmt.Sprintf("volume claim %s has no StorageClass, so nothing can expand its volume", claim.Name), nil
+		return fmt.Sprintf("PVC %s has no StorageClass, so it cannot be expanded", claim.Name), nil
 	}
 	class := &storagev1.StorageClass{}
 	switch err := c.Get(ctx, types.NamespacedName{Name: name}, class); {
 	case apierrors.IsNotFound(err):
-		return fmt.Sprintf("StorageClass %s does not exist, so nothing can expand volume claim %s", name, claim.Name), nil
+		return fmt.Sprintf("StorageClass %s does not exist, so PVC %s cannot be expanded", name, claim.Name), nil
 	case err != nil:
 		return "", fmt.Errorf("get StorageClass %s: %w", name, err)
 	case !ptr.Deref(class.AllowVolumeExpansion, false):
-		return fmt.Sprintf("StorageClass %s does not allow expansion: set allowVolumeExpansion on it if its driver can do it; else make room on the volumes", name), nil
+		return fmt.Sprintf("StorageClass %s does not allow expansion: set allowVolumeExpansion on it if its driver supports that, or free space on the volumes", name), nil
 	}
 	return "", nil
 }

@@ -14,22 +14,23 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// ErrHAChanged says that status.ha is no longer what the decision was made from: drop the decision and look again.
+// ErrHAChanged means that status.ha changed after the decision was made. The caller must discard the decision and
+// retry.
 var ErrHAChanged = errors.New("status.ha changed since the decision was made")
 
-// maxDecisions is how many decisions the status tells of, as the API's markers say it.
+// maxDecisions is the length limit of status.decisions in the API's validation markers.
 const maxDecisions = 10
 
-// Decided is what a decision stores: the state, and its entry in the journal. They are one write, so that the journal costs
-// none, and tells of every change.
+// Decided is the new HA state and its journal entry. They are stored in one write, so the journal records every change
+// at no extra cost.
 type Decided struct {
 	HA    mysqlv1.HAStatus
 	Entry mysqlv1.DecisionStatus
 }
 
-// UpdateHA stores want.HA as status.ha of the cluster seen, and returns it as stored, with revision raised by one. It is
-// the only writer of status.ha: a compare-and-swap from an uncached read, so that of two leaders, or of one leader
-// with an old cache, only one decision is ever stored for one revision (ha-rules A7).
+// UpdateHA stores want.HA as status.ha with the next revision, and returns the stored state. It is the only writer of
+// status.ha. It uses a compare-and-swap from an uncached read, so only one decision is stored for each revision, even
+// with two leaders or a stale cache (HA rule A7).
 func UpdateHA(ctx context.Context, c client.Client, uncached client.Reader, seen *mysqlv1.MySQLCluster, want Decided) (*mysqlv1.HAStatus, error) {
 	live := &mysqlv1.MySQLCluster{}
 	if err := uncached.Get(ctx, client.ObjectKeyFromObject(seen), live); err != nil {
@@ -52,7 +53,7 @@ func UpdateHA(ctx context.Context, c client.Client, uncached client.Reader, seen
 	return stored.DeepCopy(), nil
 }
 
-// version names one stored state of status.ha.
+// version identifies one stored state of status.ha.
 type version struct{ epoch, revision int64 }
 
 func haVersion(cluster *mysqlv1.MySQLCluster) version {

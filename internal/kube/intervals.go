@@ -8,35 +8,35 @@ import (
 )
 
 const (
-	// SoonInterval is the wait after a conflict: long enough for the cache to see what the other wrote.
+	// SoonInterval is the delay after a conflict, long enough for the cache to see the other write.
 	SoonInterval = 50 * time.Millisecond
-	// ResyncInterval is how often every cluster is looked at although nothing changed: what the Prometheus operator takes is not watched,
-	// and that may be installed after ours. For all else it is the net under the watches. controller-runtime spreads it by a tenth.
+	// ResyncInterval is how often every cluster is reconciled without a change. It covers the Prometheus operator's
+	// objects, which are not watched, and any missed event. controller-runtime adds 10% jitter.
 	ResyncInterval = 10 * time.Minute
-	// ReconcileTimeout bounds one reconcile, so that one bad cluster cannot hold a worker for ever.
+	// ReconcileTimeout limits one reconcile, so that one cluster cannot hold a worker forever.
 	ReconcileTimeout = time.Minute
-	// OrderRetryInterval is the wait before an order that had no effect is decided on again.
+	// OrderRetryInterval is the delay before planning again after an order failed.
 	OrderRetryInterval = time.Second
-	// DeletionInterval is how often a deletion that waits for pods looks again; their own events come sooner.
+	// DeletionInterval is the requeue delay while a deletion waits for pods. Pod events usually come first.
 	DeletionInterval = 10 * time.Second
-	// VolumeInterval is how often a volume that grows is looked at; its own events come sooner.
+	// VolumeInterval is the requeue delay while a volume is expanding. PVC events usually come first.
 	VolumeInterval = 15 * time.Second
-	// ImageInterval is how often a pod that cannot start is looked at; its own events come sooner.
+	// ImageInterval is the requeue delay after deleting a pod. Pod events usually come first.
 	ImageInterval = 30 * time.Second
-	// LagInterval is how often a replica that has something left to apply is looked at: it tells its lag in whole seconds.
+	// LagInterval is the requeue delay while a replica has transactions to apply. Lag is reported in whole seconds.
 	LagInterval = time.Second
-	// CertificateInterval is the wait before the certificate of the webhooks is looked at again after an error.
+	// CertificateInterval is the retry delay for the webhook certificate.
 	CertificateInterval = 10 * time.Second
-	// IntegrationsInterval is the first wait before the operator's own network policies and monitoring are written again after an error;
-	// each one after it is twice as long, up to FeatureInterval.
+	// IntegrationsInterval is the first retry delay for the operator's own NetworkPolicies and monitoring objects. It
+	// doubles up to FeatureInterval.
 	IntegrationsInterval = 5 * time.Second
-	// StandbyInterval is how often the operator's certificates are looked at while it does not lead.
+	// StandbyInterval is how often the standby checks its client certificates.
 	StandbyInterval = time.Minute
-	// FeatureInterval is how often the operator looks for optional APIs.
+	// FeatureInterval is how often optional APIs are discovered.
 	FeatureInterval = 10 * time.Minute
 )
 
-// Jitter spreads d over a tenth more, so that clusters that were created together do not stay in step.
+// Jitter adds up to 10% to d, so that clusters that were created together are not reconciled in lockstep.
 func Jitter(d time.Duration) time.Duration {
 	if d < 10 {
 		return d

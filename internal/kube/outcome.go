@@ -13,7 +13,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// ending is how a step or a reconcile ended; a higher one is more urgent.
+// outcomeKind classifies an Outcome. A higher value is more urgent.
 type outcomeKind int
 
 const (
@@ -23,7 +23,7 @@ const (
 	retry
 )
 
-// Outcome is how a step of a reconcile ended. The zero value is Done.
+// Outcome is the result of a reconcile step. The zero value is Done.
 type Outcome struct {
 	kind   outcomeKind
 	after  time.Duration
@@ -31,16 +31,16 @@ type Outcome struct {
 	err    error
 }
 
-// Done means: nothing to do until something changes.
+// Done means that there is nothing to do until something changes.
 func Done() Outcome { return Outcome{} }
 
-// Wait means: an expected delay, for that reason; look again after d.
+// Wait requests a requeue after an expected delay.
 func Wait(d time.Duration, reason mysqlv1.Reason) Outcome {
 	return Outcome{kind: wait, after: max(d, SoonInterval), reason: reason}
 }
 
-// Retry means: it should have worked; try again by the rate limiter. A conflict is not worth an error: somebody
-// else wrote first, and the next look sees what.
+// Retry requests a rate-limited retry after an unexpected error. A conflict is not reported as an error, because the
+// next reconcile will see the other write.
 func Retry(err error) Outcome {
 	if errors.Is(err, ErrHAChanged) || apierrors.IsConflict(err) {
 		return Outcome{kind: wait, after: SoonInterval}
@@ -48,7 +48,7 @@ func Retry(err error) Outcome {
 	return Outcome{kind: retry, err: err}
 }
 
-// Stop means: only a person can help; err says how.
+// Stop means that retrying cannot help. err tells the user what to change.
 func Stop(err error, reason mysqlv1.Reason) Outcome {
 	return Outcome{kind: stop, err: err, reason: reason}
 }
@@ -61,8 +61,8 @@ func From(err error) Outcome {
 	return Retry(err)
 }
 
-// Merge returns the more urgent of two: a retry before a wait (of two, the shorter), that before a stop, and that
-// before done. A stop must not silence a wait, or a cluster with a bad spec would not be looked after at all; nor may a retry (see Due).
+// Merge returns the more urgent outcome: retry, then wait (the shorter of two), then stop, then done. A stop must not
+// hide a wait, or HA would not be reconciled for a cluster with an invalid spec. A retry keeps the wait too (see Due).
 func (o Outcome) Merge(other Outcome) Outcome {
 	switch {
 	case other.kind > o.kind:
@@ -82,8 +82,8 @@ func (o Outcome) Merge(other Outcome) Outcome {
 	return o
 }
 
-// Due returns when the next look is due although something failed; 0 when nothing else waits. Retries come later and later, up to some
-// minutes: a Service that could not be written held up the replacement of a primary for so long.
+// Due returns the requeue delay that was merged into a retry, or 0. Retry backoff grows to minutes, so without it a
+// Service that cannot be written would delay a failover for that long.
 func (o Outcome) Due() time.Duration {
 	if o.kind == retry {
 		return o.after
@@ -97,7 +97,7 @@ func (o Outcome) Err() error { return o.err }
 // Reason returns the reason of a wait or a stop; it may be empty.
 func (o Outcome) Reason() mysqlv1.Reason { return o.reason }
 
-// Name returns the ending in one word, for metrics and logs.
+// Name returns the kind of outcome, for metrics and logs.
 func (o Outcome) Name() string {
 	switch o.kind {
 	case done:
@@ -112,7 +112,7 @@ func (o Outcome) Name() string {
 	return "unknown"
 }
 
-// Result returns what controller-runtime wants to hear.
+// Result converts the outcome to a controller-runtime result.
 func (o Outcome) Result() (ctrl.Result, error) {
 	switch o.kind {
 	case done:

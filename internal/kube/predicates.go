@@ -17,8 +17,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// ClusterChanged lets through the changes of a MySQLCluster that a reconcile can act on: spec, annotations,
-// deletion, and status.ha. The rest of the status is the reconcile's own echo.
+// ClusterChanged passes changes to a MySQLCluster's spec, annotations, deletion timestamp and status.ha. Other status
+// changes are the reconciler's own writes.
 func ClusterChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*mysqlv1.MySQLCluster)
@@ -34,18 +34,18 @@ func ClusterChanged() predicate.Predicate {
 	}}
 }
 
-// isResync tells whether the event is the periodic one that changes nothing.
+// isResync reports whether the event is a periodic resync.
 func isResync(e event.UpdateEvent) bool {
 	return e.ObjectOld.GetResourceVersion() == e.ObjectNew.GetResourceVersion()
 }
 
-// Changed lets through every change but the periodic resync, which the MySQLCluster's own covers.
+// Changed passes every event except the periodic resync, which the MySQLCluster's own resync covers.
 func Changed() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool { return !isResync(e) }}
 }
 
-// ToCluster maps an object to the MySQLCluster that its label names. Owner references would not do: pods belong to
-// the StatefulSet, and volume claims and kept Secrets to nobody.
+// ToCluster maps an object to the MySQLCluster named in its label. Owner references cannot be used: pods belong to the
+// StatefulSet, and PVCs and retained Secrets have no owner.
 func ToCluster() handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(_ context.Context, object client.Object) []reconcile.Request {
 		name, ok := object.GetLabels()[naming.LabelCluster]

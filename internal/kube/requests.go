@@ -12,10 +12,10 @@ import (
 // Requests counts the API requests made under one context.
 type Requests struct{ reads, writes atomic.Int64 }
 
-// Reads returns how many requests read.
+// Reads returns the number of read requests.
 func (r *Requests) Reads() int64 { return r.reads.Load() }
 
-// Writes returns how many requests wrote, or tried to.
+// Writes returns the number of write requests, including failed ones.
 func (r *Requests) Writes() int64 { return r.writes.Load() }
 
 type requestsKey struct{}
@@ -26,8 +26,8 @@ func WithRequests(ctx context.Context) (context.Context, *Requests) {
 	return context.WithValue(ctx, requestsKey{}, count), count
 }
 
-// CountRequests wraps the transport of an API client so that each request is counted in its context's Requests. What
-// the cache's own watches ask for has no such context and is not counted.
+// CountRequests wraps a client transport so that each request is counted in its context's Requests. The cache's watches
+// have no such context and are not counted.
 func CountRequests(next http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(request *http.Request) (*http.Response, error) {
 		if count, ok := request.Context().Value(requestsKey{}).(*Requests); ok {
@@ -41,17 +41,18 @@ func CountRequests(next http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// ErrDeferred is what a write gets that may not begin any more (see WritesBeginWhile).
-var ErrDeferred = errors.New("put off, since the writes before it took too long")
+// ErrDeferred is returned for a write that may no longer start (see WritesBeginWhile).
+var ErrDeferred = errors.New("deferred because earlier writes took too long")
 
 type mayBeginKey struct{}
 
-// WritesBeginWhile returns a context under which a write begins only while may says so. One that has begun goes on to its end.
+// WritesBeginWhile returns a context in which a write starts only while may returns true. A write in progress is not
+// canceled.
 func WritesBeginWhile(ctx context.Context, may func() bool) context.Context {
 	return context.WithValue(ctx, mayBeginKey{}, may)
 }
 
-// DeferWrites wraps the transport of an API client so that writes heed their context's WritesBeginWhile.
+// DeferWrites wraps a client transport so that it enforces WritesBeginWhile.
 func DeferWrites(next http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(request *http.Request) (*http.Response, error) {
 		may, bounded := request.Context().Value(mayBeginKey{}).(func() bool)

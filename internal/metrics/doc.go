@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package metrics holds all metrics of the operator, with their help and labels. Metrics of the instances are served
-// by the instances themselves.
+// Package metrics defines the operator's Prometheus metrics. The instances serve their own.
 package metrics

@@ -11,10 +11,10 @@ import (
 
 const prefix = "mysql_operator_"
 
-// Cluster names one cluster as label values.
+// Cluster holds the label values that identify a cluster.
 type Cluster struct{ Namespace, Name string }
 
-// Operator is the metrics of the operator.
+// Operator holds the operator's metrics.
 type Operator struct {
 	reconciles     *prometheus.CounterVec
 	duration       prometheus.Histogram
@@ -27,38 +27,38 @@ type Operator struct {
 	instances      *prometheus.GaugeVec
 }
 
-// New makes the metrics and registers them.
+// New creates and registers the metrics.
 func New(registry prometheus.Registerer) (*Operator, error) {
 	byCluster := []string{"namespace", "cluster"}
 	m := &Operator{
 		reconciles: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "reconciles_total", Help: "Reconciles of clusters, by how they ended.",
+			Name: prefix + "reconciles_total", Help: "Number of cluster reconciles, by outcome.",
 		}, []string{"outcome"}),
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: prefix + "reconcile_duration_seconds", Help: "Duration of one reconcile of one cluster.",
+			Name: prefix + "reconcile_duration_seconds", Help: "Duration of a cluster reconcile.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 2, 16), // 1 ms to 33 s
 		}),
 		requests: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: prefix + "reconcile_api_requests", Help: "Requests to the API server made by one reconcile.",
+			Name: prefix + "reconcile_api_requests", Help: "Number of API server requests per reconcile.",
 			Buckets: []float64{0, 1, 2, 3, 5, 8, 13, 21, 34, 55},
 		}, []string{"kind"}),
 		decisions: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "decisions_total", Help: "Decisions that stored a new state or sent orders, by reason.",
+			Name: prefix + "decisions_total", Help: "Number of decisions that stored a new HA state or sent commands, by reason.",
 		}, []string{"reason"}),
 		orders: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "orders_total", Help: "Orders sent to instances, by kind and by whether they were accepted.",
+			Name: prefix + "orders_total", Help: "Number of commands sent to instances, by kind and result.",
 		}, []string{"kind", "result"}),
 		primaryChanges: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "primary_changes_total", Help: "Changes of a cluster's primary of record.",
+			Name: prefix + "primary_changes_total", Help: "Number of primary changes (failovers and switchovers).",
 		}, byCluster),
 		epoch: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: prefix + "cluster_epoch", Help: "Epoch of a cluster: it rises each time the primary may change.",
+			Name: prefix + "cluster_epoch", Help: "Current HA epoch. It increases each time the primary may change.",
 		}, byCluster),
 		inSync: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: prefix + "cluster_in_sync_instances", Help: "Instances that hold every acknowledged write.",
+			Name: prefix + "cluster_in_sync_instances", Help: "Number of instances in the in-sync set, which hold every acknowledged write.",
 		}, byCluster),
 		instances: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: prefix + "cluster_ready_instances", Help: "Instances that are Ready.",
+			Name: prefix + "cluster_ready_instances", Help: "Number of Ready instances.",
 		}, byCluster),
 	}
 	for _, c := range []prometheus.Collector{
@@ -71,7 +71,7 @@ func New(registry prometheus.Registerer) (*Operator, error) {
 	return m, nil
 }
 
-// Reconcile is what one reconcile did.
+// Reconcile describes one reconcile.
 type Reconcile struct {
 	Outcome       string
 	Duration      time.Duration
@@ -89,7 +89,7 @@ func (m *Operator) Reconciled(r Reconcile) {
 // Decided records a decision that was acted on.
 func (m *Operator) Decided(reason string) { m.decisions.WithLabelValues(reason).Inc() }
 
-// Ordered records an order, and what came of it: nil when the instance accepted it.
+// Ordered records an order. err is nil if the instance accepted it.
 func (m *Operator) Ordered(kind string, err error) {
 	result := "accepted"
 	if err != nil {
@@ -98,12 +98,12 @@ func (m *Operator) Ordered(kind string, err error) {
 	m.orders.WithLabelValues(kind, result).Inc()
 }
 
-// PrimaryChanged records that a cluster's primary of record changed.
+// PrimaryChanged records a change of a cluster's primary.
 func (m *Operator) PrimaryChanged(c Cluster) {
 	m.primaryChanges.WithLabelValues(c.Namespace, c.Name).Inc()
 }
 
-// State is what the gauges of a cluster show.
+// State holds the gauge values of a cluster.
 type State struct {
 	Epoch         int64
 	InSync, Ready int
@@ -116,7 +116,7 @@ func (m *Operator) Observe(c Cluster, s State) {
 	m.instances.WithLabelValues(c.Namespace, c.Name).Set(float64(s.Ready))
 }
 
-// Forget drops the series of a cluster that is gone, or they would be scraped for ever.
+// Forget removes the series of a deleted cluster.
 func (m *Operator) Forget(c Cluster) {
 	labels := prometheus.Labels{"namespace": c.Namespace, "cluster": c.Name}
 	m.primaryChanges.Delete(labels)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package olm tells OLM whether the operator may be upgraded now, by the condition Upgradeable of its
-// OperatorCondition. Outside OLM it does nothing.
+// Package olm sets the Upgradeable condition of the operator's OperatorCondition, which tells the Operator Lifecycle
+// Manager (OLM) whether it may upgrade the operator.
 package olm

@@ -24,17 +24,17 @@ func AddToScheme(scheme *runtime.Scheme) error {
 	return nil
 }
 
-// EnvName is the environment variable in which OLM says the name of the OperatorCondition; operator-lib reads it. It is
-// empty where nobody asks: without OLM, and with OLM v1.
+// EnvName is the environment variable in which OLM passes the OperatorCondition's name to operator-lib. It is empty
+// without OLM and with OLM v1.
 const EnvName = "OPERATOR_CONDITION_NAME"
 
-// Upgradeable is the condition of that name.
+// Upgradeable reads and writes the Upgradeable condition.
 type Upgradeable struct {
 	condition conditions.Condition
 }
 
-// New returns the condition Upgradeable of the OperatorCondition that EnvName names. The client must not be cached: a watch on
-// OperatorConditions would need rights that OLM does not give.
+// New returns the Upgradeable condition of the OperatorCondition named by EnvName. The client must be uncached, because
+// OLM does not grant permission to watch OperatorConditions.
 func New(uncached client.Client) (*Upgradeable, error) {
 	condition, err := conditions.InClusterFactory{Client: uncached}.NewCondition(apiv2.ConditionType(apiv2.Upgradeable))
 	if err != nil {
@@ -43,8 +43,8 @@ func New(uncached client.Client) (*Upgradeable, error) {
 	return &Upgradeable{condition: condition}, nil
 }
 
-// Get returns the condition; the zero value while it was never set. operator-lib has no error of its own for that, so one that
-// cannot be read looks the same: Set reads again, and says what is wrong.
+// Get returns the condition, or the zero value if it was never set. operator-lib does not distinguish that from a read
+// error; Set reads again and returns the error.
 func (u *Upgradeable) Get(ctx context.Context) metav1.Condition {
 	is, err := u.condition.Get(ctx)
 	if err != nil {
@@ -53,8 +53,8 @@ func (u *Upgradeable) Get(ctx context.Context) metav1.Condition {
 	return *is
 }
 
-// Set writes the status, the reason and the message. An OperatorCondition that does not exist is no error: OLM removes it with
-// the release that it speaks of, before the last pod of that release has ended.
+// Set writes the status, reason and message. A missing OperatorCondition is not an error, because OLM deletes it with
+// its release before that release's last pod has stopped.
 func (u *Upgradeable) Set(ctx context.Context, want metav1.Condition) error {
 	err := retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		return u.condition.Set(ctx, want.Status, conditions.WithReason(want.Reason), conditions.WithMessage(want.Message))

@@ -19,7 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// stored returns status.ha, which a new cluster does not have.
+// haStatus returns status.ha, or the zero value for a new cluster.
 func haStatus(c *mysqlv1.MySQLCluster) mysqlv1.HAStatus {
 	if c.Status.HA == nil {
 		return mysqlv1.HAStatus{}
@@ -27,7 +27,7 @@ func haStatus(c *mysqlv1.MySQLCluster) mysqlv1.HAStatus {
 	return *c.Status.HA
 }
 
-// instanceNames returns those that the spec asks for and those that the operator sees, in order of their numbers.
+// instanceNames returns the desired instances and any others in the status, by ordinal.
 func instanceNames(c *mysqlv1.MySQLCluster) []string {
 	replicas := mysqlv1.DefaultReplicas
 	if c.Spec.Replicas != nil {
@@ -45,7 +45,7 @@ func instanceNames(c *mysqlv1.MySQLCluster) []string {
 	return names
 }
 
-// knows says that the cluster has no such instance, or nothing.
+// checkInstance returns an error if the cluster has no such instance.
 func checkInstance(c *mysqlv1.MySQLCluster, instance string) error {
 	if names := instanceNames(c); !slices.Contains(names, instance) {
 		return fmt.Errorf("%s has no instance %s; it has %s", c.Name, instance, strings.Join(names, ", "))
@@ -61,12 +61,12 @@ func members(list []mysqlv1.MemberStatus) []string {
 	return slices.Sorted(slices.Values(names))
 }
 
-// inSyncWithout returns the others that hold every acknowledged write.
+// inSyncWithout returns the other members of the in-sync set.
 func inSyncWithout(c *mysqlv1.MySQLCluster, instance string) []string {
 	return slices.DeleteFunc(members(haStatus(c).InSync), func(name string) bool { return name == instance })
 }
 
-// bound is how many instances must hold a write before the client hears OK.
+// requiredCopies returns how many instances must hold a write before it is acknowledged.
 func requiredCopies(c *mysqlv1.MySQLCluster) int {
 	if c.Spec.Replication.DataDurability == mysqlv1.DurabilityPreferred {
 		return 1
@@ -74,7 +74,7 @@ func requiredCopies(c *mysqlv1.MySQLCluster) int {
 	return max(1, int(haStatus(c).MinInSync))
 }
 
-// requestOf returns what the annotation asks for; a request that was copied from another object is none.
+// requestOf returns the promote request in the annotation. A request copied from another object is ignored.
 func requestOf(c *mysqlv1.MySQLCluster) mysqlv1.PromoteRequest {
 	var r mysqlv1.PromoteRequest
 	if err := json.Unmarshal([]byte(c.Annotations[naming.AnnotationPromote]), &r); err != nil || r.Object != string(c.UID) {
@@ -83,8 +83,7 @@ func requestOf(c *mysqlv1.MySQLCluster) mysqlv1.PromoteRequest {
 	return r
 }
 
-// unusual returns the conditions that are not as they should be. Degraded sums up others but for what it alone tells, and so does Ready unless
-// it has something to say that they do not.
+// abnormalConditions returns the conditions that indicate a problem or a change, without those that repeat another.
 func abnormalConditions(c *mysqlv1.MySQLCluster) []metav1.Condition {
 	badWhenTrue := []mysqlv1.ConditionType{mysqlv1.ConditionProgressing, mysqlv1.ConditionPaused, mysqlv1.ConditionDegraded}
 	var out []metav1.Condition
@@ -98,7 +97,7 @@ func abnormalConditions(c *mysqlv1.MySQLCluster) []metav1.Condition {
 			return o.Reason == condition.Reason && o.Message == condition.Message
 		})
 		asAskedFor := condition.Reason == string(mysqlv1.ReasonSingleInstance)
-		// Nothing is being done, and not because nothing is left to do.
+		// The operator is making no progress although the cluster is not steady.
 		stuck := t == mysqlv1.ConditionProgressing && condition.Status == metav1.ConditionFalse && condition.Reason != string(mysqlv1.ReasonSteady)
 		if !isSummary(condition) && (condition.Status != wanted || stuck) && !shown && !asAskedFor {
 			out = append(out, condition)
@@ -107,7 +106,7 @@ func abnormalConditions(c *mysqlv1.MySQLCluster) []metav1.Condition {
 	return out
 }
 
-// isSummary tells that a condition repeats others.
+// isSummary reports whether a condition only summarizes others.
 func isSummary(c metav1.Condition) bool {
 	alone := []mysqlv1.Reason{mysqlv1.ReasonVolumeClaimDeleted, mysqlv1.ReasonInstanceHangs, mysqlv1.ReasonDiskSlow, mysqlv1.ReasonOutOfMemory}
 	return c.Type == string(mysqlv1.ConditionDegraded) && !slices.Contains(alone, mysqlv1.Reason(c.Reason))
@@ -120,19 +119,19 @@ func condition(c *mysqlv1.MySQLCluster, t mysqlv1.ConditionType) metav1.Conditio
 	return metav1.Condition{Status: metav1.ConditionUnknown}
 }
 
-// silence says that what is shown may not be how it is; empty when the operator has seen the newest spec.
+// unobservedNotice warns that the operator has not observed the latest spec, or returns "".
 func unobservedNotice(c *mysqlv1.MySQLCluster) string {
 	switch {
 	case len(c.Status.Conditions) == 0:
-		return "The operator has said nothing of this cluster yet. Does it run? kubectl -n " + naming.OperatorNamespace + " get pods"
+		return "The operator has not reported on this cluster yet. Check that it is running: kubectl -n " + naming.OperatorNamespace + " get pods"
 	case c.Status.ObservedGeneration < c.Generation:
-		return "The operator has not looked at the newest spec yet."
+		return "The operator has not observed the latest spec yet."
 	}
 	return ""
 }
 
-// contradiction names an instance of which Kubernetes says something else than the operator: that is down, or has only not noticed yet. What it
-// wrote last stands in the status for ever. Who may not list pods hears nothing of it.
+// staleNotice warns if the status shows an instance as Ready whose pod is not, which happens when the operator is down
+// or has not noticed yet. It returns "" if the user may not list pods.
 func (s session) staleNotice(ctx context.Context, c *mysqlv1.MySQLCluster) string {
 	pods, err := s.pods(ctx, c)
 	if err != nil {
@@ -140,14 +139,14 @@ func (s session) staleNotice(ctx context.Context, c *mysqlv1.MySQLCluster) strin
 	}
 	for _, i := range c.Status.Instances {
 		if i.Ready && !isReady(pods[i.Name]) {
-			return "What follows is old: " + i.Name + " is not Ready any more. If this stays, look whether the operator runs: kubectl -n " +
+			return "The status below is out of date: " + i.Name + " is no longer Ready. If this persists, check that the operator is running: kubectl -n " +
 				naming.OperatorNamespace + " get pods"
 		}
 	}
 	return ""
 }
 
-// pods returns the pods of a cluster by their names.
+// pods returns the pods of a cluster by name.
 func (s session) pods(ctx context.Context, c *mysqlv1.MySQLCluster) (map[string]corev1.Pod, error) {
 	list := &corev1.PodList{}
 	if err := s.api.List(ctx, list, client.InNamespace(c.Namespace), client.MatchingLabels{naming.LabelCluster: c.Name}); err != nil {
@@ -160,7 +159,7 @@ func (s session) pods(ctx context.Context, c *mysqlv1.MySQLCluster) (map[string]
 	return byName, nil
 }
 
-// columns aligns rows; cells that are empty show a dash, but for the last.
+// columns aligns rows. Empty cells, except the last in a row, show a dash.
 func columns(rows [][]string) string {
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 8, 3, ' ', 0)
@@ -180,7 +179,7 @@ func columns(rows [][]string) string {
 	return strings.Join(lines, "\n")
 }
 
-// paragraphs joins what has something to say, with an empty line between.
+// paragraphs joins the non-empty texts with blank lines.
 func paragraphs(list ...string) string {
 	list = slices.DeleteFunc(list, func(s string) bool { return strings.TrimSpace(s) == "" })
 	for i := range list {

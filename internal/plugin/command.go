@@ -25,17 +25,17 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// pollInterval is how often a command that waits looks again.
+// pollInterval is how often a waiting command polls the API server.
 const pollInterval = 250 * time.Millisecond
 
-// Tool is what the commands need of the machine they run on.
+// Tool holds the dependencies of the commands.
 type Tool struct {
 	Streams genericiooptions.IOStreams
 	Clock   clock.Clock
 	Version string
-	// Connect makes a client for the cluster that the user's flags and kubeconfig name.
+	// Connect creates a client from the user's flags and kubeconfig.
 	Connect func(genericclioptions.RESTClientGetter, genericiooptions.IOStreams) (client.Client, error)
-	// ReadMetrics asks the API server for the metrics of an instance.
+	// ReadMetrics reads an instance's metrics through the API server.
 	ReadMetrics func(context.Context, genericclioptions.RESTClientGetter, types.NamespacedName) ([]byte, error)
 }
 
@@ -47,7 +47,7 @@ type session struct {
 	flags     genericclioptions.RESTClientGetter
 }
 
-// Connect is the Connect of a real Tool.
+// Connect implements Tool.Connect.
 func Connect(flags genericclioptions.RESTClientGetter, streams genericiooptions.IOStreams) (client.Client, error) {
 	config, err := flags.ToRESTConfig()
 	if err != nil {
@@ -72,16 +72,16 @@ func newScheme() (*runtime.Scheme, error) {
 	return scheme, nil
 }
 
-// Command returns `kubectl mysql` with all it can do.
+// Command returns the root command of `kubectl mysql`.
 func (t Tool) Command() *cobra.Command {
 	flags := genericclioptions.NewConfigFlags(true)
 	root := &cobra.Command{
 		Use:   "kubectl-mysql",
-		Short: "Look after the MySQLClusters of the Keelson MySQL Operator",
-		Long: `Look after the MySQLClusters of the Keelson MySQL Operator.
+		Short: "Manage the MySQLClusters of the Keelson MySQL Operator",
+		Long: `Manage the MySQLClusters of the Keelson MySQL Operator.
 
-Every command takes the name of a MySQLCluster. What it shows is what the operator has written into the object; what it
-changes, the operator carries out, or refuses with a reason.`,
+Every command takes the name of a MySQLCluster. Commands that show information read the status that the operator wrote.
+Commands that change something send a request, which the operator executes or rejects with a reason.`,
 		Annotations:  map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl mysql"},
 		Version:      t.Version,
 		SilenceUsage: true,
@@ -91,7 +91,7 @@ changes, the operator carries out, or refuses with a reason.`,
 	root.SetErr(t.Streams.ErrOut)
 	flags.AddFlags(root.PersistentFlags())
 	root.PersistentFlags().VisitAll(func(f *pflag.Flag) {
-		// kubectl's others work as well; twenty of them would bury the help of each command.
+		// The other kubectl flags also work, but would clutter the help of every command.
 		f.Hidden = !slices.Contains([]string{"namespace", "context", "kubeconfig"}, f.Name)
 	})
 	open := func() (session, error) { return t.open(flags) }
@@ -117,9 +117,9 @@ func (s session) cluster(ctx context.Context, name string) (*mysqlv1.MySQLCluste
 	err := s.api.Get(ctx, types.NamespacedName{Namespace: s.namespace, Name: name}, cluster)
 	switch {
 	case meta.IsNoMatchError(err):
-		return nil, fmt.Errorf("this Kubernetes knows no MySQLClusters: is the operator installed? %w", err)
+		return nil, fmt.Errorf("the MySQLCluster CRD was not found; check that the operator is installed: %w", err)
 	case apierrors.IsNotFound(err):
-		return nil, fmt.Errorf("there is no MySQLCluster %s in namespace %s: %w", name, s.namespace, err)
+		return nil, fmt.Errorf("MySQLCluster %s was not found in namespace %s: %w", name, s.namespace, err)
 	case err != nil:
 		return nil, fmt.Errorf("read MySQLCluster %s: %w", name, err)
 	}
@@ -141,8 +141,8 @@ func onCluster(open opener, run func(context.Context, session, *mysqlv1.MySQLClu
 	}
 }
 
-// until looks again and again. An API server that is away for a moment is one more thing to wait for: nodes die when
-// primaries change.
+// until polls until poll is done or the timeout expires. Transient API errors are retried, because the node failure
+// that caused a failover may also affect the API server.
 func (s session) until(ctx context.Context, timeout time.Duration, poll func(context.Context) (done bool, err error)) error {
 	return wait.PollUntilContextTimeout(ctx, pollInterval, timeout, true, func(ctx context.Context) (bool, error) {
 		done, err := poll(ctx)
@@ -155,10 +155,10 @@ func (s session) until(ctx context.Context, timeout time.Duration, poll func(con
 
 func (s session) print(text string) { _, _ = fmt.Fprintln(s.Streams.Out, text) }
 
-// tell says on the way what is going on, apart from the result.
+// progress writes a progress message to stderr.
 func (s session) progress(text string) { _, _ = fmt.Fprintln(s.Streams.ErrOut, text) }
 
-// complete offers the names of clusters, and after that, where a command takes one, those of instances.
+// complete completes cluster names and, for commands that take one, instance names.
 func complete(open opener, instances bool) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		const nothingElse = cobra.ShellCompDirectiveNoFileComp

@@ -147,7 +147,7 @@ func TestRefusalWithoutAnEventIsARefusal(t *testing.T) {
 		if r.err == nil {
 			t.Fatal("a refusal is no success")
 		}
-		mustContain(t, r.err.Error(), "refused or gave it up")
+		mustContain(t, r.err.Error(), "rejected or aborted the request")
 	})
 }
 
@@ -193,7 +193,7 @@ func TestLossIsAcceptedOnlyByTypingTheName(t *testing.T) {
 				t.Errorf("asked = %t, error %v, want %t", asked, r.err, test.want)
 			}
 			if len(test.args) == 0 {
-				mustContain(t, r.reported, "only orders-0, orders-1 held are lost")
+				mustContain(t, r.reported, "only on orders-0, orders-1 will be lost")
 			}
 		})
 	}
@@ -225,12 +225,12 @@ func TestAnAnswerIsReadFromWhatTheOperatorStored(t *testing.T) {
 		"under way":      {func(*mysqlv1.MySQLCluster) {}, answerPending, "Switchover to orders-1"},
 		"not begun":      {func(c *mysqlv1.MySQLCluster) { c.Status.HA.Step = "" }, answerPending, "Waiting"},
 		"replaced":       {func(c *mysqlv1.MySQLCluster) { c.Annotations = nil }, answerRefused, "withdrawn"},
-		"done, not open": {func(c *mysqlv1.MySQLCluster) { promotes(c.Status.HA, r); c.Status.HA.Opened = false }, answerOpening, "opens when"},
+		"done, not open": {func(c *mysqlv1.MySQLCluster) { promotes(c.Status.HA, r); c.Status.HA.Opened = false }, answerOpening, "will open when"},
 		"done":           {func(c *mysqlv1.MySQLCluster) { promotes(c.Status.HA, r) }, answerDone, "accepts writes"},
 		"done, and writes wait": {func(c *mysqlv1.MySQLCluster) {
 			promotes(c.Status.HA, r)
 			set(c, mysqlv1.ConditionAvailable, metav1.ConditionFalse, "TooFewInSync", "writes wait")
-		}, answerOpening, "accepts no writes"},
+		}, answerOpening, "does not accept writes"},
 		"done, then lost": {func(c *mysqlv1.MySQLCluster) { c.Status.HA.Answered = "r1" }, answerUnexplained, "the primary is orders-0"},
 	}
 	for name, test := range tests {
@@ -425,6 +425,6 @@ func TestAnOldStatusIsCalledOld(t *testing.T) {
 		if r.err != nil {
 			t.Fatal(r.err)
 		}
-		mustContain(t, r.out, "What follows is old: orders-0 is not Ready any more.")
+		mustContain(t, r.out, "The status below is out of date: orders-0 is no longer Ready.")
 	}
 }

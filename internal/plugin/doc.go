@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package plugin is `kubectl mysql`: it shows what the operator says of a cluster in words for people, and asks the
-// operator for what a person wants. It runs with the user's own privileges, and decides nothing that the operator decides.
+// Package plugin implements `kubectl mysql`. It displays a cluster's status and sends requests to the operator through
+// annotations. It runs with the user's RBAC permissions and never changes a pod itself.
 package plugin

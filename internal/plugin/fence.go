@@ -16,19 +16,19 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// stateFenced is the state that the operator reports of an instance that was stopped.
+// stateFenced is the state of a fenced instance in the status.
 const stateFenced = "Fenced"
 
 func fenceCommand(open opener) *cobra.Command {
 	var timeout time.Duration
 	command := &cobra.Command{
 		Use:   "fence NAME INSTANCE",
-		Short: "Stop one instance until `unfence`",
-		Long: `Stop the mysqld of one instance, and wait until it is stopped. It stays so, also when its pod is made anew, until
-` + "`kubectl mysql unfence`" + `. Its pod runs, and its data stays as it is.
+		Short: "Stop mysqld on one instance until `unfence`",
+		Long: `Stop mysqld on one instance and wait until it has stopped. The instance stays fenced, even if its pod is recreated, until
+` + "`kubectl mysql unfence`" + `. Its pod keeps running and its data is not changed.
 
-The operator first sees to it that nobody counts on the instance: a replica leaves the in-sync set, and a primary is replaced.
-While too few others could go on without it, it goes on too, and is stopped as soon as there are enough.`,
+The operator first removes a replica from the in-sync set, or switches over from a primary. If too few other instances
+are in sync, the instance keeps running and is stopped as soon as there are enough.`,
 		Example:           "  kubectl mysql fence my-cluster my-cluster-2",
 		Args:              cobra.ExactArgs(2),
 		ValidArgsFunction: complete(open, true),
@@ -36,7 +36,7 @@ While too few others could go on without it, it goes on too, and is stopped as s
 			return s.fence(ctx, cluster, args[0], timeout)
 		}),
 	}
-	command.Flags().DurationVar(&timeout, "timeout", time.Minute, "How long to wait until it is stopped; 0: not at all.")
+	command.Flags().DurationVar(&timeout, "timeout", time.Minute, "How long to wait for the instance to stop; 0 returns immediately.")
 	return command
 }
 
@@ -44,8 +44,8 @@ func unfenceCommand(open opener) *cobra.Command {
 	var timeout time.Duration
 	command := &cobra.Command{
 		Use:               "unfence NAME INSTANCE",
-		Short:             "Let an instance run again that was stopped by `fence`",
-		Long:              "Let an instance run again that was stopped by `kubectl mysql fence`, and wait until it is in sync.",
+		Short:             "Start an instance that was stopped by `fence`",
+		Long:              "Start an instance that was stopped by `kubectl mysql fence`, and wait until it is in sync.",
 		Example:           "  kubectl mysql unfence my-cluster my-cluster-2",
 		Args:              cobra.ExactArgs(2),
 		ValidArgsFunction: complete(open, true),
@@ -53,7 +53,7 @@ func unfenceCommand(open opener) *cobra.Command {
 			return s.unfence(ctx, cluster, args[0], timeout)
 		}),
 	}
-	command.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "How long to wait until it is in sync; 0: not at all.")
+	command.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "How long to wait for the instance to be in sync; 0 returns immediately.")
 	return command
 }
 
@@ -65,12 +65,12 @@ func (s session) fence(ctx context.Context, c *mysqlv1.MySQLCluster, instance st
 		return err
 	}
 	if timeout == 0 {
-		s.print("Asked the operator to stop " + instance + ".")
+		s.print("Requested fencing of " + instance + ".")
 		return nil
 	}
 	why, err := s.awaitInstance(ctx, c, instance, timeout, func(i mysqlv1.InstanceStatus) bool { return i.State == stateFenced })
 	if wait.Interrupted(err) {
-		return fmt.Errorf("%s is not stopped yet (%s). `kubectl mysql why` tells what it waits for; `kubectl mysql unfence -n %s %s %s` takes the wish back",
+		return fmt.Errorf("%s has not stopped yet (%s). Run `kubectl mysql why` to see what it is waiting for, or `kubectl mysql unfence -n %s %s %s` to cancel the request",
 			instance, why, c.Namespace, c.Name, instance)
 	}
 	if err != nil {
@@ -85,18 +85,18 @@ func (s session) unfence(ctx context.Context, c *mysqlv1.MySQLCluster, instance 
 		return err
 	}
 	if _, wanted := c.Annotations[naming.AnnotationFence(instance)]; !wanted {
-		return errors.New("nobody wants " + instance + " stopped; `kubectl mysql why` tells how it is")
+		return errors.New("instance " + instance + " is not fenced; run `kubectl mysql why` to see its state")
 	}
 	if err := s.annotate(ctx, c, naming.AnnotationFence(instance), nil); err != nil {
 		return err
 	}
 	if timeout == 0 {
-		s.print("Asked the operator to let " + instance + " run.")
+		s.print("Requested unfencing of " + instance + ".")
 		return nil
 	}
 	why, err := s.awaitInstance(ctx, c, instance, timeout, func(i mysqlv1.InstanceStatus) bool { return i.State != stateFenced && i.InSync })
 	if wait.Interrupted(err) {
-		return fmt.Errorf("%s may run, and is not in sync yet (%s); `kubectl mysql why` tells more", instance, why)
+		return fmt.Errorf("%s is unfenced but is not in sync yet (%s); run `kubectl mysql why` for details", instance, why)
 	}
 	if err != nil {
 		return err
@@ -105,10 +105,10 @@ func (s session) unfence(ctx context.Context, c *mysqlv1.MySQLCluster, instance 
 	return nil
 }
 
-// awaitInstance waits until the operator reports of an instance what is wanted, and returns what it last said of it. What it had said before the request is
-// not told: `unfence` began with "is fenced, because a person wants it so".
+// awaitInstance waits until an instance's status satisfies is, and returns the last reported state. It does not print
+// the state from before the request; otherwise `unfence` would start with "fenced by request".
 func (s session) awaitInstance(ctx context.Context, c *mysqlv1.MySQLCluster, instance string, timeout time.Duration, is func(mysqlv1.InstanceStatus) bool) (string, error) {
-	shown := "the operator has said nothing of it"
+	shown := "the operator has not reported on it"
 	if before, _ := instanceStatus(c, instance); before.Why != "" {
 		shown = before.State + ": " + before.Why
 	}

@@ -90,5 +90,5 @@ func TestUnfenceOfWhatNobodyStoppedIsRefused(t *testing.T) {
 	if r.err == nil {
 		t.Fatal("want an error")
 	}
-	mustContain(t, r.err.Error(), "nobody wants orders-1 stopped")
+	mustContain(t, r.err.Error(), "orders-1 is not fenced")
 }

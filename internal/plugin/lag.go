@@ -20,15 +20,16 @@ import (
 )
 
 const (
-	// lagMetric is what an instance says of its lag, in whole seconds. The status does not: it would be written with every second.
+	// lagMetric is the replication lag in whole seconds. It is not in the status, which would then be written every
+	// second.
 	lagMetric = "mysql_instance_replication_lag_seconds"
-	// sampleInterval is how long a lag is watched. Within one second whole seconds tell nothing.
+	// sampleInterval is the time between two lag samples. It must be well above the metric's one-second resolution.
 	sampleInterval = 5 * time.Second
-	// metricsTimeout bounds the wait for an instance that Kubernetes cannot reach.
+	// metricsTimeout limits the wait for an instance that the API server cannot reach.
 	metricsTimeout = 2 * time.Second
 )
 
-// ReadMetrics is the ReadMetrics of a real Tool.
+// ReadMetrics implements Tool.ReadMetrics.
 func ReadMetrics(ctx context.Context, flags genericclioptions.RESTClientGetter, pod types.NamespacedName) ([]byte, error) {
 	config, err := flags.ToRESTConfig()
 	if err != nil {
@@ -41,32 +42,33 @@ func ReadMetrics(ctx context.Context, flags genericclioptions.RESTClientGetter, 
 	return api.Pods(pod.Namespace).ProxyGet("http", pod.Name, strconv.Itoa(naming.PortMetrics), "/metrics", nil).DoRaw(ctx)
 }
 
-// look is how far a replica was behind at a time.
+// sample is a replica's lag at one time.
 type sample struct {
 	at  time.Time
 	lag time.Duration
 }
 
-// forecast says when a replica will have caught up if it goes on as between two looks.
+// forecast estimates from two samples when a replica will catch up.
 func forecast(name string, before, after sample) string {
 	closer, took := before.lag-after.lag, after.at.Sub(before.at)
 	switch {
 	case after.lag == 0:
 		return name + " has caught up."
 	case closer <= 0:
-		return fmt.Sprintf("%s is %s behind, and does not catch up: it came no closer within %s.", name, humanDuration(after.lag), humanDuration(took))
+		return fmt.Sprintf("%s is %s behind and is not catching up: its lag did not decrease in %s.", name, humanDuration(after.lag), humanDuration(took))
 	}
 	left := time.Duration(float64(after.lag) / float64(closer) * float64(took))
-	return fmt.Sprintf("%s is %s behind, and will have caught up in about %s.", name, humanDuration(after.lag), humanDuration(left))
+	return fmt.Sprintf("%s is %s behind and will catch up in about %s.", name, humanDuration(after.lag), humanDuration(left))
 }
 
 func humanDuration(d time.Duration) string { return duration.HumanDuration(d.Round(time.Second)) }
 
-// forecasts looks twice at each replica that lags, and waits only where there is one. Who may not read metrics through the API server hears nothing.
+// forecasts samples each lagging replica twice. It returns "" immediately if none is lagging, or if the user may not
+// read metrics through the API server.
 func (s session) forecasts(ctx context.Context, c *mysqlv1.MySQLCluster) string {
 	var names []string
 	for _, i := range c.Status.Instances {
-		// One that lags too far to serve reads has a why.
+		// A replica that lags too much to serve reads has a non-empty why.
 		if i.Role == naming.RoleReplica && i.Ready && i.Why != "" {
 			names = append(names, i.Name)
 		}
@@ -86,7 +88,7 @@ func (s session) forecasts(ctx context.Context, c *mysqlv1.MySQLCluster) string 
 	return strings.Join(lines, "\n")
 }
 
-// looks leaves out whose lag nobody knows.
+// samples returns a sample for each instance whose lag is known.
 func (s session) samples(ctx context.Context, namespace string, instances []string) map[string]sample {
 	out := map[string]sample{}
 	for _, name := range instances {
@@ -97,7 +99,7 @@ func (s session) samples(ctx context.Context, namespace string, instances []stri
 	return out
 }
 
-// pause waits, and tells whether the time is over: a person may have ended it before.
+// pause waits for d. It returns false if the user interrupts it.
 func (s session) pause(ctx context.Context, d time.Duration) bool {
 	timer := s.Clock.NewTimer(d)
 	defer timer.Stop()
@@ -114,7 +116,7 @@ func (s session) lag(ctx context.Context, namespace, instance string) (seen samp
 	return sample{at: s.Clock.Now(), lag: time.Duration(seconds * float64(time.Second))}, known
 }
 
-// metric reads one of an instance; known is false where nobody can tell.
+// metric reads a single-series metric of an instance. known is false if it cannot be read.
 func (s session) metric(ctx context.Context, namespace, instance, name string) (value float64, known bool) {
 	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
 	defer cancel()

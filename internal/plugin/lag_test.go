@@ -29,11 +29,11 @@ func TestWhenAReplicaWillHaveCaughtUp(t *testing.T) {
 		before, after time.Duration
 		want          string
 	}{
-		"it comes closer":          {125 * time.Second, 120 * time.Second, "c-1 is 2m behind, and will have caught up in about 2m."},
-		"it comes closer slowly":   {121 * time.Second, 120 * time.Second, "c-1 is 2m behind, and will have caught up in about 10m."},
-		"it is nearly there":       {30 * time.Second, 3 * time.Second, "c-1 is 3s behind, and will have caught up in about 1s."},
-		"it falls behind":          {120 * time.Second, 125 * time.Second, "c-1 is 2m5s behind, and does not catch up: it came no closer within 5s."},
-		"it keeps its distance":    {time.Hour, time.Hour, "c-1 is 60m behind, and does not catch up: it came no closer within 5s."},
+		"it comes closer":          {125 * time.Second, 120 * time.Second, "c-1 is 2m behind and will catch up in about 2m."},
+		"it comes closer slowly":   {121 * time.Second, 120 * time.Second, "c-1 is 2m behind and will catch up in about 10m."},
+		"it is nearly there":       {30 * time.Second, 3 * time.Second, "c-1 is 3s behind and will catch up in about 1s."},
+		"it falls behind":          {120 * time.Second, 125 * time.Second, "c-1 is 2m5s behind and is not catching up: its lag did not decrease in 5s."},
+		"it keeps its distance":    {time.Hour, time.Hour, "c-1 is 60m behind and is not catching up: its lag did not decrease in 5s."},
 		"it caught up in the time": {10 * time.Second, 0, "c-1 has caught up."},
 	}
 	for name, test := range tests {
@@ -80,7 +80,7 @@ func TestOnlyALagIsWatched(t *testing.T) {
 		want    string
 		took    time.Duration
 	}{
-		"a replica lags":         {lagging(), 130, "orders-1 is 2m behind, and will have caught up in about 60s.", sampleInterval},
+		"a replica lags":         {lagging(), 130, "orders-1 is 2m behind and will catch up in about 60s.", sampleInterval},
 		"it has caught up since": {lagging(), 0, "", 0},
 		"nobody knows its lag":   {lagging(), -1, "", 0},
 		"all is well":            {healthy(), 130, "", 0},
@@ -103,7 +103,7 @@ func TestStatusEndsWithTheForecast(t *testing.T) {
 		if r.err != nil {
 			t.Fatal(r.err)
 		}
-		mustContain(t, r.out, "\n\norders-1 is 7s behind, and does not catch up")
+		mustContain(t, r.out, "\n\norders-1 is 7s behind and is not catching up")
 	})
 }
 

@@ -23,13 +23,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// fieldOwner is who the API server notes for what the plugin writes.
+// fieldOwner is the field manager of the plugin's writes.
 const fieldOwner = "kubectl-mysql"
 
-// maxEventPolls is how many looks a refusal may go without the event that says why: it is written a moment later.
+// maxEventPolls is how many polls to wait for the event that explains a refusal, which is written shortly after it.
 const maxEventPolls = 12
 
-// promotion is what the flags of `promote` say.
+// promotion holds the flags of `promote`.
 type promotion struct {
 	force, acceptDataLoss, yes bool
 	timeout                    time.Duration
@@ -39,17 +39,18 @@ func promoteCommand(open opener) *cobra.Command {
 	o := promotion{}
 	command := &cobra.Command{
 		Use:   "promote NAME INSTANCE",
-		Short: "Make another instance the primary",
-		Long: `Make another instance the primary, and wait until it accepts writes.
+		Short: "Promote an instance to primary",
+		Long: `Promote an instance to primary and wait until it accepts writes.
 
-The operator closes the old primary, lets the instance receive the rest, and opens it: clients wait for a moment, and nothing
-is lost. If that cannot be done in time the old primary opens again, and the command says why.
+The operator closes the old primary, waits for the instance to catch up, and opens it. Writes pause briefly and no data
+is lost. If the switchover times out, the old primary is reopened and the command reports why.
 
---force ends commits that keep the old primary from closing; nothing that was acknowledged is lost by it.
+--force kills commits that prevent the old primary from closing. No acknowledged write is lost.
 
---accept-data-loss is for the day when every instance that holds all acknowledged writes is gone. The operator refuses it while
-one is left. What the missing ones hold is kept when they come back, but no longer followed. If the operator cannot tell whether
-the old primary still runs somewhere, make sure that it does not, and add --force: clients could write to both otherwise.`,
+--accept-data-loss is for disaster recovery, when every instance that holds all acknowledged writes is lost. The
+operator rejects it while such an instance is available. If the lost instances return, their data is preserved but not
+used. If the operator cannot verify that the old primary has stopped, stop it yourself and add --force. Otherwise
+clients could write to both primaries (split brain).`,
 		Example: `  kubectl mysql promote my-cluster my-cluster-1
   kubectl mysql promote my-cluster my-cluster-2 --accept-data-loss`,
 		Args:              cobra.ExactArgs(2),
@@ -58,10 +59,10 @@ the old primary still runs somewhere, make sure that it does not, and add --forc
 			return s.promote(ctx, cluster, args[0], o)
 		}),
 	}
-	command.Flags().BoolVar(&o.force, "force", false, "End commits that keep the old primary from closing.")
-	command.Flags().BoolVar(&o.acceptDataLoss, "accept-data-loss", false, "Promote although acknowledged writes may be lost; asks for the instance's name.")
-	command.Flags().BoolVarP(&o.yes, "yes", "y", false, "Do not ask.")
-	command.Flags().DurationVar(&o.timeout, "timeout", time.Minute, "How long to wait for the outcome; 0: not at all.")
+	command.Flags().BoolVar(&o.force, "force", false, "Kill commits that prevent the old primary from closing.")
+	command.Flags().BoolVar(&o.acceptDataLoss, "accept-data-loss", false, "Promote even if acknowledged writes may be lost. Prompts for the instance name.")
+	command.Flags().BoolVarP(&o.yes, "yes", "y", false, "Do not prompt for confirmation.")
+	command.Flags().DurationVar(&o.timeout, "timeout", time.Minute, "How long to wait for the result; 0 returns immediately.")
 	return command
 }
 
@@ -81,42 +82,42 @@ func (s session) promote(ctx context.Context, cluster *mysqlv1.MySQLCluster, ins
 		return err
 	}
 	if o.timeout == 0 {
-		s.print("Asked the operator to make " + instance + " the primary.")
+		s.print("Requested promotion of " + instance + ".")
 		return nil
 	}
 	return s.awaitAnswer(ctx, cluster, request, o.timeout)
 }
 
-// answerable refuses what nobody would answer. Whether it can be done is the operator's to say.
+// checkRequestable rejects a request that the operator would not answer. The operator decides whether to execute it.
 func checkRequestable(c *mysqlv1.MySQLCluster, instance string) error {
 	switch {
 	case c.DeletionTimestamp != nil:
 		return errors.New(c.Name + " is being deleted")
 	case c.Annotations[naming.AnnotationPaused] == "true":
-		return errors.New(c.Name + " is paused, so the operator would not answer; end that with: kubectl annotate -n " +
+		return errors.New(c.Name + " is paused, so the operator would not answer; resume it with: kubectl annotate -n " +
 			c.Namespace + " mysqlcluster " + c.Name + " " + naming.AnnotationPaused + "-")
 	}
 	return checkInstance(c, instance)
 }
 
-// confirm lets a person type what is about to be done: a key pressed twice is not a decision.
+// confirm requires the user to type the instance name, so that a stray key press cannot accept data loss.
 func (s session) confirm(c *mysqlv1.MySQLCluster, instance string) error {
 	s.progress(risk(c, instance))
-	_, _ = fmt.Fprintf(s.Streams.ErrOut, "Type %s to go on: ", instance)
-	line, _ := bufio.NewReader(s.Streams.In).ReadString('\n') // what was typed before the end counts, and nothing is a no
+	_, _ = fmt.Fprintf(s.Streams.ErrOut, "Type %s to continue: ", instance)
+	line, _ := bufio.NewReader(s.Streams.In).ReadString('\n') // input before EOF counts; no input cancels
 	if strings.TrimSpace(line) != instance {
-		return errors.New("nothing was done: that is not " + instance)
+		return errors.New("canceled: the input does not match " + instance)
 	}
 	return nil
 }
 
-// risk says what may be lost.
+// risk describes what may be lost.
 func risk(c *mysqlv1.MySQLCluster, instance string) string {
 	others := inSyncWithout(c, instance)
 	if len(others) == 0 {
-		return "Acknowledged writes that only missing instances hold are lost to clients."
+		return "Acknowledged writes that exist only on the missing instances will be lost."
 	}
-	return "Acknowledged writes that only " + strings.Join(others, ", ") + " held are lost to clients."
+	return "Acknowledged writes that exist only on " + strings.Join(others, ", ") + " will be lost."
 }
 
 func (s session) ask(ctx context.Context, c *mysqlv1.MySQLCluster, r mysqlv1.PromoteRequest) error {
@@ -127,8 +128,8 @@ func (s session) ask(ctx context.Context, c *mysqlv1.MySQLCluster, r mysqlv1.Pro
 	return s.annotate(ctx, c, naming.AnnotationPromote, string(value))
 }
 
-// annotate writes an annotation, or takes it away when the value is nil. The UID lets the API server refuse it for another
-// cluster that has the name by now.
+// annotate sets an annotation, or removes it if value is nil. The UID makes the API server reject the patch if the
+// cluster has been replaced by another with the same name.
 func (s session) annotate(ctx context.Context, c *mysqlv1.MySQLCluster, key string, value any) error {
 	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": c.UID, "annotations": map[string]any{key: value}}})
 	if err != nil {
@@ -140,15 +141,15 @@ func (s session) annotate(ctx context.Context, c *mysqlv1.MySQLCluster, key stri
 	return nil
 }
 
-// awaitAnswer waits until the request is carried out or refused, and says on the way what is awaited.
+// awaitAnswer waits until the request is executed or refused, and prints its progress.
 func (s session) awaitAnswer(ctx context.Context, c *mysqlv1.MySQLCluster, r mysqlv1.PromoteRequest, timeout time.Duration) error {
-	last, pollsLeft := answer{text: "the operator has not been heard"}, maxEventPolls
+	last, pollsLeft := answer{text: "the operator has not responded"}, maxEventPolls
 	err := s.until(ctx, timeout, func(ctx context.Context) (bool, error) {
 		now, err := s.cluster(ctx, c.Name)
 		if err != nil {
 			return false, err
 		}
-		events, _ := s.events(ctx, c) // who may not read them hears less
+		events, _ := s.events(ctx, c) // without permission to read events, a refusal has no explanation
 		got := answerTo(now, events, r)
 		if (got.state == answerPending || got.state == answerOpening) && got.text != last.text {
 			s.progress(got.text)
@@ -166,13 +167,13 @@ func (s session) awaitAnswer(ctx context.Context, c *mysqlv1.MySQLCluster, r mys
 	return nil
 }
 
-// outcome returns nil when the request was carried out, and else what came of it.
+// outcome returns nil if the request was executed, or else an error that describes its state.
 func outcome(c *mysqlv1.MySQLCluster, last answer, err error) error {
 	switch {
 	case wait.Interrupted(err) && last.state == answerOpening:
-		return fmt.Errorf("%s That is not withdrawn any more; `kubectl mysql why -n %s %s` tells more", last.text, c.Namespace, c.Name)
+		return fmt.Errorf("%s The request can no longer be withdrawn; run `kubectl mysql why -n %s %s` for details", last.text, c.Namespace, c.Name)
 	case wait.Interrupted(err):
-		return fmt.Errorf("no outcome yet (%s). The request stands; `kubectl mysql why -n %s %s` tells more, and this withdraws it: kubectl annotate -n %s mysqlcluster %s %s-",
+		return fmt.Errorf("no result yet (%s). The request is still pending; run `kubectl mysql why -n %s %s` for details, or withdraw it with: kubectl annotate -n %s mysqlcluster %s %s-",
 			strings.TrimSuffix(last.text, "."), c.Namespace, c.Name, c.Namespace, c.Name, naming.AnnotationPromote)
 	case err != nil:
 		return err
@@ -186,28 +187,28 @@ type answerState int
 
 const (
 	answerPending answerState = iota
-	// answerOpening is a request that was carried out; the new primary does not accept writes yet.
+	// answerOpening means that the instance was promoted but does not accept writes yet.
 	answerOpening
-	// answerUnexplained is a refusal whose event has not been seen.
+	// answerUnexplained means that the request was refused and its event has not been seen.
 	answerUnexplained
 	answerRefused
 	answerDone
 )
 
-// answer is what came of a request so far.
+// answer is the current state of a request.
 type answer struct {
 	state answerState
 	text  string
 }
 
-// answerTo reads from the cluster and its events what came of a request.
+// answerTo derives the state of a promote request from the cluster's status and events.
 func answerTo(c *mysqlv1.MySQLCluster, events []corev1.Event, r mysqlv1.PromoteRequest) answer {
 	ha := haStatus(c)
 	switch {
 	case ha.Answered != r.ID && requestOf(c).ID != r.ID:
-		return answer{answerRefused, "the request was withdrawn, or replaced by another, before its outcome was seen"}
+		return answer{answerRefused, "the request was withdrawn or replaced by another before its result was seen"}
 	case ha.Answered != r.ID && ha.Step != "":
-		return answer{answerPending, "Step under way: " + stepName(ha) + "."}
+		return answer{answerPending, "Step in progress: " + stepName(ha) + "."}
 	case ha.Answered != r.ID:
 		return answer{answerPending, "Waiting for the operator."}
 	case ha.Primary == r.Instance:
@@ -218,17 +219,17 @@ func answerTo(c *mysqlv1.MySQLCluster, events []corev1.Event, r mysqlv1.PromoteR
 			return answer{answerRefused, why + "; the primary is " + ha.Primary}
 		}
 	}
-	return answer{answerUnexplained, "the operator refused or gave it up; the primary is " + ha.Primary}
+	return answer{answerUnexplained, "the operator rejected or aborted the request; the primary is " + ha.Primary}
 }
 
-// carriedOut tells how far the instance is that was asked for, and is the primary.
+// carriedOut describes the state of the instance that was promoted.
 func carriedOut(c *mysqlv1.MySQLCluster) answer {
 	ha := haStatus(c)
 	switch {
 	case !ha.Opened:
-		return answer{answerOpening, ha.Primary + " is the primary, and opens when enough others follow it."}
+		return answer{answerOpening, ha.Primary + " is the primary and will open when enough replicas are connected."}
 	case condition(c, mysqlv1.ConditionAvailable).Status == metav1.ConditionFalse:
-		return answer{answerOpening, ha.Primary + " is the primary, and accepts no writes: `kubectl mysql why` tells more."}
+		return answer{answerOpening, ha.Primary + " is the primary but does not accept writes; run `kubectl mysql why` for details."}
 	}
 	return answer{answerDone, ha.Primary + " is the primary and accepts writes."}
 }

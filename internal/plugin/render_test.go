@@ -151,7 +151,7 @@ func TestWhatOnlyDegradedTellsIsNotHealthy(t *testing.T) {
 	for _, reason := range []string{"VolumeClaimDeleted", "InstanceHangs", "DiskSlow", "OutOfMemory"} {
 		c := healthy()
 		set(c, mysqlv1.ConditionDegraded, metav1.ConditionTrue, reason, "something is with orders-1")
-		if text := renderWhy(c, nil, now); !strings.Contains(text, "something is with orders-1") || strings.Contains(text, "Nothing is to be done") {
+		if text := renderWhy(c, nil, now); !strings.Contains(text, "something is with orders-1") || strings.Contains(text, "No action is needed") {
 			t.Errorf("%s: why says:\n%s", reason, text)
 		}
 	}

@@ -19,14 +19,14 @@ func statusCommand(open opener) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status NAME",
 		Short: "Show the primary, the in-sync set and every instance",
-		Long: `Show the primary, the in-sync set and every instance, and the conditions that are not as they should be.
+		Long: `Show the primary, the in-sync set, every instance, and the conditions that need attention.
 
-The column GTIDS compares what an instance has executed with the primary: "=" the same, "-42" it lacks 42 transactions,
-"+3" it has three that the primary lacks. It is as old as the last change of the cluster's status: the operator does not
-write one for each transaction.
+The GTIDS column compares an instance's executed transactions with the primary's: "=" means equal, "-42" means 42 are
+missing, and "+3" means 3 that the primary does not have. It is updated only when the cluster's status changes, not for
+each transaction.
 
-Of a replica that lags too far to serve reads it tells after five seconds when it will have caught up. That takes the right to
-get pods/proxy.`,
+If a replica lags too much to serve reads, the command samples it for five seconds and estimates when it will catch up.
+This requires the get permission on pods/proxy.`,
 		Example:           "  kubectl mysql status my-cluster -n shop",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: complete(open, false),
@@ -50,7 +50,7 @@ func summary(c *mysqlv1.MySQLCluster) string {
 	if ha.Primary != "" {
 		rows = append(rows,
 			[]string{"Primary:", ha.Primary + ", " + writeState(c)},
-			[]string{"In sync:", fmt.Sprintf("%s (%d needed)", strings.Join(members(ha.InSync), ", "), ha.MinInSync)})
+			[]string{"In sync:", fmt.Sprintf("%s (%d required)", strings.Join(members(ha.InSync), ", "), ha.MinInSync)})
 	}
 	if ha.Step != "" {
 		rows = append(rows, []string{"Step:", stepName(ha)})
@@ -70,10 +70,10 @@ func writeState(c *mysqlv1.MySQLCluster) string {
 	case metav1.ConditionTrue:
 		return "accepts writes"
 	case metav1.ConditionFalse:
-		return "accepts no writes"
+		return "does not accept writes"
 	case metav1.ConditionUnknown:
 	}
-	return "does not answer the operator"
+	return "is unreachable from the operator"
 }
 
 func instancesTable(c *mysqlv1.MySQLCluster) string {
@@ -100,7 +100,7 @@ func conditionsTable(c *mysqlv1.MySQLCluster) string {
 	return columns(rows)
 }
 
-// transactions turns the sets of InstanceStatus.GTID into their sizes: nobody reads a set at a glance.
+// transactions replaces the GTID sets in InstanceStatus.GTID with their sizes, which are easier to read.
 func transactions(text string) string {
 	var parts []string
 	for part := range strings.FieldsSeq(text) {
@@ -113,8 +113,7 @@ func transactions(text string) string {
 	return strings.Join(parts, " ")
 }
 
-// count returns the size of a set. One that was cut off ends with an ellipsis, and so does its size, which is that of what
-// can still be read.
+// count returns the size of a GTID set. For a truncated set it counts the readable part and appends an ellipsis.
 func count(set string) string {
 	if set == "=" {
 		return set

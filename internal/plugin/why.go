@@ -21,22 +21,22 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// eventsShown is how many events `why` shows: what led here, not the history.
+// eventsShown is the number of recent events that `why` shows.
 const eventsShown = 10
 
-// decisionsShown is how many decisions `why` shows: a change of the primary takes four.
+// decisionsShown is the number of recent decisions that `why` shows. A primary change takes four.
 const decisionsShown = 5
 
-// eventOf is the field by which the API server finds the events of an object.
+// eventOf is the field selector for the events of an object.
 const eventOf = "involvedObject.uid"
 
 func whyCommand(open opener) *cobra.Command {
 	return &cobra.Command{
 		Use:   "why NAME",
-		Short: "Explain what the operator is doing, what it waits for, and what you can do",
-		Long: `Explain what the operator is doing, what it waits for, and what you can do.
+		Short: "Explain what the operator is doing, what it is waiting for, and what you can do",
+		Long: `Explain what the operator is doing, what it is waiting for, and what you can do.
 
-It reads the conditions of the cluster, the step under way, and the latest decisions and events.`,
+The output is based on the cluster's conditions, the step in progress, and the latest decisions and events.`,
 		Example:           "  kubectl mysql why my-cluster",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: complete(open, false),
@@ -51,7 +51,7 @@ It reads the conditions of the cluster, the step under way, and the latest decis
 	}
 }
 
-// events returns the events of a cluster, the oldest first.
+// events returns the events of a cluster, oldest first.
 func (s session) events(ctx context.Context, c *mysqlv1.MySQLCluster) ([]corev1.Event, error) {
 	list := &corev1.EventList{}
 	err := s.api.List(ctx, list, client.InNamespace(c.Namespace), client.MatchingFields{eventOf: string(c.UID)})
@@ -62,7 +62,7 @@ func (s session) events(ctx context.Context, c *mysqlv1.MySQLCluster) ([]corev1.
 	return list.Items, nil
 }
 
-// eventTime returns when it happened last; which field has that depends on who wrote the event.
+// eventTime returns when an event last occurred. The field that holds it depends on the API that wrote the event.
 func eventTime(e corev1.Event) time.Time {
 	if e.Series != nil {
 		return e.Series.LastObservedTime.Time
@@ -87,7 +87,7 @@ func headline(c *mysqlv1.MySQLCluster) string {
 	case ready.Message == "":
 		return ""
 	case len(abnormalConditions(c)) == 0:
-		return fmt.Sprintf("%s is %s: %s. Nothing is to be done.", c.Name, c.Status.Phase, ready.Message)
+		return fmt.Sprintf("%s is %s: %s. No action is needed.", c.Name, c.Status.Phase, ready.Message)
 	}
 	return fmt.Sprintf("%s is %s; %s.", c.Name, c.Status.Phase, primaryNow(c))
 }
@@ -99,25 +99,25 @@ func primaryNow(c *mysqlv1.MySQLCluster) string {
 	return "it has no primary yet"
 }
 
-// doing tells what is stored of changes under way: what the operator would go on with after a restart.
+// pendingChanges describes the stored steps, requests and cooldowns.
 func pendingChanges(c *mysqlv1.MySQLCluster, now time.Time) []string {
 	ha := haStatus(c)
 	var out []string
 	if ha.Step != "" {
-		out = append(out, "Step under way: "+stepName(ha)+deadline(ha.StepDeadline, now))
+		out = append(out, "Step in progress: "+stepName(ha)+deadline(ha.StepDeadline, now))
 	}
 	if r := requestOf(c); r.ID != "" && r.ID != ha.Answered {
-		out = append(out, "Asked for and not answered yet: "+r.Instance+" as the primary.")
+		out = append(out, "Pending request: promote "+r.Instance+".")
 	}
 	if ha.Reprovision != nil {
 		out = append(out, "The data of "+ha.Reprovision.Name+" is being replaced by a clone.")
 	}
 	if ha.RestUntil != nil && ha.RestUntil.After(now) {
-		out = append(out, "Neither a cordoned node nor a fence moves the primary for "+span(ha.RestUntil.Sub(now))+": another change ended a moment ago.")
+		out = append(out, "Automatic switchovers for a cordoned node or a fence request are postponed for "+span(ha.RestUntil.Sub(now))+": cooldown after a recent primary change or attempt.")
 	}
 	for _, r := range ha.Resting {
 		if r.Until.After(now) {
-			out = append(out, r.Instance+" kept commits waiting, and does not join the in-sync set for "+span(r.Until.Sub(now))+".")
+			out = append(out, r.Instance+" delayed commits and may not rejoin the in-sync set for "+span(r.Until.Sub(now))+".")
 		}
 	}
 	return out
@@ -128,18 +128,18 @@ func deadline(at *metav1.MicroTime, now time.Time) string {
 	case at == nil:
 		return "."
 	case at.After(now):
-		return ", which should end within " + span(at.Sub(now)) + "."
+		return ", expected to finish within " + span(at.Sub(now)) + "."
 	}
 	return ", overdue for " + span(now.Sub(at.Time)) + "."
 }
 
-// span rounds up: "within 0s" says nothing.
+// span formats a duration, rounded up so that it is never "0s".
 func span(d time.Duration) string { return duration.HumanDuration(d + time.Second - time.Nanosecond) }
 
-// age is how long ago something was; the clocks of two machines differ, so it may seem to be still to come.
+// age formats the time since at. It is never negative, even with clock skew.
 func age(at, now time.Time) string { return duration.HumanDuration(max(0, now.Sub(at))) }
 
-// explain tells of one condition: what the operator says, what that means, and the command that may help.
+// explain describes one condition: its message, the meaning of its reason, and a command that may help.
 func explain(c *mysqlv1.MySQLCluster, one metav1.Condition, now time.Time) string {
 	lines := []string{
 		fmt.Sprintf("%s is %s for %s: %s", one.Type, one.Status, age(one.LastTransitionTime.Time, now), one.Reason),
@@ -148,14 +148,13 @@ func explain(c *mysqlv1.MySQLCluster, one metav1.Condition, now time.Time) strin
 	if text := meaning(mysqlv1.ConditionType(one.Type), one.Reason); text != "" {
 		lines = append(lines, "  "+text)
 	}
-	// Where an image of another series is all that is wrong, nothing need be lost.
 	if command := remedies()[mysqlv1.Reason(one.Reason)]; command != "" && !strings.Contains(one.Message, naming.AdviceSeriesBack) {
 		lines = append(lines, "  $ "+strings.NewReplacer("NAMESPACE", c.Namespace, "NAME", c.Name).Replace(command))
 	}
 	return strings.Join(lines, "\n")
 }
 
-// remedies are the commands for reasons that a command can do something about.
+// remedies returns the suggested command for each reason that has one.
 func remedies() map[mysqlv1.Reason]string {
 	const withLoss = "kubectl mysql promote -n NAMESPACE NAME INSTANCE --accept-data-loss"
 	return map[mysqlv1.Reason]string{
@@ -170,8 +169,8 @@ func remedies() map[mysqlv1.Reason]string {
 //go:embed reasons.tsv
 var reasonsTable string
 
-// meaning returns what the comment of a reason says. Two reasons are the planner's and the API's, with a meaning of its own
-// each: the planner speaks of what it decides, and so in the conditions that rest on a decision.
+// meaning returns the documentation of a reason. Two reasons exist in both the planner and the API with different
+// meanings; the planner's applies to the conditions that are based on its decision.
 func meaning(t mysqlv1.ConditionType, reason string) string {
 	decided := []mysqlv1.ConditionType{mysqlv1.ConditionAvailable, mysqlv1.ConditionProgressing, mysqlv1.ConditionReady}
 	first := "api"
@@ -189,7 +188,7 @@ func meaning(t mysqlv1.ConditionType, reason string) string {
 	return found
 }
 
-// reasonsOfInstances tells what is wrong with instances, as far as the conditions have not told it.
+// reasonsOfInstances lists the instance problems that the conditions have not already shown.
 func reasonsOfInstances(c *mysqlv1.MySQLCluster) string {
 	var rows [][]string
 	reported := abnormalConditions(c)
@@ -202,10 +201,10 @@ func reasonsOfInstances(c *mysqlv1.MySQLCluster) string {
 	if len(rows) == 0 {
 		return ""
 	}
-	return "Instances that are not as they should be:\n" + columns(rows)
+	return "Instances that need attention:\n" + columns(rows)
 }
 
-// decisions tells which ones led here.
+// decisions lists the latest decisions.
 func decisions(c *mysqlv1.MySQLCluster, now time.Time) string {
 	list := c.Status.Decisions
 	if len(list) == 0 {
@@ -218,7 +217,7 @@ func decisions(c *mysqlv1.MySQLCluster, now time.Time) string {
 	return "Latest decisions:\n" + columns(rows)
 }
 
-// evidence tells what the instances said when the primary was last decided on, which the epoch tells: why it was this one and none of the others.
+// evidence shows the instance states at the last epoch change, which explain why this primary was chosen.
 func evidence(c *mysqlv1.MySQLCluster, now time.Time) string {
 	list := c.Status.Decisions
 	for n, d := range slices.Backward(list) {
@@ -229,7 +228,7 @@ func evidence(c *mysqlv1.MySQLCluster, now time.Time) string {
 		for _, i := range d.Instances {
 			rows = append(rows, []string{"  " + i.Name, i.Said, i.Refused})
 		}
-		return fmt.Sprintf("What the instances had said at %s, %s ago:\n%s", d.Reason, age(d.Time.Time, now), columns(rows))
+		return fmt.Sprintf("Instance states at %s, %s ago:\n%s", d.Reason, age(d.Time.Time, now), columns(rows))
 	}
 	return ""
 }

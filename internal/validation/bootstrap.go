@@ -11,7 +11,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// Longest names that MySQL takes.
+// MySQL's name length limits.
 const (
 	maxDatabase = 64
 	maxAccount  = 32

@@ -22,7 +22,7 @@ func validateContainers(pod *corev1.PodSpec, at *field.Path) field.ErrorList {
 		case "":
 			errs = append(errs, field.Required(at.Child("name"), messageNoName))
 		case naming.ContainerInstall:
-			errs = append(errs, field.Forbidden(at.Child("name"), "the container install is the operator's: choose another name"))
+			errs = append(errs, field.Forbidden(at.Child("name"), "the container name install is reserved for the operator: choose another name"))
 		case naming.ContainerMySQL:
 			errs = append(errs, validateMySQLContainer(c, at)...)
 		default:
@@ -35,7 +35,7 @@ func validateContainers(pod *corev1.PodSpec, at *field.Path) field.ErrorList {
 		case "":
 			errs = append(errs, field.Required(at.Child("name"), messageNoName))
 		case naming.ContainerInstall, naming.ContainerMySQL:
-			errs = append(errs, field.Forbidden(at.Child("name"), "the container "+c.Name+" is the operator's: choose another name"))
+			errs = append(errs, field.Forbidden(at.Child("name"), "the container name "+c.Name+" is reserved for the operator: choose another name"))
 		default:
 			errs = append(errs, validateSidecar(c, at)...)
 		}
@@ -43,12 +43,12 @@ func validateContainers(pod *corev1.PodSpec, at *field.Path) field.ErrorList {
 	return errs
 }
 
-// validateSidecar: a container of the user's may not see passwords and keys of the instance, nor write to its files. What it may
-// do otherwise is for the Pod Security Standard of the namespace to say, as with any pod: some need to be root, say to set a sysctl.
+// validateSidecar keeps a user's container away from the instance's files, passwords and keys. Everything else is left
+// to the namespace's Pod Security Standard, because some containers need root, for example to set a sysctl.
 func validateSidecar(c *corev1.Container, at *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	if c.Image == "" {
-		errs = append(errs, field.Required(at.Child("image"), "a container that is added needs an image; the operator's are called mysql and install"))
+		errs = append(errs, field.Required(at.Child("image"), "an added container needs an image; the operator's containers are named mysql and install"))
 	}
 	for i, m := range c.VolumeMounts {
 		if slices.Contains(operatorVolumes(), m.Name) {
@@ -63,11 +63,11 @@ func validateSidecar(c *corev1.Container, at *field.Path) field.ErrorList {
 	return errs
 }
 
-// validateMySQLContainer: what the manager runs, how it is asked for its health, and where its files are is fixed.
+// validateMySQLContainer rejects changes to the mysql container's command, probes and mounts.
 func validateMySQLContainer(c *corev1.Container, at *field.Path) field.ErrorList {
 	const (
 		process = messageOperatorPart + ": the container runs the instance manager, which runs mysqld"
-		health  = messageOperatorPart + ": a probe must never kill a mysqld that recovers or is cloned"
+		health  = messageOperatorPart + ": a probe must not kill mysqld during recovery or a clone"
 	)
 	var errs field.ErrorList
 	for _, f := range []ownedField{
@@ -77,8 +77,8 @@ func validateMySQLContainer(c *corev1.Container, at *field.Path) field.ErrorList
 		{"workingDir", c.WorkingDir != "", process},
 		{"lifecycle", c.Lifecycle != nil, process},
 		{"restartPolicy", c.RestartPolicy != nil, process},
-		{"ports", len(c.Ports) > 0, messageOperatorPart + ": Services and certificates are made for its ports"},
-		{"resources", len(c.Resources.Limits)+len(c.Resources.Requests)+len(c.Resources.Claims) > 0, "use spec.resources: the sizes of mysqld follow from it"},
+		{"ports", len(c.Ports) > 0, messageOperatorPart + ": Services and certificates depend on these ports"},
+		{"resources", len(c.Resources.Limits)+len(c.Resources.Requests)+len(c.Resources.Claims) > 0, "use spec.resources, from which the operator sizes mysqld"},
 		{"livenessProbe", c.LivenessProbe != nil, health},
 		{"readinessProbe", c.ReadinessProbe != nil, health},
 		{"startupProbe", c.StartupProbe != nil, health},
@@ -95,19 +95,19 @@ func validateEnv(env []corev1.EnvVar, at *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	for i, e := range env {
 		if strings.HasPrefix(e.Name, "KEELSON_") {
-			errs = append(errs, field.Forbidden(at.Index(i).Child("name"), "names that begin with KEELSON_ are the operator's"))
+			errs = append(errs, field.Forbidden(at.Index(i).Child("name"), "names that begin with KEELSON_ are reserved for the operator"))
 		}
 	}
 	return errs
 }
 
-// validateMounts refuses what would hide the operator's files. /tmp is writable: something may be mounted below it.
+// validateMounts rejects mounts that would hide the operator's files. Mounts below /tmp are allowed.
 func validateMounts(mounts []corev1.VolumeMount, at *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	for i, m := range mounts {
 		clean := path.Clean("/" + m.MountPath)
 		if slices.ContainsFunc(operatorPaths(), func(own string) bool { return covers(clean, own) || own != naming.PathTmp && covers(own, clean) }) {
-			errs = append(errs, field.Forbidden(at.Index(i).Child("mountPath"), "it would hide files of the operator: choose another path"))
+			errs = append(errs, field.Forbidden(at.Index(i).Child("mountPath"), "this mount would hide the operator's files: choose another path"))
 		}
 	}
 	return errs
@@ -120,12 +120,12 @@ func operatorPaths() []string {
 	}
 }
 
-// covers tells whether other is folder, or lies in it.
+// covers reports whether other is dir or is inside it.
 func covers(dir, other string) bool {
 	return dir == "/" || other == dir || strings.HasPrefix(other, dir+"/")
 }
 
-// validateSecurity refuses what would undo the restricted profile: it would be merged over the operator's own settings.
+// validateSecurity rejects settings that would override the restricted security profile when merged.
 func validateSecurity(s *corev1.SecurityContext, at *field.Path) field.ErrorList {
 	if s == nil {
 		return nil

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package validation says what is wrong with a MySQLCluster, and what to do about it. It is pure.
+// Package validation validates a MySQLCluster and returns errors that state the remedy. It is pure.
 //
-// The CEL rules of the CRD hold while no operator runs; they are said again here, word for word, because an object may
-// be older than a rule, and because the operator must not act on what it would refuse. The rest is what CEL cannot say.
-// A test compares the sentences of both.
+// The CRD's CEL rules apply even while the operator is down. This package repeats them with identical messages, because
+// a stored object may predate a rule and the operator must not act on a spec that it would reject. It also has the
+// rules that CEL cannot express. A test compares the messages of both.
 package validation

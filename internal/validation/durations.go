@@ -12,7 +12,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// validateDurations checks every period of the spec.
+// validateDurations checks every duration in the spec.
 func validateDurations(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorList {
 	return slices.Concat(
 		validateDuration(s.Replication.MaxAckDelay, 2*time.Second, time.Hour, path.Child("replication", "maxAckDelay"), messageMaxAckDelay),
@@ -22,7 +22,7 @@ func validateDurations(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.Erro
 	)
 }
 
-// validateDuration accepts an absent period, and one from least to most.
+// validateDuration accepts an unset duration, or one from least to most.
 func validateDuration(d *metav1.Duration, least, most time.Duration, path *field.Path, message string) field.ErrorList {
 	if d == nil || (d.Duration >= least && d.Duration <= most) {
 		return nil

@@ -31,7 +31,7 @@ func validateVersion(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorL
 	return errs
 }
 
-// versionMessage returns why a version is refused; "8.0" alone is told of its end of life too, as a full one is.
+// versionMessage returns why a version is rejected. "8.0" gets the same end-of-life message as a full 8.0 version.
 func versionMessage(text string) string {
 	if text == "8.0" || strings.HasPrefix(text, "8.0.") {
 		return version.MessageEndOfLife
@@ -43,8 +43,8 @@ func versionMessage(text string) string {
 	return ""
 }
 
-// imageSeries returns the series that the tag of an image tells, or "". Only images called mysql or mysql-server are
-// asked: others have a numbering of their own, and what they hold is known when their mysqld runs.
+// imageSeries returns the MySQL series in an image tag, or "". It considers only images named mysql or mysql-server,
+// because other images have their own version numbers.
 func imageSeries(image string) string {
 	image, _, _ = strings.Cut(image, "@")
 	name, tag, _ := strings.Cut(image[strings.LastIndexByte(image, '/')+1:], ":")
@@ -59,7 +59,7 @@ func imageSeries(image string) string {
 	return major + "." + minor
 }
 
-// Series returns the MySQL series that a spec asks for, or "" where only the image knows.
+// Series returns the MySQL series that a spec requests, or "" if only the image's content determines it.
 func Series(s *mysqlv1.MySQLClusterSpec) string {
 	if s.Image != "" {
 		if series := imageSeries(s.Image); series != "" {
@@ -74,7 +74,7 @@ func Series(s *mysqlv1.MySQLClusterSpec) string {
 
 const digits = "0123456789"
 
-// consistsOf tells whether a text is not empty and has only the given characters.
+// consistsOf reports whether text is not empty and contains only the given characters.
 func consistsOf(text, characters string) bool {
 	return text != "" && strings.Trim(text, characters) == ""
 }

@@ -2,7 +2,7 @@
 
 package validation
 
-// Sentences that the CEL rules of api/v1 say too.
+// Messages that the CEL rules in api/v1 also use.
 const (
 	messageNameLength       = "the name of a MySQLCluster may have at most 40 characters: names of pods, volumes and Services are made from it"
 	messageName             = "the name of a MySQLCluster must be a DNS label that begins with a letter (a-z, 0-9 and '-'): Services are named after it"
@@ -31,24 +31,24 @@ const (
 	messageStorageClass    = "storageClassName of a living cluster cannot be changed yet; create a new cluster on the other class"
 )
 
-// Sentences that only this package says.
+// Messages that only this package uses.
 const (
-	messageImageSeries       = "this series of MySQL is not supported: use an image of series 8.4 or 9.7"
+	messageImageSeries       = "this MySQL series is not supported: use an image of series 8.4 or 9.7"
 	messageCount             = "must be between 1 and 9"
 	messageConfigCount       = "mysql.config may have at most 128 keys"
 	messageIdentifier        = "must begin with a letter and contain only letters, digits and '_'"
-	messageMemory            = "mysqld and its manager need 512Mi of memory at least; it would be killed by the kernel under a lower limit"
+	messageMemory            = "mysqld and its manager need at least 512Mi of memory; with a lower limit they would be OOM-killed"
 	messageNegative          = "must not be negative"
 	messageAboveLimit        = "must not be greater than the limit"
-	messagePullSecret        = "name a Secret of the namespace"
-	messageImage             = "an image has no spaces in its name, for example docker.io/library/mysql:9.7.4"
+	messagePullSecret        = "must be the name of a Secret in the same namespace"
+	messageImage             = "an image name must not contain spaces, for example docker.io/library/mysql:9.7.4"
 	messagePolicy            = "must be Retain or Delete"
 	messageBadPodSpec        = "must be a PodSpec without patch directives"
-	messageOversizedQuantity = "has a quantity with too many digits or too large an exponent, such as 1e-1000: write a plain one, for example 100Mi"
-	messageNoName            = "every container and volume needs a name: it says what is merged with what"
-	messageRoot              = "mysqld does not run as root: choose another user, or none"
-	messageRestricted        = messageOperatorPart + ": instances keep to the restricted Pod Security Standard and a read-only root"
-	messageSidecarVolume     = messageOperatorPart + ": an added container has no part in the instance's files, passwords and keys; give it a volume of its own"
-	messageSecret            = messageOperatorPart + ": with this Secret a container could pass for the operator or an instance; the application's is <name>-app"
-	messageOperatorPart      = "the operator owns it"
+	messageOversizedQuantity = "contains a quantity with too many digits or too large an exponent, such as 1e-1000: use a plain value, for example 100Mi"
+	messageNoName            = "every container and volume needs a name, which is its merge key"
+	messageRoot              = "mysqld does not run as root: choose another user or omit the field"
+	messageRestricted        = messageOperatorPart + ": instances use the restricted Pod Security Standard and a read-only root file system"
+	messageSidecarVolume     = messageOperatorPart + ": an added container may not access the instance's files, passwords or keys; give it its own volume"
+	messageSecret            = messageOperatorPart + ": with this Secret a container could impersonate the operator or an instance; applications use the Secret <name>-app"
+	messageOperatorPart      = "managed by the operator"
 )

@@ -39,21 +39,20 @@ func validateKeys(m map[string]string, path *field.Path, message string, reserve
 	return errs
 }
 
-// validatePodSpec reads the free part of the pod template strictly: a misspelled field would be dropped in silence, and
-// a directive of a strategic merge patch ("$patch": "delete") could take away what the operator put there.
+// validatePodSpec decodes podTemplate.spec strictly. Otherwise a misspelled field would be ignored, and a strategic
+// merge directive ("$patch": "delete") could remove the operator's fields.
 func validatePodSpec(raw *runtime.RawExtension, path *field.Path) field.ErrorList {
 	if raw == nil || len(raw.Raw) == 0 {
 		return nil
 	}
-	var text any // what is no JSON is told below
+	var text any // invalid JSON is reported below
 	if json.UnmarshalCaseSensitivePreserveInts(raw.Raw, &text) == nil && hasOversizedQuantity("", text) {
 		return field.ErrorList{field.Invalid(path, field.OmitValueType{}, messageOversizedQuantity)}
 	}
 	var pod corev1.PodSpec
 	strict, err := json.UnmarshalStrict(raw.Raw, &pod)
 	if err != nil {
-		// Without the value: it may hold passwords, and all of it in front of the sentence would push the advice out of a
-		// condition, which is cut.
+		// Omit the value: it may contain passwords, and it would push the advice out of the truncated condition message.
 		return field.ErrorList{field.Invalid(path, field.OmitValueType{}, messageBadPodSpec+": "+err.Error())}
 	}
 	var errs field.ErrorList
@@ -68,7 +67,7 @@ func validatePodSpec(raw *runtime.RawExtension, path *field.Path) field.ErrorLis
 	)
 }
 
-// ownedField is a field of a PodSpec that is not the user's to set here.
+// ownedField is a PodSpec field that the user may not set in podTemplate.spec.
 type ownedField struct {
 	name    string
 	set     bool
@@ -90,23 +89,24 @@ func validatePodFields(pod *corev1.PodSpec, path *field.Path) field.ErrorList {
 	return errs
 }
 
-// validateGrace refuses a grace period within which an instance cannot stop. The pods of an older cluster get more.
+// validateGrace rejects a grace period that is too short for an instance to stop. For an existing cluster with a
+// shorter one, the operator raises it in the pod template.
 func validateGrace(p *mysqlv1.PodTemplateSpec, path *field.Path) field.ErrorList {
 	var pod struct {
 		Grace *int64 `json:"terminationGracePeriodSeconds"`
 	}
 	if p == nil || p.Spec == nil || json.UnmarshalCaseSensitivePreserveInts(p.Spec.Raw, &pod) != nil || pod.Grace == nil || *pod.Grace >= naming.LeastGrace {
-		return nil // what is no PodSpec is told elsewhere
+		return nil // an invalid PodSpec is reported by validatePodSpec
 	}
 	return field.ErrorList{field.Invalid(path.Child("spec", "terminationGracePeriodSeconds"), *pod.Grace,
-		fmt.Sprintf("must be %d or more: within it another instance takes over, and mysqld stops; leave it out for 300", naming.LeastGrace))}
+		fmt.Sprintf("must be at least %d, to allow for a switchover and a clean mysqld shutdown; omit it for the default of 300", naming.LeastGrace))}
 }
 
-// isolationFields: instances have an account without rights and share nothing with their node.
+// isolationFields returns the fields that keep instances without API permissions and out of the node's namespaces.
 func isolationFields(pod *corev1.PodSpec) []ownedField {
 	const (
-		account = messageOperatorPart + ": instances run under an account without rights, and mount no token"
-		host    = messageOperatorPart + ": instances share nothing with their node"
+		account = messageOperatorPart + ": instances use a ServiceAccount without permissions and mount no token"
+		host    = messageOperatorPart + ": instances do not use host namespaces"
 	)
 	return []ownedField{
 		{"serviceAccountName", pod.ServiceAccountName != "", account},
@@ -115,14 +115,14 @@ func isolationFields(pod *corev1.PodSpec) []ownedField {
 		{"hostNetwork", pod.HostNetwork, host},
 		{"hostPID", pod.HostPID, host},
 		{"hostIPC", pod.HostIPC, host},
-		{"shareProcessNamespace", pod.ShareProcessNamespace != nil, messageOperatorPart + ": the manager is process 1 of its container and reaps what dies there"},
+		{"shareProcessNamespace", pod.ShareProcessNamespace != nil, messageOperatorPart + ": the instance manager must be PID 1 of its container to reap child processes"},
 	}
 }
 
-// lifecycleFields: the manager decides when mysqld starts and stops, and peers find each other by name.
+// lifecycleFields returns the fields that control when instances run and how they find each other.
 func lifecycleFields(pod *corev1.PodSpec) []ownedField {
 	const (
-		life = messageOperatorPart + ": it decides when an instance ends"
+		life = messageOperatorPart + ": the operator decides when an instance stops"
 		name = messageOperatorPart + ": instances find each other by these names"
 	)
 	return []ownedField{
@@ -136,7 +136,7 @@ func lifecycleFields(pod *corev1.PodSpec) []ownedField {
 	}
 }
 
-// relocatedFields have a place of their own in the spec: two places for one thing would contradict each other.
+// relocatedFields returns the fields that have their own place in the spec, where a second value could conflict.
 func relocatedFields(pod *corev1.PodSpec) []ownedField {
 	return []ownedField{
 		{"affinity", pod.Affinity != nil, "use spec.placement.affinity"},
@@ -147,7 +147,7 @@ func relocatedFields(pod *corev1.PodSpec) []ownedField {
 	}
 }
 
-// operatorVolumes are the volumes of naming.
+// operatorVolumes returns the names of the operator's volumes.
 func operatorVolumes() []string {
 	return []string{
 		naming.VolumeData, naming.VolumeRun, naming.VolumeBin, naming.VolumeTmp, naming.VolumeConfig, naming.VolumeInternal,
@@ -164,18 +164,18 @@ func validateVolumes(volumes []corev1.Volume, path *field.Path) field.ErrorList 
 		case v.Name == naming.VolumeTmp:
 			errs = append(errs, validateTmp(v.VolumeSource, path.Index(i))...)
 		case slices.Contains(operatorVolumes(), v.Name):
-			errs = append(errs, field.Forbidden(path.Index(i).Child("name"), "the volume "+v.Name+" is the operator's: choose another name"))
+			errs = append(errs, field.Forbidden(path.Index(i).Child("name"), "the volume name "+v.Name+" is reserved for the operator: choose another name"))
 		}
 	}
 	return errs
 }
 
-// validateTmp lets mysqld's temporary files be elsewhere than on the node's disk, on a volume that is the pod's own: a claim by name would be
-// mounted by all instances, and a folder of the node by those of other clusters too.
+// validateTmp allows only per-pod sources for the tmp volume. A named PVC would be mounted by all instances, and a
+// hostPath directory also by those of other clusters.
 func validateTmp(source corev1.VolumeSource, path *field.Path) field.ErrorList {
 	own := corev1.VolumeSource{EmptyDir: source.EmptyDir, Ephemeral: source.Ephemeral}
 	if source != own || (own.EmptyDir == nil) == (own.Ephemeral == nil) {
-		return field.ErrorList{field.Forbidden(path, "the volume tmp has mysqld's temporary files: give it one source, ephemeral or emptyDir")}
+		return field.ErrorList{field.Forbidden(path, "the volume tmp holds mysqld's temporary files: give it exactly one source, ephemeral or emptyDir")}
 	}
 	return nil
 }

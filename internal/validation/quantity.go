@@ -15,12 +15,13 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// endless is a quantity that must not be read, such as 1e-999999999, nor written, such as 1 with a million zeros: Kubernetes' own code
-// takes hours for it, cannot be ended, and needs more memory than the operator has. The operator would do so again after each start.
+// oversizedQuantity matches a quantity that is unsafe to parse (1e-999999999) or to format (a million digits).
+// Kubernetes' quantity code takes hours for these, cannot be canceled, and exceeds the operator's memory limit, again
+// after every restart.
 var oversizedQuantity = regexp.MustCompile(`^[-+.0-9]*[eE][-+]?[0-9]{3}|^[-+.0-9]{65}`)
 
-// ReadSpec reads a spec that the definition of MySQLCluster has not judged, or not for certain: what a conversion made, and what anybody may have
-// sent to a webhook. One endless quantity, or one field of another type, that is stored keeps the operator from reading any cluster.
+// ReadSpec decodes a spec that the CRD schema may not have validated: the result of a conversion, or a webhook request.
+// One stored object with an oversized quantity or a mistyped field would stop the operator from reading any cluster.
 func ReadSpec(from any) (*mysqlv1.MySQLClusterSpec, error) {
 	if hasOversizedQuantity("", from) {
 		return nil, errors.New(messageOversizedQuantity)
@@ -36,23 +37,24 @@ func ReadSpec(from any) (*mysqlv1.MySQLClusterSpec, error) {
 	return spec, nil
 }
 
-// quantityFields are the fields of a MySQLCluster and of a PodSpec that are quantities, or maps of them.
+// quantityFields returns the fields of a MySQLCluster and a PodSpec that are quantities or maps of quantities.
 func quantityFields() []string {
 	return []string{"divisor", "limits", "maxSize", "overhead", "requests", "size", "sizeLimit"}
 }
 
-// hasOversizedQuantity looks for an endless quantity in the field name of a spec, as JSON has it, and in all below. Other strings may look the same: a
-// UID, or a hash. A number that is none in JSON's text is harmless: whoever read it into value has cut its exponent to three digits.
+// hasOversizedQuantity searches the JSON value of the field name recursively. It checks only quantity fields, because a
+// UID or a hash can look the same. JSON numbers are safe, because decoding has limited their exponent to three digits.
 func hasOversizedQuantity(name string, value any) bool {
 	switch value := value.(type) {
 	case string:
-		return slices.Contains(quantityFields(), name) && oversizedQuantity.MatchString(strings.TrimSpace(value)) // as the code for quantities does
+		// Kubernetes' quantity parser also trims whitespace.
+		return slices.Contains(quantityFields(), name) && oversizedQuantity.MatchString(strings.TrimSpace(value))
 	case []any:
 		return slices.ContainsFunc(value, func(item any) bool { return hasOversizedQuantity(name, item) })
 	case map[string]any:
 		for key, item := range value {
 			if slices.Contains(quantityFields(), name) {
-				key = name // limits and the like are maps of quantities
+				key = name // limits and similar fields are maps of quantities
 			}
 			if hasOversizedQuantity(key, item) {
 				return true

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// minMemory is from a measurement: mysqld 9.7.4 has 376 MiB resident when it idles with the smallest pool that is
-// rendered; the manager and a few connections need the rest.
+// minMemory is based on a measurement: idle mysqld 9.7.4 uses 376 MiB with the smallest buffer pool. The manager and a
+// few connections need the rest.
 func minMemory() resource.Quantity { return resource.MustParse("512Mi") }
 
 func validateResources(r *corev1.ResourceRequirements, path *field.Path) field.ErrorList {

@@ -14,19 +14,19 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// validateSecrets refuses the Secrets of the operator under any name of a volume or variable. Whoever may only change clusters could otherwise
-// read the key of the cluster's authority by a sidecar, and sign the operator's identity with it.
+// validateSecrets rejects any reference to the operator's Secrets. Otherwise a user who may only edit clusters could
+// read the CA key from a sidecar and issue a certificate with the operator's identity.
 func validateSecrets(cluster string, raw *runtime.RawExtension, path *field.Path) field.ErrorList {
 	var pod any
 	if raw == nil || json.UnmarshalCaseSensitivePreserveInts(raw.Raw, &pod) != nil {
-		return nil // validatePodSpec tells of what is no JSON
+		return nil // validatePodSpec reports invalid JSON
 	}
 	own := []string{naming.SecretCA(cluster), naming.SecretTLS(cluster), naming.SecretInternal(cluster)}
 	return findSecrets(own, "", pod, path)
 }
 
-// findSecrets looks for references to Secrets in the field name of a PodSpec, as JSON has it, and in all below. It knows them by their names, since
-// each kind of volume has its own: secretName, or the name in secret, secretRef, secretKeyRef, nodePublishSecretRef.
+// findSecrets searches the JSON value of the field name recursively for Secret references. It matches by field name,
+// because each volume type has its own: secretName, or name in secret, secretRef, secretKeyRef or nodePublishSecretRef.
 func findSecrets(own []string, name string, value any, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	switch value := value.(type) {
@@ -42,7 +42,7 @@ func findSecrets(own []string, name string, value any, path *field.Path) field.E
 		for _, key := range slices.Sorted(maps.Keys(value)) {
 			holder := key
 			if key == "name" {
-				holder = name // that of what is referred to
+				holder = name // the parent field identifies the kind of reference
 			}
 			errs = append(errs, findSecrets(own, holder, value[key], path.Child(key))...)
 		}
@@ -50,7 +50,7 @@ func findSecrets(own []string, name string, value any, path *field.Path) field.E
 	return errs
 }
 
-// isSecret tells that a field names a Secret; the class of a CSI driver is another kind of object.
+// isSecret reports whether a field names a Secret. secretProviderClass names another kind of object.
 func isSecret(name string) bool {
 	return strings.Contains(strings.ToLower(name), "secret") && name != "secretProviderClass"
 }

@@ -9,8 +9,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// validateTransition refuses changes that a living cluster cannot follow yet. Each sentence is a rule of the CRD, whose
-// comment there names what replaces it.
+// validateTransition rejects changes that are not supported on an existing cluster. The CRD has the same rules.
 func validateTransition(old, updated *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	if replicasOf(updated) < replicasOf(old) {

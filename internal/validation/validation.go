@@ -18,8 +18,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// Validate returns what keeps the operator from working with a cluster. It leaves everything of such a cluster as it is, certificates that end
-// included: so what a cluster of an earlier release may have belongs into ValidateCreate.
+// Validate returns the errors that stop the operator from updating a cluster's child objects. A rule that a cluster
+// from an earlier release may violate therefore belongs in ValidateCreate.
 func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 	spec := field.NewPath("spec")
 	return slices.Concat(
@@ -36,7 +36,7 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 	)
 }
 
-// ValidateCreate returns what is wrong with a new cluster.
+// ValidateCreate returns the errors in a new cluster.
 func ValidateCreate(c *mysqlv1.MySQLCluster) field.ErrorList {
 	spec := field.NewPath("spec")
 	return slices.Concat(
@@ -48,7 +48,7 @@ func ValidateCreate(c *mysqlv1.MySQLCluster) field.ErrorList {
 	)
 }
 
-// validateTexts finds what the API server would refuse in the pods, later and where fewer people look.
+// validateTexts finds values that the API server would reject in the pods, where the error is harder to notice.
 func validateTexts(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorList {
 	errs := metav1validation.ValidateLabels(s.Placement.NodeSelector, path.Child("placement", "nodeSelector"))
 	if t := s.PodTemplate; t != nil {
@@ -61,8 +61,8 @@ func validateTexts(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorLis
 	return errs
 }
 
-// ValidateUpdate returns what is wrong with a cluster that replaces old. An unchanged spec is never refused: an object
-// that is older than a rule must be able to lose its finalizer.
+// ValidateUpdate returns the errors in an update. An unchanged spec is always accepted, so that the finalizer can be
+// removed from an object that predates a rule.
 func ValidateUpdate(old, updated *mysqlv1.MySQLCluster) field.ErrorList {
 	if equality.Semantic.DeepEqual(old.Spec, updated.Spec) {
 		return nil
@@ -82,7 +82,7 @@ func validateName(name string) field.ErrorList {
 	return errs
 }
 
-// isLabel: ^[a-z]([-a-z0-9]*[a-z0-9])?$.
+// isLabel reports whether name matches ^[a-z]([-a-z0-9]*[a-z0-9])?$.
 func isLabel(name string) bool {
 	if name == "" || name[0] < 'a' || name[0] > 'z' || name[len(name)-1] == '-' {
 		return false
@@ -108,7 +108,7 @@ func validateReplicas(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.Error
 	return errs
 }
 
-// replicasOf resolves the default of the CRD.
+// replicasOf returns spec.replicas, or its default.
 func replicasOf(s *mysqlv1.MySQLClusterSpec) int32 {
 	if s.Replicas == nil {
 		return mysqlv1.DefaultReplicas
@@ -116,7 +116,8 @@ func replicasOf(s *mysqlv1.MySQLClusterSpec) int32 {
 	return *s.Replicas
 }
 
-// validateStorage: 10 for 10Gi made volumes of ten bytes, and a size beyond all disks could not be taken back, since volumes do not shrink.
+// validateStorage catches typos: 10 instead of 10Gi would request ten bytes, and a huge size could not be reverted
+// because volumes do not shrink.
 func validateStorage(s *mysqlv1.StorageSpec, path *field.Path) field.ErrorList {
 	if s.Size.CmpInt64(512<<20) < 0 || s.Size.CmpInt64(1<<50) > 0 {
 		return field.ErrorList{field.Invalid(path.Child("size"), s.Size.String(), messageStorageSize)}
@@ -149,8 +150,8 @@ func validateConfig(config map[string]string, path *field.Path) field.ErrorList 
 	return errs
 }
 
-// validateSettings refuses what an earlier release may have taken. Where a cluster has it all the same, an owned key is left out of its my.cnf: refused by Validate, it kept
-// the operator from looking after that cluster after an upgrade.
+// validateSettings rejects settings that an earlier release may have accepted. It is not part of Validate, which would
+// stop the operator from updating such a cluster after an upgrade. The owned keys are omitted from its my.cnf instead.
 func validateSettings(config map[string]string, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	for _, key := range slices.Sorted(maps.Keys(config)) {

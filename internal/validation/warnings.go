@@ -14,23 +14,23 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// What is allowed and risky. Each sentence names the field and says what to do. Clients print them after a command, and the
-// API server cuts them at 256 characters.
+// Warnings about settings that are allowed but risky. Each names the field and the remedy. The API server truncates
+// them at 256 characters.
 const (
-	warningAlone      = "spec.replicas: one instance cannot fail over, and what its volume loses is lost; ask for 3"
-	warningTwo        = "spec.replicas: with two instances writes wait while one is down; ask for 3"
-	warningAllInSync  = "spec.replication.minInSync: writes wait while any instance is down, restarts included; ask for less than spec.replicas"
-	warningOneInSync  = "spec.replication.minInSync: with 1 the primary may acknowledge writes alone, which are lost with it; ask for 2"
-	warningPreferred  = "spec.replication.dataDurability: Preferred may acknowledge writes that only one instance holds, which are lost with it; Required lets them wait"
-	warningDelete     = "spec.deletionPolicy: Delete removes all data together with the MySQLCluster; Retain keeps it"
-	warningMemory     = "spec.resources.limits.memory: without a limit MySQL is set up for 1Gi, whatever the node has; set one"
-	warningImage      = "spec.image: an instance that restarts may get another MySQL; name a version (for example :9.7.4) or a digest"
-	warningImageAlone = "spec.version: the image does not tell its series of MySQL; say it here, so that a change to another series is refused"
-	warningWithdrawn  = "spec.version: MySQL 8.4.1 was withdrawn, for with many tables it crashes at each start; use a newer 8.4"
+	warningAlone      = "spec.replicas: a single instance cannot fail over, and its data is lost with its volume; use 3"
+	warningTwo        = "spec.replicas: with two instances, writes block while one is down; use 3"
+	warningAllInSync  = "spec.replication.minInSync: writes block while any instance is down or restarting; use a value below spec.replicas"
+	warningOneInSync  = "spec.replication.minInSync: with 1, the primary may acknowledge writes alone, and they are lost if it fails; use 2"
+	warningPreferred  = "spec.replication.dataDurability: Preferred may acknowledge writes that only one instance holds, and they are lost if it fails; Required blocks them instead"
+	warningDelete     = "spec.deletionPolicy: Delete removes all data when the MySQLCluster is deleted; Retain keeps it"
+	warningMemory     = "spec.resources.limits.memory: without a limit, MySQL is sized for 1Gi regardless of the node's memory; set a limit"
+	warningImage      = "spec.image: a restarted instance may get another MySQL version; pin a version (for example :9.7.4) or a digest"
+	warningImageAlone = "spec.version: the image tag does not identify the MySQL series; set the version so that a series change is rejected"
+	warningWithdrawn  = "spec.version: MySQL 8.4.1 was withdrawn because it crashes at startup with many tables; use a newer 8.4 release"
 	warningBackup     = "spec.backup of v1alpha1: no backup is made yet; until a later release makes them, run mysqldump against the Service <name>-ro on a schedule of your own"
 )
 
-// Warnings returns what is allowed and risky in a cluster, in the order of its fields.
+// Warnings returns the warnings for a cluster, in field order.
 func Warnings(c *mysqlv1.MySQLCluster) []string {
 	var out []string
 	for _, warning := range []string{warnOfInstances(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec), warnOfDeletion(&c.Spec), warnOfBackup(c)} {
@@ -41,8 +41,8 @@ func Warnings(c *mysqlv1.MySQLCluster) []string {
 	return out
 }
 
-// NewWarnings returns the warnings that a change brought: a risk that was accepted once is not told again with every label. Nobody
-// accepted that there are no backups, so that is told whenever somebody changes what the cluster should be.
+// NewWarnings returns the warnings that an update introduces, so that an accepted risk is not repeated for every label
+// change. The backup warning is an exception and is repeated for every spec change.
 func NewWarnings(old, updated *mysqlv1.MySQLCluster) []string {
 	known := Warnings(old)
 	if !equality.Semantic.DeepEqual(old.Spec, updated.Spec) || backupOf(old) != backupOf(updated) {
@@ -51,7 +51,7 @@ func NewWarnings(old, updated *mysqlv1.MySQLCluster) []string {
 	return slices.DeleteFunc(Warnings(updated), func(warning string) bool { return slices.Contains(known, warning) })
 }
 
-// warnOfInstances tells what happens when one instance is lost: the worst of it only.
+// warnOfInstances returns the most serious warning about the loss of one instance.
 func warnOfInstances(s *mysqlv1.MySQLClusterSpec) string {
 	replicas := replicasOf(s)
 	least := min(replicas, 2) // the operator's default
@@ -73,7 +73,7 @@ func warnOfInstances(s *mysqlv1.MySQLClusterSpec) string {
 	return ""
 }
 
-// warnOfImage tells of a version that nobody should run, of an image that may be another one tomorrow, or that hides its series from the rule about it.
+// warnOfImage warns about a withdrawn version, an unpinned image, or an image whose series cannot be checked.
 func warnOfImage(s *mysqlv1.MySQLClusterSpec) string {
 	name, _, digest := strings.Cut(s.Image, "@")
 	_, tag, _ := strings.Cut(name[strings.LastIndexByte(name, '/')+1:], ":")

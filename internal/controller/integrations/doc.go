@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package integrations makes what a bundle for the Operator Lifecycle Manager (OLM) cannot hold, since OLM does not install it everywhere:
-// network policies for the operator, and what has Prometheus and Grafana look at it and at its clusters. Whoever installs without OLM
-// applies the same objects from config/.
+// Package integrations creates the objects that an Operator Lifecycle Manager (OLM) bundle cannot contain, because OLM
+// does not install them everywhere: the operator's NetworkPolicies, and its Prometheus and Grafana configuration.
+// Installations without OLM apply the same objects from config/.
 package integrations

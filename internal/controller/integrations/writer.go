@@ -23,30 +23,30 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// manifests is what config/integrations renders to; make manifests writes it.
+// manifests is the rendered config/integrations. `make manifests` generates it.
 //
 //go:embed objects.yaml
 var manifests []byte
 
-// Writer keeps the objects as this release has them. Only the leader does.
+// Writer applies this release's objects. It runs only on the leader.
 type Writer struct {
-	// Client has no cache: the objects are only written.
+	// Client is uncached, because the objects are only written.
 	Client client.Client
-	// Namespace is the operator's own.
+	// Namespace is the operator's namespace.
 	Namespace string
 	Clock     clock.Clock
 }
 
 var _ manager.Runnable = (*Writer)(nil)
 
-// Start writes the objects now, and again now and then until ctx ends: the Prometheus operator may be installed after ours. What cannot be
-// written is tried again soon, and then ever less often; it is no reason to stop serving databases.
+// Start applies the objects now and then periodically, because the Prometheus operator may be installed later. Failures
+// are retried with backoff and do not stop the operator.
 func (w *Writer) Start(ctx context.Context) error {
 	retry := kube.IntegrationsInterval
 	for {
 		pause := kube.FeatureInterval
 		if err := w.Write(ctx); err != nil && ctx.Err() == nil {
-			logr.FromContextOrDiscard(ctx).Error(err, "Writing network policies and monitoring of the operator")
+			logr.FromContextOrDiscard(ctx).Error(err, "Failed to apply the operator's NetworkPolicies and monitoring objects")
 			pause, retry = retry, min(2*retry, kube.FeatureInterval)
 		} else {
 			retry = kube.IntegrationsInterval
@@ -66,7 +66,7 @@ func (w *Writer) Start(ctx context.Context) error {
 // +kubebuilder:rbac:groups=monitoring.coreos.com,resources=servicemonitors,verbs=create;patch
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=create;patch
 
-// Write writes every object whose kind the API has.
+// Write applies every object whose API is installed.
 func (w *Writer) Write(ctx context.Context) error {
 	owner, err := w.owner(ctx)
 	if err != nil {
@@ -90,9 +90,9 @@ func (w *Writer) Write(ctx context.Context) error {
 
 // +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=get
 
-// owner is the operator's ServiceAccount: OLM keeps it from release to release, and deletes it with the last one. With an owner that each
-// release has anew the objects would be gone for a while at every upgrade, since OpenShift lets nobody change the owner of what he may not
-// delete.
+// owner returns a reference to the operator's ServiceAccount, which OLM keeps across upgrades and deletes on uninstall.
+// With a per-release owner the objects would be deleted at every upgrade, because OpenShift requires delete permission
+// to change an object's owner.
 func (w *Writer) owner(ctx context.Context) (metav1.OwnerReference, error) {
 	account := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"}}
 	if err := w.Client.Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: naming.OperatorAccount}, account); err != nil {

@@ -119,7 +119,7 @@ func isReplica(reported *wire.Snapshot) bool {
 }
 
 // keepLabels copies the current labels of an instance that is not reporting.
-func keepLabels(labels map[string]string, pod *corev1.Pod, mayBePrimary bool) { //nolint:revive // a fact, not a switch
+func keepLabels(labels map[string]string, pod *corev1.Pod, mayBePrimary bool) { //nolint:revive // input data, not a mode flag
 	for _, key := range []string{naming.LabelRole, naming.LabelTraffic} {
 		if value, ok := pod.Labels[key]; ok {
 			labels[key] = value

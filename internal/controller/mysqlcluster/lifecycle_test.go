@@ -443,7 +443,7 @@ func TestWhatOthersMadeIsLeftAlone(t *testing.T) {
 		if now.GetResourceVersion() != object.GetResourceVersion() {
 			t.Errorf("%T %s was changed", object, object.GetName())
 		}
-		if !strings.Contains(reported, object.GetName()+" exists and was not made by the operator") {
+		if !strings.Contains(reported, object.GetName()+" exists and was not created by the operator") {
 			t.Errorf("the condition does not name %T %s: %s", object, object.GetName(), reported)
 		}
 		e.must(e.api.Delete(t.Context(), object))

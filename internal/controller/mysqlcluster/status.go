@@ -250,7 +250,7 @@ func executed(reported *wire.Snapshot) (gtid.Set, bool) {
 
 // describeDifference formats a GTID set as its difference from the primary's. Extra transactions are shown only if the
 // instance reports them as errant, because the primary's set may have been read slightly earlier.
-func describeDifference(primary, own gtid.Set, errant bool) string { //nolint:revive // a fact, not a switch
+func describeDifference(primary, own gtid.Set, errant bool) string { //nolint:revive // input data, not a mode flag
 	var parts []string
 	if lacks := primary.Subtract(own); !lacks.IsEmpty() {
 		parts = append(parts, "-"+lacks.String())

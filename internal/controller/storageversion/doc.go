@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package storageversion looks after the versions in which the API server has stored our objects. They outlive the definition
-// that was in force when they were written: what was stored once in a version must be readable in it until it is written again.
+// Package storageversion migrates stored objects to the CRD's storage version. An object stays in the version in which
+// it was last written, so that version must remain readable until the object is rewritten.
 //
-//	stored in a version that this operator does not know   a newer one has written it: refuse to start
-//	stored in one that is no longer the storage version    write every object once, then forget the old version
+//   - If a stored version is unknown, a newer operator wrote it, and this one refuses to start.
+//   - If a stored version is no longer the storage version, every object is rewritten once, and the version is removed
+//     from status.storedVersions.
 //
-// docs/reference/api-versions.md tells people the same, and the way back to an older operator.
+// docs/reference/api-versions.md describes this for users, including how to downgrade.
 package storageversion

@@ -21,14 +21,14 @@ import (
 )
 
 const (
-	// retryInterval is when a migration that failed is tried again: a conversion webhook that has just started gets its
+	// retryInterval is the delay before a failed migration is retried. A conversion webhook that has just started gets its
 	// certificate within seconds.
 	retryInterval = 10 * time.Second
 	// page is how many objects are listed at once.
 	page = 500
 )
 
-// Migrator is a runnable of the leader. Its client knows no cache, and by its scheme the versions that this operator reads.
+// Migrator runs on the leader. Client must be uncached; its scheme defines the versions that this operator can read.
 type Migrator struct {
 	Client client.Client
 }
@@ -36,8 +36,8 @@ type Migrator struct {
 // +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,resourceNames=mysqlclusters.mysql.keelson.dev,verbs=get
 // +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions/status,resourceNames=mysqlclusters.mysql.keelson.dev,verbs=update
 
-// Check refuses objects that a newer operator has stored. It is asked before any controller runs: what this operator cannot read
-// would look like a cluster without settings, or like none.
+// Check returns an error if a newer operator has stored objects in an unknown version. It must run before any
+// controller, because an unreadable object would look like a cluster with no settings, or like a deleted one.
 func (m *Migrator) Check(ctx context.Context) error {
 	crd, err := m.crd(ctx)
 	if err != nil {
@@ -47,18 +47,18 @@ func (m *Migrator) Check(ctx context.Context) error {
 		return m.Client.Scheme().Recognizes(kindIn(crd, version))
 	})
 	if len(unknown) > 0 {
-		return fmt.Errorf("objects of %s are stored in version %s, which this operator does not know, because a newer one has written them: install the newer operator again, or first go back with it as docs/api-versions.md says",
+		return fmt.Errorf("objects of %s are stored in version %s, which was written by a newer operator and is unknown to this one: reinstall the newer operator, or follow the downgrade steps in docs/reference/api-versions.md",
 			crd.Name, strings.Join(unknown, ", "))
 	}
 	return nil
 }
 
-// Start migrates what has to be, and ends when that is done. Until then nothing is amiss: the API server converts what it reads.
+// Start runs the migration until it succeeds. Meanwhile the API server converts objects when it reads them.
 func (m *Migrator) Start(ctx context.Context) error {
-	// The only error is the end of the process.
+	// The only possible error is that ctx was canceled.
 	_ = wait.PollUntilContextCancel(ctx, retryInterval, true, func(ctx context.Context) (bool, error) {
 		if err := m.migrate(ctx); err != nil {
-			log.FromContext(ctx).Error(err, "Writing objects in the storage version; it is tried again")
+			log.FromContext(ctx).Error(err, "Storage version migration failed; retrying")
 			return false, nil
 		}
 		return true, nil
@@ -76,21 +76,21 @@ func (m *Migrator) migrate(ctx context.Context) error {
 		return nil
 	}
 	storage := crd.Spec.Versions[at].Name
-	log.FromContext(ctx).Info("Writing objects in the storage version", "definition", crd.Name,
+	log.FromContext(ctx).Info("Migrating objects to the storage version", "definition", crd.Name,
 		"storedVersions", crd.Status.StoredVersions, "storageVersion", storage)
 	if err := m.rewriteAll(ctx, kindIn(crd, storage)); err != nil {
 		return err
 	}
-	// The definition is still the one that was read, or the API server refuses: another storage version would mean another round.
+	// The update fails if the CRD has changed since it was read, because a new storage version needs another migration.
 	crd.Status.StoredVersions = []string{storage}
 	if err := m.Client.Status().Update(ctx, crd); err != nil {
-		return fmt.Errorf("note that all objects of %s are stored in version %s: %w", crd.Name, storage, err)
+		return fmt.Errorf("record that all objects of %s are stored in version %s: %w", crd.Name, storage, err)
 	}
 	return nil
 }
 
-// rewriteAll writes every object without changing it. The API server compares the bytes that it would store with those that it
-// has, so only objects in another version are written.
+// rewriteAll sends an empty patch for every object. The API server compares the encoded bytes, so it writes only the
+// objects that are stored in another version.
 func (m *Migrator) rewriteAll(ctx context.Context, kind schema.GroupVersionKind) error {
 	list := &metav1.PartialObjectMetadataList{}
 	list.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List"))
@@ -113,7 +113,7 @@ func (m *Migrator) rewriteAll(ctx context.Context, kind schema.GroupVersionKind)
 func (m *Migrator) crd(ctx context.Context) (*apiextensionsv1.CustomResourceDefinition, error) {
 	crd := &apiextensionsv1.CustomResourceDefinition{}
 	if err := m.Client.Get(ctx, types.NamespacedName{Name: naming.ClusterCRD}, crd); err != nil {
-		return nil, fmt.Errorf("read definition %s: %w", naming.ClusterCRD, err)
+		return nil, fmt.Errorf("read CRD %s: %w", naming.ClusterCRD, err)
 	}
 	return crd, nil
 }

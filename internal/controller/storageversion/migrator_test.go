@@ -35,7 +35,7 @@ func TestObjectsOfANewerOperatorAreRefused(t *testing.T) {
 	}{
 		"one version, the storage version": {stored: []string{"v1"}},
 		"an older version too":             {stored: []string{"v1alpha1", "v1"}},
-		"a version of a newer operator":    {stored: []string{"v1", "v2"}, want: "stored in version v2, which this operator does not know"},
+		"a version of a newer operator":    {stored: []string{"v1", "v2"}, want: "stored in version v2, which was written by a newer operator"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -25,13 +25,13 @@ import (
 
 // Condition is the condition that OLM reads.
 type Condition interface {
-	// Get returns the condition; the zero value while it was never set.
+	// Get returns the condition, or the zero value if it was never set.
 	Get(ctx context.Context) metav1.Condition
 	// Set writes status, reason and message.
 	Set(ctx context.Context, want metav1.Condition) error
 }
 
-// Reconciler keeps the condition true to what all clusters do. Only the leader runs it.
+// Reconciler derives the condition from the state of all clusters. It runs only on the leader.
 type Reconciler struct {
 	// Client reads from the cache.
 	Client    client.Reader
@@ -39,8 +39,8 @@ type Reconciler struct {
 	Clock     clock.PassiveClock
 }
 
-// Release ends a wait that has lasted too long. It is called at each start, before what else may fail: an operator that dies
-// again and again before it leads would otherwise keep out the release that mends it, if OLM had found it ready once.
+// Release unblocks an upgrade that has been blocked for too long. It is called early at each start, because an operator
+// that crashes before it becomes the leader would otherwise block the release that fixes it.
 func (r *Reconciler) Release(ctx context.Context) error {
 	if !isOverdue(r.Clock.Now(), r.Condition.Get(ctx)) {
 		return nil
@@ -48,17 +48,17 @@ func (r *Reconciler) Release(ctx context.Context) error {
 	return r.Condition.Set(ctx, overdue())
 }
 
-// Reconcile looks at all clusters; the request names none.
+// Reconcile evaluates all clusters. The request is empty.
 func (r *Reconciler) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result, error) {
 	clusters := &mysqlv1.MySQLClusterList{}
-	// They are only read, and may be a thousand.
+	// There may be many clusters, and they are only read.
 	if err := r.Client.List(ctx, clusters, client.UnsafeDisableDeepCopy); err != nil {
 		return kube.Retry(fmt.Errorf("list clusters: %w", err)).Result()
 	}
 	is := r.Condition.Get(ctx)
 	want, requeueAfter := decide(r.Clock.Now(), is, clusters.Items)
 	if !same(want, is) {
-		log.FromContext(ctx).Info("Telling OLM whether to upgrade the operator", "upgradeable", want.Status, "reason", want.Reason, "message", want.Message)
+		log.FromContext(ctx).Info("Updating the Upgradeable condition", "upgradeable", want.Status, "reason", want.Reason, "message", want.Message)
 		if err := r.Condition.Set(ctx, want); err != nil {
 			return kube.Retry(err).Result()
 		}
@@ -72,7 +72,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result
 // SetupWithManager registers the reconciler with the manager.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	one := func(context.Context, client.Object) []reconcile.Request { return []reconcile.Request{{}} }
-	// Without any cluster nothing would ever happen, and OLM hear nothing.
+	// Reconcile once at startup, so that the condition is set even if there are no clusters.
 	first := source.Func(func(_ context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		queue.Add(reconcile.Request{})
 		return nil
@@ -88,7 +88,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return nil
 }
 
-// blockingChanged lets through the changes of a cluster that make a difference to an upgrade.
+// blockingChanged passes the cluster changes that affect whether an upgrade is blocked.
 func blockingChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*mysqlv1.MySQLCluster)

@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// longest is how long an upgrade waits at most, whatever goes on and in how many clusters: one that is broken for ever, or a
-	// thousand of which one is always busy, would else keep the operator as it is for ever.
+	// maxBlock is the longest time for which an upgrade is blocked. Without a limit, one permanently broken cluster, or
+	// many clusters of which one is always busy, would block upgrades forever.
 	maxBlock = time.Hour
-	// chance is how long the condition stays True at least. OLM looks every ten seconds, and may miss less.
+	// minUpgradeable is the minimum time for which the condition stays True. OLM polls every ten seconds.
 	minUpgradeable = time.Minute
 )
 
@@ -32,34 +32,35 @@ const (
 	reasonGrowing      = string(mysqlv1.ReasonStorageGrowing)
 )
 
-// disturbs says which long operation of a cluster an upgrade of the operator would disturb; the zero value: none.
+// blockingOperation returns the condition for a cluster operation that blocks an operator upgrade, or the zero value.
+// These operations block it:
 //
-//   - The first data is written: half of the instances would be made by one release, and half by the next.
-//   - Clients are kept out until the next order of the operator: the primary is being replaced, or is closed for a clone. The
-//     hand-over to another operator would be added to their pause.
-//   - An instance is being cloned. The copy needs no operator, but until it has ended the cluster has an instance less to lose, and
-//     only an operator replaces a lost primary: no time to try a new release.
-//   - Volumes grow, and the file systems in them.
+//   - Bootstrap, because the instances would be created by two different releases.
+//   - A primary change, or a primary that is closed for a clone, because the operator handover would extend the outage.
+//   - A clone. It needs no operator, but the cluster has less redundancy meanwhile and depends on a working operator
+//     for failover.
+//   - Volume and file system expansion.
 //
-// ADR 0022 says what is no such operation.
+// ADR 0022 lists the operations that do not.
 func blockingOperation(cluster *mysqlv1.MySQLCluster) metav1.Condition {
 	conditions, progressing := cluster.Status.Conditions, meta.IsStatusConditionTrue(cluster.Status.Conditions, string(mysqlv1.ConditionProgressing))
 	upToDate := meta.FindStatusCondition(conditions, string(mysqlv1.ConditionUpToDate))
 	switch {
 	case cluster.DeletionTimestamp != nil:
 	case progressing && (cluster.Status.HA == nil || !cluster.Status.HA.Bootstrapped):
-		return no(reasonInitializing, "MySQLCluster %s/%s gets its first data", cluster)
+		return no(reasonInitializing, "MySQLCluster %s/%s is being initialized", cluster)
 	case progressing && meta.IsStatusConditionFalse(conditions, string(mysqlv1.ConditionAvailable)):
-		return no(reasonClientsWait, "Clients of MySQLCluster %s/%s wait until the operator opens a primary", cluster)
+		return no(reasonClientsWait, "Clients of MySQLCluster %s/%s are waiting for the operator to open a primary", cluster)
 	case slices.ContainsFunc(cluster.Status.Instances, isCloned):
 		return no(reasonCloning, "An instance of MySQLCluster %s/%s is being cloned", cluster)
 	case upToDate != nil && upToDate.Reason == reasonGrowing:
-		return no(reasonGrowing, "Volumes of MySQLCluster %s/%s are growing", cluster)
+		return no(reasonGrowing, "Volumes of MySQLCluster %s/%s are being expanded", cluster)
 	}
 	return metav1.Condition{}
 }
 
-// isCloned tells that an instance is being cloned, or is the next one: between two clones nobody may find the time to upgrade.
+// isCloned reports whether an instance is being cloned or is waiting for it, so that no upgrade starts between two
+// clones.
 func isCloned(i mysqlv1.InstanceStatus) bool {
 	return i.State == string(planner.StateCloning) || i.State == string(planner.StateEmpty)
 }
@@ -74,7 +75,8 @@ func yes(reason, message string) metav1.Condition {
 	return metav1.Condition{Status: metav1.ConditionTrue, Reason: reason, Message: message}
 }
 
-// decide returns what the condition is to be, of which it was is, and when to look again although nothing changes; 0: never.
+// decide returns the desired condition, given the current one, and the delay until it must be evaluated again (0:
+// never).
 func decide(now time.Time, is metav1.Condition, clusters []mysqlv1.MySQLCluster) (want metav1.Condition, requeueAfter time.Duration) {
 	var busy []metav1.Condition
 	for i := range clusters {
@@ -93,7 +95,7 @@ func decide(now time.Time, is metav1.Condition, clusters []mysqlv1.MySQLCluster)
 	case is.Status != metav1.ConditionFalse:
 		return busy[0], maxBlock
 	}
-	// What it says stays as long as it is so: a lost node keeps many clusters busy, and each would be a write.
+	// Keep the message while it is still true. A node failure affects many clusters, and each change would be a write.
 	if i := slices.IndexFunc(busy, func(b metav1.Condition) bool { return same(b, is) }); i >= 0 {
 		return is, maxBlock - since
 	}
@@ -104,11 +106,11 @@ func same(a, b metav1.Condition) bool {
 	return a.Status == b.Status && a.Reason == b.Reason && a.Message == b.Message
 }
 
-// isOverdue tells that an upgrade has waited long enough.
+// isOverdue reports whether an upgrade has been blocked for maxBlock.
 func isOverdue(now time.Time, is metav1.Condition) bool {
 	return is.Status == metav1.ConditionFalse && now.Sub(is.LastTransitionTime.Time) >= maxBlock
 }
 
 func overdue() metav1.Condition {
-	return yes(reasonOverdue, fmt.Sprintf("An upgrade has waited for %v, which is long enough: clusters are still busy", maxBlock))
+	return yes(reasonOverdue, fmt.Sprintf("Upgrades have been blocked for %v and are now allowed, although clusters are still busy", maxBlock))
 }

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package upgradeable tells the Operator Lifecycle Manager (OLM) whether this is a good moment to upgrade the operator.
+// Package upgradeable tells the Operator Lifecycle Manager (OLM) whether the operator may be upgraded now.
 //
-// An upgrade restarts no database. What it takes away for a moment is the operator; and for longer, should the new release fail to
-// start. So it waits while somebody waits for the operator, and no longer than longest: it may be just what mends the cluster
-// that keeps it waiting.
+// An upgrade restarts no database, but the operator is unavailable briefly, or for longer if the new release fails to
+// start. The condition is therefore False while a cluster depends on the operator. It becomes True when the last such
+// operation finishes, or after maxBlock, because the upgrade may be the fix for the blocking cluster. It then stays
+// True for at least minUpgradeable.
 //
-//	        an operation begins                  the last one has ended, or it is False for longest
-//	True ────────────────────────▶ False ─────────────────────────────────────────────────────────▶ True, for chance at least
-//
-// The condition itself is all that is remembered, so another leader goes on where the last one ended.
+// The condition is the only state, so a new leader continues where the previous one stopped.
 package upgradeable

@@ -14,44 +14,44 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
-// content is what the Secret holds.
+// content is the content of the Secret.
 type content struct {
 	ca pki.CA
-	// bundle is what is trusted: the authority first, then those before it that have not ended.
+	// bundle contains the current CA, followed by the earlier CAs that have not expired.
 	bundle []byte
 	pair   pki.Pair
 }
 
-// current returns the content that the Secret should have now: what is still good in data, and the rest made anew.
+// current returns the desired content of the Secret. It keeps the valid parts of data and regenerates the rest.
 func current(data map[string][]byte, request pki.Request, now time.Time) (content, error) {
 	ca, err := pki.ParseCA(data[naming.KeyCACert], data[naming.KeyCAKey])
 	if err != nil || pki.NeedsRenewal(ca.Certificate(), now) {
 		if ca, err = pki.NewCA(now); err != nil {
-			return content{}, fmt.Errorf("make authority: %w", err)
+			return content{}, fmt.Errorf("create CA: %w", err)
 		}
 	}
 	former := data[naming.KeyCACert]
 	if _, err := pki.ParseRoots(former); err != nil {
-		former = ca.CertPEM() // there is none, or somebody edited it
+		former = ca.CertPEM() // missing or invalid
 	}
 	bundle, err := pki.Bundle(now, ca.CertPEM(), former)
 	if err != nil {
-		return content{}, fmt.Errorf("join authorities: %w", err)
+		return content{}, fmt.Errorf("build CA bundle: %w", err)
 	}
 	pair := pki.Pair{CertPEM: data[corev1.TLSCertKey], KeyPEM: data[corev1.TLSPrivateKeyKey]}
 	if ca.Stale(pair, request, now) != "" {
 		if pair, err = ca.Issue(request, now); err != nil {
-			return content{}, fmt.Errorf("issue certificate of the webhooks: %w", err)
+			return content{}, fmt.Errorf("issue webhook certificate: %w", err)
 		}
 	}
 	return content{ca: ca, bundle: bundle, pair: pair}, nil
 }
 
-// data returns the content as the Secret has it.
+// data returns the content as Secret data.
 func (c content) data() (map[string][]byte, error) {
 	key, err := c.ca.KeyPEM()
 	if err != nil {
-		return nil, fmt.Errorf("write authority: %w", err)
+		return nil, fmt.Errorf("encode CA key: %w", err)
 	}
 	return map[string][]byte{
 		naming.KeyCACert: c.bundle, naming.KeyCAKey: key,
@@ -59,11 +59,11 @@ func (c content) data() (map[string][]byte, error) {
 	}, nil
 }
 
-// renewal returns when something of the content has to be made again.
+// renewal returns when the certificate or the CA must next be renewed.
 func (c content) renewal() (time.Time, error) {
 	cert, err := pki.ParseCertificate(c.pair.CertPEM)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("read certificate of the webhooks: %w", err)
+		return time.Time{}, fmt.Errorf("read webhook certificate: %w", err)
 	}
 	own, ca := pki.RenewalTime(cert), pki.RenewalTime(c.ca.Certificate())
 	if ca.Before(own) {

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package webhookcerts makes the certificate with which the operator serves its webhooks, where neither OLM nor cert-manager
-// does it.
+// Package webhookcerts manages the webhook serving certificate when neither OLM nor cert-manager provides one.
 //
-// One Secret in the operator's namespace holds an authority and a certificate. Every replica takes the certificate from it,
-// renews it in time, and writes the authority into what tells the API server whom to trust: the two webhook configurations
-// and the conversion of the definition. Who comes second finds the work done.
+// One Secret in the operator's namespace holds a CA and a certificate. Every replica serves that certificate, renews
+// it, and injects the CA bundle into the two webhook configurations and the CRD's conversion webhook. These steps are
+// idempotent.
 //
-//	Secret ──▶ caBundle of the configurations and the definition ──▶ served certificate
+//	Secret ──▶ caBundle of the configurations and the CRD ──▶ served certificate
 //
-// The order matters when the authority itself is replaced. The new one is trusted beside the old one first, and only then
-// does a replica serve what it signed; the old one is trusted until it ends, for replicas that are behind.
+// The order matters when the CA is rotated: a replica serves a certificate from the new CA only after the API server
+// trusts it. The old CA stays trusted until it expires, for replicas that have not switched yet.
 package webhookcerts

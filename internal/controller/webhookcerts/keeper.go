@@ -25,18 +25,18 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
-// Keeper keeps the certificate of the webhooks. Every replica has one: the standby answers the API server too.
+// Keeper maintains the webhook certificate. It runs on every replica, because the standby also serves webhooks.
 type Keeper struct {
-	// Client has no cache: the manager's holds none of these objects, and is filled only after the webhooks serve.
+	// Client is uncached. The manager's cache holds none of these objects, and syncs only after the webhooks are served.
 	Client client.WithWatch
-	// Namespace is the operator's own.
+	// Namespace is the operator's namespace.
 	Namespace string
 	Clock     clock.WithTicker
-	// Served is filled with the certificate. The server that takes it from there exists before the manager, and so before
-	// the client.
+	// Served receives the certificate. It is separate because the webhook server is created before the manager and the
+	// client.
 	Served *pki.Store
 
-	// authority is the one that signed what is served.
+	// caPEM is the CA that signed the served certificate.
 	caPEM []byte
 }
 
@@ -45,10 +45,10 @@ var (
 	_ manager.LeaderElectionRunnable = (*Keeper)(nil)
 )
 
-// NeedLeaderElection says that every replica runs it.
+// NeedLeaderElection returns false, so that every replica runs the keeper.
 func (*Keeper) NeedLeaderElection() bool { return false }
 
-// Serve lets a server take its certificate from a source, at each handshake anew.
+// Serve configures a server to read its certificate from a source at each handshake.
 func Serve(from pki.Source) func(*tls.Config) {
 	return func(config *tls.Config) {
 		config.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
@@ -61,8 +61,8 @@ func Serve(from pki.Source) func(*tls.Config) {
 	}
 }
 
-// Look puts everything in order, and returns when that has to be done again. It is called once before the manager starts:
-// caches may need the conversion webhook to be filled.
+// Reconcile updates the Secret, the CA bundles and the served certificate, and returns the next renewal time. It is
+// also called before the manager starts, because the caches may need the conversion webhook to sync.
 func (k *Keeper) Reconcile(ctx context.Context) (time.Time, error) {
 	want, err := k.ensureSecret(ctx)
 	if err != nil {
@@ -81,8 +81,8 @@ func (k *Keeper) Reconcile(ctx context.Context) (time.Time, error) {
 	return want.renewal()
 }
 
-// ensureSecret returns what the Secret holds after it was made, or renewed if need be. Of two replicas that write at once one
-// is refused, and takes what the other wrote.
+// ensureSecret creates or renews the Secret and returns its content. If two replicas write at once, one gets a conflict
+// and uses the other's content.
 func (k *Keeper) ensureSecret(ctx context.Context) (want content, err error) {
 	isTaken := func(err error) bool { return apierrors.IsAlreadyExists(err) || apierrors.IsConflict(err) }
 	err = retry.OnError(retry.DefaultRetry, isTaken, func() error {
@@ -128,7 +128,7 @@ func (k *Keeper) tryEnsureSecret(ctx context.Context) (content, error) {
 	return want, nil
 }
 
-// request is what the certificate is for: the name that the API server calls.
+// request returns the certificate request for the webhook Service's DNS name.
 func (k *Keeper) request() pki.Request {
 	return pki.Request{
 		Identity: pki.Identity{Namespace: k.Namespace, Cluster: "webhook", Role: naming.IdentityOperator},
@@ -136,7 +136,7 @@ func (k *Keeper) request() pki.Request {
 	}
 }
 
-// Start keeps everything in order until ctx ends. An error is logged and never ends the operator: it serves databases first.
+// Start reconciles until ctx is canceled. Errors are logged and do not stop the operator.
 func (k *Keeper) Start(ctx context.Context) error {
 	changed := make(chan struct{}, 1)
 	done := k.watchAll(ctx, changed)
@@ -154,19 +154,19 @@ func (k *Keeper) Start(ctx context.Context) error {
 	}
 }
 
-// pause looks, and returns how long to wait for a change before looking again.
+// pause reconciles once and returns how long to wait for a change before the next reconcile.
 func (k *Keeper) pause(ctx context.Context) time.Duration {
 	next, err := k.Reconcile(ctx)
 	if err == nil {
 		return next.Sub(k.Clock.Now())
 	}
 	if ctx.Err() == nil {
-		logr.FromContextOrDiscard(ctx).Error(err, "Keeping the certificate of the webhooks")
+		logr.FromContextOrDiscard(ctx).Error(err, "Failed to reconcile the webhook certificate")
 	}
 	return retryAfter(err)
 }
 
-// retryAfter returns when a refused request is worth another try: a missing privilege stays missing for long.
+// retryAfter returns the retry delay for an error. A missing RBAC permission is unlikely to be granted soon.
 func retryAfter(err error) time.Duration {
 	if apierrors.IsForbidden(err) {
 		return kube.FeatureInterval

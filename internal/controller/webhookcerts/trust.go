@@ -18,14 +18,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// The privileges for this file are in config/webhook-certificates/role.yaml and not in markers: where OLM or cert-manager
-// provides certificates, the operator has no business with these objects.
+// The RBAC permissions for this file are in config/webhook-certificates/role.yaml instead of markers, because they are
+// not needed when OLM or cert-manager provides the certificate.
 
-// truster is an object that tells the API server whom to trust.
+// bundleHolder is an object with caBundle fields.
 type bundleHolder struct {
 	name   string
 	object client.Object
-	// bundles returns where in the object it does.
+	// bundles returns pointers to those fields.
 	bundles func() []*[]byte
 }
 
@@ -47,7 +47,7 @@ func bundleHolders() []bundleHolder {
 			return fields
 		}},
 		{naming.ClusterCRD, crd, func() []*[]byte {
-			// A definition without a conversion webhook is one that somebody installed alone, for development.
+			// A CRD that was installed alone for development has no conversion webhook.
 			if c := crd.Spec.Conversion; c != nil && c.Webhook != nil && c.Webhook.ClientConfig != nil {
 				return []*[]byte{&c.Webhook.ClientConfig.CABundle}
 			}
@@ -56,19 +56,19 @@ func bundleHolders() []bundleHolder {
 	}
 }
 
-// spread writes the bundle wherever the API server looks it up. Another replica may do the same right now.
+// injectAll writes the bundle to all caBundle fields. Another replica may do the same concurrently.
 func (k *Keeper) injectAll(ctx context.Context, bundle []byte) error {
 	var errs []error
 	for i := range bundleHolders() {
 		errs = append(errs, retry.RetryOnConflict(retry.DefaultRetry, func() error {
-			// An empty object each time: what an answer leaves out would stay as it was tried before.
+			// Decode into an empty object each time; otherwise omitted fields would keep the previous attempt's values.
 			return k.inject(ctx, bundleHolders()[i], bundle)
 		}))
 	}
 	return errors.Join(errs...)
 }
 
-// trust writes the bundle into one object if it has another. An object that does not exist needs none.
+// inject writes the bundle to one object if it differs. A missing object is ignored.
 func (k *Keeper) inject(ctx context.Context, t bundleHolder, bundle []byte) error {
 	err := k.Client.Get(ctx, types.NamespacedName{Name: t.name}, t.object)
 	if apierrors.IsNotFound(err) {
@@ -79,7 +79,7 @@ func (k *Keeper) inject(ctx context.Context, t bundleHolder, bundle []byte) erro
 	}
 	before, ok := t.object.DeepCopyObject().(client.Object)
 	if !ok {
-		return fmt.Errorf("copy %s: %T is no object", t.name, t.object)
+		return fmt.Errorf("copy %s: %T is not a client.Object", t.name, t.object)
 	}
 	changed := false
 	for _, field := range t.bundles() {
@@ -89,8 +89,8 @@ func (k *Keeper) inject(ctx context.Context, t bundleHolder, bundle []byte) erro
 	if !changed {
 		return nil
 	}
-	// A strategic merge sends the one field of each webhook. A plain merge would send the whole list, without what a newer API
-	// server has in it and our types do not know.
+	// A strategic merge patch sends only caBundle. A JSON merge patch would replace the whole list and drop fields that
+	// these Go types do not know.
 	patch := client.StrategicMergeFrom(before, client.MergeFromWithOptimisticLock{})
 	if err := k.Client.Patch(ctx, t.object, patch, client.FieldOwner(naming.OwnerWebhook)); err != nil {
 		return fmt.Errorf("write caBundle of %s: %w", t.name, err)

@@ -18,14 +18,15 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// watched is one object by its name, which is all that the operator's role allows.
+// watched is a single named object; the operator's role allows no wider watch.
 type watched struct {
 	kind            schema.GroupVersionKind
 	namespace, name string
 }
 
-// watchAll tells of each change of the objects involved until ctx ends; the returned function waits for the end. Somebody who
-// installs the manifests again takes away the trust, and nobody would get an answer until the next renewal.
+// watchAll signals each change to the relevant objects until ctx is canceled. The returned function waits for the
+// watches to stop. Reapplying the manifests clears caBundle, which would otherwise break the webhooks until the next
+// renewal.
 func (k *Keeper) watchAll(ctx context.Context, changed chan<- struct{}) (done func()) {
 	var running sync.WaitGroup
 	for _, w := range []watched{
@@ -39,8 +40,8 @@ func (k *Keeper) watchAll(ctx context.Context, changed chan<- struct{}) (done fu
 	return running.Wait
 }
 
-// watch opens one watch after the other: the API server ends each after some minutes, and begins a new one by telling of the
-// object as it is. So nothing that happens in between is missed.
+// watch reopens the watch whenever the API server closes it. Each new watch starts with the current object, so no
+// change is missed.
 func (k *Keeper) watch(ctx context.Context, w watched, changed chan<- struct{}) {
 	for ctx.Err() == nil {
 		list := &metav1.PartialObjectMetadataList{}
@@ -48,13 +49,13 @@ func (k *Keeper) watch(ctx context.Context, w watched, changed chan<- struct{}) 
 		stream, err := k.Client.Watch(ctx, list, client.InNamespace(w.namespace), client.MatchingFields{metav1.ObjectNameField: w.name})
 		pause := kube.CertificateInterval
 		if err != nil {
-			logr.FromContextOrDiscard(ctx).V(1).Info("Waiting to watch again", "name", w.name, "error", err.Error())
+			logr.FromContextOrDiscard(ctx).V(1).Info("Watch failed; retrying", "name", w.name, "error", err.Error())
 			pause = retryAfter(err)
 		} else {
 			for range stream.ResultChan() {
 				select {
 				case changed <- struct{}{}:
-				default: // one is waiting already
+				default: // a signal is already pending
 				}
 			}
 		}

@@ -22,22 +22,22 @@ import (
 )
 
 const (
-	// orderTimeout bounds one order: storing it is one fsync, everything else converges afterwards.
+	// orderTimeout is the timeout of one order. The instance only stores it (one fsync) and applies it asynchronously.
 	orderTimeout = 5 * time.Second
-	// silence is five missed heartbeats: the connection leads to something that is gone.
+	// idleTimeout is five missed heartbeats, after which the connection is considered dead.
 	idleTimeout = 5 * time.Second
 	// dialTimeout is short because the address may be that of a pod that was replaced.
 	dialTimeout = 2 * time.Second
 	backoffMin  = 100 * time.Millisecond
 	backoffMax  = 2 * time.Second
-	// progressEvery bounds how often mere GTID progress wakes the operator.
+	// progressEvery limits how often GTID progress alone triggers a reconcile.
 	progressEvery = time.Second
-	// eagerWindow is how long after an order it does so at once: a switchover waits until the others have what the old primary
-	// has, and clients wait for the switchover.
+	// eagerWindow is how long after an order GTID progress is reported immediately. A switchover waits for the replicas to
+	// catch up, and clients wait for the switchover.
 	eagerWindow = 2 * time.Second
 )
 
-var errSilent = errors.New("stream is silent")
+var errSilent = errors.New("no heartbeat received")
 
 // link is the stream to one instance at one endpoint.
 type link struct {
@@ -46,14 +46,14 @@ type link struct {
 	notify   func()
 	ctx      context.Context //nolint:containedctx // the life of this stream, ended by stop
 	cancel   context.CancelFunc
-	next     *link // has newer certificates, or is the first as leader; takes over when it is up; the pool's lock guards it
+	next     *link // replaces this link once connected; guarded by the pool's lock
 
 	mu         sync.Mutex
 	obs        Observation
-	conn       *grpc.ClientConn // nil while not dialled
-	notified   *wire.Snapshot   // what the last notification was about
+	conn       *grpc.ClientConn // nil while disconnected
+	notified   *wire.Snapshot   // the snapshot of the last notification
 	notifiedAt time.Time
-	// ordered is when the instance last took an order.
+	// ordered is when the instance last accepted an order.
 	ordered time.Time
 }
 
@@ -69,7 +69,7 @@ func (l *link) stop() {
 	}
 }
 
-// targets tells that the newest stream is one to e.
+// targets reports whether the newest link connects to e.
 func (l *link) targets(e Endpoint) bool {
 	if l.next != nil {
 		return l.next.targets(e)
@@ -77,7 +77,7 @@ func (l *link) targets(e Endpoint) bool {
 	return l.endpoint.Address == e.Address && l.endpoint.Version == e.Version && l.endpoint.Standby == e.Standby
 }
 
-// follow makes next the stream that takes over.
+// setNext sets the link that replaces this one, after a certificate or leadership change.
 func (l *link) setNext(next *link) {
 	if l.next != nil {
 		l.next.stop()
@@ -85,7 +85,7 @@ func (l *link) setNext(next *link) {
 	l.next = next
 }
 
-// inherit takes over what an earlier link to the same instance had heard.
+// inherit copies the last snapshot from an earlier link to the same instance.
 func (l *link) inherit(old *link) {
 	o := old.observation()
 	l.obs = Observation{Snapshot: o.Snapshot, Received: o.Received}
@@ -97,7 +97,7 @@ func (l *link) observation() Observation {
 	return l.obs
 }
 
-// run keeps the stream up until stop.
+// run maintains the stream until stop is called.
 func (l *link) run() {
 	wait := backoffMin
 	for l.ctx.Err() == nil {
@@ -116,7 +116,7 @@ func (l *link) run() {
 	}
 }
 
-// once dials, streams until the stream ends or falls silent, and hangs up.
+// once dials, reads the stream until it fails or times out, and closes the connection.
 func (l *link) once() (connected bool, err error) {
 	conn, err := l.dial()
 	if err != nil {
@@ -129,7 +129,7 @@ func (l *link) once() (connected bool, err error) {
 		l.mu.Lock()
 		l.conn = nil
 		l.mu.Unlock()
-		_ = conn.Close() // nothing is lost: the stream has ended
+		_ = conn.Close() // the stream is already closed
 	}()
 	ctx, cancel := context.WithCancelCause(l.ctx)
 	defer cancel(nil)
@@ -164,7 +164,7 @@ func (l *link) dial() (*grpc.ClientConn, error) {
 		}))
 }
 
-// heard takes in a snapshot from the stream.
+// received handles a snapshot from the stream.
 func (l *link) received(s *wire.Snapshot) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -173,15 +173,15 @@ func (l *link) received(s *wire.Snapshot) {
 	l.accept(s, reconnected)
 }
 
-// replied takes in a snapshot from the reply to an order.
+// replied handles a snapshot from the reply to an order.
 func (l *link) replied(s *wire.Snapshot) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.accept(s, false)
 }
 
-// accept keeps the newer of two snapshots and tells of changes. News is measured against what was last told, so that
-// progress which was held back is told with a later heartbeat.
+// accept keeps the newer of two snapshots and notifies about changes. It compares with the last notified snapshot, so
+// that rate-limited progress is reported with a later heartbeat.
 func (l *link) accept(s *wire.Snapshot, reconnected bool) {
 	old, now := l.obs.Snapshot, time.Now()
 	l.obs.Received = now

@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// notifier is a queue of keys without duplicates and without a bound to block on.
+// notifier is an unbounded, deduplicating queue of keys.
 type notifier struct {
 	out   chan Key
 	wake  chan struct{}

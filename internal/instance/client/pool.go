@@ -22,27 +22,29 @@ type Key struct {
 	Namespace, Cluster, Instance string
 }
 
-// Endpoint is where an instance is reached and how it is trusted.
+// Endpoint is an instance's address and TLS configuration.
 type Endpoint struct {
 	// Address is host:port of the manager.
 	Address string
 	// TLS presents the operator's identity and accepts only the identity of this instance.
 	TLS *tls.Config
-	// Version tells one TLS from another (tls.Config cannot be compared). A change of Address, Version or Standby dials anew.
+	// Version identifies TLS, because a tls.Config cannot be compared. A change of Address, Version or Standby opens a new
+	// connection.
 	Version string
-	// Standby tells the instance that this operator only listens: a primary that hears no other must know that it is cut off.
+	// Standby tells the instance that this operator is not the leader. A primary that is connected only to a standby must
+	// treat itself as partitioned.
 	Standby bool
 }
 
-// Observation is the newest that an instance said, and when.
+// Observation is an instance's latest snapshot and the state of its stream.
 type Observation struct {
-	// Snapshot is shared: it must not be changed.
+	// Snapshot is shared and must not be modified.
 	Snapshot *wire.Snapshot
 	// Received is when the newest message arrived, a heartbeat included.
 	Received time.Time
-	// Connected tells whether the stream is up now.
+	// Connected is true while the stream is up.
 	Connected bool
-	// Err is why the stream is not up; nil while it is, and before the first attempt ended.
+	// Err is why the stream is down. It is nil while the stream is up and during the first attempt.
 	Err error
 }
 
@@ -58,7 +60,7 @@ type Pool struct {
 	links map[Key]*link
 }
 
-// NewPool returns an empty pool whose streams end with ctx, or with Close.
+// NewPool returns an empty pool. Its streams close when ctx is canceled or Close is called.
 func NewPool(ctx context.Context) *Pool {
 	ctx, cancel := context.WithCancel(ctx)
 	p := &Pool{ctx: ctx, cancel: cancel, links: map[Key]*link{}, notifier: newNotifier()}
@@ -66,20 +68,20 @@ func NewPool(ctx context.Context) *Pool {
 	return p
 }
 
-// Close ends all streams and waits for them.
+// Close closes all streams and waits for them.
 func (p *Pool) Close() {
 	p.cancel()
 	p.wg.Wait()
 }
 
-// Changes delivers the key of an instance after something about it changed: at once for states, roles, errors and
-// barriers and for a stream that went up or down, at most once a second for mere progress of GTID sets. Keys are
-// coalesced, so a slow reader misses no instance and sees the newest with Get.
+// Changes delivers the key of an instance whose state changed: immediately for states, roles, errors, barriers and
+// connection changes, and at most once a second for GTID progress. Keys are coalesced, so a slow reader misses no
+// instance and reads the latest state with Get.
 func (p *Pool) Changes() <-chan Key { return p.notifier.out }
 
-// Ensure keeps a stream to the instance at e, replacing one to another address or with other certificates.
-// What is known of the instance is kept over such a change. It returns at once. A stream with other certificates takes over
-// when the instance has spoken on it: the kubelet takes up to a minute to bring them there, and a primary may die meanwhile.
+// Ensure maintains a stream to the instance at e, replacing one with another address or other certificates, and keeps
+// the last snapshot. It does not block. A stream with new certificates replaces the old one only once it is connected,
+// because the kubelet takes up to a minute to deliver them and a failover may be needed meanwhile.
 func (p *Pool) Ensure(key Key, e Endpoint) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -104,7 +106,7 @@ func (p *Pool) Ensure(key Key, e Endpoint) {
 	p.wg.Go(l.run)
 }
 
-// Forget ends the stream to the instance and forgets what it said.
+// Forget closes the stream to the instance and discards its snapshot.
 func (p *Pool) Forget(key Key) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -127,7 +129,7 @@ func (p *Pool) Keys(namespace, cluster string) []Key {
 	return keys
 }
 
-// Get returns the newest observation; ok is false for an instance that has not said anything since Ensure.
+// Get returns the latest observation. ok is false if the instance has not reported since Ensure.
 func (p *Pool) Get(key Key) (o Observation, ok bool) {
 	l := p.link(key)
 	if l == nil {
@@ -137,7 +139,7 @@ func (p *Pool) Get(key Key) (o Observation, ok bool) {
 	return o, o.Snapshot != nil
 }
 
-// Err returns why the stream to the instance is not up; nil while it is up or was not tried yet.
+// Err returns why the stream to the instance is down, or nil if it is up or has not been tried yet.
 func (p *Pool) Err(key Key) error {
 	l := p.link(key)
 	if l == nil {
@@ -154,21 +156,21 @@ func (p *Pool) SetRole(ctx context.Context, key Key, order *wire.RoleOrder) (*wi
 	})
 }
 
-// Initialize orders the making of the cluster's first datadir.
+// Initialize orders an instance to initialize the cluster's data directory.
 func (p *Pool) Initialize(ctx context.Context, key Key, order *wire.InitializeOrder) (*wire.Snapshot, error) {
 	return p.order(ctx, key, func(ctx context.Context, c wire.InstanceClient) (*wire.OrderReply, error) {
 		return c.Initialize(ctx, order)
 	})
 }
 
-// Clone orders an instance to be filled from a donor.
+// Clone orders an instance to clone a donor.
 func (p *Pool) Clone(ctx context.Context, key Key, order *wire.CloneOrder) (*wire.Snapshot, error) {
 	return p.order(ctx, key, func(ctx context.Context, c wire.InstanceClient) (*wire.OrderReply, error) {
 		return c.Clone(ctx, order)
 	})
 }
 
-// Rewind orders an instance to cut transactions off the end of its binlog.
+// Rewind orders an instance to truncate transactions from the end of its binlog.
 func (p *Pool) Rewind(ctx context.Context, key Key, order *wire.RewindOrder) (*wire.Snapshot, error) {
 	return p.order(ctx, key, func(ctx context.Context, c wire.InstanceClient) (*wire.OrderReply, error) {
 		return c.Rewind(ctx, order)
@@ -185,7 +187,7 @@ func (p *Pool) order(ctx context.Context, key Key, send call) (*wire.Snapshot, e
 	return l.order(ctx, send)
 }
 
-// link returns the stream to use, which is the next one as soon as that is up.
+// link returns the link to use, switching to its replacement once that is connected.
 func (p *Pool) link(key Key) *link {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -199,7 +201,7 @@ func (p *Pool) link(key Key) *link {
 	return l
 }
 
-// onlyProgress tells whether two snapshots differ in nothing but what a busy server changes all the time.
+// onlyProgress reports whether two snapshots differ only in fields that change constantly on a busy server.
 func onlyProgress(a, b *wire.Snapshot) bool {
 	return proto.Equal(withoutProgress(a), withoutProgress(b))
 }

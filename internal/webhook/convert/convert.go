@@ -16,14 +16,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/conversion"
 )
 
-// Path is where the API server has objects converted; the definitions name it.
+// Path is the conversion webhook path that the CRDs refer to.
 const Path = "/convert"
 
-// largest is the largest request that is read, in bytes. A client of v1alpha1 may have all clusters converted at once; a thousand take
-// some 10 MB. The API server shows no certificate, so anybody who reaches the port could send one without an end.
+// maxRequestBytes limits the request size. A v1alpha1 list converts all clusters at once, about 10 MB for a thousand.
+// The API server presents no client certificate, so any client that reaches the port could send an unbounded request.
 const maxRequestBytes = 16 << 20
 
-// Handler converts objects between their versions. It reads them as JSON, not as Go's types (see package conversion).
+// Handler converts objects between API versions, as JSON (see package conversion).
 func Handler() (http.Handler, error) {
 	scheme, registry := runtime.NewScheme(), webhookconversion.NewRegistry()
 	clusters := mysqlv1.GroupVersion.WithKind("MySQLCluster")
@@ -37,7 +37,7 @@ func Handler() (http.Handler, error) {
 
 type mysqlCluster struct{}
 
-// ConvertObject fills in dst, which has its apiVersion and kind already.
+// ConvertObject converts src to dst, whose apiVersion and kind are already set.
 func (mysqlCluster) ConvertObject(_ context.Context, src, dst runtime.Object) error {
 	in, read := src.(*unstructured.Unstructured)
 	out, written := dst.(*unstructured.Unstructured)

@@ -17,26 +17,25 @@ import (
 
 // +kubebuilder:webhook:path=/mutate-mysql-keelson-dev-v1-mysqlcluster,mutating=true,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlclusters,verbs=create;update,versions=v1,name=default.mysqlclusters.mysql.keelson.dev,admissionReviewVersions=v1
 
-// Defaulter notes who created a cluster, in an annotation that nobody can change afterwards. All other defaults are in the CRD,
-// where everybody sees them.
+// Defaulter records who created a cluster in an immutable annotation. All other defaults are in the CRD.
 //
-// It works on the object as it was sent. Our own types would write a user's 1024Mi as 1Gi and 60s as 1m0s, and a tool that
-// compares the cluster with a manifest would find it changed for ever.
+// It works on the unstructured object. The Go types would rewrite 1024Mi as 1Gi and 60s as 1m0s, and GitOps tools would
+// report a permanent difference.
 type Defaulter struct{}
 
 var _ admission.Defaulter[*unstructured.Unstructured] = Defaulter{}
 
-// Default sets the annotation of a new object to the user of the request, and of an existing one to what it was.
+// Default sets the annotation to the requesting user on create, and restores its previous value on update.
 func (Defaulter) Default(ctx context.Context, object *unstructured.Unstructured) error {
 	request, err := admission.RequestFromContext(ctx)
 	if err != nil {
-		return fmt.Errorf("find out who asks: %w", err)
+		return fmt.Errorf("read admission request: %w", err)
 	}
 	creator := request.UserInfo.Username
 	if request.Operation == admissionv1.Update {
 		old := &metav1.PartialObjectMetadata{}
 		if err := json.Unmarshal(request.OldObject.Raw, old); err != nil {
-			return fmt.Errorf("read the object as it was: %w", err)
+			return fmt.Errorf("read old object: %w", err)
 		}
 		creator = old.Annotations[naming.AnnotationCreatedBy]
 	}
@@ -44,7 +43,7 @@ func (Defaulter) Default(ctx context.Context, object *unstructured.Unstructured)
 	return nil
 }
 
-// setCreator writes the annotation, or takes it away, and touches nothing if it is right.
+// setCreator sets or removes the annotation, and leaves the object unchanged if it is already correct.
 func setCreator(object *unstructured.Unstructured, creator string) {
 	annotations := object.GetAnnotations()
 	if annotations[naming.AnnotationCreatedBy] == creator {

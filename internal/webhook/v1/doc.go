@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package v1 answers the API server's questions about objects of mysql.keelson.dev/v1, before they are stored.
+// Package v1 implements the admission webhooks for mysql.keelson.dev/v1.
 //
-// It decides nothing: internal/validation says what is wrong and what is risky, this package puts that into the API
-// server's terms. Requests of other versions arrive here converted (matchPolicy Equivalent).
+// The rules are in internal/validation; this package only translates the results. Requests for other API versions
+// arrive converted (matchPolicy Equivalent).
 //
-// Nothing vital may rest on it. While no operator answers, the API server goes on without (failurePolicy Ignore), and the
-// rules of the CRD hold alone; docs/adr/0017 says why.
+// No safety property may depend on these webhooks. While the operator is down the API server skips them (failurePolicy
+// Ignore), and only the CRD's rules apply (ADR 0017).
 package v1

@@ -26,7 +26,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/webhook/convert"
 )
 
-// kind is what the webhooks are asked about.
+// kind returns the kind that the webhooks handle.
 func kind() schema.GroupVersionKind { return mysqlv1.GroupVersion.WithKind("MySQLCluster") }
 
 // SetupMySQLCluster registers the webhooks of MySQLCluster with the manager's server.
@@ -45,20 +45,20 @@ func SetupMySQLCluster(mgr ctrl.Manager) error {
 	return nil
 }
 
-// The rule names mysqlclusters alone, no subresource: what the operator writes to status never waits for a webhook. A write
-// to scale can change spec.replicas only, and all rules about that are the CRD's own.
+// The rule matches no subresource, so the operator's status writes never wait for a webhook. A write to scale changes
+// only spec.replicas, which the CRD's own rules cover.
 //
 // +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqlcluster,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlclusters,verbs=create;update,versions=v1,name=validate.mysqlclusters.mysql.keelson.dev,admissionReviewVersions=v1
 
-// Validator refuses what internal/validation finds wrong, and warns of what it finds risky.
+// Validator returns the errors and warnings of internal/validation.
 type Validator struct {
-	// Claims reads volume claims and their StorageClasses.
+	// Claims reads PVCs and StorageClasses.
 	Claims client.Reader
 }
 
 var _ admission.Validator[*mysqlv1.MySQLCluster] = Validator{}
 
-// ValidateCreate judges a new cluster.
+// ValidateCreate validates a new cluster.
 func (v Validator) ValidateCreate(ctx context.Context, cluster *mysqlv1.MySQLCluster) (admission.Warnings, error) {
 	errs := validation.ValidateCreate(cluster)
 	if len(errs) == 0 {
@@ -67,7 +67,7 @@ func (v Validator) ValidateCreate(ctx context.Context, cluster *mysqlv1.MySQLClu
 	return validation.Warnings(cluster), refuse(cluster.Name, errs)
 }
 
-// ValidateUpdate judges a change, and warns of what the change brought.
+// ValidateUpdate validates an update and returns the warnings that it introduces.
 func (v Validator) ValidateUpdate(ctx context.Context, old, updated *mysqlv1.MySQLCluster) (admission.Warnings, error) {
 	errs := validation.ValidateUpdate(old, updated)
 	if before, after := old.Spec.Storage, updated.Spec.Storage; len(errs) == 0 {
@@ -76,15 +76,16 @@ func (v Validator) ValidateUpdate(ctx context.Context, old, updated *mysqlv1.MyS
 	return validation.NewWarnings(old, updated), refuse(updated.Name, errs)
 }
 
-// validateExpansion refuses a larger size where the volumes stay as they are. A size cannot be set back, so whoever raised it would have been told for ever that it
-// was refused; and whoever lets volumes grow by themselves would hear of it when they are full. What cannot be found out now the operator finds out later.
+// validateExpansion rejects a larger size if the volumes cannot be expanded. storage.size cannot be lowered again, so
+// the cluster would report StorageGrowRefused permanently, and an ineffective maxSize would be noticed only when the
+// volumes are full. If the check cannot be made now, the controller reports the problem later.
 func (v Validator) validateExpansion(ctx context.Context, name string, from, to *resource.Quantity, cluster *mysqlv1.MySQLCluster) field.ErrorList {
 	if to == nil || from != nil && to.Cmp(*from) <= 0 {
 		return nil
 	}
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: cluster.Namespace, Name: naming.PVC(naming.Instance(cluster.Name, 0))}}
 	if err := v.Claims.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
-		// It is to be made. The class may be too, when both are applied together.
+		// The PVC does not exist yet. Neither may the StorageClass, if both are applied together.
 		class := ptr.Deref(cluster.Spec.Storage.StorageClassName, "")
 		if !apierrors.IsNotFound(err) || v.Claims.Get(ctx, client.ObjectKey{Name: class}, &storagev1.StorageClass{}) != nil {
 			return nil
@@ -92,7 +93,7 @@ func (v Validator) validateExpansion(ctx context.Context, name string, from, to 
 		claim.Spec.StorageClassName = &class
 	}
 	if asked := claim.Spec.Resources.Requests[corev1.ResourceStorage]; asked.Cmp(*to) >= 0 {
-		return nil // it was adopted, and is as large
+		return nil // an adopted PVC is already large enough
 	}
 	if why, err := kube.ExpansionBlocker(ctx, v.Claims, claim); err == nil && why != "" {
 		return field.ErrorList{field.Invalid(field.NewPath("spec", "storage", name), to.String(), why)}
@@ -100,12 +101,12 @@ func (v Validator) validateExpansion(ctx context.Context, name string, from, to 
 	return nil
 }
 
-// ValidateDelete refuses nothing; the API server does not even ask.
+// ValidateDelete allows every deletion. The webhook is not registered for deletes.
 func (Validator) ValidateDelete(context.Context, *mysqlv1.MySQLCluster) (admission.Warnings, error) {
 	return nil, nil
 }
 
-// refuse returns the one error that a client shows as it shows those of the CRD, or nil.
+// refuse returns an Invalid error in the same format as the CRD's, or nil.
 func refuse(name string, errs field.ErrorList) error {
 	if len(errs) == 0 {
 		return nil

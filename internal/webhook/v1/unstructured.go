@@ -15,13 +15,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
-// judged reads objects for a Validator. It gets them as JSON, not as Go's types: any pod that reaches the port may send what the definition
-// refuses, and the first quantity that takes hours would take both replicas of the operator, one request after the other.
+// unstructuredValidator decodes objects safely for a Validator. Any pod that reaches the webhook port can send an
+// object that the CRD would reject, and decoding an oversized quantity directly would hang each operator replica for
+// hours.
 type unstructuredValidator struct{ Validator }
 
 var _ admission.Validator[*unstructured.Unstructured] = unstructuredValidator{}
 
-// ValidateCreate judges a new cluster.
+// ValidateCreate validates a new cluster.
 func (j unstructuredValidator) ValidateCreate(ctx context.Context, object *unstructured.Unstructured) (admission.Warnings, error) {
 	cluster, err := read(object)
 	if err != nil {
@@ -30,7 +31,8 @@ func (j unstructuredValidator) ValidateCreate(ctx context.Context, object *unstr
 	return j.Validator.ValidateCreate(ctx, cluster)
 }
 
-// ValidateUpdate judges a change. A spec that cannot be read may stay, so that its object can lose its finalizer, and may be repaired.
+// ValidateUpdate validates an update. An unreadable spec may be repaired, or left unchanged so that the finalizer can
+// be removed.
 func (j unstructuredValidator) ValidateUpdate(ctx context.Context, old, updated *unstructured.Unstructured) (admission.Warnings, error) {
 	before, err := read(old)
 	switch {
@@ -46,12 +48,12 @@ func (j unstructuredValidator) ValidateUpdate(ctx context.Context, old, updated 
 	return j.Validator.ValidateUpdate(ctx, before, cluster)
 }
 
-// ValidateDelete refuses nothing.
+// ValidateDelete allows every deletion.
 func (unstructuredValidator) ValidateDelete(context.Context, *unstructured.Unstructured) (admission.Warnings, error) {
 	return nil, nil
 }
 
-// read returns what a Validator looks at.
+// read decodes the fields that a Validator uses.
 func read(object *unstructured.Unstructured) (*mysqlv1.MySQLCluster, error) {
 	spec, err := validation.ReadSpec(object.Object["spec"])
 	if err != nil {
