@@ -175,6 +175,14 @@ type InstanceStatus struct {
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Why string `json:"why,omitempty"`
+
+	// reasons lists problems of the instance in machine-readable form: SeriesRefused if its image has another MySQL
+	// series than its data, and VolumeClaimDeleted if its PVC will be removed with its pod.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:MaxLength=64
+	// +optional
+	Reasons []string `json:"reasons,omitempty"`
 }
 
 // MemberStatus is one member of the in-sync set.

@@ -26,3 +26,26 @@ type PromoteRequest struct {
 	// +optional
 	AcceptDataLoss bool `json:"acceptDataLoss,omitempty"`
 }
+
+// RestartRequest requests the restart of one instance. `kubectl mysql restart` writes it as JSON to the annotation
+// mysql.keelson.dev/restart. The operator removes the annotation after it has deleted the pod or refused the request.
+//
+// +kubebuilder:object:generate=false
+type RestartRequest struct {
+	// id identifies the request in events.
+	// +kubebuilder:validation:MaxLength=64
+	// +required
+	ID string `json:"id,omitempty"`
+	// object is the UID of the MySQLCluster. A request with another UID is ignored.
+	// +kubebuilder:validation:MaxLength=64
+	// +required
+	Object string `json:"object,omitempty"`
+	// instance is the name of the instance to restart.
+	// +kubebuilder:validation:MaxLength=64
+	// +required
+	Instance string `json:"instance,omitempty"`
+	// pod is the UID of the instance's current pod. Only that pod is deleted, so a request takes effect at most once.
+	// +kubebuilder:validation:MaxLength=64
+	// +required
+	Pod string `json:"pod,omitempty"`
+}

@@ -31,6 +31,7 @@ const (
 	ReasonLeftInSync          mysqlv1.Reason = "LeftInSync"
 	ReasonReplicaLagging      mysqlv1.Reason = "ReplicaLagging"
 	ReasonPodReplaced         mysqlv1.Reason = "PodReplaced"
+	ReasonPodRestarted        mysqlv1.Reason = "PodRestarted"
 	ReasonVolumesKept         mysqlv1.Reason = "VolumesKept"
 	ReasonVolumeGrows         mysqlv1.Reason = "VolumeGrows"
 	ReasonSecretRegenerated   mysqlv1.Reason = "SecretRegenerated"
@@ -146,6 +147,16 @@ func RequestDone(id, instance string) Event {
 // RequestRefused is recorded when a promote request is rejected or aborted.
 func RequestRefused(id, instance string, because []string) Event {
 	return warning(ReasonRequestRefused, "Answer", "Request %s: %s was not promoted%s", id, instance, facts(because))
+}
+
+// PodRestarted is recorded when the operator deletes a pod because of `kubectl mysql restart`.
+func PodRestarted(id, instance string) Event {
+	return normal(ReasonPodRestarted, "RestartPod", "Request %s: restarting %s", id, instance)
+}
+
+// RestartRefused is recorded when a restart request is rejected, for example because another instance is down.
+func RestartRefused(id, instance, cause string) Event {
+	return warning(ReasonRequestRefused, "Answer", "Request %s: %s was not restarted: %s", id, instance, cause)
 }
 
 // ConditionFalse is recorded when a condition becomes False, or stays False with a new reason that needs user action.

@@ -42,6 +42,8 @@ const (
 	AnnotationCreatedBy = Group + "/created-by"
 	// AnnotationPromote requests a new primary (v1.PromoteRequest).
 	AnnotationPromote = Group + "/promote"
+	// AnnotationRestart requests the restart of one instance (v1.RestartRequest).
+	AnnotationRestart = Group + "/restart"
 	// AnnotationConfigHash is the hash of the MySQL settings in the pod template, so that a changed setting shows as a
 	// pending restart.
 	AnnotationConfigHash = Group + "/config-hash"

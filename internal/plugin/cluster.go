@@ -187,3 +187,21 @@ func paragraphs(list ...string) string {
 	}
 	return strings.Join(list, "\n\n")
 }
+
+// isReady reports whether a pod is Ready and not terminating.
+func isReady(pod corev1.Pod) bool {
+	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}
+
+// instancesWith returns the instances whose status has the given reason.
+func instancesWith(c *mysqlv1.MySQLCluster, reason mysqlv1.Reason) []string {
+	var names []string
+	for _, i := range c.Status.Instances {
+		if slices.Contains(i.Reasons, string(reason)) {
+			names = append(names, i.Name)
+		}
+	}
+	return names
+}

@@ -3,6 +3,7 @@
 package plugin
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -10,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
@@ -124,11 +127,19 @@ func (s session) metric(ctx context.Context, namespace, instance, name string) (
 	if err != nil {
 		return 0, false
 	}
-	for line := range strings.Lines(string(text)) {
-		rest, found := strings.CutPrefix(line, name+" ")
-		if value, err := strconv.ParseFloat(strings.TrimSpace(rest), 64); found && err == nil {
-			return value, true
-		}
+	return parseMetric(text, name)
+}
+
+// parseMetric returns the value of the first series of a gauge in the Prometheus text format, whatever its labels are.
+func parseMetric(text []byte, name string) (value float64, known bool) {
+	parser := expfmt.NewTextParser(model.UTF8Validation)
+	families, err := parser.TextToMetricFamilies(bytes.NewReader(text))
+	series := families[name].GetMetric()
+	switch {
+	case err != nil || len(series) == 0:
+		return 0, false
+	case series[0].GetGauge() != nil:
+		return series[0].GetGauge().GetValue(), true
 	}
-	return 0, false
+	return series[0].GetUntyped().GetValue(), series[0].GetUntyped() != nil
 }

@@ -153,3 +153,18 @@ func TestInstancesTellTheirLag(t *testing.T) {
 		t.Errorf("no instance has the metric %s", lagMetric)
 	}
 }
+
+func TestParseMetricReadsTheTextFormat(t *testing.T) {
+	for text, want := range map[string]bool{
+		"m 7\n":                            true,
+		"# TYPE m gauge\nm{pod=\"a\"} 7\n": true,
+		"m 7 1700000000000\n":              true,
+		"m_total 7\n":                      false,
+		"# TYPE m counter\nm 7\n":          false,
+		"<html>bad gateway</html>\n":       false,
+	} {
+		if value, known := parseMetric([]byte(text), "m"); known != want || known && value != 7 {
+			t.Errorf("parseMetric(%q) = %v, %t", text, value, known)
+		}
+	}
+}

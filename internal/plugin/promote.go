@@ -78,7 +78,7 @@ func (s session) promote(ctx context.Context, cluster *mysqlv1.MySQLCluster, ins
 	request := mysqlv1.PromoteRequest{
 		ID: string(uuid.NewUUID()), Object: string(cluster.UID), Instance: instance, Force: o.force, AcceptDataLoss: o.acceptDataLoss,
 	}
-	if err := s.ask(ctx, cluster, request); err != nil {
+	if err := s.sendRequest(ctx, cluster, naming.AnnotationPromote, request); err != nil {
 		return err
 	}
 	if o.timeout == 0 {
@@ -120,12 +120,13 @@ func risk(c *mysqlv1.MySQLCluster, instance string) string {
 	return "Acknowledged writes that exist only on " + strings.Join(others, ", ") + " will be lost."
 }
 
-func (s session) ask(ctx context.Context, c *mysqlv1.MySQLCluster, r mysqlv1.PromoteRequest) error {
-	value, err := json.Marshal(r)
+// sendRequest writes a request as JSON to the annotation key.
+func (s session) sendRequest(ctx context.Context, c *mysqlv1.MySQLCluster, key string, request any) error {
+	value, err := json.Marshal(request)
 	if err != nil {
 		return fmt.Errorf("encode request: %w", err)
 	}
-	return s.annotate(ctx, c, naming.AnnotationPromote, string(value))
+	return s.annotate(ctx, c, key, string(value))
 }
 
 // annotate sets an annotation, or removes it if value is nil. The UID makes the API server reject the patch if the
@@ -214,12 +215,21 @@ func answerTo(c *mysqlv1.MySQLCluster, events []corev1.Event, r mysqlv1.PromoteR
 	case ha.Primary == r.Instance:
 		return carriedOut(c)
 	}
-	for _, e := range events {
-		if _, why, found := strings.Cut(e.Message, r.ID+": "); found {
-			return answer{answerRefused, why + "; the primary is " + ha.Primary}
-		}
+	if cause := refusalOf(events, r.ID); cause != "" {
+		return answer{answerRefused, cause + "; the primary is " + ha.Primary}
 	}
 	return answer{answerUnexplained, "the operator rejected or aborted the request; the primary is " + ha.Primary}
+}
+
+// refusalOf returns the operator's explanation for refusing a request, or "". It is used only for display.
+func refusalOf(events []corev1.Event, id string) string {
+	const reasonRefused = "RequestRefused"
+	for _, e := range events {
+		if _, cause, found := strings.Cut(e.Message, id+": "); found && e.Reason == reasonRefused {
+			return cause
+		}
+	}
+	return ""
 }
 
 // carriedOut describes the state of the instance that was promoted.

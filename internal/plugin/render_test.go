@@ -190,3 +190,16 @@ func TestAReasonOfTwoMeaningsIsExplainedByItsCondition(t *testing.T) {
 		t.Errorf("Available: %q; Durable: %q", available, durable)
 	}
 }
+
+func TestWhyDoesNotSuggestDataLossForASeriesMismatch(t *testing.T) {
+	const suggestion = "$ kubectl mysql promote -n shop orders INSTANCE --accept-data-loss"
+	mustContain(t, renderWhy(lost(), nil, now), suggestion)
+	byInstance, byCondition := lost(), lost()
+	byInstance.Status.Instances[0].Reasons = []string{"SeriesRefused"}
+	set(byCondition, mysqlv1.ConditionUpToDate, metav1.ConditionFalse, "SeriesRefused", "any text")
+	for _, c := range []*mysqlv1.MySQLCluster{byInstance, byCondition} {
+		if text := renderWhy(c, nil, now); strings.Contains(text, suggestion) {
+			t.Errorf("why suggests accepting data loss:\n%s", text)
+		}
+	}
+}

@@ -4,6 +4,7 @@ package plugin
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,25 +13,31 @@ import (
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	"k8s.io/apimachinery/pkg/util/uuid"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
 )
+
+// watchedMetric is 1 while an operator is connected to the instance.
+const watchedMetric = "mysql_instance_watched"
 
 func restartCommand(open opener) *cobra.Command {
 	var timeout time.Duration
 	command := &cobra.Command{
 		Use:   "restart NAME INSTANCE",
-		Short: "Restart one instance, so that it takes new settings",
-		Long: `Restart one instance by deleting its pod, and wait until it is Ready and in sync again. Its data stays,
-unless its volume claim was deleted: then it is cloned anew.
+		Short: "Restart one instance, for example to apply new settings",
+		Long: `Ask the operator to restart one instance by recreating its pod, and wait until it is Ready and in sync again. Its data
+is kept, unless its PVC was deleted, in which case it is re-cloned.
 
-It is refused for a fenced instance, while another one is not in sync, while no operator hears the cluster, and for a primary that no replica is in sync with. To restart a whole
-cluster, restart the replicas one after the other and the primary last.`,
+The restart is refused if the instance is fenced, another instance is not Ready and in sync, no operator is connected to
+the cluster, or the instance is the primary and no replica is in sync. To restart a whole cluster, restart the replicas
+one at a time and the primary last.
+
+If you must restart an instance while the operator is down, use kubectl delete pod. There is no failover then, and writes
+can block until the instance is back.`,
 		Example:           "  kubectl mysql restart my-cluster my-cluster-2",
 		Args:              cobra.ExactArgs(2),
 		ValidArgsFunction: complete(open, true),
@@ -38,144 +45,131 @@ cluster, restart the replicas one after the other and the primary last.`,
 			return s.restart(ctx, cluster, args[0], timeout)
 		}),
 	}
-	command.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "How long to wait until it is Ready again; 0: not at all.")
+	command.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "How long to wait for the instance to be Ready again; 0 returns immediately.")
 	return command
 }
 
-func (s session) restart(ctx context.Context, cluster *mysqlv1.MySQLCluster, instance string, timeout time.Duration) error {
-	pods, err := s.pods(ctx, cluster)
+func (s session) restart(ctx context.Context, c *mysqlv1.MySQLCluster, instance string, timeout time.Duration) error {
+	pods, err := s.pods(ctx, c)
 	if err != nil {
 		return err
 	}
-	pod, err := restartable(cluster, pods, instance)
-	if err != nil {
+	if err := checkRestart(c, pods, instance); err != nil {
 		return err
 	}
-	// Nobody would leave the instance out, or make another one the primary.
-	if listens, known := s.metric(ctx, cluster.Namespace, haStatus(cluster).Primary, watchedMetric); known && listens == 0 {
-		return fmt.Errorf(
-			"no operator hears this cluster, so nobody would take over from %s: bring one back first; kubectl -n %s get pods", instance, naming.OperatorNamespace)
+	if watched, known := s.metric(ctx, c.Namespace, haStatus(c).Primary, watchedMetric); known && watched == 0 {
+		return fmt.Errorf("no operator is connected to this cluster, so %s cannot be restarted safely: start the operator first; see kubectl -n %s get pods",
+			instance, naming.OperatorNamespace)
 	}
-	s.progress(consequence(cluster, instance))
-	// By UID: the pod that was looked at, and not one that has replaced it since.
-	if err := s.api.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID}); err != nil {
-		return fmt.Errorf("delete pod %s: %w", instance, err)
+	s.progress(consequence(c, instance))
+	request := mysqlv1.RestartRequest{
+		ID: string(uuid.NewUUID()), Object: string(c.UID), Instance: instance, Pod: string(pods[instance].UID),
+	}
+	if err := s.sendRequest(ctx, c, naming.AnnotationRestart, request); err != nil {
+		return err
 	}
 	if timeout == 0 {
-		s.print("Pod " + instance + " is being deleted, and will be made anew.")
+		s.print("Requested a restart of " + instance + ".")
 		return nil
 	}
-	return s.awaitReady(ctx, cluster, &pod, timeout)
+	return s.awaitRestart(ctx, c, request, timeout)
 }
 
-// watchedMetric tells whether an operator listens to an instance.
-const watchedMetric = "mysql_instance_watched"
-
-// restartable returns the pod to delete, or says why not. Two instances that are away at once could be all that hold a write.
-func restartable(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, instance string) (corev1.Pod, error) {
+// checkRestart returns an error, with advice, if the operator would refuse the restart. The operator checks again.
+func checkRestart(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, instance string) error {
 	if err := checkRequestable(c, instance); err != nil {
-		return corev1.Pod{}, err
+		return err
 	}
-	if why := staysAway(c, instance); why != "" {
-		return corev1.Pod{}, errors.New(why + ", also in a new pod")
+	if step, refused := rollout.Refusal(restartView(c, pods), instance); refused {
+		return errors.New(step.Message + refusalAdvice(c, step))
 	}
-	if haStatus(c).Primary == instance && len(inSyncWithout(c, instance)) == 0 {
-		return corev1.Pod{}, fmt.Errorf(
-			"%s is the primary, and no replica is in sync to take over: writes would stop until it is back. %s",
-			instance, allTheSame("If you want that", c, instance))
+	// There is only one annotation, so a new request would cancel the pending one.
+	r := restartRequestOf(c)
+	if pod, found := pods[r.Instance]; found && r.Instance != instance && string(pod.UID) == r.Pod {
+		return fmt.Errorf("a restart of %s is pending, and two instances are never restarted at once. To withdraw it: %s",
+			r.Instance, withdrawRestart(c))
 	}
-	if why := othersAway(c, pods, instance); why != "" {
-		return corev1.Pod{}, fmt.Errorf("%s: two instances are never restarted at once. %s",
-			why, allTheSame("If "+instance+" does not run either", c, instance))
-	}
-	pod, found := pods[instance]
-	switch {
-	case !found:
-		return corev1.Pod{}, errors.New(instance + " has no pod")
-	case pod.DeletionTimestamp != nil:
-		return corev1.Pod{}, errors.New(instance + " is being restarted already")
-	}
-	return pod, nil
+	return nil
 }
 
-// allTheSame is how to restart an instance that should not be. Where its volume claim was deleted the last copy would go with the pod; and where its container was
-// killed nobody has synced its volume (ADR 0032).
-func allTheSame(when string, c *mysqlv1.MySQLCluster, instance string) string {
-	degraded := condition(c, mysqlv1.ConditionDegraded)
-	if degraded.Reason == string(mysqlv1.ReasonVolumeClaimDeleted) && strings.Contains(degraded.Message, instance) {
-		return "Its volume claim is being deleted, and its data would go with the pod: wait until the others are in sync"
-	}
-	if haStatus(c).Primary != instance && condition(c, mysqlv1.ConditionAvailable).Status != metav1.ConditionTrue {
-		return "While there is no primary it may be the last one that can take over, and not in a new pod: mend what keeps it from starting"
-	}
-	return fmt.Sprintf("%s: kubectl delete -n %s pod %s", when, c.Namespace, instance)
-}
-
-// othersAway names another instance that is not back; empty when all are.
-func othersAway(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, than string) string {
+// restartView returns the part of a rollout.View that rollout.Refusal reads.
+func restartView(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod) rollout.View {
+	ha := haStatus(c)
+	view := rollout.View{Primary: ha.Primary}
 	for _, name := range instanceNames(c) {
-		switch {
-		case name == than:
-		case staysAway(c, name) != "":
-			return staysAway(c, name)
-		case !isReady(pods[name]):
-			return name + " is not Ready"
-		case !slices.Contains(members(haStatus(c).InSync), name):
-			return name + " is not in sync yet"
-		}
+		pod, exists := pods[name]
+		view.Instances = append(view.Instances, rollout.Instance{
+			Name:           name,
+			InSync:         slices.Contains(members(ha.InSync), name),
+			FenceRequested: c.Annotations[naming.AnnotationFence(name)] == string(c.UID),
+			Pod:            rollout.Pod{Exists: exists, Terminating: pod.DeletionTimestamp != nil, Ready: isReady(pod)},
+		})
+	}
+	return view
+}
+
+// refusalAdvice returns the sentence to append to a refusal, or "".
+func refusalAdvice(c *mysqlv1.MySQLCluster, step rollout.Step) string {
+	switch step.Reason { //nolint:exhaustive // the other reasons have no advice
+	case rollout.ReasonFenced, rollout.ReasonOtherFenced:
+		return fmt.Sprintf(". To unfence it: kubectl mysql unfence -n %s %s %s", c.Namespace, c.Name, step.Blocker)
+	case rollout.ReasonNoReplicaInSync:
+		return ". " + deletionAdvice("To restart it anyway", c, step.Instance)
+	case rollout.ReasonOtherUnavailable:
+		return ". " + deletionAdvice("If "+step.Instance+" is down too", c, step.Instance)
 	}
 	return ""
 }
 
-// staysAway says that an instance is fenced, so that waiting for it is in vain; empty when it is not.
-func staysAway(c *mysqlv1.MySQLCluster, instance string) string {
-	if c.Annotations[naming.AnnotationFence(instance)] != string(c.UID) || slices.Contains(members(haStatus(c).InSync), instance) {
-		return ""
+// deletionAdvice suggests deleting the pod directly, unless that could lose data or the last failover candidate: after
+// a container is killed, its relay log cannot be trusted in a new pod (ADR 0032).
+func deletionAdvice(when string, c *mysqlv1.MySQLCluster, instance string) string {
+	if mayHaveTerminatingPVC(c, instance) {
+		return "A PVC is being deleted, and its data would be removed with its pod: wait until the other instances are in sync"
 	}
-	return fmt.Sprintf("%s stays away until `kubectl mysql unfence -n %s %s %s`", instance, c.Namespace, c.Name, instance)
+	if haStatus(c).Primary != instance && condition(c, mysqlv1.ConditionAvailable).Status != metav1.ConditionTrue {
+		return "The cluster has no primary, and this instance may be the last failover candidate. " +
+			"It would not be eligible in a recreated pod. Fix the startup failure instead of deleting the pod"
+	}
+	return fmt.Sprintf("%s: kubectl delete -n %s pod %s", when, c.Namespace, instance)
 }
 
-func isReady(pod corev1.Pod) bool {
-	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
+// mayHaveTerminatingPVC reports whether an instance's PVC may be terminating. Operator 0.2.0 reports this only for the
+// cluster as a whole, in which case any instance may be affected.
+func mayHaveTerminatingPVC(c *mysqlv1.MySQLCluster, instance string) bool {
+	if affected := instancesWith(c, mysqlv1.ReasonVolumeClaimDeleted); len(affected) > 0 {
+		return slices.Contains(affected, instance)
+	}
+	return condition(c, mysqlv1.ConditionDegraded).Reason == string(mysqlv1.ReasonVolumeClaimDeleted)
 }
 
-// consequence says what clients will notice.
+// consequence describes the effect of a restart on clients.
 func consequence(c *mysqlv1.MySQLCluster, instance string) string {
 	others := inSyncWithout(c, instance)
 	enough := len(others) >= requiredCopies(c)
 	switch primary := haStatus(c).Primary == instance; {
 	case primary && enough:
-		return instance + " is the primary. One of " + strings.Join(others, ", ") + " takes over; clients lose their connections, and can write again in a moment."
+		return instance + " is the primary. One of " + strings.Join(others, ", ") +
+			" takes over; clients are disconnected and can write again shortly."
 	case primary:
-		return instance + " is the primary, and too few others are in sync to take over in advance: writes wait until enough are back."
+		return instance + " is the primary, and too few other instances are in sync for a switchover: writes block until enough are back."
 	case enough:
-		return instance + " leaves the in-sync set while it restarts; writes go on."
+		return instance + " leaves the in-sync set while it restarts; writes continue."
 	}
-	return fmt.Sprintf("Writes wait until %s is back: %d must hold each, and only %d others are in sync.", instance, requiredCopies(c), len(others))
+	return fmt.Sprintf("Writes block until %s is back: %d instances must hold each write, and only %d others are in sync.",
+		instance, requiredCopies(c), len(others))
 }
 
-// awaitReady waits until the new pod is Ready and the instance in sync: only then may the next one be restarted.
-func (s session) awaitReady(ctx context.Context, c *mysqlv1.MySQLCluster, old *corev1.Pod, timeout time.Duration) error {
-	err := s.until(ctx, timeout, func(ctx context.Context) (bool, error) {
-		pod, now := &corev1.Pod{}, &mysqlv1.MySQLCluster{}
-		err := s.api.Get(ctx, client.ObjectKeyFromObject(old), pod)
-		if apierrors.IsNotFound(err) {
-			return false, nil // between the old one and the new one
-		}
-		if err != nil || pod.UID == old.UID || !isReady(*pod) {
-			return false, err
-		}
-		err = s.api.Get(ctx, client.ObjectKeyFromObject(c), now)
-		return slices.Contains(members(haStatus(now).InSync), old.Name), err
-	})
-	if wait.Interrupted(err) {
-		return fmt.Errorf("%s was restarted and is not in sync yet; `kubectl mysql why` tells more", old.Name)
+// restartRequestOf returns the restart request in the annotation. A request copied from another object is ignored.
+func restartRequestOf(c *mysqlv1.MySQLCluster) mysqlv1.RestartRequest {
+	var r mysqlv1.RestartRequest
+	if err := json.Unmarshal([]byte(c.Annotations[naming.AnnotationRestart]), &r); err != nil || r.Object != string(c.UID) {
+		return mysqlv1.RestartRequest{}
 	}
-	if err != nil {
-		return err
-	}
-	s.print(old.Name + " is Ready again and in sync.")
-	return nil
+	return r
+}
+
+// withdrawRestart returns the command that withdraws a pending restart request.
+func withdrawRestart(c *mysqlv1.MySQLCluster) string {
+	return fmt.Sprintf("kubectl annotate -n %s mysqlcluster %s %s-", c.Namespace, c.Name, naming.AnnotationRestart)
 }

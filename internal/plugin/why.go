@@ -109,6 +109,9 @@ func pendingChanges(c *mysqlv1.MySQLCluster, now time.Time) []string {
 	if r := requestOf(c); r.ID != "" && r.ID != ha.Answered {
 		out = append(out, "Pending request: promote "+r.Instance+".")
 	}
+	if r := restartRequestOf(c); r.ID != "" {
+		out = append(out, "Pending request: restart "+r.Instance+".")
+	}
 	if ha.Reprovision != nil {
 		out = append(out, "The data of "+ha.Reprovision.Name+" is being replaced by a clone.")
 	}
@@ -148,18 +151,26 @@ func explain(c *mysqlv1.MySQLCluster, one metav1.Condition, now time.Time) strin
 	if text := meaning(mysqlv1.ConditionType(one.Type), one.Reason); text != "" {
 		lines = append(lines, "  "+text)
 	}
-	if command := remedies()[mysqlv1.Reason(one.Reason)]; command != "" && !strings.Contains(one.Message, naming.AdviceSeriesBack) {
+	if command := remedies()[mysqlv1.Reason(one.Reason)]; command != "" && (command != acceptLossCommand || !hasSeriesMismatch(c)) {
 		lines = append(lines, "  $ "+strings.NewReplacer("NAMESPACE", c.Namespace, "NAME", c.Name).Replace(command))
 	}
 	return strings.Join(lines, "\n")
 }
 
+// hasSeriesMismatch reports whether an instance or the spec has another MySQL series than the data. The data is intact
+// then, so `why` must not suggest accepting its loss. Operator 0.2.0 reports this only in the UpToDate condition.
+func hasSeriesMismatch(c *mysqlv1.MySQLCluster) bool {
+	return len(instancesWith(c, mysqlv1.ReasonSeriesRefused)) > 0 ||
+		condition(c, mysqlv1.ConditionUpToDate).Reason == string(mysqlv1.ReasonSeriesRefused)
+}
+
+const acceptLossCommand = "kubectl mysql promote -n NAMESPACE NAME INSTANCE --accept-data-loss"
+
 // remedies returns the suggested command for each reason that has one.
 func remedies() map[mysqlv1.Reason]string {
-	const withLoss = "kubectl mysql promote -n NAMESPACE NAME INSTANCE --accept-data-loss"
 	return map[mysqlv1.Reason]string{
-		"PrimaryLost":                withLoss,
-		"AdoptRefused":               withLoss,
+		"PrimaryLost":                acceptLossCommand,
+		"AdoptRefused":               acceptLossCommand,
 		"InstanceFenced":             "kubectl mysql unfence -n NAMESPACE NAME INSTANCE",
 		mysqlv1.ReasonRestartPending: "kubectl mysql restart -n NAMESPACE NAME INSTANCE",
 		mysqlv1.ReasonPausedByUser:   "kubectl annotate -n NAMESPACE mysqlcluster NAME " + naming.AnnotationPaused + "-",

@@ -12,8 +12,10 @@ import (
 // bug in Next deletes no pod.
 func Check(v View, step Step) error {
 	switch step.Action {
-	case ActionNone:
+	case ActionNone, ActionComplete, ActionRefuse:
 		return nil
+	case ActionRestart:
+		return errors.Join(checkDeletion(v, step), checkRestart(v, step))
 	case ActionRecreate:
 		return errors.Join(checkDeletion(v, step), checkRecreate(v, step))
 	}
@@ -39,6 +41,21 @@ func checkRecreate(v View, step Step) error {
 		return errors.New("the spec is invalid")
 	case v.Bootstrapped && i.PVCTerminating:
 		return fmt.Errorf("the data of %s would be deleted with its pod", i.Name)
+	}
+	return nil
+}
+
+func checkRestart(v View, step Step) error {
+	if r := v.Request; r.ID == "" || r.Instance != step.Instance || r.PodUID != v.instance(step.Instance).Pod.UID {
+		return fmt.Errorf("the restart of this pod of %s was not requested", step.Instance)
+	}
+	if step.Instance == v.Primary && len(v.Instances) == 1 {
+		return errors.New("the primary has no replica")
+	}
+	for _, other := range v.Instances {
+		if other.Name != step.Instance && (!other.Pod.Ready || !other.InSync) {
+			return fmt.Errorf("%s is not Ready and in sync", other.Name)
+		}
 	}
 	return nil
 }

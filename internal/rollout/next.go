@@ -10,16 +10,41 @@ const (
 	ActionNone Action = ""
 	// ActionRecreate deletes a pod that cannot recover where it is, so that the StatefulSet recreates it.
 	ActionRecreate Action = "Recreate"
+	// ActionRestart deletes the pod that the request names.
+	ActionRestart Action = "Restart"
+	// ActionComplete removes a request whose pod is terminating or has been replaced.
+	ActionComplete Action = "Complete"
+	// ActionRefuse removes a request without executing it.
+	ActionRefuse Action = "Refuse"
 )
 
 // Reason explains a Step.
 type Reason string
 
+// Reasons for deleting a pod.
 const (
 	// ReasonCannotStart means that the pod is outdated and cannot start, so the current template may fix it.
 	ReasonCannotStart Reason = "CannotStart"
 	// ReasonNodeNotReady means that the pod is down on a node that starts no containers.
 	ReasonNodeNotReady Reason = "NodeNotReady"
+	// ReasonRequested means that the user requested the restart.
+	ReasonRequested Reason = "Requested"
+)
+
+// Reasons for refusing a request.
+const (
+	// ReasonInvalidRequest means that the request names an unknown instance or no pod UID.
+	ReasonInvalidRequest Reason = "InvalidRequest"
+	// ReasonFenced means that the instance is fenced, and would stay fenced in a new pod.
+	ReasonFenced Reason = "Fenced"
+	// ReasonNoReplicaInSync means that the instance is the primary and no replica could take over.
+	ReasonNoReplicaInSync Reason = "NoReplicaInSync"
+	// ReasonOtherFenced means that another instance is fenced.
+	ReasonOtherFenced Reason = "OtherFenced"
+	// ReasonOtherUnavailable means that another instance is not Ready or not in sync.
+	ReasonOtherUnavailable Reason = "OtherUnavailable"
+	// ReasonNoPod means that the instance has no pod, or that its pod is already terminating.
+	ReasonNoPod Reason = "NoPod"
 )
 
 // Step is the next thing to do. The zero value does nothing.
@@ -27,12 +52,19 @@ type Step struct {
 	Action   Action
 	Instance string
 	Reason   Reason
+	// Blocker is the instance that causes a refusal, which may be Instance itself.
+	Blocker string
+	// Message explains a refusal to the user.
+	Message string
 }
 
 // Next returns the next step. It affects at most one pod.
 func Next(v View) Step {
-	if v.Paused {
+	switch {
+	case v.Paused:
 		return Step{}
+	case v.Request.ID != "":
+		return nextRequested(v)
 	}
 	return nextRecreate(v)
 }

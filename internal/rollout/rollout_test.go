@@ -14,7 +14,7 @@ func healthy() View {
 	for _, name := range []string{"c-0", "c-1", "c-2"} {
 		v.Instances = append(v.Instances, Instance{
 			Name: name, InSync: true, Reachable: true, ReportsReady: true, Working: true,
-			Pod: Pod{Exists: true, Running: true, Ready: true, WasReady: true, ContainerRunning: true, ContainerStarted: true},
+			Pod: Pod{Exists: true, UID: name, Running: true, Ready: true, WasReady: true, ContainerRunning: true, ContainerStarted: true},
 		})
 	}
 	return v
@@ -75,13 +75,16 @@ func randomView(random *rand.Rand) View {
 	flip(&v.Paused, &v.SpecInvalid, &v.Bootstrapped)
 	for n := range v.Instances {
 		i, p := &v.Instances[n], &v.Instances[n].Pod
-		flip(&i.InSync, &i.PVCTerminating, &i.Reachable, &i.ReportsReady, &i.Working)
+		flip(&i.InSync, &i.FenceRequested, &i.PVCTerminating, &i.Reachable, &i.ReportsReady, &i.Working)
 		flip(&p.Exists, &p.Terminating, &p.Outdated, &p.Ready, &p.WasReady, &p.Failing, &p.ContainerRunning)
 		i.LastContactAge, p.PastGracePeriod, p.NotReadyFor, p.NodeNotReadyFor = duration(), duration(), duration(), duration()
 		p.Ready = p.Ready && !p.Terminating
 		if !p.Exists {
 			*p = Pod{}
 		}
+	}
+	if random.IntN(2) == 0 {
+		v.Request = request(v.Instances[random.IntN(len(v.Instances))].Name)
 	}
 	return v
 }
@@ -96,7 +99,7 @@ func TestNextAlwaysPassesCheck(t *testing.T) {
 			t.Fatalf("step %+v for %+v: %v", step, v, err)
 		}
 	}
-	if len(actions) != 2 {
+	if len(actions) != 5 {
 		t.Errorf("the random views do not cover every action: %v", actions)
 	}
 }

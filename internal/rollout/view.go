@@ -16,6 +16,16 @@ type View struct {
 	Primary string
 	// Instances lists the desired instances and any others that have a pod or a PVC, by ordinal.
 	Instances []Instance
+	// Request is the pending restart request, or the zero value.
+	Request Request
+}
+
+// Request is a user's request to restart an instance.
+type Request struct {
+	ID       string
+	Instance string
+	// PodUID is the pod to delete. Naming it makes the request idempotent without any stored progress.
+	PodUID string
 }
 
 // Instance is the state of one instance.
@@ -24,6 +34,8 @@ type Instance struct {
 	Pod  Pod
 	// InSync is true if the instance is in the stored in-sync set.
 	InSync bool
+	// FenceRequested is true if the user has asked to fence the instance.
+	FenceRequested bool
 	// PVCTerminating is true if the instance's PVC will be removed with its pod.
 	PVCTerminating bool
 	// Reachable is true if the instance has reported within the failure threshold.
@@ -39,6 +51,7 @@ type Instance struct {
 // Pod is the state of an instance's pod. The zero value means that there is none.
 type Pod struct {
 	Exists bool
+	UID    string
 	// Terminating is true if the pod has a deletion timestamp.
 	Terminating bool
 	// PastGracePeriod is the time since a terminating pod's grace period ended. It is negative until then.

@@ -287,6 +287,9 @@ func TestAnImageThatHoldsAnotherSeriesIsTold(t *testing.T) {
 	if want := "the data belongs to MySQL 9.7, but the image of c-2 contains 8.4.6"; !strings.HasPrefix(c.Message, want) {
 		t.Errorf("message is %q, want one that begins with %q", c.Message, want)
 	}
+	if i := e.get().Status.Instances; !slices.Equal(i[2].Reasons, []string{"SeriesRefused"}) || len(i[1].Reasons) > 0 {
+		t.Errorf("instances are %+v, want the reason SeriesRefused for c-2 only", i)
+	}
 	if recorded := drainEvents(e); !slices.ContainsFunc(recorded, func(s string) bool { return strings.Contains(s, "SeriesRefused") }) {
 		t.Errorf("events are %q, want one that tells of the refusal", recorded)
 	}

@@ -3,6 +3,7 @@
 package mysqlcluster
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,7 +26,7 @@ func TestDeletedVolumeClaimsAreToldBeforeTheyGo(t *testing.T) {
 	e.must(e.api.DeleteAllOf(t.Context(), &corev1.PersistentVolumeClaim{}, client.InNamespace(e.key.Namespace)))
 	e.mustSettle()
 	for _, i := range e.get().Status.Instances {
-		if !i.Ready || !strings.Contains(i.Why, "its PVC is being deleted") {
+		if !i.Ready || !slices.Equal(i.Reasons, []string{"VolumeClaimDeleted"}) || !strings.Contains(i.Why, "its PVC is being deleted") {
 			t.Errorf("%s: ready %v, %q: want that it goes with its pod", i.Name, i.Ready, i.Why)
 		}
 	}

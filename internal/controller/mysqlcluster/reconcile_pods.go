@@ -31,6 +31,12 @@ func (r *Reconciler) reconcilePods(ctx context.Context, s *scope) kube.Outcome {
 	switch next.Action {
 	case rollout.ActionRecreate:
 		return r.deletePod(ctx, s, next, events.PodReplaced(next.Instance, recreateCause(s, next)))
+	case rollout.ActionRestart:
+		return r.deletePod(ctx, s, next, events.PodRestarted(view.Request.ID, next.Instance))
+	case rollout.ActionComplete:
+		return r.removeRestartRequest(ctx, s)
+	case rollout.ActionRefuse:
+		return r.removeRestartRequest(ctx, s, events.RestartRefused(view.Request.ID, next.Instance, next.Message))
 	case rollout.ActionNone:
 	}
 	return kube.Done()
@@ -60,7 +66,10 @@ func recreateCause(s *scope, next rollout.Step) string {
 // rolloutView builds the input of internal/rollout from the observed state.
 func rolloutView(s *scope) rollout.View {
 	ha := s.ha()
-	view := rollout.View{Paused: s.paused, SpecInvalid: s.invalid != nil, Bootstrapped: ha.Bootstrapped, Primary: ha.Primary}
+	view := rollout.View{
+		Paused: s.paused, SpecInvalid: s.invalid != nil, Bootstrapped: ha.Bootstrapped, Primary: ha.Primary,
+		Request: readRestartRequest(s.cluster),
+	}
 	working := []wire.State{
 		wire.State_STATE_INITIALIZING, wire.State_STATE_CLONING, wire.State_STATE_STARTING, wire.State_STATE_RUNNING,
 	}
@@ -70,6 +79,7 @@ func rolloutView(s *scope) rollout.View {
 			Name:           name,
 			Pod:            rolloutPod(s, s.pods[name]),
 			InSync:         isMember(ha.InSync, name, nil),
+			FenceRequested: wantsFence(s.cluster, name),
 			PVCTerminating: s.hasTerminatingPVC(name),
 			Reachable:      reported.isRecent(s.now),
 			LastContactAge: s.now.Sub(s.lastContact(name)),
@@ -86,6 +96,7 @@ func rolloutPod(s *scope, pod *corev1.Pod) rollout.Pod {
 	}
 	out := rollout.Pod{
 		Exists:           true,
+		UID:              string(pod.UID),
 		Outdated:         isOutdated(s.set, pod),
 		Running:          pod.Status.Phase == corev1.PodRunning,
 		Ready:            isReady(pod),

@@ -114,7 +114,7 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 	for _, i := range status.Instances {
 		out.WithInstances(mysqlv1ac.InstanceStatus().
 			WithName(i.Name).WithRole(i.Role).WithInSync(i.InSync).WithReady(i.Ready).WithState(i.State).
-			WithVersion(i.Version).WithNode(i.Node).WithGTID(i.GTID).WithWhy(i.Why))
+			WithVersion(i.Version).WithNode(i.Node).WithGTID(i.GTID).WithWhy(i.Why).WithReasons(i.Reasons...))
 	}
 	for _, c := range status.Conditions {
 		out.WithConditions(metav1ac.Condition().

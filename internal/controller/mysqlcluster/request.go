@@ -7,9 +7,11 @@ import (
 	"encoding/json"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
 )
 
 // maxRequest is the length limit of status.ha.answered and status.ha.target in the API's validation markers.
@@ -46,4 +48,26 @@ func (r *Reconciler) clearAnsweredRequest(ctx context.Context, s *scope) kube.Ou
 	after := s.cluster.DeepCopy()
 	delete(after.Annotations, naming.AnnotationPromote)
 	return kube.From(kube.PatchExact(ctx, r.Client, s.cluster, after, naming.OwnerCluster))
+}
+
+// readRestartRequest returns the pending restart request. It ignores one that cannot be parsed or names another object.
+func readRestartRequest(cluster *mysqlv1.MySQLCluster) rollout.Request {
+	var r mysqlv1.RestartRequest
+	err := json.Unmarshal([]byte(cluster.Annotations[naming.AnnotationRestart]), &r)
+	if err != nil || r.Object != string(cluster.UID) {
+		return rollout.Request{}
+	}
+	return rollout.Request{ID: r.ID, Instance: r.Instance, PodUID: r.Pod}
+}
+
+// removeRestartRequest removes the restart annotation. The events are recorded only if that succeeds, because a request
+// that is still present may be executed by a later reconcile.
+func (r *Reconciler) removeRestartRequest(ctx context.Context, s *scope, result ...events.Event) kube.Outcome {
+	after := s.cluster.DeepCopy()
+	delete(after.Annotations, naming.AnnotationRestart)
+	if err := kube.PatchExact(ctx, r.Client, s.cluster, after, naming.OwnerCluster); err != nil {
+		return kube.Retry(err)
+	}
+	s.found.events = append(s.found.events, result...)
+	return kube.Done()
 }

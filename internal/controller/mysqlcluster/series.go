@@ -8,6 +8,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // seriesMismatch describes a spec or image whose MySQL series differs from the cluster's data, or returns "". Admission
@@ -42,4 +43,11 @@ func dataSeries(s *scope) string {
 		}
 	}
 	return ""
+}
+
+// refusesSeries reports whether an instance refuses to start because its image has another MySQL series than its data.
+// The instance manager reports this only as text, and pods keep their old manager after an operator upgrade, so
+// naming.AdviceSeriesBack is part of the protocol. This is the only place that matches it.
+func refusesSeries(reported *wire.Snapshot) bool {
+	return strings.Contains(reported.GetWhy(), naming.AdviceSeriesBack)
 }

@@ -72,7 +72,9 @@ func (s *simInstances) Observe(key client.Key) Observation {
 		return Observation{}
 	}
 	if s.refuses(key.Instance) {
-		report := planner.Report{State: planner.StateQuarantined, Why: "another series", Marker: s.world.Get(key.Instance).Report().Marker}
+		// This is the exact message of the 0.2.0 instance manager.
+		const why = "the data is of MySQL 9.7 and the image holds 8.4.6: set spec.image or spec.version back to that series"
+		report := planner.Report{State: planner.StateQuarantined, Why: why, Marker: s.world.Get(key.Instance).Report().Marker}
 		return Observation{Snapshot: s.snapshot(key.Instance, report), Received: s.clock.Now()}
 	}
 	for _, i := range s.world.View().Instances {

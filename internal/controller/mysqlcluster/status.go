@@ -113,6 +113,18 @@ func instanceWhy(s *scope, name string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
 }
 
+// instanceReasons returns the problems of an instance that clients need to recognize without parsing a message.
+func instanceReasons(s *scope, name string) []string {
+	var reasons []string
+	if refusesSeries(s.observations[name].Snapshot) {
+		reasons = append(reasons, string(mysqlv1.ReasonSeriesRefused))
+	}
+	if s.hasTerminatingPVC(name) {
+		reasons = append(reasons, string(mysqlv1.ReasonVolumeClaimDeleted))
+	}
+	return reasons
+}
+
 // hangMessage describes a mysqld hang that has lasted for the failure threshold, or returns "".
 func hangMessage(reported *wire.Snapshot) string {
 	if h := reported.GetHang(); h.GetMilliseconds() >= planner.FailureThreshold.Milliseconds() {
@@ -184,6 +196,7 @@ func instanceStatuses(s *scope) []mysqlv1.InstanceStatus {
 			Version: reported.GetMysqlVersion(),
 			Node:    s.nodeOf(name),
 			Why:     kube.Truncate(instanceWhy(s, name), maxWhy),
+			Reasons: instanceReasons(s, name),
 		}
 		if own, ok := executed(reported); ok {
 			text := own.String()
