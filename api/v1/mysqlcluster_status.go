@@ -4,14 +4,14 @@ package v1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// MySQLClusterStatus is what the operator observed and decided.
+// MySQLClusterStatus is the observed state of a cluster and the operator's decisions.
 type MySQLClusterStatus struct {
-	// observedGeneration is the generation of the spec this status speaks of.
+	// observedGeneration is the generation of the spec that this status describes.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// phase is a summary of the conditions for people: Pending, Initializing, Running, Degraded, Unavailable or
-	// Deleting. Nothing decides from it.
+	// phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
+	// the conditions for automation.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase",order=1,xDescriptors={"urn:alm:descriptor:io.kubernetes.phase"}
@@ -32,24 +32,25 @@ type MySQLClusterStatus struct {
 	// +optional
 	Selector string `json:"selector,omitempty"`
 
-	// primary is a copy of ha.primary for people.
+	// primary is the name of the primary instance, copied from ha.primary.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Primary",order=2,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	Primary string `json:"primary,omitempty"`
 
-	// instances is what each instance says of itself, in order of their numbers.
+	// instances is the state of each instance, by ordinal.
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=16
 	// +optional
 	Instances []InstanceStatus `json:"instances,omitempty"`
 
-	// ha is the one thing high-availability decisions are made from. It is written by compare-and-swap only.
+	// ha is the stored state on which all high-availability decisions are based. The operator writes it only by
+	// compare-and-swap. Do not edit it.
 	// +optional
 	HA *HAStatus `json:"ha,omitempty"`
 
-	// decisions are the last ones that changed ha, the newest at the end. Each is written together with its change.
+	// decisions are the last ten decisions that changed ha, oldest first. Each is written together with its change.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=10
 	// +optional
@@ -67,7 +68,8 @@ type MySQLClusterStatus struct {
 	// +optional
 	Origin *OriginStatus `json:"origin,omitempty"`
 
-	// conditions of the cluster; their contracts are the comments of the ConditionType constants.
+	// conditions are the cluster's conditions: Ready, Available, Durable, Progressing, UpToDate and others. See
+	// docs/reference/conditions.md.
 	// +listType=map
 	// +listMapKey=type
 	// +optional
@@ -76,102 +78,103 @@ type MySQLClusterStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// DecisionStatus is one decision, and what it was made from.
+// DecisionStatus is one decision and its evidence.
 type DecisionStatus struct {
-	// time of the decision.
+	// time is when the decision was made.
 	// +optional
 	Time metav1.MicroTime `json:"time,omitzero"`
 
-	// reason in one word, as in the conditions.
+	// reason identifies the decision, with the same values as in the conditions.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Reason string `json:"reason,omitempty"`
 
-	// because are the facts that led to it.
+	// because lists the evidence for the decision.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=512
 	// +optional
 	Because []string `json:"because,omitempty"`
 
-	// epoch from then on.
+	// epoch is the epoch after the decision.
 	// +optional
 	Epoch int64 `json:"epoch,omitempty"`
 
-	// primary of record from then on.
+	// primary is the primary after the decision.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Primary string `json:"primary,omitempty"`
 
-	// instances are what each of them had said, and why one was not chosen.
+	// instances is the state of each instance at the time, and why it was not chosen.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	// +optional
 	Instances []DecisionInstanceStatus `json:"instances,omitempty"`
 }
 
-// DecisionInstanceStatus is what one instance was to a decision.
+// DecisionInstanceStatus is the state of one instance at the time of a decision.
 type DecisionInstanceStatus struct {
-	// name of the instance.
+	// name is the name of the instance.
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Name string `json:"name,omitempty"`
 
-	// said is its state, and the GTIDs that it held: all of them for the primary of record, and for the others what they
-	// lacked ("-<set>") and what only they had ("+<set>"), or "=" for the same.
+	// said is the reported state and GTIDs. The primary's set is shown in full. For the others it shows the missing
+	// ("-<set>") and extra ("+<set>") transactions, or "=" if the sets are equal.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Said string `json:"said,omitempty"`
 
-	// refused says why it was not used.
+	// refused explains why the instance was not chosen.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Refused string `json:"refused,omitempty"`
 }
 
-// InstanceStatus is what is known of one instance.
+// InstanceStatus is the observed state of one instance.
 type InstanceStatus struct {
-	// name of the instance and its pod.
+	// name is the name of the instance and its pod.
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Name string `json:"name,omitempty"`
 
-	// role is primary, replica or empty while it has none.
+	// role is primary or replica, or empty if the instance has no role yet.
 	// +kubebuilder:validation:MaxLength=16
 	// +optional
 	Role string `json:"role,omitempty"`
 
-	// inSync says that every acknowledged write is on this instance.
+	// inSync is true if the instance holds every acknowledged write.
 	// +optional
 	InSync bool `json:"inSync,omitempty"`
 
-	// ready is the readiness of its pod.
+	// ready is true if the instance's pod is Ready.
 	// +optional
 	Ready bool `json:"ready,omitempty"`
 
-	// state is what the instance manager reports, for example Running, Cloning or Offline; Unreachable when it
-	// does not answer.
+	// state is the state that the instance manager reports, for example Running, Cloning or Offline. It is Unreachable if
+	// the manager does not respond.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	State string `json:"state,omitempty"`
 
-	// version of mysqld that runs there.
+	// version is the version of the instance's mysqld.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Version string `json:"version,omitempty"`
 
-	// node it runs on; while it has no pod, the one on which it ran last.
+	// node is the node on which the instance runs or, if it has no pod, last ran.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Node string `json:"node,omitempty"`
 
-	// gtid is the executed GTID set of the primary, and for a replica what it lacks ("-<set>") and what only it
-	// has ("+<set>"), or "=" for the same; cut at 512 characters. Updated when something else changes.
+	// gtid is the executed GTID set for the primary. For a replica it shows the missing ("-<set>") and extra ("+<set>")
+	// transactions, or "=" if the sets are equal. It is truncated at 512 characters, and updated only when another status
+	// field changes.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	GTID string `json:"gtid,omitempty"`
 
-	// why it is not as it should be, in one sentence.
+	// why describes the instance's problem, if it has one.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Why string `json:"why,omitempty"`
@@ -187,133 +190,141 @@ type InstanceStatus struct {
 
 // MemberStatus is one member of the in-sync set.
 type MemberStatus struct {
-	// name of the instance.
+	// name is the name of the instance.
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Name string `json:"name,omitempty"`
 
-	// incarnation is the random id of its data; another incarnation of the same name is not a member.
+	// incarnation is the random ID of the instance's data. An instance with the same name and another incarnation is not a
+	// member.
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Incarnation string `json:"incarnation,omitempty"`
 }
 
-// HAStatus is the persisted state of the high-availability protocol. Each write raises revision.
+// HAStatus is the stored state of the high-availability protocol. Each write increments revision.
 type HAStatus struct {
-	// clusterUID is random, made at bootstrap, and stored with the data of each instance.
+	// clusterUID is a random ID that is generated at bootstrap and stored with each instance's data.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	ClusterUID string `json:"clusterUID,omitempty"`
 
-	// bootstrapping is the instance that was told to make the first datadir.
+	// bootstrapping is the instance that was chosen to initialize the data directory.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Bootstrapping string `json:"bootstrapping,omitempty"`
 
-	// bootstrapped is true once data exists anywhere: from then on nothing is initialised from scratch again.
+	// bootstrapped is true once any instance has data. The operator never initializes the cluster again after that.
 	// +optional
 	Bootstrapped bool `json:"bootstrapped,omitempty"`
 
-	// epoch rises by one each time the primary may change.
+	// epoch is incremented each time the primary may change.
 	// +optional
 	Epoch int64 `json:"epoch,omitempty"`
 
-	// revision rises by one with every write of this structure.
+	// revision is incremented with every write of this structure.
 	// +optional
 	Revision int64 `json:"revision,omitempty"`
 
-	// primary of record.
+	// primary is the instance that the operator has chosen as the primary.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Primary string `json:"primary,omitempty"`
 
-	// inSync is the set of which every member holds every acknowledged write.
+	// inSync is the in-sync set. Each member holds every acknowledged write.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	// +optional
 	InSync []MemberStatus `json:"inSync,omitempty"`
 
-	// joining are replicas that commits wait for and that do not count as in sync yet.
+	// joining lists the replicas that commits wait for but that are not in sync yet.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	// +optional
 	Joining []MemberStatus `json:"joining,omitempty"`
 
-	// minInSync is the bound that was in force when inSync was last written.
+	// minInSync is the minimum that applied when inSync was last written.
 	// +optional
 	MinInSync int32 `json:"minInSync,omitempty"`
 
-	// opened is true once the primary of this epoch was let open.
+	// opened is true once the primary of this epoch has been allowed to accept writes.
 	// +optional
 	Opened bool `json:"opened,omitempty"`
 
-	// step is the orchestrated step under way, empty when there is none.
+	// step is the multi-stage operation in progress, for example Switchover, or empty.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Step string `json:"step,omitempty"`
 
-	// stepDeadline is when the step is given up.
+	// stepDeadline is when the step times out.
 	// +optional
 	StepDeadline *metav1.MicroTime `json:"stepDeadline,omitempty"`
 
-	// target is the instance that a switchover under way makes the primary.
+	// target is the instance that the switchover in progress will promote.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Target string `json:"target,omitempty"`
 
-	// restUntil is until when some changes of the primary are not begun.
+	// restUntil is the end of a cooldown during which some primary changes are postponed. See restCause.
 	// +optional
 	RestUntil *metav1.MicroTime `json:"restUntil,omitempty"`
 
-	// restCause says what waits until restUntil. Switchover (one was given up): the relief of a primary that is cordoned or to be fenced.
-	// Hang (a primary was replaced for one): the same, and the next primary may hang for longer. Shutdown (a primary whose pod is to end could not
-	// be relieved): every relief. Election (one came to nothing): every relief, and the next election. Empty counts as all of them.
+	// restCause is the event that started the cooldown ending at restUntil. It determines what is postponed:
+	//   - Switchover: a switchover was aborted. Postpones automatic switchovers for a cordoned node or a fence request.
+	//   - Hang: a hung primary was replaced. Postpones the same switchovers, and gives the new primary a longer hang
+	//     timeout.
+	//   - Shutdown: a switchover from a terminating primary failed. Postpones all automatic switchovers.
+	//   - Election: an election chose no primary. Postpones all automatic switchovers and the next election.
+	//
+	// An empty value applies all of these restrictions.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	RestCause string `json:"restCause,omitempty"`
 
-	// resting are instances that were left out for being slow, and do not join before a time.
+	// resting lists the replicas that were removed from the in-sync set for being slow and are in their rejoin cooldown.
 	// +listType=map
 	// +listMapKey=instance
 	// +kubebuilder:validation:MaxItems=16
 	// +optional
 	Resting []RestStatus `json:"resting,omitempty"`
 
-	// reprovision is the incarnation that may be replaced by a clone, while that is under way.
+	// reprovision is the incarnation whose data is being replaced by a clone.
 	// +optional
 	Reprovision *MemberStatus `json:"reprovision,omitzero"`
 
-	// discarded are GTIDs that were never acknowledged and were cut.
+	// discarded is the set of errant transactions that the operator has decided to remove from replicas. They are
+	// unacknowledged transactions of a former primary, or transactions that were written directly to a replica.
 	// +kubebuilder:validation:MaxLength=65536
 	// +optional
 	Discarded string `json:"discarded,omitempty"`
 
-	// watermark are GTIDs that the open primary had executed: an instance that lacks some was restored from an older copy.
+	// watermark is a GTID set that the open primary has executed. An instance that lacks any of it was restored from an
+	// older copy.
 	// +kubebuilder:validation:MaxLength=65536
 	// +optional
 	Watermark string `json:"watermark,omitempty"`
 
-	// kept are instances that were passed over when a loss of data was accepted. They may hold acknowledged writes that nobody else
-	// has, so only a person may replace their data. Incarnation "*" is any: it was not known.
+	// kept lists the instances that were bypassed when data loss was accepted. They may hold acknowledged writes that no
+	// other instance has, so the operator never replaces their data automatically. The incarnation "*" matches any.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
 	// +optional
 	Kept []MemberStatus `json:"kept,omitempty"`
 
-	// answered is the ID of the last request that was carried out or refused.
+	// answered is the ID of the last promote request that was executed or refused.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Answered string `json:"answered,omitempty"`
 }
 
-// RestStatus keeps an instance out of the in-sync set for a while.
+// RestStatus is a replica's rejoin cooldown.
 type RestStatus struct {
-	// instance that rests.
+	// instance is the name of the replica.
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Instance string `json:"instance,omitempty"`
 
-	// until is when it may join again.
+	// until is when the replica may rejoin the in-sync set.
 	// +required
 	Until metav1.MicroTime `json:"until,omitzero"`
 }

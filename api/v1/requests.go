@@ -2,27 +2,27 @@
 
 package v1
 
-// PromoteRequest asks for another primary. Its JSON is the value of the annotation mysql.keelson.dev/promote, which
-// `kubectl mysql promote` writes; status.ha.answered has the ID once it was carried out or refused.
+// PromoteRequest requests a new primary. `kubectl mysql promote` writes it as JSON to the annotation
+// mysql.keelson.dev/promote. status.ha.answered is set to its ID once it has been executed or refused.
 //
 // +kubebuilder:object:generate=false
 type PromoteRequest struct {
-	// id tells one request from another.
+	// id identifies the request.
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	ID string `json:"id,omitempty"`
-	// object is the UID of the MySQLCluster it is meant for. Any other ignores it.
+	// object is the UID of the MySQLCluster. A request with another UID is ignored.
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Object string `json:"object,omitempty"`
-	// instance that is to be primary.
+	// instance is the name of the instance to promote.
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Instance string `json:"instance,omitempty"`
-	// force ends commits that keep the old primary from closing.
+	// force kills commits that prevent the old primary from closing.
 	// +optional
 	Force bool `json:"force,omitempty"`
-	// acceptDataLoss promotes although acknowledged writes may be on instances that are missing.
+	// acceptDataLoss promotes the instance even if acknowledged writes may exist only on missing instances.
 	// +optional
 	AcceptDataLoss bool `json:"acceptDataLoss,omitempty"`
 }

@@ -8,15 +8,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// While OLM has the operator uninstalled nobody converts, and the API server shows objects of v1 under the name of this version, cut to
-// its fields. Nothing here is required by the schema itself, and nothing has a list of values, so that such an object is valid: OLM lists
-// all of them before it installs the operator again, and gives up at one that is not. Rules say what must be there, and refuse to write a
-// cut object back (ADR 0019).
+// While OLM has the operator uninstalled there is no conversion webhook, and the API server serves v1 objects as
+// v1alpha1, pruned to this version's fields. The schema has no required fields and no enums, so that such an object is
+// valid: OLM validates all objects before it reinstalls the operator, and fails on an invalid one. CEL rules enforce
+// the required fields instead, and reject writing a pruned object back (ADR 0019).
 
-// MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and replicas that acknowledge each
-// of them before the client hears OK. Version v1 of the same object has every setting.
+// MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that
+// receive each write before it is acknowledged to the client. Version v1 of the same object has all settings.
 //
-// The rule on status keeps a client that writes the status from taking away what failover rests on.
+// A validation rule prevents clients from removing status.v1, on which failover depends.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -28,20 +28,20 @@ import (
 // +kubebuilder:printcolumn:name="Version",type=string,JSONPath=`.spec.version`
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`,priority=1
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
-// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name of a MySQLCluster may have at most 40 characters: names of pods, volumes and Services are made from it"
-// +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="the name of a MySQLCluster must be a DNS label that begins with a letter (a-z, 0-9 and '-'): Services are named after it"
-// +kubebuilder:validation:XValidation:rule="has(oldSelf.status) && has(oldSelf.status.v1)",message="nobody converts this version while the operator is not installed or is being upgraded: write the object in version v1"
-// +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.v1) || (has(self.status) && has(self.status.v1))",message="status.v1 may not be removed: failover rests on it; write the status in version v1"
+// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name of a MySQLCluster may have at most 40 characters, because pod, PVC and Service names are derived from it"
+// +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="the name of a MySQLCluster must be a DNS label that begins with a letter (a-z, 0-9 and '-'), because Service names are derived from it"
+// +kubebuilder:validation:XValidation:rule="has(oldSelf.status) && has(oldSelf.status.v1)",message="v1alpha1 cannot be converted while the operator is not installed or is being upgraded: write the object in version v1"
+// +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.v1) || (has(self.status) && has(self.status.v1))",message="status.v1 may not be removed: failover depends on it; write the status in version v1"
 // +operator-sdk:csv:customresourcedefinitions:displayName="MySQL Cluster (flat)",resources={{StatefulSet,v1,""},{Service,v1,""},{Secret,v1,""},{ConfigMap,v1,""},{PersistentVolumeClaim,v1,""},{Pod,v1,""},{ServiceAccount,v1,""},{PodDisruptionBudget,v1,""},{NetworkPolicy,v1,""},{Event,v1,""}},order=2
 type MySQLCluster struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object's metadata.
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitzero"`
-	// spec is what the cluster should be.
+	// spec is the desired state of the cluster.
 	// +required
 	Spec MySQLClusterSpec `json:"spec,omitzero"`
-	// status is what the operator observed.
+	// status is the observed state of the cluster.
 	// +optional
 	Status MySQLClusterStatus `json:"status,omitzero"`
 }
@@ -55,28 +55,28 @@ type MySQLClusterList struct {
 	Items           []MySQLCluster `json:"items"`
 }
 
-// MySQLClusterSpec is what a cluster should be. Each field has the rules of the v1 field that it means: the API server looks at
-// the rules of the version that a client speaks, and at no others.
+// MySQLClusterSpec is the desired state of a cluster. Each field repeats the rules of its v1 counterpart, because the
+// API server applies only the rules of the version that a client uses.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.storageSize)",message="set spec.storageSize (for example 10Gi)",reason="FieldValueRequired",fieldPath=".storageSize"
 // +kubebuilder:validation:XValidation:rule="has(self.version) || (oldSelf.hasValue() && !has(oldSelf.value().version))",optionalOldSelf=true,message="set spec.version (for example 9.7.4, which means docker.io/library/mysql:9.7.4)",reason="FieldValueRequired",fieldPath=".version"
-// +kubebuilder:validation:XValidation:rule="!has(self.version) || !has(oldSelf.version) || self.version.substring(0, 3) == oldSelf.version.substring(0, 3)",message="a living cluster stays within its MySQL series: changing between 8.4 and 9.7 is not supported yet; create a new cluster of that series and load a dump into it",messageExpression="'%s: a living cluster stays within its MySQL series: changing between 8.4 and 9.7 is not supported yet; create a new cluster of that series and load a dump into it'.format([self.version])",fieldPath=".version"
+// +kubebuilder:validation:XValidation:rule="!has(self.version) || !has(oldSelf.version) || self.version.substring(0, 3) == oldSelf.version.substring(0, 3)",message="changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump",messageExpression="'%s: changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump'.format([self.version])",fieldPath=".version"
 type MySQLClusterSpec struct {
-	// replicas is the number of instances, the primary included.
-	// Three instances survive the loss of any two with nothing lost.
-	// It can grow; removing instances is refused until a later release brings safe removal.
+	// replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
+	// decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+	// loses two, writes stop until a second instance is in sync again.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9
-	// +kubebuilder:validation:XValidation:rule="self >= oldSelf",message="replicas cannot be lowered yet: an instance would have to leave the in-sync set first; keep the instances, or load a dump into a cluster of another name"
+	// +kubebuilder:validation:XValidation:rule="self >= oldSelf",message="replicas cannot be lowered yet: scale-in is not supported; keep the instances, or create a smaller cluster with another name and import a dump"
 	// +kubebuilder:default=3
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Instances",order=1,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:podCount"}
 	Replicas *int32 `json:"replicas,omitempty"`
 
-	// version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It means the image
-	// docker.io/library/mysql:<version> unless the operator was started with another repository.
-	// A living cluster stays within its series. It is absent only where version v1 of the object names an image instead; setting it
-	// takes the place of that image.
+	// version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+	// docker.io/library/mysql:<version>, unless the operator is configured with another repository. The series of an
+	// existing cluster cannot be changed. The field is unset only if the v1 object has an image instead; setting it
+	// replaces that image.
 	// +kubebuilder:validation:MaxLength=16
 	// +kubebuilder:validation:XValidation:rule="!self.startsWith('8.0.') && self != '8.0'",message="MySQL 8.0 is at its end of life and not supported: use a version of series 8.4 or 9.7"
 	// +kubebuilder:validation:XValidation:rule="self.startsWith('8.0') || self.matches('^(8[.]4|9[.]7)[.][0-9]+$')",message="version must be a full version of a supported series, 8.4.x or 9.7.x, for example 9.7.4"
@@ -84,37 +84,36 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="MySQL version",order=2,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	Version string `json:"version,omitempty"`
 
-	// The rules read no exponent of three digits: Kubernetes' code for quantities takes hours for 1e-999999999.
+	// The rules reject three-digit exponents before parsing, because Kubernetes takes hours to parse 1e-999999999.
 
-	// storageSize is the size of each instance's volume, for example 10Gi. It can grow where the StorageClass allows expansion; it
-	// cannot shrink.
+	// storageSize is the size of each instance's volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
+	// StorageClass allows expansion, but not decreased.
 	// +kubebuilder:validation:XValidation:rule="!string(self).matches('[eE][+-]?[0-9]{3}') && quantity(string(self)).compareTo(quantity('512Mi')) >= 0 && quantity(string(self)).compareTo(quantity('1Pi')) <= 0",message="storage size must be between 512Mi and 1Pi, for example 10Gi"
-	// +kubebuilder:validation:XValidation:rule="string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0",message="storage size cannot shrink: a volume only grows; create a new cluster with the smaller size and load a dump into it"
+	// +kubebuilder:validation:XValidation:rule="string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0",message="storage size cannot shrink: create a new cluster with the smaller size and import a dump"
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Size of each volume",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	StorageSize resource.Quantity `json:"storageSize,omitzero"`
 
-	// backup is when the cluster is to be backed up, and where to. It is kept with the cluster and not acted on yet: backups come
-	// with a later release.
+	// backup is the backup schedule and destination. It is stored with the cluster but has no effect.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Backup (not acted on yet)",order=4,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Backup *BackupSpec `json:"backup,omitempty"`
 }
 
-// BackupSpec is when a cluster is to be backed up, and where to.
+// BackupSpec is the backup schedule and destination.
 type BackupSpec struct {
-	// schedule in the five fields of cron, for example "0 2 * * *" for two o'clock each night.
+	// schedule is a five-field cron expression, for example "0 2 * * *" for 02:00 every day.
 	// +kubebuilder:validation:MaxLength=128
 	// +optional
 	Schedule string `json:"schedule,omitempty"`
 
-	// retentionDays is for how many days a backup is kept.
+	// retentionDays is the number of days for which a backup is kept.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=365
 	// +optional
 	RetentionDays int32 `json:"retentionDays,omitempty"`
 
-	// storagePath is where backups go, for example s3://bucket/folder.
+	// storagePath is the backup destination, for example s3://bucket/prefix.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	StoragePath string `json:"storagePath,omitempty"`
@@ -126,17 +125,18 @@ type BackupSpec struct {
 type Phase string
 
 const (
-	// PhasePending means that the cluster accepts no writes and waits for what comes by itself: a node, an image, another primary.
+	// PhasePending means that the cluster does not accept writes and is waiting for a node, an image or a failover.
 	PhasePending Phase = "Pending"
-	// PhaseInitializing means that its first data is being made.
+	// PhaseInitializing means that the cluster's data is being initialized.
 	PhaseInitializing Phase = "Initializing"
-	// PhaseRunning means that it accepts writes, as far as anybody can tell. The conditions say whether all instances are well.
+	// PhaseRunning means that the cluster accepts writes, or that this is unknown. The conditions show whether all
+	// instances are healthy.
 	PhaseRunning Phase = "Running"
-	// PhaseFailed means that it accepts no writes and that nothing of it mends by itself: the conditions say what a person must do.
+	// PhaseFailed means that the cluster does not accept writes and needs user action. The conditions say which.
 	PhaseFailed Phase = "Failed"
 )
 
-// MySQLClusterStatus is what the operator observed.
+// MySQLClusterStatus is the observed state of a cluster.
 type MySQLClusterStatus struct {
 	// phase is a summary of the conditions: Pending, Initializing, Running or Failed.
 	// +optional
@@ -148,13 +148,13 @@ type MySQLClusterStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Ready instances",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	ReadyReplicas int32 `json:"readyReplicas"`
 
-	// masterNode is the instance that is the primary: the name of its pod.
+	// masterNode is the name of the primary's pod.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Primary",order=2,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	MasterNode string `json:"masterNode,omitempty"`
 
-	// conditions of the cluster, as in version v1.
+	// conditions are the cluster's conditions, as in v1.
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=32
@@ -162,8 +162,8 @@ type MySQLClusterStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Conditions",order=4,xDescriptors={"urn:alm:descriptor:io.kubernetes.conditions"}
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// v1 holds what this version cannot say, as version v1 has it. Failover rests on it. It is here and not in an annotation, because
-	// the API server lets nobody change the status who writes the spec.
+	// v1 holds the v1 spec and status, including the fields that this version lacks. Failover depends on it. It is in the
+	// status rather than an annotation because a write to the spec cannot change the status.
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +optional
 	V1 *runtime.RawExtension `json:"v1,omitempty"`

@@ -108,10 +108,10 @@ func LogsEnough(key, value string) bool {
 }
 
 // MessageLog is the validation message for a setting that fails LogsEnough. The API's CEL rule uses the same text.
-const MessageLog = "log_error_verbosity must be 2 or 3, and log_error_suppression_list may not have MY-012985: by that warning the operator " +
-	"notices that the storage engine stands still, and replaces the primary"
+const MessageLog = "log_error_verbosity must be 2 or 3, and log_error_suppression_list may not have MY-012985: " +
+	"the operator needs that warning to detect a stalled storage engine and replace the primary"
 
 // MessageOwned is the validation message for an owned key. The API's CEL rules use the same text.
 const MessageOwned = "mysql.config has a key that the operator owns (such as server_id, gtid_mode, log_bin, read_only, datadir, " +
-	"port, ssl_*, plugin_load, rpl_semi_sync_*): remove it; the safety of the data rests on it, and docs/reference/config.md lists " +
-	"them all"
+	"port, ssl_*, plugin_load, rpl_semi_sync_*): remove it, because data safety depends on it; " +
+	"docs/reference/config.md lists all such keys"

@@ -113,34 +113,14 @@ func TestOwnedKeysExist(t *testing.T) {
 	}
 }
 
-// The API server enforces the same list when no operator is running.
-func TestCELRulesMatchOwnedKeys(t *testing.T) {
+// The API server enforces the same rule when no operator is running. hack/ownedkeys generates the rules for owned keys.
+func TestCELRuleMatchesLogsEnough(t *testing.T) {
 	source, err := os.ReadFile("../../api/v1/mysqlcluster_types.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, marker := range append(ownedMarkers(), logMarker()) {
-		if !strings.Contains(string(source), marker) {
-			t.Errorf("the field config of MySQLSpec lacks this marker:\n%s", marker)
-		}
-	}
-}
-
-// ownedMarkers returns the CEL rules that refuse owned names and prefixes in mysql.config. They look up each name in
-// the map rather than each key in a list, because the API server refuses a rule whose estimated cost is too high.
-func ownedMarkers() []string {
-	var names, prefixes []string
-	for _, k := range OwnedKeys() {
-		if k.Prefix {
-			prefixes = append(prefixes, "'"+k.Name+"'")
-		} else {
-			names = append(names, "'"+k.Name+"'")
-		}
-	}
-	list, families := "["+strings.Join(names, ", ")+"]", "["+strings.Join(prefixes, ", ")+"].exists(p, k.startsWith(p))"
-	return []string{
-		marker("!"+list+".exists(k, k in self)", MessageOwned, list+".filter(k, k in self)"),
-		marker("self.all(k, !"+families+")", MessageOwned, "self.filter(k, "+families+")"),
+	if !strings.Contains(string(source), logMarker()) {
+		t.Errorf("the field config of MySQLSpec lacks this marker:\n%s", logMarker())
 	}
 }
 

@@ -4,31 +4,31 @@ package validation
 
 // Messages that the CEL rules in api/v1 also use.
 const (
-	messageNameLength       = "the name of a MySQLCluster may have at most 40 characters: names of pods, volumes and Services are made from it"
-	messageName             = "the name of a MySQLCluster must be a DNS label that begins with a letter (a-z, 0-9 and '-'): Services are named after it"
+	messageNameLength       = "the name of a MySQLCluster may have at most 40 characters, because pod, PVC and Service names are derived from it"
+	messageName             = "the name of a MySQLCluster must be a DNS label that begins with a letter (a-z, 0-9 and '-'), because Service names are derived from it"
 	messageNoVersion        = "set spec.version (for example 9.7.4, which means docker.io/library/mysql:9.7.4) or spec.image"
-	messageMinInSync        = "replication.minInSync may not be greater than replicas: the primary would never open"
+	messageMinInSync        = "replication.minInSync may not be greater than replicas: the primary would never accept writes"
 	messageImageEndOfLife   = "MySQL 8.0 is at its end of life and not supported: use an image of series 8.4 or 9.7"
 	messageStorageSize      = "storage size must be between 512Mi and 1Pi, for example 10Gi"
-	messageMaxSizeTooLarge  = "storage.maxSize may be 1Pi at most, for example 100Gi"
-	messageMaxSizeBelowSize = "storage.maxSize may not be smaller than storage.size: volumes grow up to it by themselves"
-	messageConfigKey        = "a key of mysql.config is the name of a MySQL system variable in lower case with underscores, at most 80 characters"
-	messageConfigValue      = "a value of mysql.config is one line of at most 1024 characters"
-	messageDatabase         = "database may not be one of MySQL's own schemas"
-	messageOwner            = "owner may not be root nor begin with 'keelson' or 'mysql': those accounts are reserved"
-	messageLabels           = "labels below mysql.keelson.dev/ and app.kubernetes.io/ belong to the operator"
-	messageAnnotations      = "annotations below mysql.keelson.dev/ belong to the operator"
+	messageMaxSizeTooLarge  = "storage.maxSize must be at most 1Pi, for example 100Gi"
+	messageMaxSizeBelowSize = "storage.maxSize may not be smaller than storage.size: it is the limit for automatic expansion"
+	messageConfigKey        = "each key of mysql.config must be a MySQL system variable name in lower case with underscores, at most 80 characters"
+	messageConfigValue      = "each value of mysql.config must be one line of at most 1024 characters"
+	messageDatabase         = "database may not be a MySQL system schema"
+	messageOwner            = "owner may not be root or begin with 'keelson' or 'mysql': those accounts are reserved"
+	messageLabels           = "the label prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved for the operator"
+	messageAnnotations      = "the annotation prefix mysql.keelson.dev/ is reserved for the operator"
 
 	messageMaxAckDelay       = "maxAckDelay must be between 2s and 1h, for example 5s"
 	messageMaxLag            = "maxLag must be between 1s and 24h, for example 30s"
 	messageFailoverDelay     = "delay must be between 0s and 1h, for example 10s"
 	messageSwitchoverTimeout = "timeout must be between 1s and 10m, for example 5s"
 
-	messageSeriesChange    = "a living cluster stays within its MySQL series: changing between 8.4 and 9.7 is not supported yet; create a new cluster of that series and load a dump into it"
-	messageBootstrapChange = "bootstrap describes how the cluster was made and cannot change afterwards; create databases and users with SQL"
-	messageReplicasDown    = "replicas cannot be lowered yet: an instance would have to leave the in-sync set first; keep the instances, or load a dump into a cluster of another name"
-	messageStorageShrink   = "storage size cannot shrink: a volume only grows; create a new cluster with the smaller size and load a dump into it"
-	messageStorageClass    = "storageClassName of a living cluster cannot be changed yet; create a new cluster on the other class"
+	messageSeriesChange    = "changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump"
+	messageBootstrapChange = "bootstrap cannot be changed after the cluster is created; create databases and users with SQL"
+	messageReplicasDown    = "replicas cannot be lowered yet: scale-in is not supported; keep the instances, or create a smaller cluster with another name and import a dump"
+	messageStorageShrink   = "storage size cannot shrink: create a new cluster with the smaller size and import a dump"
+	messageStorageClass    = "changing storageClassName of an existing cluster is not supported yet; create a new cluster with the other StorageClass"
 )
 
 // Messages that only this package uses.

@@ -74,7 +74,7 @@ func TestBadSpecIsRefusedWithASentence(t *testing.T) {
 		},
 		"minInSync above replicas": {
 			func(c *mysqlv1.MySQLCluster) { c.Spec.Replication.MinInSync = new(int32(4)) },
-			"spec.replication.minInSync: Invalid value: 4: replication.minInSync may not be greater than replicas: the primary would never open",
+			"spec.replication.minInSync: Invalid value: 4: replication.minInSync may not be greater than replicas: the primary would never accept writes",
 		},
 		"server_id": {config("server_id", "7"), `spec.mysql.config: Invalid value: ["server_id"]: mysql.config has a key that the operator owns`},
 		"gtid_mode": {config("gtid_mode", "OFF"), `["gtid_mode"]: mysql.config has a key that the operator owns`},
@@ -87,16 +87,16 @@ func TestBadSpecIsRefusedWithASentence(t *testing.T) {
 			config("log_error_suppression_list", "MY-010055,MY-012985"), "may not have MY-012985",
 		},
 		"a value that is too long": {
-			config("init_connect", strings.Repeat("x", 1025)), `["init_connect"]: a value of mysql.config is one line of at most 1024 characters`,
+			config("init_connect", strings.Repeat("x", 1025)), `["init_connect"]: each value of mysql.config must be one line of at most 1024 characters`,
 		},
 		"a variable in capitals": {
-			config("Max_Connections", "5"), `["Max_Connections"]: a key of mysql.config is the name of a MySQL system variable in lower case`,
+			config("Max_Connections", "5"), `["Max_Connections"]: each key of mysql.config must be a MySQL system variable name in lower case`,
 		},
 		"a label of the operator": {
 			func(c *mysqlv1.MySQLCluster) {
 				c.Spec.PodTemplate = &mysqlv1.PodTemplateSpec{Labels: map[string]string{"app.kubernetes.io/name": "shop"}}
 			},
-			`spec.podTemplate.labels: Invalid value: ["app.kubernetes.io/name"]: labels below`,
+			`spec.podTemplate.labels: Invalid value: ["app.kubernetes.io/name"]: the label prefixes`,
 		},
 		"a replica that may not lag at all": {
 			func(c *mysqlv1.MySQLCluster) { c.Spec.Replication.MaxLag = new(metav1.Duration{}) },
@@ -106,7 +106,7 @@ func TestBadSpecIsRefusedWithASentence(t *testing.T) {
 			func(c *mysqlv1.MySQLCluster) {
 				c.Spec.Bootstrap = &mysqlv1.BootstrapSpec{InitDB: &mysqlv1.InitDBSpec{Database: "mysql"}}
 			},
-			"may not be one of MySQL's own schemas",
+			"may not be a MySQL system schema",
 		},
 		"an owner with a reserved name": {
 			func(c *mysqlv1.MySQLCluster) {
@@ -174,25 +174,25 @@ func TestBadChangeOfALivingClusterIsRefusedWithASentence(t *testing.T) {
 			func(c *mysqlv1.MySQLCluster) { c.Spec.Storage.Size = resource.MustParse("5Gi") }, "storage size cannot shrink",
 		},
 		"another series": {
-			func(c *mysqlv1.MySQLCluster) { c.Spec.Version = "8.4.6" }, "version 8.4.6: a living cluster stays within its MySQL series",
+			func(c *mysqlv1.MySQLCluster) { c.Spec.Version = "8.4.6" }, "version 8.4.6: changing the MySQL series of an existing cluster",
 		},
 		"another series by an image": {
-			func(c *mysqlv1.MySQLCluster) { c.Spec.Image = "mysql:8.4.6" }, "image mysql:8.4.6: a living cluster stays within its MySQL series",
+			func(c *mysqlv1.MySQLCluster) { c.Spec.Image = "mysql:8.4.6" }, "image mysql:8.4.6: changing the MySQL series of an existing cluster",
 		},
 		"another series by an image alone": {
 			func(c *mysqlv1.MySQLCluster) {
 				c.Spec.Version, c.Spec.Image = "", "registry.example:5000/a/mysql-server:8.4-own@sha256:00"
 			},
-			"stays within its MySQL series",
+			"changing the MySQL series",
 		},
 		"another StorageClass": {
-			func(c *mysqlv1.MySQLCluster) { c.Spec.Storage.StorageClassName = new("other") }, "spec.storage.storageClassName: Invalid value: other: storageClassName of a living cluster cannot be changed yet",
+			func(c *mysqlv1.MySQLCluster) { c.Spec.Storage.StorageClassName = new("other") }, "spec.storage.storageClassName: Invalid value: other: changing storageClassName of an existing cluster is not supported yet",
 		},
 		"another bootstrap": {
 			func(c *mysqlv1.MySQLCluster) {
 				c.Spec.Bootstrap = &mysqlv1.BootstrapSpec{InitDB: &mysqlv1.InitDBSpec{Database: "later"}}
 			},
-			"spec.bootstrap: Invalid value: bootstrap describes how the cluster was made",
+			"spec.bootstrap: Invalid value: bootstrap cannot be changed",
 		},
 	}
 	for name, test := range tests {
@@ -239,7 +239,7 @@ func TestAnImageFixesTheSeriesToo(t *testing.T) {
 		t.Fatal(err)
 	}
 	cluster.Spec.Version, cluster.Spec.Image = "8.4.6", ""
-	mustRefuse(t, c.Update(t.Context(), cluster), "stays within its MySQL series")
+	mustRefuse(t, c.Update(t.Context(), cluster), "changing the MySQL series")
 }
 
 // TestDefaultsOfTheAPIPassValidation: the operator judges what the API server stored, so the two must agree.

@@ -121,7 +121,7 @@ func TestBadFlatSpecIsRefusedWithTheSentencesOfV1(t *testing.T) {
 			change: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.StorageSize = resource.MustParse("5Gi") }, want: "storage size cannot shrink",
 		},
 		"another series": {
-			change: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "8.4.6" }, want: "spec.version: Invalid value: 8.4.6: a living cluster stays within its MySQL series",
+			change: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "8.4.6" }, want: "spec.version: Invalid value: 8.4.6: changing the MySQL series of an existing cluster",
 		},
 		"no version any more": {change: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "" }, want: "set spec.version"},
 	}

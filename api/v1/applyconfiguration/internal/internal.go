@@ -314,6 +314,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: ready
       type:
         scalar: boolean
+    - name: reasons
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: role
       type:
         scalar: string

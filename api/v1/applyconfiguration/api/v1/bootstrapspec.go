@@ -7,9 +7,9 @@ package v1
 // BootstrapSpecApplyConfiguration represents a declarative configuration of the BootstrapSpec type for use
 // with apply.
 //
-// BootstrapSpec is how the first instance gets its data.
+// BootstrapSpec configures the initial data of a new cluster.
 type BootstrapSpecApplyConfiguration struct {
-	// initdb begins with an empty server, and a database with an owner.
+	// initdb initializes an empty server with one database and its owner. This is the default.
 	InitDB *InitDBSpecApplyConfiguration `json:"initdb,omitempty"`
 	// recovery restores the data from backups, and takes precedence over initdb. It has no effect if the PVCs already
 	// hold data.

@@ -7,14 +7,14 @@ package v1
 // DecisionInstanceStatusApplyConfiguration represents a declarative configuration of the DecisionInstanceStatus type for use
 // with apply.
 //
-// DecisionInstanceStatus is what one instance was to a decision.
+// DecisionInstanceStatus is the state of one instance at the time of a decision.
 type DecisionInstanceStatusApplyConfiguration struct {
-	// name of the instance.
+	// name is the name of the instance.
 	Name *string `json:"name,omitempty"`
-	// said is its state, and the GTIDs that it held: all of them for the primary of record, and for the others what they
-	// lacked ("-<set>") and what only they had ("+<set>"), or "=" for the same.
+	// said is the reported state and GTIDs. The primary's set is shown in full. For the others it shows the missing
+	// ("-<set>") and extra ("+<set>") transactions, or "=" if the sets are equal.
 	Said *string `json:"said,omitempty"`
-	// refused says why it was not used.
+	// refused explains why the instance was not chosen.
 	Refused *string `json:"refused,omitempty"`
 }
 

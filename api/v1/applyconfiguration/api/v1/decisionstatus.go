@@ -11,19 +11,19 @@ import (
 // DecisionStatusApplyConfiguration represents a declarative configuration of the DecisionStatus type for use
 // with apply.
 //
-// DecisionStatus is one decision, and what it was made from.
+// DecisionStatus is one decision and its evidence.
 type DecisionStatusApplyConfiguration struct {
-	// time of the decision.
+	// time is when the decision was made.
 	Time *metav1.MicroTime `json:"time,omitempty"`
-	// reason in one word, as in the conditions.
+	// reason identifies the decision, with the same values as in the conditions.
 	Reason *string `json:"reason,omitempty"`
-	// because are the facts that led to it.
+	// because lists the evidence for the decision.
 	Because []string `json:"because,omitempty"`
-	// epoch from then on.
+	// epoch is the epoch after the decision.
 	Epoch *int64 `json:"epoch,omitempty"`
-	// primary of record from then on.
+	// primary is the primary after the decision.
 	Primary *string `json:"primary,omitempty"`
-	// instances are what each of them had said, and why one was not chosen.
+	// instances is the state of each instance at the time, and why it was not chosen.
 	Instances []DecisionInstanceStatusApplyConfiguration `json:"instances,omitempty"`
 }
 

@@ -11,10 +11,11 @@ import (
 // FailoverSpecApplyConfiguration represents a declarative configuration of the FailoverSpec type for use
 // with apply.
 //
-// FailoverSpec is how a primary that is lost is replaced.
+// FailoverSpec configures how a failed primary is replaced.
 type FailoverSpecApplyConfiguration struct {
-	// delay is how long a primary may be down before another instance takes over, for example 10s. The default 0s is best
-	// for most: the old primary comes back as a replica by itself. One whose pod is deleted is not waited for.
+	// delay is how long a primary may be down before a failover starts, from 0s to 1h, for example 10s. The default, 0s,
+	// suits most clusters, because the old primary rejoins automatically as a replica. The delay does not apply if the
+	// primary's pod is deleted.
 	Delay *metav1.Duration `json:"delay,omitempty"`
 }
 

@@ -11,52 +11,59 @@ import (
 // HAStatusApplyConfiguration represents a declarative configuration of the HAStatus type for use
 // with apply.
 //
-// HAStatus is the persisted state of the high-availability protocol. Each write raises revision.
+// HAStatus is the stored state of the high-availability protocol. Each write increments revision.
 type HAStatusApplyConfiguration struct {
-	// clusterUID is random, made at bootstrap, and stored with the data of each instance.
+	// clusterUID is a random ID that is generated at bootstrap and stored with each instance's data.
 	ClusterUID *string `json:"clusterUID,omitempty"`
-	// bootstrapping is the instance that was told to make the first datadir.
+	// bootstrapping is the instance that was chosen to initialize the data directory.
 	Bootstrapping *string `json:"bootstrapping,omitempty"`
-	// bootstrapped is true once data exists anywhere: from then on nothing is initialised from scratch again.
+	// bootstrapped is true once any instance has data. The operator never initializes the cluster again after that.
 	Bootstrapped *bool `json:"bootstrapped,omitempty"`
-	// epoch rises by one each time the primary may change.
+	// epoch is incremented each time the primary may change.
 	Epoch *int64 `json:"epoch,omitempty"`
-	// revision rises by one with every write of this structure.
+	// revision is incremented with every write of this structure.
 	Revision *int64 `json:"revision,omitempty"`
-	// primary of record.
+	// primary is the instance that the operator has chosen as the primary.
 	Primary *string `json:"primary,omitempty"`
-	// inSync is the set of which every member holds every acknowledged write.
+	// inSync is the in-sync set. Each member holds every acknowledged write.
 	InSync []MemberStatusApplyConfiguration `json:"inSync,omitempty"`
-	// joining are replicas that commits wait for and that do not count as in sync yet.
+	// joining lists the replicas that commits wait for but that are not in sync yet.
 	Joining []MemberStatusApplyConfiguration `json:"joining,omitempty"`
-	// minInSync is the bound that was in force when inSync was last written.
+	// minInSync is the minimum that applied when inSync was last written.
 	MinInSync *int32 `json:"minInSync,omitempty"`
-	// opened is true once the primary of this epoch was let open.
+	// opened is true once the primary of this epoch has been allowed to accept writes.
 	Opened *bool `json:"opened,omitempty"`
-	// step is the orchestrated step under way, empty when there is none.
+	// step is the multi-stage operation in progress, for example Switchover, or empty.
 	Step *string `json:"step,omitempty"`
-	// stepDeadline is when the step is given up.
+	// stepDeadline is when the step times out.
 	StepDeadline *metav1.MicroTime `json:"stepDeadline,omitempty"`
-	// target is the instance that a switchover under way makes the primary.
+	// target is the instance that the switchover in progress will promote.
 	Target *string `json:"target,omitempty"`
-	// restUntil is until when some changes of the primary are not begun.
+	// restUntil is the end of a cooldown during which some primary changes are postponed. See restCause.
 	RestUntil *metav1.MicroTime `json:"restUntil,omitempty"`
-	// restCause says what waits until restUntil. Switchover (one was given up): the relief of a primary that is cordoned or to be fenced.
-	// Hang (a primary was replaced for one): the same, and the next primary may hang for longer. Shutdown (a primary whose pod is to end could not
-	// be relieved): every relief. Election (one came to nothing): every relief, and the next election. Empty counts as all of them.
+	// restCause is the event that started the cooldown ending at restUntil. It determines what is postponed:
+	// - Switchover: a switchover was aborted. Postpones automatic switchovers for a cordoned node or a fence request.
+	// - Hang: a hung primary was replaced. Postpones the same switchovers, and gives the new primary a longer hang
+	// timeout.
+	// - Shutdown: a switchover from a terminating primary failed. Postpones all automatic switchovers.
+	// - Election: an election chose no primary. Postpones all automatic switchovers and the next election.
+	//
+	// An empty value applies all of these restrictions.
 	RestCause *string `json:"restCause,omitempty"`
-	// resting are instances that were left out for being slow, and do not join before a time.
+	// resting lists the replicas that were removed from the in-sync set for being slow and are in their rejoin cooldown.
 	Resting []RestStatusApplyConfiguration `json:"resting,omitempty"`
-	// reprovision is the incarnation that may be replaced by a clone, while that is under way.
+	// reprovision is the incarnation whose data is being replaced by a clone.
 	Reprovision *MemberStatusApplyConfiguration `json:"reprovision,omitempty"`
-	// discarded are GTIDs that were never acknowledged and were cut.
+	// discarded is the set of errant transactions that the operator has decided to remove from replicas. They are
+	// unacknowledged transactions of a former primary, or transactions that were written directly to a replica.
 	Discarded *string `json:"discarded,omitempty"`
-	// watermark are GTIDs that the open primary had executed: an instance that lacks some was restored from an older copy.
+	// watermark is a GTID set that the open primary has executed. An instance that lacks any of it was restored from an
+	// older copy.
 	Watermark *string `json:"watermark,omitempty"`
-	// kept are instances that were passed over when a loss of data was accepted. They may hold acknowledged writes that nobody else
-	// has, so only a person may replace their data. Incarnation "*" is any: it was not known.
+	// kept lists the instances that were bypassed when data loss was accepted. They may hold acknowledged writes that no
+	// other instance has, so the operator never replaces their data automatically. The incarnation "*" matches any.
 	Kept []MemberStatusApplyConfiguration `json:"kept,omitempty"`
-	// answered is the ID of the last request that was carried out or refused.
+	// answered is the ID of the last promote request that was executed or refused.
 	Answered *string `json:"answered,omitempty"`
 }
 

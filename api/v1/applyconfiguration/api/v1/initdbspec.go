@@ -7,12 +7,12 @@ package v1
 // InitDBSpecApplyConfiguration represents a declarative configuration of the InitDBSpec type for use
 // with apply.
 //
-// InitDBSpec is the application's first database and its owner.
+// InitDBSpec configures the application's database and its owner.
 type InitDBSpecApplyConfiguration struct {
-	// database is created, and named in the Secret <name>-app.
+	// database is the name of the database to create. The default is app. It is also stored in the Secret <name>-app.
 	Database *string `json:"database,omitempty"`
-	// owner is the account with all rights on the database. Its password is taken from the Secret <name>-app
-	// (key password) if that exists, else generated there.
+	// owner is the account that gets all privileges on the database. The default is app. Its password is read from the key
+	// password of the Secret <name>-app, or generated and stored there.
 	Owner *string `json:"owner,omitempty"`
 }
 

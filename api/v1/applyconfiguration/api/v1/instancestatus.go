@@ -7,28 +7,32 @@ package v1
 // InstanceStatusApplyConfiguration represents a declarative configuration of the InstanceStatus type for use
 // with apply.
 //
-// InstanceStatus is what is known of one instance.
+// InstanceStatus is the observed state of one instance.
 type InstanceStatusApplyConfiguration struct {
-	// name of the instance and its pod.
+	// name is the name of the instance and its pod.
 	Name *string `json:"name,omitempty"`
-	// role is primary, replica or empty while it has none.
+	// role is primary or replica, or empty if the instance has no role yet.
 	Role *string `json:"role,omitempty"`
-	// inSync says that every acknowledged write is on this instance.
+	// inSync is true if the instance holds every acknowledged write.
 	InSync *bool `json:"inSync,omitempty"`
-	// ready is the readiness of its pod.
+	// ready is true if the instance's pod is Ready.
 	Ready *bool `json:"ready,omitempty"`
-	// state is what the instance manager reports, for example Running, Cloning or Offline; Unreachable when it
-	// does not answer.
+	// state is the state that the instance manager reports, for example Running, Cloning or Offline. It is Unreachable if
+	// the manager does not respond.
 	State *string `json:"state,omitempty"`
-	// version of mysqld that runs there.
+	// version is the version of the instance's mysqld.
 	Version *string `json:"version,omitempty"`
-	// node it runs on; while it has no pod, the one on which it ran last.
+	// node is the node on which the instance runs or, if it has no pod, last ran.
 	Node *string `json:"node,omitempty"`
-	// gtid is the executed GTID set of the primary, and for a replica what it lacks ("-<set>") and what only it
-	// has ("+<set>"), or "=" for the same; cut at 512 characters. Updated when something else changes.
+	// gtid is the executed GTID set for the primary. For a replica it shows the missing ("-<set>") and extra ("+<set>")
+	// transactions, or "=" if the sets are equal. It is truncated at 512 characters, and updated only when another status
+	// field changes.
 	GTID *string `json:"gtid,omitempty"`
-	// why it is not as it should be, in one sentence.
+	// why describes the instance's problem, if it has one.
 	Why *string `json:"why,omitempty"`
+	// reasons lists problems of the instance in machine-readable form: SeriesRefused if its image has another MySQL
+	// series than its data, and VolumeClaimDeleted if its PVC will be removed with its pod.
+	Reasons []string `json:"reasons,omitempty"`
 }
 
 // InstanceStatusApplyConfiguration constructs a declarative configuration of the InstanceStatus type for use with
@@ -106,5 +110,15 @@ func (b *InstanceStatusApplyConfiguration) WithGTID(value string) *InstanceStatu
 // If called multiple times, the Why field is set to the value of the last call.
 func (b *InstanceStatusApplyConfiguration) WithWhy(value string) *InstanceStatusApplyConfiguration {
 	b.Why = &value
+	return b
+}
+
+// WithReasons adds the given value to the Reasons field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Reasons field.
+func (b *InstanceStatusApplyConfiguration) WithReasons(values ...string) *InstanceStatusApplyConfiguration {
+	for i := range values {
+		b.Reasons = append(b.Reasons, values[i])
+	}
 	return b
 }

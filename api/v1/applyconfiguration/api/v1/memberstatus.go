@@ -9,9 +9,10 @@ package v1
 //
 // MemberStatus is one member of the in-sync set.
 type MemberStatusApplyConfiguration struct {
-	// name of the instance.
+	// name is the name of the instance.
 	Name *string `json:"name,omitempty"`
-	// incarnation is the random id of its data; another incarnation of the same name is not a member.
+	// incarnation is the random ID of the instance's data. An instance with the same name and another incarnation is not a
+	// member.
 	Incarnation *string `json:"incarnation,omitempty"`
 }
 

@@ -16,17 +16,16 @@ import (
 // MySQLClusterApplyConfiguration represents a declarative configuration of the MySQLCluster type for use
 // with apply.
 //
-// MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and replicas that acknowledge each
-// of them before the client hears OK.
+// MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that
+// receive each write before it is acknowledged to the client.
 type MySQLClusterApplyConfiguration struct {
 	metav1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object's metadata.
 	*metav1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// spec is what the cluster should be.
+	// spec is the desired state of the cluster.
 	Spec *MySQLClusterSpecApplyConfiguration `json:"spec,omitempty"`
-	// status is what the operator observed and decided.
-	// Until it has looked, observedGeneration is -1: tools that wait for a cluster (Flux, helm --wait) would take one without a
-	// status for finished.
+	// status is the observed state of the cluster. observedGeneration is -1 until the operator has reconciled it, because
+	// tools that wait for readiness (Flux, helm --wait) treat an object without a status as ready.
 	Status *MySQLClusterStatusApplyConfiguration `json:"status,omitempty"`
 }
 

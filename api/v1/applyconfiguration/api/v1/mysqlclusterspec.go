@@ -12,46 +12,47 @@ import (
 // MySQLClusterSpecApplyConfiguration represents a declarative configuration of the MySQLClusterSpec type for use
 // with apply.
 //
-// MySQLClusterSpec is what a cluster should be.
+// MySQLClusterSpec is the desired state of a cluster.
 type MySQLClusterSpecApplyConfiguration struct {
-	// replicas is the number of instances, the primary included.
-	// Three instances survive the loss of any two with nothing lost.
-	// It can grow; removing instances is refused until a later release brings safe removal.
+	// replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
+	// decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+	// loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
+	// guarantees and their exceptions.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It means the image
-	// docker.io/library/mysql:<version> unless the operator was started with another repository.
-	// A living cluster stays within its series.
+	// version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+	// docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
+	// image is required. The series of an existing cluster cannot be changed.
 	Version *string `json:"version,omitempty"`
-	// image is a container image to use instead of the one that version names. It must have mysqld, mysql and
-	// mysqldump on PATH and run as any non-root user.
+	// image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
+	// on PATH and be able to run as any non-root user.
 	Image *string `json:"image,omitempty"`
-	// imagePullSecrets are names of Secrets in the same namespace used to pull the image.
+	// imagePullSecrets lists up to 8 Secrets in the same namespace for pulling the image.
 	ImagePullSecrets []corev1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
-	// storage is the volume of each instance.
+	// storage configures the data volume of each instance.
 	Storage *StorageSpecApplyConfiguration `json:"storage,omitempty"`
-	// resources are the compute resources of the mysql container. The memory limit decides
-	// innodb_buffer_pool_size and what hangs on it.
+	// resources are the compute resources of the mysql container. The operator derives innodb_buffer_pool_size and related
+	// settings from the memory limit, which must be at least 512Mi.
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
-	// mysql holds settings of the server.
+	// mysql configures the MySQL server.
 	MySQL *MySQLSpecApplyConfiguration `json:"mysql,omitempty"`
-	// replication is how writes are made durable.
+	// replication configures write durability and replica lag.
 	Replication *ReplicationSpecApplyConfiguration `json:"replication,omitempty"`
-	// failover is how a primary that is lost is replaced.
+	// failover configures how a failed primary is replaced.
 	Failover *FailoverSpecApplyConfiguration `json:"failover,omitempty"`
-	// switchover is how the primary is changed as planned: because a person asks, its node is cordoned, or its pod is deleted
-	// or evicted.
+	// switchover configures planned primary changes, which happen on request, when the primary's node is cordoned, or when
+	// its pod is deleted or evicted.
 	Switchover *SwitchoverSpecApplyConfiguration `json:"switchover,omitempty"`
-	// bootstrap is how the first instance gets its data.
+	// bootstrap configures the initial data of a new cluster. It cannot be changed later.
 	Bootstrap *BootstrapSpecApplyConfiguration `json:"bootstrap,omitempty"`
 	// backup configures scheduled backups and the binlog archive for point-in-time recovery.
 	Backup *BackupSpecApplyConfiguration `json:"backup,omitempty"`
 	// podTemplate overrides parts of the instances' pods.
 	PodTemplate *PodTemplateSpecApplyConfiguration `json:"podTemplate,omitempty"`
-	// placement is where the instances run.
+	// placement configures pod scheduling.
 	Placement *PlacementSpecApplyConfiguration `json:"placement,omitempty"`
-	// deletionPolicy is what happens to the volumes and to the Secrets <name>-internal and <name>-app when the
-	// MySQLCluster is deleted. Retain keeps them, and a MySQLCluster of the same name takes them over again.
-	// BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
+	// deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
+	// MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
+	// Delete deletes them. BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
 	DeletionPolicy *apiv1.DeletionPolicy `json:"deletionPolicy,omitempty"`
 }
 

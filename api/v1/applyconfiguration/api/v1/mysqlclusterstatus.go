@@ -11,12 +11,12 @@ import (
 // MySQLClusterStatusApplyConfiguration represents a declarative configuration of the MySQLClusterStatus type for use
 // with apply.
 //
-// MySQLClusterStatus is what the operator observed and decided.
+// MySQLClusterStatus is the observed state of a cluster and the operator's decisions.
 type MySQLClusterStatusApplyConfiguration struct {
-	// observedGeneration is the generation of the spec this status speaks of.
+	// observedGeneration is the generation of the spec that this status describes.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// phase is a summary of the conditions for people: Pending, Initializing, Running, Degraded, Unavailable or
-	// Deleting. Nothing decides from it.
+	// phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
+	// the conditions for automation.
 	Phase *string `json:"phase,omitempty"`
 	// replicas is the number of instances that exist (for /scale).
 	Replicas *int32 `json:"replicas,omitempty"`
@@ -24,13 +24,14 @@ type MySQLClusterStatusApplyConfiguration struct {
 	ReadyReplicas *int32 `json:"readyReplicas,omitempty"`
 	// selector selects the instances' pods (for /scale).
 	Selector *string `json:"selector,omitempty"`
-	// primary is a copy of ha.primary for people.
+	// primary is the name of the primary instance, copied from ha.primary.
 	Primary *string `json:"primary,omitempty"`
-	// instances is what each instance says of itself, in order of their numbers.
+	// instances is the state of each instance, by ordinal.
 	Instances []InstanceStatusApplyConfiguration `json:"instances,omitempty"`
-	// ha is the one thing high-availability decisions are made from. It is written by compare-and-swap only.
+	// ha is the stored state on which all high-availability decisions are based. The operator writes it only by
+	// compare-and-swap. Do not edit it.
 	HA *HAStatusApplyConfiguration `json:"ha,omitempty"`
-	// decisions are the last ones that changed ha, the newest at the end. Each is written together with its change.
+	// decisions are the last ten decisions that changed ha, oldest first. Each is written together with its change.
 	Decisions []DecisionStatusApplyConfiguration `json:"decisions,omitempty"`
 	// backup summarizes the backups and the recoverable range.
 	Backup *ClusterBackupStatusApplyConfiguration `json:"backup,omitempty"`
@@ -38,7 +39,8 @@ type MySQLClusterStatusApplyConfiguration struct {
 	Restore *ClusterRestoreStatusApplyConfiguration `json:"restore,omitempty"`
 	// origin describes the restore that the current data came from.
 	Origin *OriginStatusApplyConfiguration `json:"origin,omitempty"`
-	// conditions of the cluster; their contracts are the comments of the ConditionType constants.
+	// conditions are the cluster's conditions: Ready, Available, Durable, Progressing, UpToDate and others. See
+	// docs/reference/conditions.md.
 	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 

@@ -7,12 +7,11 @@ package v1
 // MySQLSpecApplyConfiguration represents a declarative configuration of the MySQLSpec type for use
 // with apply.
 //
-// MySQLSpec holds settings of the server.
+// MySQLSpec configures the MySQL server.
 type MySQLSpecApplyConfiguration struct {
-	// config are system variables for my.cnf, for example max_connections: "500". Variables that the operator
-	// owns are refused, because the safety of the data rests on them. A change takes effect when an instance is
-	// restarted (condition UpToDate, reason RestartPending, says which are waiting); a later release restarts
-	// them in order by itself.
+	// config sets up to 128 system variables in my.cnf, for example max_connections: "500". Variables that the operator
+	// owns are rejected, because data safety depends on them; see docs/reference/config.md. A change takes effect when an
+	// instance is restarted. Until then the UpToDate condition has the reason RestartPending and names the instances.
 	Config map[string]string `json:"config,omitempty"`
 }
 

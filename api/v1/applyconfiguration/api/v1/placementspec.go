@@ -11,19 +11,20 @@ import (
 // PlacementSpecApplyConfiguration represents a declarative configuration of the PlacementSpec type for use
 // with apply.
 //
-// PlacementSpec is where instances run.
+// PlacementSpec configures pod scheduling.
 type PlacementSpecApplyConfiguration struct {
 	// nodeSelector selects nodes by their labels.
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-	// affinity replaces the operator's default, which prefers a node of its own for each instance.
+	// affinity replaces the default, which is a preferred pod anti-affinity that spreads the instances across nodes.
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
-	// tolerations of the pods. Unless one is for node.kubernetes.io/unreachable or node.kubernetes.io/not-ready, a pod stays on a node that
-	// Kubernetes does not hear, or that is not ready.
+	// tolerations are added to the pods. By default, pods tolerate node.kubernetes.io/unreachable and
+	// node.kubernetes.io/not-ready indefinitely; a toleration for one of these taints replaces that default.
 	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
-	// topologySpread are topology spread constraints. A constraint without a labelSelector gets the cluster's.
+	// topologySpread lists topology spread constraints, for example across zones. A constraint without a labelSelector
+	// selects the cluster's pods.
 	TopologySpread []corev1.TopologySpreadConstraint `json:"topologySpread,omitempty"`
-	// requireSeparateNodes makes the preference for separate nodes a requirement: an instance that finds no node
-	// of its own stays Pending.
+	// requireSeparateNodes adds a required pod anti-affinity, so an instance stays Pending unless it gets its own node.
+	// The default is false.
 	RequireSeparateNodes *bool `json:"requireSeparateNodes,omitempty"`
 }
 

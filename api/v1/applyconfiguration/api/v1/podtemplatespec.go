@@ -13,15 +13,16 @@ import (
 //
 // PodTemplateSpec overrides parts of the instances' pods.
 type PodTemplateSpecApplyConfiguration struct {
-	// labels are added to the pods. Keys below mysql.keelson.dev and app.kubernetes.io are the operator's.
+	// labels are added to the pods. The prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved.
 	Labels map[string]string `json:"labels,omitempty"`
-	// annotations are added to the pods.
+	// annotations are added to the pods. The prefix mysql.keelson.dev/ is reserved.
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// spec is a PodSpec that is merged over the operator's by strategic merge: name a container to change it, or
-	// give a new name to add one. The operator's volumes, and command and ports of the container mysql, cannot be
-	// replaced, but for the volume tmp: it has mysqld's temporary files, is on the node's disk by default, and may be an
-	// ephemeral volume or another emptyDir. Nothing may refer to the operator's Secrets <name>-ca, <name>-tls and
-	// <name>-internal. Otherwise whoever sets this can do what one can who may create pods in the namespace.
+	// spec is a PodSpec that is applied to the operator's as a strategic merge patch. Use an existing container name to
+	// change that container, or a new name to add one. The operator's volumes and the mysql container's command and ports
+	// cannot be replaced. The exception is the volume tmp, which holds mysqld's temporary files on the node's disk by
+	// default, and may be set to an ephemeral volume or another emptyDir. References to the Secrets <name>-ca, <name>-tls
+	// and <name>-internal are rejected. Apart from that, setting this field is as powerful as creating pods in the
+	// namespace.
 	Spec *runtime.RawExtension `json:"spec,omitempty"`
 }
 

@@ -12,26 +12,30 @@ import (
 // ReplicationSpecApplyConfiguration represents a declarative configuration of the ReplicationSpec type for use
 // with apply.
 //
-// ReplicationSpec is how writes are made durable.
+// ReplicationSpec configures write durability and replica lag.
 type ReplicationSpecApplyConfiguration struct {
-	// minInSync is how many instances, the primary included, must hold a write before it is acknowledged.
-	// Below it the primary does not open, and an open one lets writes wait. The default is 2 (1 for a single
-	// instance). Every instance that is in sync acknowledges, so with three healthy instances it is three.
+	// minInSync is the minimum number of instances, including the primary, that must hold a write before it is
+	// acknowledged. The default is 2, or 1 for a single instance, and the maximum is replicas. With fewer instances in
+	// sync, a closed primary does not open and an open one blocks writes. Every in-sync instance must acknowledge each
+	// write, so a healthy cluster of three stores it three times.
 	MinInSync *int32 `json:"minInSync,omitempty"`
-	// dataDurability is what happens when fewer than minInSync instances are left. Required lets writes wait until
-	// there are enough again; with two instances that means while one is down. Preferred goes on with what is left, down
-	// to one instance: a write acknowledged then is lost if that one is.
+	// dataDurability determines what happens when fewer than minInSync instances are available. Required (the default)
+	// blocks writes until there are enough again; with two instances, that is whenever one is down. Preferred continues
+	// with the remaining instances, down to one, and an acknowledged write is lost if that instance is lost.
 	DataDurability *apiv1.DataDurability `json:"dataDurability,omitempty"`
-	// maxAckDelay is how long a commit may wait for a replica that is connected and slow, for example 5s. Then the replica
-	// leaves the in-sync set for a minute. At least 2s, since reports of a busy replica may be as old. Absent: for ever.
+	// maxAckDelay is how long a commit may wait for a connected but slow replica, from 2s to 1h, for example 5s. After
+	// that the replica is removed from the in-sync set for one minute. The minimum is 2s because a busy replica's reports
+	// can be that old. If it is unset, commits wait indefinitely.
 	MaxAckDelay *metav1.Duration `json:"maxAckDelay,omitempty"`
-	// maxLag is how far a replica may be behind and still serve reads through the Service <name>-ro, for example 30s. One
-	// that is further behind returns when it has caught up by half. When all are, the Service has no endpoint. The default is
-	// 10s.
+	// maxLag is the maximum lag at which a replica serves reads through the Service <name>-ro, from 1s to 24h. The default
+	// is 10s. A replica that exceeds it returns when its lag is at most half of this value. If all replicas exceed it, the
+	// Service has no endpoints.
 	MaxLag *metav1.Duration `json:"maxLag,omitempty"`
-	// errantPolicy is what becomes of an instance that has transactions which the primary lacks and nobody was told are
-	// committed. Reclone keeps them beside the data and cuts them off, or replaces the data by a clone. Manual leaves the
-	// instance as it is until a person has looked.
+	// errantPolicy determines what happens to an instance that has transactions that the primary lacks. These are
+	// unacknowledged transactions of a former primary, or transactions that were written directly to a replica, even if
+	// the client saw them commit. Reclone (the default) saves them in lost+found on the instance's volume, and then
+	// truncates them from the binlog or re-clones the instance. Manual leaves the instance unchanged for an administrator
+	// to inspect.
 	ErrantPolicy *apiv1.ErrantPolicy `json:"errantPolicy,omitempty"`
 }
 

@@ -11,11 +11,11 @@ import (
 // RestStatusApplyConfiguration represents a declarative configuration of the RestStatus type for use
 // with apply.
 //
-// RestStatus keeps an instance out of the in-sync set for a while.
+// RestStatus is a replica's rejoin cooldown.
 type RestStatusApplyConfiguration struct {
-	// instance that rests.
+	// instance is the name of the replica.
 	Instance *string `json:"instance,omitempty"`
-	// until is when it may join again.
+	// until is when the replica may rejoin the in-sync set.
 	Until *metav1.MicroTime `json:"until,omitempty"`
 }
 

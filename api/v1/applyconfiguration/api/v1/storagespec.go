@@ -11,17 +11,17 @@ import (
 // StorageSpecApplyConfiguration represents a declarative configuration of the StorageSpec type for use
 // with apply.
 //
-// StorageSpec is the volume of each instance.
+// StorageSpec configures the data volume of each instance.
 type StorageSpecApplyConfiguration struct {
-	// size is the requested size. It can grow where the StorageClass allows expansion; it cannot shrink (a later
-	// release replaces this rule by moving instances to smaller volumes).
+	// size is the requested size of each volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
+	// StorageClass allows expansion, but not decreased.
 	Size *resource.Quantity `json:"size,omitempty"`
-	// maxSize lets each volume grow by itself: by half once it is 80 % full, up to this size. The StorageClass must allow expansion.
-	// Volumes do not shrink again. Absent: a volume grows only when size is raised.
+	// maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
+	// must be between size and 1Pi, and the StorageClass must allow expansion. Volumes never shrink. If it is unset, a
+	// volume grows only when size is increased.
 	MaxSize *resource.Quantity `json:"maxSize,omitempty"`
-	// storageClassName is the StorageClass; the default one of the Kubernetes cluster when absent.
-	// It cannot change on a living cluster (a later release replaces the rule of storage that says so by moving
-	// instances to new volumes, one after the other).
+	// storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. It cannot be
+	// changed later.
 	StorageClassName *string `json:"storageClassName,omitempty"`
 }
 

@@ -11,10 +11,10 @@ import (
 // SwitchoverSpecApplyConfiguration represents a declarative configuration of the SwitchoverSpec type for use
 // with apply.
 //
-// SwitchoverSpec is how the primary is changed as planned.
+// SwitchoverSpec configures planned primary changes.
 type SwitchoverSpecApplyConfiguration struct {
-	// timeout is how long writes may wait for the change, for example 5s, the default. Then it is given up and the old
-	// primary goes on.
+	// timeout is how long writes may be paused for a switchover, from 1s to 10m. The default is 5s. After that the
+	// switchover is aborted and the old primary is reopened.
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
 }
 
