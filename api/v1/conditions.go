@@ -124,7 +124,8 @@ const (
 	ReasonPausedByUser Reason = "PausedByUser"
 	// ReasonNotPaused means that the operator is reconciling the cluster.
 	ReasonNotPaused Reason = "NotPaused"
-	// ReasonImagePullFailed means that an image cannot be pulled. Correct spec.version, spec.image or spec.imagePullSecrets.
+	// ReasonImagePullFailed means that an image cannot be pulled. Correct spec.version, spec.image or
+	// spec.imagePullSecrets.
 	ReasonImagePullFailed Reason = "ImagePullFailed"
 	// ReasonPodUnschedulable means that a pod cannot be scheduled. The message is the scheduler's.
 	ReasonPodUnschedulable Reason = "PodUnschedulable"

@@ -19,9 +19,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
-// mount puts a certificate into a folder as the kubelet does with a Secret: the files are links, and one rename changes both. It
-// returns the certificate.
-func mount(t *testing.T, folder, version string) []byte {
+// mount writes a certificate into a directory as the kubelet does for a Secret: the files are symlinks, and one rename
+// switches both. It returns the certificate.
+func mount(t *testing.T, dir, version string) []byte {
 	t.Helper()
 	ca, err := pki.NewCA(time.Now())
 	if err != nil {
@@ -36,31 +36,30 @@ func mount(t *testing.T, folder, version string) []byte {
 			t.Fatal(err)
 		}
 	}
-	must(os.Mkdir(filepath.Join(folder, version), 0o755))
-	must(os.WriteFile(filepath.Join(folder, version, "tls.crt"), pair.CertPEM, 0o600))
-	must(os.WriteFile(filepath.Join(folder, version, "tls.key"), pair.KeyPEM, 0o600))
-	must(os.Symlink(version, filepath.Join(folder, "..new")))
-	must(os.Rename(filepath.Join(folder, "..new"), filepath.Join(folder, "..data")))
+	must(os.Mkdir(filepath.Join(dir, version), 0o755))
+	must(os.WriteFile(filepath.Join(dir, version, "tls.crt"), pair.CertPEM, 0o600))
+	must(os.WriteFile(filepath.Join(dir, version, "tls.key"), pair.KeyPEM, 0o600))
+	must(os.Symlink(version, filepath.Join(dir, "..new")))
+	must(os.Rename(filepath.Join(dir, "..new"), filepath.Join(dir, "..data")))
 	for _, file := range []string{"tls.crt", "tls.key"} {
-		if _, err := os.Lstat(filepath.Join(folder, file)); err != nil {
-			must(os.Symlink(filepath.Join("..data", file), filepath.Join(folder, file)))
+		if _, err := os.Lstat(filepath.Join(dir, file)); err != nil {
+			must(os.Symlink(filepath.Join("..data", file), filepath.Join(dir, file)))
 		}
 	}
 	block, _ := pem.Decode(pair.CertPEM)
 	return block.Bytes
 }
 
-// TestMountedCertificateIsServedAsSoonAsItIsRenewed: OLM renews it in its Secret and restarts nobody, and the API server would
-// refuse the old one from the day on which it ends.
-func TestMountedCertificateIsServedAsSoonAsItIsRenewed(t *testing.T) {
-	const patience = time.Minute // the files are looked at every ten seconds
-	folder := t.TempDir()
-	first := mount(t, folder, "..1")
-	options := &operatorOptions{webhookPort: freePort(t), webhookCertPath: folder}
+// OLM renews the certificate in its Secret without restarting the operator.
+func TestMountedCertificateIsReloaded(t *testing.T) {
+	const timeout = time.Minute // the files are polled every ten seconds
+	dir := t.TempDir()
+	first := mount(t, dir, "..1")
+	options := &operatorOptions{webhookPort: freePort(t), webhookCertPath: dir}
 	ended := make(chan error, 1)
 	go func() { ended <- options.webhookServer(&pki.Store{}).Start(t.Context()) }()
 	t.Cleanup(func() {
-		if err := <-ended; err != nil { // t.Context has ended by now
+		if err := <-ended; err != nil { // t.Context is canceled by now
 			t.Errorf("the server ended with %v", err)
 		}
 	})
@@ -74,7 +73,7 @@ func TestMountedCertificateIsServedAsSoonAsItIsRenewed(t *testing.T) {
 		return conn.(*tls.Conn).ConnectionState().PeerCertificates[0].Raw
 	}
 	g := gomega.NewWithT(t)
-	g.Eventually(func() bool { return bytes.Equal(served(), first) }, patience).Should(gomega.BeTrue(), "the first certificate is served")
-	second := mount(t, folder, "..2")
-	g.Eventually(func() bool { return bytes.Equal(served(), second) }, patience).Should(gomega.BeTrue(), "the new certificate is served")
+	g.Eventually(func() bool { return bytes.Equal(served(), first) }, timeout).Should(gomega.BeTrue(), "the first certificate is served")
+	second := mount(t, dir, "..2")
+	g.Eventually(func() bool { return bytes.Equal(served(), second) }, timeout).Should(gomega.BeTrue(), "the new certificate is served")
 }

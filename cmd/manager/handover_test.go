@@ -16,7 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
-// startElected starts an operator that does nothing but lead, or wait to. The returned function ends it.
+// startElected starts an operator that only takes part in leader election. The returned function stops it.
 func startElected(t *testing.T, namespace string) (mgr ctrl.Manager, stop func()) {
 	t.Helper()
 	options := &operatorOptions{leaderElection: true, podNamespace: namespace, metricsAddress: "0", probeAddress: "0"}
@@ -46,8 +46,8 @@ func awaitElected(t *testing.T, mgr ctrl.Manager) {
 	}
 }
 
-// TestEndedLeaderLeavesNobodyWaiting: while the Lease of an operator that was upgraded ran out, no lost primary was replaced.
-func TestEndedLeaderLeavesNobodyWaiting(t *testing.T) {
+// No failover can happen while the standby waits for the old leader's Lease to expire.
+func TestStoppedLeaderReleasesLease(t *testing.T) {
 	namespace := server.Namespace(t)
 	holder := func() string {
 		lease := &coordinationv1.Lease{}

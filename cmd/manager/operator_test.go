@@ -70,7 +70,7 @@ func TestWatchedNamespacesComeFromTheEnvironment(t *testing.T) {
 	}
 }
 
-// informers are caches that are filled, or never are.
+// informers is a fake cache that is either synced or never syncs.
 type informers struct {
 	cache.Informers
 	filled bool
@@ -83,8 +83,8 @@ func (i informers) WaitForCacheSync(ctx context.Context) bool {
 	return i.filled
 }
 
-// TestOperatorIsReadyOnceItsCachesAreFilled: one that merely listened let a rollout stop the old operator too early.
-func TestOperatorIsReadyOnceItsCachesAreFilled(t *testing.T) {
+// If the operator were Ready earlier, a rollout would stop the old one too soon.
+func TestOperatorIsReadyOnceCachesAreSynced(t *testing.T) {
 	request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/readyz", http.NoBody)
 	if err := synced(informers{filled: true})(request); err != nil {
 		t.Errorf("with filled caches the check gave %v", err)

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/net/http/httpproxy"
 )
 
-// proxied tells whether a request goes to the proxy of the environment, by the code that net/http has a copy of. That one reads
-// the environment once in a process, which is too early for a test.
+// proxied reports whether a request would use the proxy. It uses the library that net/http vendors, because net/http
+// reads the environment only once per process.
 func proxied(t *testing.T, address string) bool {
 	t.Helper()
 	target, err := url.Parse(address)
@@ -25,9 +25,8 @@ func proxied(t *testing.T, address string) bool {
 	return proxy != nil
 }
 
-// TestAPIServerIsNotAskedThroughAProxy: a Subscription that names a proxy and no exceptions took the API server away from the
-// operator, and with it every failover.
-func TestAPIServerIsNotAskedThroughAProxy(t *testing.T) {
+// A Subscription that sets a proxy without exceptions would otherwise cut the operator off from the API server.
+func TestAPIServerBypassesProxy(t *testing.T) {
 	tests := map[string]struct {
 		upper, lower, host, server string
 	}{

@@ -30,22 +30,22 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/manifests"
 )
 
-// serviceAccount is who the operator is where config/default is installed.
+// serviceAccount is the operator's identity in config/default.
 const serviceAccount = "system:serviceaccount:" + naming.OperatorNamespace + ":mysql-operator-controller-manager"
 
-// heard collects the warnings that a client gets.
-type heard struct {
+// warningRecorder collects the warnings that a client receives.
+type warningRecorder struct {
 	mu       sync.Mutex
 	warnings []string
 }
 
-func (h *heard) HandleWarningHeader(_ int, _, text string) {
+func (h *warningRecorder) HandleWarningHeader(_ int, _, text string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.warnings = append(h.warnings, text)
 }
 
-func (h *heard) take() string {
+func (h *warningRecorder) take() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	out := strings.Join(h.warnings, "\n")
@@ -66,7 +66,7 @@ func clientOf(t *testing.T, user string, warnings rest.WarningHandler) client.Cl
 	return c
 }
 
-// address returns an address of this machine at which the API server may look for an endpoint: it refuses loopback.
+// address returns a non-loopback address of this machine, because the API server rejects loopback endpoints.
 func address(t *testing.T) string {
 	t.Helper()
 	addresses, err := net.InterfaceAddrs()
@@ -82,7 +82,7 @@ func address(t *testing.T) string {
 	return ""
 }
 
-// freePort returns a port that nobody listens on.
+// freePort returns an unused port.
 func freePort(t *testing.T) int {
 	t.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", ":0")
@@ -93,8 +93,8 @@ func freePort(t *testing.T) int {
 	return listener.Addr().(*net.TCPAddr).Port
 }
 
-// startWebhooks installs config/default and serves the webhooks with the rights that it gives the operator. The API server
-// finds them as it does in real life, by the Service and its endpoints. The returned function stops them.
+// startWebhooks installs config/default and serves the webhooks with the operator's RBAC permissions. The API server
+// reaches them through the Service and its endpoints. The returned function stops them.
 func startWebhooks(t *testing.T, admin client.Client) (stop func()) {
 	t.Helper()
 	manifests.Install(t, admin, "default")
@@ -108,7 +108,7 @@ func startWebhooks(t *testing.T, admin client.Client) (stop func()) {
 		Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{address(t)}}},
 		Ports:       []discoveryv1.EndpointPort{{Name: new(""), Port: new(int32(port)), Protocol: new(corev1.ProtocolTCP)}},
 	}
-	// An earlier run in this process left its endpoint, which answers no more.
+	// An earlier run in this process left a stale endpoint.
 	if err := admin.DeleteAllOf(t.Context(), &discoveryv1.EndpointSlice{}, client.InNamespace(naming.OperatorNamespace)); err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +146,7 @@ func newCluster(namespace, name string) *mysqlv1.MySQLCluster {
 	}
 }
 
-// flat is a cluster in the beginner's shape.
+// flat returns a v1alpha1 cluster.
 func flat(t *testing.T, namespace, version string) *unstructured.Unstructured {
 	t.Helper()
 	object := &unstructured.Unstructured{}
@@ -166,7 +166,8 @@ spec:
 	return object
 }
 
-// rigidVolume makes the first volume claim of a cluster, with a StorageClass that lets none grow, and returns the name of that.
+// rigidVolume creates a cluster's first PVC with a StorageClass that does not allow expansion, and returns that class's
+// name.
 func rigidVolume(t *testing.T, admin client.Client, namespace, cluster string) (class string) {
 	t.Helper()
 	rigid := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{GenerateName: "rigid-"}, Provisioner: "example.com/none"}
@@ -186,11 +187,11 @@ func rigidVolume(t *testing.T, admin client.Client, namespace, cluster string) (
 	return rigid.Name
 }
 
-func TestWebhooksAnswerTheAPIServerAndAreNeverInItsWay(t *testing.T) {
-	const patience = 30 * time.Second
+func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
+	const timeout = 30 * time.Second
 	g := gomega.NewWithT(t)
 	admin, namespace := server.Client(t), server.Namespace(t)
-	warnings := &heard{}
+	warnings := &warningRecorder{}
 	alice := clientOf(t, "alice", warnings)
 	stop := startWebhooks(t, admin)
 	defer stop()
@@ -200,7 +201,7 @@ func TestWebhooksAnswerTheAPIServerAndAreNeverInItsWay(t *testing.T) {
 			return err.Error()
 		}
 		return trial.Annotations[naming.AnnotationCreatedBy]
-	}, patience).Should(gomega.Equal("alice"), "the API server asks the webhooks")
+	}, timeout).Should(gomega.Equal("alice"), "the API server asks the webhooks")
 
 	cluster := newCluster(namespace, "db")
 	key := client.ObjectKeyFromObject(cluster)
@@ -227,7 +228,7 @@ func TestWebhooksAnswerTheAPIServerAndAreNeverInItsWay(t *testing.T) {
 			t.Errorf("the client was warned of %q, want two instances", got)
 		}
 	})
-	t.Run("what no rule of the definition says is refused with a sentence", func(t *testing.T) {
+	t.Run("a spec that only the webhook can check is rejected with a message", func(t *testing.T) {
 		small := newCluster(namespace, "small")
 		small.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("100Mi")}
 		if err := alice.Create(t.Context(), small); !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "need at least 512Mi of memory") {
@@ -303,7 +304,7 @@ func TestWebhooksAnswerTheAPIServerAndAreNeverInItsWay(t *testing.T) {
 			t.Error("a change was answered without a word of it")
 		}
 		if warnsOfBackups(flat(t, namespace, ""), `{"spec":{"backup":null}}`) || warnsOfBackups(stored, `{"spec":{"storage":{"size":"13Gi"}}}`) {
-			t.Error("who gave up the wish is warned all the same")
+			t.Error("the warning is repeated after the backup was removed")
 		}
 	})
 
@@ -320,7 +321,7 @@ func TestWebhooksAnswerTheAPIServerAndAreNeverInItsWay(t *testing.T) {
 		if err := admin.Status().Update(t.Context(), stored); err != nil {
 			t.Errorf("status.ha cannot be written, and nothing could fail over: %v", err)
 		}
-		// The operator of another test would find it and work on it.
+		// Otherwise another test's operator would reconcile it.
 		if err := admin.Delete(t.Context(), stored); err != nil {
 			t.Errorf("it cannot be deleted: %v", err)
 		}

@@ -35,10 +35,10 @@ var server kubeapi.Server
 
 func TestMain(m *testing.M) { server.Main(m) }
 
-// operatorUser is who the operator is in these tests: nobody but the bearer of the generated role.
+// operatorUser is the operator's identity in these tests. It has only the generated role.
 const operatorUser = "operator-under-test"
 
-// bindRole gives operatorUser what config/rbac/role.yaml says, and no more.
+// bindRole grants operatorUser exactly the permissions in config/rbac/role.yaml.
 func bindRole(t *testing.T, c client.Client) {
 	t.Helper()
 	text, err := os.ReadFile("../../config/rbac/role.yaml")
@@ -107,7 +107,7 @@ func startOperatorUnderTest(t *testing.T) *watchedTransport {
 	ended := make(chan error, 1)
 	go func() { ended <- startOperator(t.Context(), config, options) }()
 	t.Cleanup(func() {
-		if err := <-ended; err != nil { // t.Context has ended by now
+		if err := <-ended; err != nil { // t.Context is canceled by now
 			t.Errorf("operator ended with %v", err)
 		}
 	})
@@ -132,8 +132,8 @@ func reconciles(t *testing.T) float64 {
 	return sum
 }
 
-func TestOperatorWorksWithItsRoleAloneAndComesToRest(t *testing.T) {
-	const patience = 60 * time.Second
+func TestOperatorConvergesWithItsGeneratedRole(t *testing.T) {
+	const timeout = 60 * time.Second
 	g := gomega.NewWithT(t)
 	admin := server.Client(t)
 	bindRole(t, admin)
@@ -151,7 +151,7 @@ func TestOperatorWorksWithItsRoleAloneAndComesToRest(t *testing.T) {
 			return err.Error()
 		}
 		return cluster.Status.Phase
-	}, patience).Should(gomega.Equal("Pending"), "nothing runs the pods here, so the cluster waits")
+	}, timeout).Should(gomega.Equal("Pending"), "nothing runs the pods here, so the cluster waits")
 
 	// A deleted child is noticed through the watch and comes back.
 	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: naming.ServiceRW(key.Name)}}
@@ -160,14 +160,14 @@ func TestOperatorWorksWithItsRoleAloneAndComesToRest(t *testing.T) {
 	}
 	g.Eventually(func() error {
 		return admin.Get(t.Context(), client.ObjectKeyFromObject(service), service)
-	}, patience).Should(gomega.Succeed())
+	}, timeout).Should(gomega.Succeed())
 
-	// From here on a reconcile finds everything as it wants it.
+	// From here on, a reconcile has nothing to write.
 	before := reconciles(t)
-	g.Eventually(func() float64 { return reconciles(t) }, patience).Should(gomega.BeNumerically(">", before+2))
+	g.Eventually(func() float64 { return reconciles(t) }, timeout).Should(gomega.BeNumerically(">", before+2))
 	writes := watched.writes.Load()
 	before = reconciles(t)
-	g.Eventually(func() float64 { return reconciles(t) }, patience).Should(gomega.BeNumerically(">", before+2))
+	g.Eventually(func() float64 { return reconciles(t) }, timeout).Should(gomega.BeNumerically(">", before+2))
 	if after := watched.writes.Load(); after != writes {
 		t.Errorf("reconciles of a cluster at rest made %d writes, want 0", after-writes)
 	}
@@ -177,34 +177,33 @@ func TestOperatorWorksWithItsRoleAloneAndComesToRest(t *testing.T) {
 	}
 	g.Eventually(func() bool {
 		return apierrors.IsNotFound(admin.Get(t.Context(), key, cluster))
-	}, patience).Should(gomega.BeTrue(), "the finalizer goes when there are no pods")
+	}, timeout).Should(gomega.BeTrue(), "the finalizer goes when there are no pods")
 	if what := watched.forbidden.Load(); what != nil {
 		t.Errorf("the operator's role does not let it %s", *what)
 	}
 }
 
-// TestWhatRunsBesideControllersIsHeard: the errors of the keeper of the webhooks' certificate were logged nowhere.
-func TestWhatRunsBesideControllersIsHeard(t *testing.T) {
+// Without a logger, errors of the webhook certificate keeper would be lost.
+func TestRunnablesHaveALogger(t *testing.T) {
 	mgr, _ := startElected(t, server.Namespace(t))
-	heard := make(chan error, 1)
+	warningRecorder := make(chan error, 1)
 	err := mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
 		_, err := logr.FromContext(ctx)
-		heard <- err
+		warningRecorder <- err
 		return nil
 	}))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := <-heard; err != nil {
+	if err := <-warningRecorder; err != nil {
 		t.Error(err)
 	}
 }
 
-// TestObjectsOfOthersAreNotHeldInMemory: of a kind that is looked at now and then, as the alerts of a Kubernetes cluster, there may be
-// thousands.
-func TestObjectsOfOthersAreNotHeldInMemory(t *testing.T) {
+// A Kubernetes cluster may have thousands of unrelated PrometheusRules.
+func TestUnrelatedObjectsAreNotCached(t *testing.T) {
 	mgr, _ := startElected(t, server.Namespace(t))
-	awaitElected(t, mgr) // its cache answers
+	awaitElected(t, mgr) // the cache is running by then
 	for _, c := range []struct {
 		labels map[string]string
 		held   bool

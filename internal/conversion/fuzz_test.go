@@ -74,7 +74,7 @@ func TestAnyFlatClusterSurvivesStorage(t *testing.T) {
 	}
 }
 
-// mustSurviveStorage: what a client wrote comes back; the rest of the status is computed.
+// mustSurviveStorage checks that what a client wrote is read back. The rest of the status is computed.
 func mustSurviveStorage(t *testing.T, in *mysqlv1alpha1.MySQLCluster) {
 	t.Helper()
 	stored := fromFlat(t, in)
@@ -85,7 +85,7 @@ func mustSurviveStorage(t *testing.T, in *mysqlv1alpha1.MySQLCluster) {
 	mustEqual(t, "v1alpha1 → v1 → v1alpha1", in, view)
 }
 
-// FuzzMySQLCluster reads any text as a cluster of both versions. The seeds are what people write.
+// FuzzMySQLCluster reads arbitrary text as a cluster of both versions. The seeds are typical manifests.
 func FuzzMySQLCluster(f *testing.F) {
 	for _, name := range []string{"mysql_v1_mysqlcluster.yaml", "mysql_v1alpha1_mysqlcluster.yaml"} {
 		text, err := os.ReadFile("../../config/samples/" + name)
@@ -97,7 +97,7 @@ func FuzzMySQLCluster(f *testing.F) {
 		}
 		f.Add(text)
 	}
-	whole, err := json.Marshal(living())
+	whole, err := json.Marshal(fullCluster())
 	if err != nil {
 		f.Fatal(err)
 	}

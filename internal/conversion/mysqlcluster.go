@@ -235,7 +235,7 @@ func storeBackupAnnotation(annotations map[string]string, backup any) (map[strin
 	return annotations, nil
 }
 
-// takeBackup takes the backup out of the annotations. Text that storeBackupAnnotation did not write is somebody else's and stays.
+// takeBackup removes and returns the backup annotation, unless storeBackupAnnotation did not write it.
 func takeBackup(annotations map[string]string) fields {
 	text := annotations[naming.AnnotationV1Alpha1Backup]
 	known := json.NewDecoder(strings.NewReader(text))

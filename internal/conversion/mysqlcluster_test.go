@@ -23,8 +23,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// living is a cluster that says much more than v1alpha1 can.
-func living() *mysqlv1.MySQLCluster {
+// fullCluster returns a cluster with many v1-only fields.
+func fullCluster() *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: "shop", Namespace: "prod", UID: "u-1", ResourceVersion: "7",
@@ -100,8 +100,7 @@ func fromFlat(t *testing.T, in *mysqlv1alpha1.MySQLCluster) *mysqlv1.MySQLCluste
 	return out
 }
 
-// TestValuesStayAsTheyWereWritten: each write in v1alpha1, even of a label, stored 1024Mi as 1Gi and 60s as 1m0s, and dropped fields that
-// a newer release knows. A tool that compares text saw a difference for ever.
+// If 1024Mi became 1Gi or an unknown field were dropped, GitOps tools would report a permanent difference.
 func TestValuesStayAsTheyWereWritten(t *testing.T) {
 	stored := read(t, `{"metadata":{"name":"shop"},"spec":{"storage":{"size":"1024Mi"},"replicas":3,"version":"9.7.4",
 		"resources":{"limits":{"cpu":"1000m"}},"replication":{"maxAckDelay":"60s"},"fromTheFuture":[1]},"status":{"fromTheFuture":2}}`)
@@ -120,9 +119,8 @@ func TestValuesStayAsTheyWereWritten(t *testing.T) {
 	}
 }
 
-// TestAQuantityIsNotReadBeforeItIsJudged: the API server has an object converted before it compares it with its definition, and
-// Kubernetes' own code takes hours to read this one.
-func TestAQuantityIsNotReadBeforeItIsJudged(t *testing.T) {
+// The API server converts an object before it validates it, and this quantity takes hours to parse.
+func TestConversionDoesNotParseUnvalidatedQuantity(t *testing.T) {
 	const endless = "1e-999999999"
 	view := read(t, `{"spec":{"storageSize":"`+endless+`"}}`)
 	out, again := read(t, "{}"), read(t, "{}")
@@ -134,9 +132,9 @@ func TestAQuantityIsNotReadBeforeItIsJudged(t *testing.T) {
 	}
 }
 
-// TestOneAnnotationStopsNobody: nobody compares with the definition of v1 what a conversion made. One such object was stored, and the operator
-// could not read any cluster any more. The quantities are refused as 1e-999999999 is, and harm no machine where they are not.
-func TestOneAnnotationStopsNobody(t *testing.T) {
+// The API server does not validate a conversion result, and one unreadable object would stop the operator for all
+// clusters. The test quantities are rejected like 1e-999999999, but are cheap to parse if the check fails.
+func TestUnreadableSpecAnnotationIsRejected(t *testing.T) {
 	for spec, want := range map[string]string{
 		`{"resources":{"limits":{"cpu":"1e-1000"}}}`:                                                      "such as 1e-1000",
 		`{"resources":{"requests":{"cpu":"1e-1000"}}}`:                                                    "such as 1e-1000",
@@ -167,7 +165,7 @@ func mustEqual(t *testing.T, what string, want, got any) {
 }
 
 func TestFlatViewOfACluster(t *testing.T) {
-	flat := toFlat(t, living())
+	flat := toFlat(t, fullCluster())
 	mustEqual(t, "spec", mysqlv1alpha1.MySQLClusterSpec{
 		Replicas: new(int32(3)), Version: "9.7.4", StorageSize: resource.MustParse("10Gi"),
 		Backup: &mysqlv1alpha1.BackupSpec{Schedule: "0 2 * * *", RetentionDays: 7},
@@ -180,9 +178,9 @@ func TestFlatViewOfACluster(t *testing.T) {
 	}
 }
 
-// TestWhatAFlatClientWrites tells what becomes of a cluster that a client of v1alpha1 has read and written back. Were status.ha
-// lost, the operator would take the cluster for one whose status was lost, while its primary is open.
-func TestWhatAFlatClientWrites(t *testing.T) {
+// A v1alpha1 client reads a cluster and writes it back. If status.ha were lost, the operator would start a recovery
+// while the primary is open.
+func TestV1alpha1WriteKeepsV1Fields(t *testing.T) {
 	tests := map[string]struct {
 		write func(view *mysqlv1alpha1.MySQLCluster)
 		want  func(c *mysqlv1.MySQLCluster)
@@ -222,7 +220,7 @@ func TestWhatAFlatClientWrites(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			view, want := toFlat(t, living()), living()
+			view, want := toFlat(t, fullCluster()), fullCluster()
 			test.write(view)
 			test.want(want)
 			mustEqual(t, "cluster", want, fromFlat(t, view))
@@ -230,20 +228,20 @@ func TestWhatAFlatClientWrites(t *testing.T) {
 	}
 }
 
-// TestBareManifestThatAWebhookChanged: the API server converts what a client sent to v1 and back for the webhook, and adds the stored
-// status after that. The StorageClass was lost when the annotation, by then that of the bare spec, counted.
+// The API server converts the request to v1 and back for the webhook, and adds the stored status afterwards. By then
+// the annotation holds the bare spec, so using it would drop the StorageClass.
 func TestBareManifestThatAWebhookChanged(t *testing.T) {
-	stored := toFlat(t, living())
+	stored := toFlat(t, fullCluster())
 	sent := &mysqlv1alpha1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "prod"}, Spec: *stored.Spec.DeepCopy()}
 	seen := fromFlat(t, sent)
 	metav1.SetMetaDataAnnotation(&seen.ObjectMeta, "added-by", "a webhook")
 	changed := toFlat(t, seen)
 	changed.Status = stored.Status
-	mustEqual(t, "spec", living().Spec, fromFlat(t, changed).Spec)
+	mustEqual(t, "spec", fullCluster().Spec, fromFlat(t, changed).Spec)
 }
 
 func TestVersionTakesThePlaceOfAnImage(t *testing.T) {
-	cluster := living()
+	cluster := fullCluster()
 	cluster.Spec.Version, cluster.Spec.Image = "", "registry.example/mysql:9.7.4"
 	view := toFlat(t, cluster)
 	mustEqual(t, "cluster that was written back", cluster, fromFlat(t, view))
@@ -253,9 +251,9 @@ func TestVersionTakesThePlaceOfAnImage(t *testing.T) {
 	}
 }
 
-// TestSpecTooLargeForAnAnnotationIsKept: an error would end every list of clusters in v1alpha1, in all namespaces.
+// An error would make every v1alpha1 list request fail, in all namespaces.
 func TestSpecTooLargeForAnAnnotationIsKept(t *testing.T) {
-	cluster := living()
+	cluster := fullCluster()
 	cluster.Spec.PodTemplate.Spec.Raw = []byte(`{"hostname":"` + strings.Repeat("x", apivalidation.TotalAnnotationSizeLimitB) + `"}`)
 	view := toFlat(t, cluster)
 	if err := apivalidation.ValidateAnnotationsSize(view.Annotations); err != nil {
@@ -264,7 +262,7 @@ func TestSpecTooLargeForAnAnnotationIsKept(t *testing.T) {
 	mustEqual(t, "cluster", cluster, fromFlat(t, view))
 }
 
-func TestDamagedNotesAreNamed(t *testing.T) {
+func TestCorruptAnnotationsAreNamed(t *testing.T) {
 	tests := map[string]struct {
 		damage func(view *mysqlv1alpha1.MySQLCluster)
 		want   string
@@ -282,7 +280,7 @@ func TestDamagedNotesAreNamed(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			view := toFlat(t, living())
+			view := toFlat(t, fullCluster())
 			test.damage(view)
 			err := MySQLClusterFromV1alpha1(asJSON(t, view), read(t, "{}"))
 			if err == nil || !strings.Contains(err.Error(), test.want) {
@@ -292,10 +290,10 @@ func TestDamagedNotesAreNamed(t *testing.T) {
 	}
 }
 
-// TestBackupNoteOfSomebodyElseStays: reading must never fail, nor lose what it does not understand.
-func TestBackupNoteOfSomebodyElseStays(t *testing.T) {
+// Reading must never fail or drop what it does not understand.
+func TestForeignBackupAnnotationIsKept(t *testing.T) {
 	for _, text := range []string{"", "{", `{"schedule":5}`, `{ "schedule": "a" }`, `{"unknown":1}`} {
-		cluster := living()
+		cluster := fullCluster()
 		cluster.Annotations[naming.AnnotationV1Alpha1Backup] = text
 		view := toFlat(t, cluster)
 		if view.Spec.Backup != nil {

@@ -50,7 +50,7 @@ func TestPhaseSumsUpTheConditions(t *testing.T) {
 	}
 }
 
-// TestReasonsOfFailedExist: a reason that the planner renames would no longer be seen here.
+// A renamed planner reason would otherwise go unnoticed here.
 func TestReasonsOfFailedExist(t *testing.T) {
 	for _, reason := range userActionReasons() {
 		own := slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonInvalidSpec}, mysqlv1.Reason(reason))

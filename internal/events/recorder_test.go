@@ -28,7 +28,7 @@ func drain(sink *events.FakeRecorder) []string {
 	}
 }
 
-func TestTheSameEventIsSaidAFewTimesInAWhile(t *testing.T) {
+func TestIdenticalEventsAreRateLimited(t *testing.T) {
 	sink := events.NewFakeRecorder(10)
 	clock := clocktesting.NewFakePassiveClock(time.Unix(1000, 0))
 	r := NewRecorder(sink, clock)

@@ -11,8 +11,8 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 )
 
-// TestWhatSomebodyChangedIsReadAnew: a change that Apply does not see would never be undone.
-func TestWhatSomebodyChangedIsReadAnew(t *testing.T) {
+// A change that Apply does not see would never be reverted.
+func TestApplyRereadsChangedObject(t *testing.T) {
 	read := 0
 	kind := Kind[*corev1.ConfigMap, *corev1ac.ConfigMapApplyConfiguration]{
 		Extract: func(live *corev1.ConfigMap, _ string) (*corev1ac.ConfigMapApplyConfiguration, error) {
@@ -30,7 +30,7 @@ func TestWhatSomebodyChangedIsReadAnew(t *testing.T) {
 		{"a", "1", "3306", true, 1},
 		{"a", "2", "3307", false, 2},
 		{"a", "3", "3306", true, 3},
-		{"b", "3", "3307", false, 4}, // deleted and made anew
+		{"b", "3", "3307", false, 4}, // deleted and recreated
 	} {
 		live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "db", Namespace: "shop"}, Data: map[string]string{"port": step.port}}
 		live.SetUID(types.UID(step.uid))

@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// TestOpenShiftAssignsUsers: it refuses pods that ask for the user of MySQL's own image, and elsewhere they would run as root.
+// OpenShift rejects pods that request the MySQL image's UID. Elsewhere, pods without a UID would run as root.
 func TestOpenShiftAssignsUsers(t *testing.T) {
 	constraints := []*metav1.APIResourceList{{
 		GroupVersion: "security.openshift.io/v1",

@@ -63,7 +63,7 @@ func TestMergeKeepsTheMoreUrgent(t *testing.T) {
 	}
 }
 
-func TestEachOutcomeIsWhatControllerRuntimeWants(t *testing.T) {
+func TestOutcomeResult(t *testing.T) {
 	broken := errors.New("broken")
 	if result, err := Done().Result(); err != nil || result.RequeueAfter != 0 {
 		t.Errorf("Done gave %+v, %v", result, err)
@@ -130,7 +130,7 @@ func TestTruncateCutsBetweenCharacters(t *testing.T) {
 	}
 }
 
-func TestOnlyChangesThatCanBeActedOnWakeAReconcile(t *testing.T) {
+func TestOnlyActionableChangesTriggerAReconcile(t *testing.T) {
 	base := func() *mysqlv1.MySQLCluster {
 		return &mysqlv1.MySQLCluster{
 			ObjectMeta: metav1.ObjectMeta{ResourceVersion: "1", Generation: 1},

@@ -17,7 +17,7 @@ import (
 
 var resource = schema.GroupResource{Group: "operators.coreos.com", Resource: "operatorconditions"}
 
-// recording remembers what was set, and fails the first times.
+// recording records what was set, and fails the first calls.
 type recording struct {
 	failures []error
 	got      *metav1.Condition
@@ -65,7 +65,7 @@ func TestConflictIsTriedAgain(t *testing.T) {
 	}
 }
 
-func TestOnlyWhatCanBeMendedIsAnError(t *testing.T) {
+func TestSetIgnoresMissingOperatorCondition(t *testing.T) {
 	tests := map[string]struct {
 		err  error
 		want bool

@@ -25,20 +25,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// stillClock says that it is now, and its timers end all the same.
+// stillClock always returns now, but its timers fire normally.
 type stillClock struct{ clock.RealClock }
 
 func (stillClock) Now() time.Time                  { return now }
 func (stillClock) Since(t time.Time) time.Duration { return now.Sub(t) }
 
-// ran is what a command left behind.
+// ran is the result of a command.
 type ran struct {
 	out, reported string
 	api           client.Client
 	err           error
 }
 
-// run runs the command line against a fake API server that holds the objects, with a stand-in for whoever reacts to it.
+// run runs a command line against a fake API server that holds the objects. reacts stands in for the operator.
 func run(t *testing.T, reacts interceptor.Funcs, objects []client.Object, input string, args ...string) ran {
 	t.Helper()
 	scheme, err := newScheme()
@@ -81,7 +81,7 @@ func newPod(name, uid string, ready corev1.ConditionStatus) *corev1.Pod {
 	}
 }
 
-// operator answers each request by changing status.ha, and tells of it in an event.
+// operator answers each promote request by changing status.ha and recording an event.
 func operator(t *testing.T, answer func(*mysqlv1.HAStatus, mysqlv1.PromoteRequest) (note string)) interceptor.Funcs {
 	t.Helper()
 	return interceptor.Funcs{Patch: func(ctx context.Context, api client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
@@ -119,7 +119,7 @@ func mustContain(t *testing.T, text, want string) {
 	}
 }
 
-func TestPromoteTellsTheOutcome(t *testing.T) {
+func TestPromoteReportsSuccess(t *testing.T) {
 	r := run(t, operator(t, promotes), []client.Object{healthy()}, "", "promote", "orders", "orders-1")
 	if r.err != nil {
 		t.Fatal(r.err)
@@ -127,7 +127,7 @@ func TestPromoteTellsTheOutcome(t *testing.T) {
 	mustContain(t, r.out, "orders-1 is the primary and accepts writes")
 }
 
-func TestPromoteTellsWhyItWasRefused(t *testing.T) {
+func TestPromoteReportsRefusal(t *testing.T) {
 	refuses := operator(t, func(ha *mysqlv1.HAStatus, r mysqlv1.PromoteRequest) string {
 		ha.Answered = r.ID
 		return "orders-2 was not promoted: it does not answer"
@@ -150,7 +150,7 @@ func TestRefusalWithoutAnEventIsARefusal(t *testing.T) {
 	})
 }
 
-func TestPromoteThatNobodyAnswersSaysHowToWithdrawIt(t *testing.T) {
+func TestUnansweredPromoteExplainsHowToWithdraw(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := run(t, interceptor.Funcs{}, []client.Object{healthy()}, "", "promote", "orders", "orders-1", "--force")
 		if r.err == nil {
@@ -198,7 +198,7 @@ func TestLossIsAcceptedOnlyByTypingTheName(t *testing.T) {
 	}
 }
 
-func TestPromoteRefusesWhatNobodyWouldAnswer(t *testing.T) {
+func TestPromoteRejectsPausedClusterAndUnknownInstance(t *testing.T) {
 	paused := healthy()
 	paused.Annotations = map[string]string{naming.AnnotationPaused: "true"}
 	for want, c := range map[string]*mysqlv1.MySQLCluster{"is paused": paused, "has no instance orders-7": healthy()} {
@@ -288,8 +288,8 @@ func TestStatusAndWhyReadTheCluster(t *testing.T) {
 	}
 }
 
-// While the operator was down, and then the primary, both commands said that nothing is to be done.
-func TestAnOldStatusIsCalledOld(t *testing.T) {
+// While the operator is down, the status still shows a failed primary as healthy.
+func TestStaleStatusIsFlagged(t *testing.T) {
 	objects := append(pods(healthy())[:1], newPod("orders-0", "u-0", corev1.ConditionFalse))
 	for _, command := range []string{"status", "why"} {
 		r := run(t, interceptor.Funcs{}, objects, "", command, "orders")

@@ -15,7 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// fences does with orders-2 what its annotation says, as the operator does.
+// fences stands in for the operator and applies the fence annotation of orders-2.
 func fences() interceptor.Funcs {
 	return interceptor.Funcs{Patch: func(ctx context.Context, api client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
 		if err := api.Patch(ctx, o, p, opts...); err != nil {
@@ -56,7 +56,7 @@ func TestFenceWaitsUntilTheInstanceIsStopped(t *testing.T) {
 	}
 }
 
-func TestFenceThatMustWaitSaysWhyAndHowToTakeItBack(t *testing.T) {
+func TestPendingFenceExplainsHowToCancel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		waits := interceptor.Funcs{Patch: func(ctx context.Context, api client.WithWatch, o client.Object, _ client.Patch, _ ...client.PatchOption) error {
 			c := o.(*mysqlv1.MySQLCluster)
@@ -72,7 +72,7 @@ func TestFenceThatMustWaitSaysWhyAndHowToTakeItBack(t *testing.T) {
 	})
 }
 
-func TestUnfenceDoesNotTellWhatWasSaidBefore(t *testing.T) {
+func TestUnfenceDoesNotPrintEarlierState(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := healthy()
 		c.Annotations = map[string]string{naming.AnnotationFence("orders-2"): string(c.UID)}
@@ -85,7 +85,7 @@ func TestUnfenceDoesNotTellWhatWasSaidBefore(t *testing.T) {
 	})
 }
 
-func TestUnfenceOfWhatNobodyStoppedIsRefused(t *testing.T) {
+func TestUnfenceOfUnfencedInstanceIsRefused(t *testing.T) {
 	r := run(t, fences(), []client.Object{healthy()}, "", "unfence", "orders", "orders-1")
 	if r.err == nil {
 		t.Fatal("want an error")

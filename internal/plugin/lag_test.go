@@ -23,7 +23,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-func TestWhenAReplicaWillHaveCaughtUp(t *testing.T) {
+func TestForecast(t *testing.T) {
 	const took = 5 * time.Second
 	tests := map[string]struct {
 		before, after time.Duration
@@ -45,14 +45,15 @@ func TestWhenAReplicaWillHaveCaughtUp(t *testing.T) {
 	}
 }
 
-// lagging is a cluster of which orders-1 serves no reads, since it lags.
+// lagging returns a cluster in which orders-1 lags too much to serve reads.
 func lagging() *mysqlv1.MySQLCluster {
 	c := healthy()
 	c.Status.Instances[1].Why = "lagging; will serve reads through orders-ro when it is less than 5s behind"
 	return c
 }
 
-// measured runs forecasts with a replica that begins at a lag, and comes closer by two seconds each second; one below 0 is not known. It returns how long that took.
+// measured runs forecasts for a replica whose lag starts at lag (unknown if negative) and falls by two seconds each
+// second. It also returns how long that took.
 func measured(t *testing.T, ctx context.Context, c *mysqlv1.MySQLCluster, lag float64) (text string, took time.Duration) { //nolint:revive // t comes first
 	t.Helper()
 	begin := clock.RealClock{}.Now()
@@ -72,8 +73,8 @@ func measured(t *testing.T, ctx context.Context, c *mysqlv1.MySQLCluster, lag fl
 	return text, clock.RealClock{}.Since(begin)
 }
 
-// A status that always looks twice would take five seconds, in a healthy cluster too.
-func TestOnlyALagIsWatched(t *testing.T) {
+// Sampling twice would make status take five seconds even for a healthy cluster.
+func TestOnlyLaggingReplicasAreSampled(t *testing.T) {
 	tests := map[string]struct {
 		cluster *mysqlv1.MySQLCluster
 		lag     float64
@@ -107,7 +108,7 @@ func TestStatusEndsWithTheForecast(t *testing.T) {
 	})
 }
 
-func TestAPersonNeedNotWaitForAForecast(t *testing.T) {
+func TestForecastCanBeInterrupted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -117,7 +118,7 @@ func TestAPersonNeedNotWaitForAForecast(t *testing.T) {
 	})
 }
 
-func TestStatusGoesOnWithoutTheRightToReadMetrics(t *testing.T) {
+func TestStatusWorksWithoutPermissionToReadMetrics(t *testing.T) {
 	s := session{Tool: Tool{Clock: clock.RealClock{}, ReadMetrics: func(context.Context, genericclioptions.RESTClientGetter, types.NamespacedName) ([]byte, error) {
 		return nil, errors.New("pods/proxy is forbidden")
 	}}}
@@ -143,8 +144,8 @@ func TestMetricsAreReadThroughTheAPIServer(t *testing.T) {
 	}
 }
 
-// The page is made from what instances tell: a metric that is renamed there would end all forecasts in silence.
-func TestInstancesTellTheirLag(t *testing.T) {
+// The page is generated from the instance's metrics. A rename there would silently disable all forecasts.
+func TestLagMetricExists(t *testing.T) {
 	page, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)

@@ -27,7 +27,7 @@ func in(d time.Duration) *metav1.MicroTime {
 	return &at
 }
 
-// healthy is a cluster of three to which nothing has happened.
+// healthy returns a healthy cluster of three.
 func healthy() *mysqlv1.MySQLCluster {
 	c := &mysqlv1.MySQLCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "orders", UID: "uid-1", Generation: 2},
@@ -104,7 +104,7 @@ func switching() *mysqlv1.MySQLCluster {
 	return c
 }
 
-// lost has nobody left who can be primary.
+// lost returns a cluster with no instance that can be promoted.
 func lost() *mysqlv1.MySQLCluster {
 	c := healthy()
 	c.Status.Phase = "Unavailable"
@@ -126,7 +126,7 @@ func event(age time.Duration, kind, reason, message string) corev1.Event {
 	}
 }
 
-func TestWhatPeopleAreShown(t *testing.T) {
+func TestStatusAndWhyOutput(t *testing.T) {
 	events := []corev1.Event{
 		event(time.Hour, "Normal", "Opened", "orders-0 accepts writes"),
 		event(2*time.Minute, "Warning", "LeftInSync", "orders-2 left the in-sync set"),
@@ -146,8 +146,8 @@ func TestWhatPeopleAreShown(t *testing.T) {
 	golden.NoOrphans(t, "testdata", wanted)
 }
 
-// TestWhatOnlyDegradedTellsIsNotHealthy: a volume claim was deleted, and `why` said that nothing is to be done.
-func TestWhatOnlyDegradedTellsIsNotHealthy(t *testing.T) {
+// These problems appear only in the Degraded condition, and `why` must still show them.
+func TestWhyShowsDegradedOnlyReasons(t *testing.T) {
 	for _, reason := range []string{"VolumeClaimDeleted", "InstanceHangs", "DiskSlow", "OutOfMemory"} {
 		c := healthy()
 		set(c, mysqlv1.ConditionDegraded, metav1.ConditionTrue, reason, "something is with orders-1")
@@ -157,7 +157,7 @@ func TestWhatOnlyDegradedTellsIsNotHealthy(t *testing.T) {
 	}
 }
 
-func TestSizeOfASetThatWasCutOff(t *testing.T) {
+func TestTruncatedGTIDSetSize(t *testing.T) {
 	tests := map[string]string{
 		"=":                          "=",
 		source + ":1-10":             "10",

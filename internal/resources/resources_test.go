@@ -158,9 +158,9 @@ func TestPodTemplateCannotTakeWhatTheOperatorOwns(t *testing.T) {
 	}
 }
 
-// TestALargeStatementNeedNotFillTheNode: mysqld's temporary files were on the node's disk whatever the user said. Under DiskPressure the kubelet evicted the
-// primary, and both replicas when they applied the same transaction.
-func TestALargeStatementNeedNotFillTheNode(t *testing.T) {
+// Temporary files on the node's disk can cause DiskPressure, which evicts the primary, and then the replicas when they
+// apply the same transaction.
+func TestTmpVolumeSourceCanBeReplaced(t *testing.T) {
 	for name, test := range map[string]struct{ given, want string }{
 		"by default":        {`{"name":"other","emptyDir":{}}`, `{"name":"tmp","emptyDir":{}}`},
 		"on a disk":         {`{"name":"tmp","ephemeral":{"volumeClaimTemplate":{"spec":{"storageClassName":"fast"}}}}`, `{"name":"tmp","ephemeral":{"volumeClaimTemplate":{"spec":{"storageClassName":"fast"}}}}`},
@@ -190,21 +190,21 @@ func TestALargeStatementNeedNotFillTheNode(t *testing.T) {
 	}
 }
 
-// TestPodsOutliveALostKubelet: two nodes did not hear the API server for five minutes, by when Kubernetes had marked their pods to go. Both nodes heard it again, and
-// two healthy instances were stopped at once.
-func TestPodsOutliveALostKubelet(t *testing.T) {
-	unheard := corev1.Toleration{Key: corev1.TaintNodeUnreachable, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute}
+// With the default tolerations, two nodes that lose the API server for five minutes would stop two healthy instances
+// when they reconnect.
+func TestPodsTolerateUnreachableNodes(t *testing.T) {
+	unreachable := corev1.Toleration{Key: corev1.TaintNodeUnreachable, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute}
 	unready := corev1.Toleration{Key: corev1.TaintNodeNotReady, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute}
-	soon, other := unheard, corev1.Toleration{Key: "db", Operator: corev1.TolerationOpExists}
+	soon, other := unreachable, corev1.Toleration{Key: "db", Operator: corev1.TolerationOpExists}
 	soon.TolerationSeconds = new(int64(30))
 	everything := corev1.Toleration{Operator: corev1.TolerationOpExists}
 	starting := corev1.Toleration{Key: corev1.TaintNodeUnreachable, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoSchedule}
 	for name, test := range map[string]struct{ given, want []corev1.Toleration }{
-		"by default":                      {nil, []corev1.Toleration{unheard, unready}},
-		"with others":                     {[]corev1.Toleration{other}, []corev1.Toleration{other, unheard, unready}},
-		"not where a person says so":      {[]corev1.Toleration{soon}, []corev1.Toleration{soon, unready}},
+		"by default":                      {nil, []corev1.Toleration{unreachable, unready}},
+		"with others":                     {[]corev1.Toleration{other}, []corev1.Toleration{other, unreachable, unready}},
+		"overridden by the user":          {[]corev1.Toleration{soon}, []corev1.Toleration{soon, unready}},
 		"where all is tolerated":          {[]corev1.Toleration{everything}, []corev1.Toleration{everything}},
-		"where only starting is provided": {[]corev1.Toleration{starting}, []corev1.Toleration{starting, unheard, unready}},
+		"where only starting is provided": {[]corev1.Toleration{starting}, []corev1.Toleration{starting, unreachable, unready}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := minimal()
@@ -224,7 +224,7 @@ func TestPodsOutliveALostKubelet(t *testing.T) {
 	}
 }
 
-// With the replication key one taken instance could log in as any other, and acknowledge writes in its name.
+// With the replication key, a compromised instance could log in as any other and acknowledge writes in its name.
 func TestReplicationKeyIsNotInThePods(t *testing.T) {
 	for _, volume := range volumes(minimal()) {
 		if *volume.Name != naming.VolumeInternal {
@@ -243,7 +243,7 @@ func TestReplicationKeyIsNotInThePods(t *testing.T) {
 	t.Fatal("there is no volume " + naming.VolumeInternal)
 }
 
-func TestKeptSecretHasNoOwner(t *testing.T) {
+func TestRetainedSecretHasNoOwner(t *testing.T) {
 	in := Input{Cluster: minimal(), Platform: testPlatform()}
 	if kept := RetainedSecret(in, "x", nil); len(kept.OwnerReferences) != 0 {
 		t.Error("a kept Secret has an owner: garbage collection would delete it with the cluster")
@@ -253,7 +253,7 @@ func TestKeptSecretHasNoOwner(t *testing.T) {
 	}
 }
 
-// TestOperatorsPodsHaveTheLabelThatPoliciesSelect: without it the operator could not reach a single instance.
+// Without the label, the NetworkPolicy would block the operator from every instance.
 func TestOperatorsPodsHaveTheLabelThatPoliciesSelect(t *testing.T) {
 	text, err := os.ReadFile("../../config/manager/manager.yaml")
 	if err != nil {
@@ -274,7 +274,7 @@ func TestOperatorsPodsHaveTheLabelThatPoliciesSelect(t *testing.T) {
 	t.Fatal("config/manager has no Deployment")
 }
 
-func TestAppDataSaysHowToConnect(t *testing.T) {
+func TestAppDataHasConnectionDetails(t *testing.T) {
 	in := Input{Cluster: minimal(), Platform: testPlatform()}
 	got := map[string]string{}
 	for k, v := range AppData(in, []byte("p@ss/word"), []byte("CA")) {
@@ -289,8 +289,8 @@ func TestAppDataSaysHowToConnect(t *testing.T) {
 	}
 }
 
-// TestNextDrainWaitsForTheReplicaOfTheLast: it was Ready before it was in sync again, and writes waited for the next.
-func TestNextDrainWaitsForTheReplicaOfTheLast(t *testing.T) {
+// A replica is Ready before it is in sync again, and another eviction in that time would block writes.
+func TestBudgetBlocksEvictionUntilReplicaIsInSync(t *testing.T) {
 	tests := map[string]struct {
 		replicas   int32
 		durability mysqlv1.DataDurability
@@ -318,8 +318,8 @@ func TestNextDrainWaitsForTheReplicaOfTheLast(t *testing.T) {
 	}
 }
 
-// TestNoDrainTakesTheLastData: volume claims had been deleted and went with their pods, also with those that were not Ready.
-func TestNoDrainTakesTheLastData(t *testing.T) {
+// A terminating PVC is removed with its pod, even if that pod is not Ready.
+func TestBudgetProtectsTerminatingPVCs(t *testing.T) {
 	budget := PodDisruptionBudget(Input{Cluster: minimal(), Platform: testPlatform(), BlockEviction: true}).Spec
 	if budget.MaxUnavailable.IntVal != 0 || *budget.UnhealthyPodEvictionPolicy != policyv1.IfHealthyBudget {
 		t.Errorf("%d may be evicted, and who is not Ready %s", budget.MaxUnavailable.IntVal, *budget.UnhealthyPodEvictionPolicy)

@@ -38,7 +38,7 @@ func TestPodTemplatesThatTouchWhatTheOperatorOwnsAreRefused(t *testing.T) {
 		"root, for all":           {`{"securityContext":{"runAsUser":0}}`, []string{"securityContext.runAsUser"}},
 		"a volume of ours":        {`{"volumes":[{"name":"mine"},{"name":"data"},{"name":"internal"}]}`, []string{"volumes[1].name", "volumes[2].name"}},
 		"a shared tmpdir":         {`{"volumes":[{"name":"tmp","persistentVolumeClaim":{"claimName":"x"}}]}`, []string{"volumes[0]"}},
-		"the node's own folder":   {`{"volumes":[{"name":"tmp","hostPath":{"path":"/var"}}]}`, []string{"volumes[0]"}},
+		"a hostPath directory":    {`{"volumes":[{"name":"tmp","hostPath":{"path":"/var"}}]}`, []string{"volumes[0]"}},
 		"two sources of tmpdir":   {`{"volumes":[{"name":"tmp","emptyDir":{},"ephemeral":{}}]}`, []string{"volumes[0]"}},
 		"a tmpdir of nothing":     {`{"volumes":[{"name":"tmp"}]}`, []string{"volumes[0]"}},
 		"a volume without a name": {`{"volumes":[{"emptyDir":{}}]}`, []string{"volumes[0].name"}},
@@ -98,7 +98,7 @@ func TestPodTemplatesThatTouchWhatTheOperatorOwnsAreRefused(t *testing.T) {
 	}
 }
 
-// TestRefusalDoesNotQuoteThePodTemplate: its environment may hold passwords, and the sentence lands in the status.
+// Its environment variables may contain passwords, and the message is written to the status.
 func TestRefusalDoesNotQuoteThePodTemplate(t *testing.T) {
 	for name, text := range map[string]string{
 		"a misspelled field": `{"containerz":[],"containers":[{"name":"mysql","env":[{"name":"A","value":"s3cret"}]}]}`,
@@ -113,7 +113,7 @@ func TestRefusalDoesNotQuoteThePodTemplate(t *testing.T) {
 	}
 }
 
-// With 0 Kubernetes forgets a pod at once, and starts a second one beside a mysqld that may run.
+// With a grace period of 0, Kubernetes starts a new pod while the old mysqld may still be running.
 func TestInstancesGetTimeToStop(t *testing.T) {
 	for seconds, want := range map[int]bool{0: false, naming.LeastGrace - 1: false, naming.LeastGrace: true} {
 		c := withPodSpec(fmt.Sprintf(`{"terminationGracePeriodSeconds":%d}`, seconds))

@@ -16,8 +16,8 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// TestOneQuantityStopsNobody: a single cluster kept the operator busy until its memory was used up, and again after each start.
-func TestOneQuantityStopsNobody(t *testing.T) {
+// One such quantity would exhaust the operator's memory, again after every restart.
+func TestOversizedQuantityIsRejected(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]bool{
 		`{"volumes":[{"emptyDir":{"sizeLimit":"1e-999999999"}}]}`:                                 true,
@@ -40,8 +40,8 @@ func TestOneQuantityStopsNobody(t *testing.T) {
 	}
 }
 
-// TestEveryQuantityIsLookedAt finds the fields that a newer Kubernetes, or a newer release, may bring.
-func TestEveryQuantityIsLookedAt(t *testing.T) {
+// This finds quantity fields that a newer Kubernetes or operator release adds.
+func TestEveryQuantityFieldIsChecked(t *testing.T) {
 	t.Parallel()
 	found, seen := map[string]bool{}, map[reflect.Type]bool{}
 	var walk func(reflect.Type)

@@ -22,7 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// valid returns a cluster that nothing is wrong with.
+// valid returns a valid cluster.
 func valid() *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db"},
@@ -43,7 +43,7 @@ type spec = mysqlv1.MySQLClusterSpec
 
 func duration(d time.Duration) *metav1.Duration { return &metav1.Duration{Duration: d} }
 
-// row is one thing that is wrong, and what is said about it.
+// row is one invalid change and its expected error.
 type row struct {
 	change func(*spec)
 	field  string
@@ -227,7 +227,7 @@ func TestValidClustersAreAccepted(t *testing.T) {
 	}
 }
 
-func TestLivingClustersMayGrow(t *testing.T) {
+func TestExistingClustersMayGrow(t *testing.T) {
 	for name, change := range map[string]func(*spec){
 		"more instances":              func(s *spec) { s.Replicas = new(int32(5)) },
 		"larger volumes":              func(s *spec) { s.Storage.Size = resource.MustParse("11Gi") },
@@ -288,8 +288,8 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestSentencesAreThoseOfCEL: whoever meets a rule at the API server and in a condition must read one sentence.
-func TestSentencesAreThoseOfCEL(t *testing.T) {
+// A rule must have the same message at admission and in a condition.
+func TestMessagesMatchCELRules(t *testing.T) {
 	source, err := os.ReadFile("../../api/v1/mysqlcluster_types.go")
 	if err != nil {
 		t.Fatal(err)
@@ -311,9 +311,8 @@ func TestSentencesAreThoseOfCEL(t *testing.T) {
 	}
 }
 
-// TestARuleThatCameLaterKeepsNobodyFromWorking: the operator leaves a cluster that it cannot work with as it is, until its certificates end.
-// A cluster of an earlier release was one as soon as it was upgraded.
-func TestARuleThatCameLaterKeepsNobodyFromWorking(t *testing.T) {
+// After an operator upgrade, a cluster that violates a newer rule must still be reconciled.
+func TestNewerRuleDoesNotBlockReconciliation(t *testing.T) {
 	c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "db"}, Spec: *calm()}
 	c.Spec.MySQL.Config = map[string]string{"log_error_verbosity": "1"}
 	if errs := ValidateCreate(c); len(errs) != 1 {
@@ -324,8 +323,8 @@ func TestARuleThatCameLaterKeepsNobodyFromWorking(t *testing.T) {
 	}
 }
 
-// TestWhatPodsCannotHaveIsRefusedAtOnce: it was accepted, and then stood cut off in a condition.
-func TestWhatPodsCannotHaveIsRefusedAtOnce(t *testing.T) {
+// Otherwise the error would appear only later, truncated, in a condition.
+func TestInvalidPodMetadataIsRejectedAtAdmission(t *testing.T) {
 	t.Parallel()
 	bad := map[string]string{"a": "b c", "d e": "f"}
 	cluster := valid()

@@ -14,7 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// calm is a spec that nothing is to be said about.
+// calm returns a spec that causes no warnings.
 func calm() *mysqlv1.MySQLClusterSpec {
 	return &mysqlv1.MySQLClusterSpec{
 		Replicas: new(int32(3)), Version: "9.7.4", DeletionPolicy: mysqlv1.DeletionRetain,
@@ -109,11 +109,11 @@ func TestMissingBackupsAreToldAgain(t *testing.T) {
 		old, updated *mysqlv1.MySQLCluster
 		want         []string
 	}{
-		"with the wish":                 {asking("", 3), asking(`{"retentionDays":7}`, 3), known},
-		"with another wish":             {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":8}`, 3), known},
-		"with another field":            {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":7}`, 5), known},
-		"not with a label":              {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":7}`, 3), nil},
-		"not when the wish is given up": {asking(`{"retentionDays":7}`, 3), asking("", 5), nil},
+		"with a backup":                  {asking("", 3), asking(`{"retentionDays":7}`, 3), known},
+		"with another backup":            {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":8}`, 3), known},
+		"with another field":             {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":7}`, 5), known},
+		"not with a label":               {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":7}`, 3), nil},
+		"not when the backup is removed": {asking(`{"retentionDays":7}`, 3), asking("", 5), nil},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -29,7 +29,7 @@ var server kubeapi.Server
 
 func TestMain(m *testing.M) { server.Main(m) }
 
-// newWriter returns a Writer that may do what OLM lets the operator do, and no more.
+// newWriter returns a Writer with exactly the permissions that OLM grants the operator.
 func newWriter(t *testing.T) *Writer {
 	t.Helper()
 	text, err := os.ReadFile("../../../bundle/manifests/keelson-mysql-operator.clusterserviceversion.yaml")
@@ -82,7 +82,7 @@ func create(t *testing.T, c client.Client, object client.Object) {
 	}
 }
 
-// TestEveryKindIsWrittenOnceItExists: the Prometheus operator may be installed after ours, or never.
+// The Prometheus operator may be installed later, or never.
 func TestEveryKindIsWrittenOnceItExists(t *testing.T) {
 	w := newWriter(t)
 	everywhere := []string{"ConfigMap", "NetworkPolicy", "NetworkPolicy", "Secret"}
@@ -103,9 +103,9 @@ func TestEveryKindIsWrittenOnceItExists(t *testing.T) {
 	}
 }
 
-// TestOperatorThatIsInstalledAgainWritesWithinSeconds: until the garbage collector has been there the objects belong to the account that is
-// gone, and OpenShift lets nobody change the owner of what he may not delete.
-func TestOperatorThatIsInstalledAgainWritesWithinSeconds(t *testing.T) {
+// Until they are garbage-collected, the objects belong to the deleted ServiceAccount, and OpenShift requires delete
+// permission to change their owner.
+func TestReinstalledOperatorRetriesWithinSeconds(t *testing.T) {
 	w, admin := newWriter(t), server.Client(t)
 	if err := w.Write(t.Context()); err != nil {
 		t.Fatal(err)

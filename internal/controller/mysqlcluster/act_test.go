@@ -17,7 +17,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// stalledInstance answers no order to c-0, as one does that cannot store it. All others it answers at once.
+// stalledInstance never answers an order to c-0, like an instance that cannot store it. It answers all others
+// immediately.
 type stalledInstance struct{ Instances }
 
 func (stalledInstance) Send(ctx context.Context, key instances.Key, _ any) error {
@@ -30,42 +31,39 @@ func (stalledInstance) Send(ctx context.Context, key instances.Key, _ any) error
 	return ctx.Err()
 }
 
-// TestFailoverDoesNotWaitForAStalledDisk: the disk of a primary stood still, and each step of its replacement waited for five seconds
-// until it had not stored its order.
+// A primary with a stalled disk cannot store its orders, so each failover step would wait for the full timeout.
 func TestFailoverDoesNotWaitForAStalledDisk(t *testing.T) {
 	s := replicaBehind(0, "")
 	s.observations["c-0"].Snapshot.Hang = &wire.Hang{Kind: wire.HangKind_HANG_KIND_DISK}
 	mustNotWait(t, s, shortOrderTimeout)
 }
 
-// TestFailoverDoesNotWaitForWhoDiedWithThePrimary: a zone lost its power, and the heartbeats of its instances were not of one moment.
-// The election began when the first was silent for long enough, and stood still for the order to the other.
-func TestFailoverDoesNotWaitForWhoDiedWithThePrimary(t *testing.T) {
+// When a zone loses power, its instances miss their heartbeats at slightly different times.
+func TestFailoverDoesNotWaitForInstanceThatFailedWithPrimary(t *testing.T) {
 	s := replicaBehind(0, "")
 	s.observations["c-0"] = Observation{Snapshot: s.observations["c-0"].Snapshot, Received: s.now.Add(-planner.FailureThreshold + time.Millisecond)}
 	mustNotWait(t, s, shortOrderTimeout)
 }
 
-// TestElectionDoesNotWaitForWhoIsSilentSinceAMoment: a replica was cut off, and the primary killed a moment later. The others had answered, and the only order left was
-// that to the replica: nobody looked at the answers for four seconds.
-func TestElectionDoesNotWaitForWhoIsSilentSinceAMoment(t *testing.T) {
+// A replica is partitioned just before the primary fails, and the only outstanding order is for that replica.
+func TestElectionDoesNotWaitForNewlyUnreachableInstance(t *testing.T) {
 	s := replicaBehind(0, "")
 	s.cluster.Status.HA = &mysqlv1.HAStatus{Bootstrapped: true, Opened: true, Step: "Elect", Primary: "c-1"}
 	mustNotWait(t, s, shortOrderTimeout)
 }
 
-// TestPlannedChangeDoesNotWaitForWhoHasJustEnded: the next change of the primary came when the container of the last one had ended a moment ago.
-func TestPlannedChangeDoesNotWaitForWhoHasJustEnded(t *testing.T) {
+// A second switchover can start just after the previous primary's container has exited.
+func TestSwitchoverDoesNotWaitForExitedInstance(t *testing.T) {
 	mustNotWait(t, replicaBehind(0, ""), shortOrderTimeout, "c-1")
 }
 
-// TestAnOrderToAPrimaryThatHasJustDiedIsGivenUp: a replica had been lost a moment before, and the only order was one to the primary, about that.
-func TestAnOrderToAPrimaryThatHasJustDiedIsGivenUp(t *testing.T) {
+// The primary fails just after a replica, and the only outstanding order tells the primary about that replica.
+func TestOrderToFailedPrimaryTimesOut(t *testing.T) {
 	mustNotWait(t, replicaBehind(0, ""), heartbeatTimeout)
 }
 
-// mustNotWait fails when c-0, which does not answer, holds up a step for more than longest. The step has orders for c-0 and for these others, who
-// answer at once. Where there are others, their answers bound the step too.
+// mustNotWait fails if c-0, which does not answer, delays a step for more than longest. The step has orders for c-0 and
+// for others, which answer immediately.
 func mustNotWait(t *testing.T, s *scope, longest time.Duration, others ...string) {
 	t.Helper()
 	m, err := metrics.New(prometheus.NewRegistry())

@@ -17,7 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
-// plain is a spec without anything wrong.
+// plain returns a valid cluster.
 func plain(namespace string) *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "a-"},
@@ -34,7 +34,7 @@ func mustRefuse(t *testing.T, err error, want string) {
 	}
 }
 
-func TestBadSpecIsRefusedWithASentence(t *testing.T) {
+func TestInvalidSpecIsRejectedWithAMessage(t *testing.T) {
 	c, namespace := server.Client(t), server.Namespace(t)
 	tests := map[string]struct {
 		change func(*mysqlv1.MySQLCluster)
@@ -124,8 +124,7 @@ func TestBadSpecIsRefusedWithASentence(t *testing.T) {
 	}
 }
 
-// TestBadQuantitiesAreRefused sends what a user writes. Our own types leave a size of zero out, and would take hours to read the
-// others; so would the operator, if one of them were stored.
+// The objects are unstructured, because the Go types would omit a zero size and take hours to parse the others.
 func TestBadQuantitiesAreRefused(t *testing.T) {
 	c, namespace := server.Client(t), server.Namespace(t)
 	tests := map[string]struct {
@@ -161,7 +160,7 @@ func config(key, value string) func(*mysqlv1.MySQLCluster) {
 	return func(c *mysqlv1.MySQLCluster) { c.Spec.MySQL.Config = map[string]string{key: value} }
 }
 
-func TestBadChangeOfALivingClusterIsRefusedWithASentence(t *testing.T) {
+func TestUnsupportedUpdateIsRejectedWithAMessage(t *testing.T) {
 	c, namespace := server.Client(t), server.Namespace(t)
 	tests := map[string]struct {
 		change func(*mysqlv1.MySQLCluster)
@@ -207,7 +206,7 @@ func TestBadChangeOfALivingClusterIsRefusedWithASentence(t *testing.T) {
 	}
 }
 
-func TestGoodChangesOfALivingClusterAreAccepted(t *testing.T) {
+func TestSupportedUpdatesAreAccepted(t *testing.T) {
 	c := server.Client(t)
 	cluster := plain(server.Namespace(t))
 	if err := c.Create(t.Context(), cluster); err != nil {
@@ -230,8 +229,8 @@ func TestGoodChangesOfALivingClusterAreAccepted(t *testing.T) {
 	}
 }
 
-// TestAnImageFixesTheSeriesToo: without a version a cluster would have had no series to stay within.
-func TestAnImageFixesTheSeriesToo(t *testing.T) {
+// A cluster with only an image must not be able to change its series either.
+func TestImageTagFixesTheSeries(t *testing.T) {
 	c := server.Client(t)
 	cluster := plain(server.Namespace(t))
 	cluster.Spec.Version, cluster.Spec.Image = "", "docker.io/library/mysql:9.7.4"
@@ -242,7 +241,7 @@ func TestAnImageFixesTheSeriesToo(t *testing.T) {
 	mustRefuse(t, c.Update(t.Context(), cluster), "changing the MySQL series")
 }
 
-// TestDefaultsOfTheAPIPassValidation: the operator judges what the API server stored, so the two must agree.
+// The operator validates what the API server stored, so their defaults must agree.
 func TestDefaultsOfTheAPIPassValidation(t *testing.T) {
 	c := server.Client(t)
 	cluster := plain(server.Namespace(t))

@@ -22,7 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// ready brings up a cluster of n instances.
+// readyCluster brings up a cluster of n instances.
 func readyCluster(t *testing.T, n int32) *env {
 	t.Helper()
 	e := newEnv(t, int(n))
@@ -113,9 +113,8 @@ func (e *env) writesGoTo() string {
 	return strings.Join(names, ",")
 }
 
-// TestWritesFindAPrimaryThatComesBackWhileNoOperatorRuns: its new pod lacked the label by which -rw chose, so that nobody could write
-// until an operator was back, although the primary had long been open.
-func TestWritesFindAPrimaryThatComesBackWhileNoOperatorRuns(t *testing.T) {
+// The -rw selector must use a label that a recreated pod has without the operator's help.
+func TestWriteServiceSelectsRecreatedPrimaryWithoutOperator(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	e.deletePod("c-0")
@@ -146,7 +145,7 @@ func TestReconcileOfAReadyClusterWritesNothing(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	before, _ := e.transport.count()
-	e.restart(0) // a new operator knows nothing, and must still find everything as it wants it
+	e.restart(0) // a restarted operator must also find nothing to write
 	for range 3 {
 		if err := e.reconcile(); err != nil {
 			t.Fatal(err)
@@ -158,9 +157,8 @@ func TestReconcileOfAReadyClusterWritesNothing(t *testing.T) {
 	t.Logf("bootstrap took %d writes", before)
 }
 
-// The API server leaves out what is empty, and a webhook may write another value each time: the operator found its object changed, and wrote it again in each
-// pass, for ever.
-func TestWhatCannotBeAsWishedIsNotWrittenForEver(t *testing.T) {
+// The API server drops empty values, and a webhook may override a value. Neither may cause a write in every reconcile.
+func TestIneffectiveApplyIsNotRepeated(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 1)
 	c := e.cluster(1)
@@ -171,7 +169,7 @@ func TestWhatCannotBeAsWishedIsNotWrittenForEver(t *testing.T) {
 	e.mustSettle()
 }
 
-func TestHandEditsAreUndone(t *testing.T) {
+func TestManualEditsAreReverted(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	ctx, ns := t.Context(), e.key.Namespace
@@ -199,7 +197,7 @@ func TestHandEditsAreUndone(t *testing.T) {
 	e.checkTraffic("c-0")
 }
 
-func TestLostSecretsAreMadeAgain(t *testing.T) {
+func TestLostSecretsAreRegenerated(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	passwords := func() map[string]string {
@@ -228,12 +226,12 @@ func TestLostSecretsAreMadeAgain(t *testing.T) {
 		t.Errorf("manager password is %q after its Secret was lost", after[key])
 	}
 	if recorded := drainEvents(e); !slices.ContainsFunc(recorded, func(s string) bool { return strings.Contains(s, "SecretRegenerated") }) {
-		t.Errorf("no event tells that a Secret was lost: %v", recorded)
+		t.Errorf("no event reports the lost Secret: %v", recorded)
 	}
 }
 
-// `kubectl create secret --from-file` keeps the end of the line. The account had the password without, and the application was refused with what the
-// Secret said.
+// `kubectl create secret --from-file` keeps the trailing newline. The account's password has none, so the Secret must
+// not either.
 func TestPasswordOfTheUserIsKept(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 1)
@@ -263,7 +261,7 @@ func drainEvents(e *env) []string {
 	}
 }
 
-// TestAnyWriteMayFailOnce lets each write of a bootstrap in turn be refused as a conflict, or lose its answer.
+// Each write of a bootstrap in turn fails with a conflict or loses its response.
 func TestAnyWriteMayFailOnce(t *testing.T) {
 	t.Parallel()
 	for k := 1; ; k++ {

@@ -21,8 +21,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// TestWhatHasChangedIsNotDeleted: a pod that became Ready since it was looked at would be lost.
-func TestWhatHasChangedIsNotDeleted(t *testing.T) {
+// A pod that became Ready after it was read must not be deleted.
+func TestChangedObjectIsNotDeleted(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 1)
 	pod := &corev1.Pod{}
@@ -75,7 +75,7 @@ func TestDecisionFromAnOldStateIsDroppedAndSendsNothing(t *testing.T) {
 	}
 }
 
-func TestDecisionThatBreaksAnInvariantIsNotCarriedOut(t *testing.T) {
+func TestDecisionThatViolatesAnInvariantIsNotExecuted(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 1)
 	e.r.Plan = func(v planner.View) planner.Decision {
@@ -91,8 +91,8 @@ func TestDecisionThatBreaksAnInvariantIsNotCarriedOut(t *testing.T) {
 	}
 }
 
-// TestOldPrimarysLabelGoesFirst: two pods with the label would split the writes.
-func TestOldPrimarysLabelGoesFirst(t *testing.T) {
+// Two pods must never have the primary label at once.
+func TestOldPrimaryLabelIsRemovedFirst(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 2)
 	cluster := e.get()
@@ -105,7 +105,7 @@ func TestOldPrimarysLabelGoesFirst(t *testing.T) {
 		t.Fatal(out.Err())
 	}
 	e.must(e.r.connect(s))
-	// The model does not know of failover yet: say that the new primary is open.
+	// The model has not failed over, so mark the new primary as open.
 	s.observations["c-1"].Snapshot.Server.Open = true
 	s.observations["c-0"].Snapshot.Server.Open = true
 	before, _ := e.transport.count()
@@ -118,9 +118,9 @@ func TestOldPrimarysLabelGoesFirst(t *testing.T) {
 	}
 }
 
-// TestWritesMoveInOneWriteToWhomReadsNothingOld: kube-proxy answers one change at once and gathers what follows it for a
-// second, so nothing else may change (ADR 0015). A new primary that still lets clients in would show them what it has applied.
-func TestWritesMoveInOneWriteToWhomReadsNothingOld(t *testing.T) {
+// kube-proxy applies one change immediately and delays the next by a second, so nothing else may change (ADR 0015). A
+// new primary that still accepts clients could serve stale reads.
+func TestWriteServiceMovesOnceToClosedNewPrimary(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	labels := e.podLabels()
@@ -171,8 +171,8 @@ func (e *env) podLabels() map[string]map[string]string {
 	return out
 }
 
-// TestAPodThatWasReplacedIsNoFailure: while instances were killed the cluster warned again and again that the labels of a pod could not be written.
-func TestAPodThatWasReplacedIsNoFailure(t *testing.T) {
+// A label write to a pod that was just replaced must not be reported as a failure.
+func TestReplacedPodIsNotAFailure(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 1)
 	s, err := e.r.load(t.Context(), ctrl.Request{NamespacedName: e.key})
@@ -189,13 +189,13 @@ func TestAPodThatWasReplacedIsNoFailure(t *testing.T) {
 	}
 }
 
-// TestDeletionThatFailsIsADeletion: what could not be deleted is no reason to report an unreachable primary.
-func TestDeletionThatFailsIsADeletion(t *testing.T) {
+// A failed deletion must not be reported as an unreachable primary.
+func TestFailedDeletionIsReportedAsDeleting(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 1)
 	e.must(e.api.Delete(t.Context(), e.get()))
 	e.restart(0)
-	e.transport.faultAt = 1 // the deletion of the StatefulSet: its answer is lost
+	e.transport.faultAt = 1 // the response to the StatefulSet deletion is lost
 	if err := e.reconcile(); !errors.Is(err, errAfterCommit) {
 		t.Fatalf("the reconcile gave %v, want %v", err, errAfterCommit)
 	}
@@ -203,8 +203,8 @@ func TestDeletionThatFailsIsADeletion(t *testing.T) {
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionFalse, mysqlv1.ReasonDeleting)
 }
 
-// TestStoredDecisionIsToldThoughTheStatusCannotBeWritten: no later reconcile would tell of it.
-func TestStoredDecisionIsToldThoughTheStatusCannotBeWritten(t *testing.T) {
+// No later reconcile would record the event.
+func TestDecisionEventIsRecordedWhenStatusWriteFails(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 1)
 	e.create(e.cluster(1))
@@ -222,7 +222,7 @@ func TestStoredDecisionIsToldThoughTheStatusCannotBeWritten(t *testing.T) {
 	}
 }
 
-// corruptCA makes the certificate authority of the cluster unreadable.
+// corruptCA makes the cluster's CA unreadable.
 func (e *env) corruptCA() *corev1.Secret {
 	e.t.Helper()
 	secret := &corev1.Secret{}
@@ -232,27 +232,27 @@ func (e *env) corruptCA() *corev1.Secret {
 	return secret
 }
 
-// The operator still heard every instance, and a primary that was lost was replaced by nobody: the key for its orders was read after the authority.
-func TestThePrimaryIsReplacedWhenTheAuthorityIsDamaged(t *testing.T) {
+// The existing streams still work, so the replication key for the orders must be loaded despite the CA error.
+func TestFailoverWorksWithCorruptCA(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	e.corruptCA()
 	e.deletePod("c-0")
-	_ = e.settle() // it goes on saying what is wrong
+	_ = e.settle() // it keeps returning the CA error
 	e.mustBe(mysqlv1.ConditionAvailable, metav1.ConditionTrue, mysqlv1.ReasonPrimaryOpen)
 	if got := e.writesGoTo(); got != "c-1" && got != "c-2" {
 		t.Errorf("-rw selects %q, want a replica that took over", got)
 	}
 }
 
-// A restarted operator that cannot read the authority begins no stream: it waited for one for ever, and never said why.
-func TestDamagedAuthorityIsToldByARestartedOperator(t *testing.T) {
+// A restarted operator that cannot read the CA opens no stream. It must report that instead of waiting for one.
+func TestRestartedOperatorReportsCorruptCA(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 1)
 	secret := e.corruptCA()
 	e.restart(0)
 	clear(e.sim.tracked)
-	_ = e.reconcile() // what it says is in the condition
+	_ = e.reconcile() // the error is reported in the condition
 	c := e.mustBe(mysqlv1.ConditionCertificatesValid, metav1.ConditionFalse, mysqlv1.ReasonCertificateInvalid)
 	if !strings.Contains(c.Message, "delete it to have a new CA created") {
 		t.Errorf("message %q does not say what to do", c.Message)

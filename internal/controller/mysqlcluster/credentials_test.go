@@ -20,8 +20,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
-// A stream that breaks before its instance has the new authority must come back by the old one.
-func TestANewAuthorityChangesNothingForOldStreams(t *testing.T) {
+// A stream that breaks before its instance has the new CA must reconnect with the old one.
+func TestNewCADoesNotAffectOldStreams(t *testing.T) {
 	var c credentials
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	source := func() (pki.Source, pki.Material) {
@@ -46,8 +46,8 @@ func TestANewAuthorityChangesNothingForOldStreams(t *testing.T) {
 	}
 }
 
-// A node began with the time of its place for UTC. Its operator was refused by every instance for as long as the two are apart.
-func TestAClockThatWasAheadLeavesNothingBehind(t *testing.T) {
+// A certificate that was issued while the clock was hours ahead is not valid after the clock is corrected.
+func TestCertificateIsReissuedAfterClockCorrection(t *testing.T) {
 	var c credentials
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	ca, err := pki.NewCA(now)
@@ -69,8 +69,8 @@ func TestAClockThatWasAheadLeavesNothingBehind(t *testing.T) {
 	}
 }
 
-// A pause, or a spec that cannot be carried out, was forgotten. After three months clients and replicas were refused.
-func TestCertificatesAreRenewedWhereNothingElseIsChanged(t *testing.T) {
+// Certificates would otherwise expire after three months in a cluster that is paused or has an invalid spec.
+func TestCertificatesAreRenewedWhenPausedOrInvalid(t *testing.T) {
 	t.Parallel()
 	for name, edit := range map[string]func(*mysqlv1.MySQLCluster){
 		"paused": func(c *mysqlv1.MySQLCluster) { c.Annotations = map[string]string{naming.AnnotationPaused: "true"} },
@@ -82,7 +82,7 @@ func TestCertificatesAreRenewedWhereNothingElseIsChanged(t *testing.T) {
 			t.Parallel()
 			e := readyCluster(t, 2)
 			e.edit(edit)
-			_ = e.settle() // the error is what tells somebody
+			_ = e.settle() // an invalid spec returns an error
 			before := e.transport.effective()
 			_ = e.settle()
 			if now := e.transport.effective(); now != before {
@@ -104,9 +104,9 @@ func TestCertificatesAreRenewedWhereNothingElseIsChanged(t *testing.T) {
 	}
 }
 
-// When the authority was deleted, all instances had certificates of a new one at once. Those that had not heard of it refused the others, and applications
-// were refused until they were started anew. An authority that had leaked stayed trusted for ten years.
-func TestAnAuthorityIsTrustedBeforeAndAfterItIsUsed(t *testing.T) {
+// A new CA must be trusted before it is used, or instances and applications would reject each other. The old CA must be
+// dropped afterwards, because it may have leaked.
+func TestCARotationOverlaps(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 2)
 	stored := func(name string) *corev1.Secret {
@@ -142,22 +142,22 @@ func TestAnAuthorityIsTrustedBeforeAndAfterItIsUsed(t *testing.T) {
 	e.clock.SetTime(e.clock.Now().Add(25 * time.Hour))
 	check("after two", ca(), 1)
 
-	// As docs/maintenance.md says, where the key has leaked.
+	// This is the procedure for a leaked key in docs/maintenance.md.
 	e.must(e.api.Delete(t.Context(), stored(naming.SecretCA(clusterName))))
 	e.mustSettle()
 	e.must(e.api.Delete(t.Context(), stored(naming.SecretTLS(clusterName))))
 	check("withdrawn at once", ca(), 1)
 }
 
-// Somebody had put a file where the password belongs. Nothing said why the application could not log in with it.
-func TestAPasswordThatIsTooLongIsTold(t *testing.T) {
+// Without a condition, nothing would explain why the application cannot log in.
+func TestTooLongPasswordIsReported(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 1)
 	secret := &corev1.Secret{}
 	e.must(e.api.Get(t.Context(), client.ObjectKey{Namespace: e.key.Namespace, Name: naming.SecretApp(clusterName)}, secret))
 	secret.Data[naming.KeyAppPassword] = bytes.Repeat([]byte("x"), naming.MaxPassword+1)
 	e.must(e.api.Update(t.Context(), secret))
-	_ = e.settle() // the error is what tells somebody
+	_ = e.settle() // the error is reported in a condition
 	for _, c := range e.get().Status.Conditions {
 		if strings.Contains(c.Message, "257 bytes, but MySQL accepts at most 256") {
 			return

@@ -49,12 +49,12 @@ func TestMain(m *testing.M) { server.Main(m) }
 // clusterName is the name of every cluster here: the planner's model calls its instances c-0, c-1, ….
 const clusterName = "c"
 
-// env is one cluster in a namespace of its own: the real API server, stand-ins for the StatefulSet controller and the
-// kubelets, modelled instances, and the real reconciler, driven step by step.
+// env is one cluster in its own namespace: a real API server, fakes of the StatefulSet controller and the kubelets,
+// modeled instances, and the real reconciler, driven step by step.
 type env struct {
 	t         *testing.T
 	key       types.NamespacedName
-	api       client.Client // the test's own, and the stand-ins'
+	api       client.Client // used by the test and the fakes
 	clock     *clocktesting.FakePassiveClock
 	sim       *simInstances
 	memory    *memory
@@ -63,11 +63,11 @@ type env struct {
 	r         *Reconciler
 	// unpullable makes pods with that image fail as the kubelet would.
 	unpullable string
-	// holds says which mysqld an image holds; others hold 9.7.4.
+	// holds maps an image to its mysqld version. The default is 9.7.4.
 	holds map[string]string
 	// expands makes volumes as large as their claims ask for, as a storage driver would.
 	expands bool
-	// deposed is the primary whose time is over: see reigned.
+	// formerPrimary is the primary that is about to be replaced; see rememberPrimary.
 	formerPrimary string
 	// scheduled gives each instance a node of its own.
 	scheduled bool
@@ -86,7 +86,7 @@ func newEnv(t *testing.T, replicas int) *env {
 	return e
 }
 
-// client returns a client whose requests go through wrap, and then through the memory of this cluster.
+// client returns a client whose requests go through wrap and then through the response cache.
 func (e *env) client(wrap func(http.RoundTripper) http.RoundTripper) client.Client {
 	e.t.Helper()
 	config := server.Config(e.t)
@@ -99,7 +99,7 @@ func (e *env) client(wrap func(http.RoundTripper) http.RoundTripper) client.Clie
 	return c
 }
 
-// restart makes a new operator, which knows nothing; it dies after its k-th write (0: never).
+// restart creates a new operator with no in-memory state, which is killed after its k-th write (0: never).
 func (e *env) restart(k int) {
 	e.t.Helper()
 	e.transport = &countingTransport{dieAfter: k}
@@ -126,10 +126,10 @@ func (e *env) restart(k int) {
 	}
 }
 
-// errKilled is what a dead operator's requests come back with.
+// errKilled is returned for the requests of a killed operator.
 var errKilled = errors.New("the operator was killed")
 
-// countingTransport counts the writes of the operator, and lets none through after the one after which it dies.
+// countingTransport counts the operator's writes and rejects all requests after write number dieAfter.
 type countingTransport struct {
 	next   http.RoundTripper
 	mu     sync.Mutex
@@ -140,13 +140,13 @@ type countingTransport struct {
 	dieAfter int
 	// faultAt is the write that goes wrong, once: see choose.
 	faultAt int
-	// disturb tells how each request goes wrong.
+	// disturb selects the fault for each request.
 	disturb func(*http.Request) fault
 	// refuseStatus lets no status be written but status.ha.
 	refuseStatus bool
 }
 
-// errAfterCommit is a connection that broke when the API server had done what was asked.
+// errAfterCommit is a connection failure after the API server has executed the request.
 var errAfterCommit = errors.New("connection reset by peer")
 
 // errNoStatus is what refuseStatus gives.
@@ -181,8 +181,8 @@ const (
 	faultAnswerLost // the API server has done what was asked
 )
 
-// choose tells how a request goes wrong. Of the writes at faultAt an even one is refused as a conflict, of an odd one
-// only the answer is lost.
+// choose selects the fault for a request. Write number faultAt gets a conflict if it is even, and loses its response if
+// it is odd.
 func (c *countingTransport) choose(request *http.Request) fault {
 	switch {
 	case c.disturb != nil:
@@ -287,12 +287,12 @@ func (e *env) reconcile() error {
 	e.transport.mu.Lock()
 	defer e.transport.mu.Unlock()
 	if err == nil && e.transport.isDead() {
-		return errKilled // where something waits it is tried again soon, and the error is only in the log
+		return errKilled // with a requeue due, the error is only logged
 	}
 	return err
 }
 
-// round lets everybody do one thing: the stand-ins, the operator, the instances.
+// round runs the fakes, the operator and the instances once each.
 func (e *env) round() (quiet bool, err error) {
 	e.t.Helper()
 	before := e.transport.effective()
@@ -366,7 +366,7 @@ func (e *env) kubernetes() bool {
 		return e.collectPods(nil)
 	case err != nil:
 		e.t.Fatal(err)
-	case set.DeletionTimestamp != nil: // orphaned: the garbage collector lets the pods be and the object go
+	case set.DeletionTimestamp != nil: // deleted with Orphan: the pods stay
 		set.Finalizers = nil
 		e.must(e.api.Update(e.t.Context(), set))
 		return true
@@ -427,14 +427,14 @@ func (e *env) collectPods(keep map[string]bool) bool {
 	return len(list.Items) > 0
 }
 
-// deletePod deletes a pod, if it is there, as a person or a drained node does.
+// deletePod deletes a pod if it exists, as a user or a drain would.
 func (e *env) deletePod(name string) {
 	e.t.Helper()
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: name}}
 	e.must(client.IgnoreNotFound(e.api.Delete(e.t.Context(), pod, client.GracePeriodSeconds(0))))
 }
 
-// wipe deletes the volume claim and the pod of an instance, as a person does whose disk is broken.
+// wipe deletes the PVC and the pod of an instance, as a user would after a disk failure.
 func (e *env) wipe(name string) {
 	e.t.Helper()
 	e.deletePod(name)
@@ -497,7 +497,7 @@ func (e *env) ensurePod(set *appsv1.StatefulSet, name, revision string) bool {
 	}
 	err = e.api.Create(e.t.Context(), pod)
 	if apierrors.IsInvalid(err) || apierrors.IsForbidden(err) {
-		return false // the StatefulSet controller tells of it in an event, and tries again
+		return false // the StatefulSet controller records an event and retries
 	}
 	e.must(err)
 	return true

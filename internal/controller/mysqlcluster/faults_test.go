@@ -22,15 +22,15 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// disturbance is something that makes an operator's life hard.
+// disturbance injects faults into a test.
 type disturbance struct {
-	// shake is called before each round, calm at the end of it all.
+	// inject is called before each round, and stop after the last.
 	inject func(e *env, random *rand.Rand)
 	stop   func(e *env)
 }
 
-// TestLaggingCachesDoNoHarm: a decision from an old object must come to nothing.
-func TestLaggingCachesDoNoHarm(t *testing.T) {
+// A decision that is based on a stale object must have no effect.
+func TestStaleCachesCauseNoHarm(t *testing.T) {
 	t.Parallel()
 	disturbed(t, func(e *env) disturbance {
 		lagging := &laggingClient{Client: e.r.Client, namespace: e.key.Namespace, old: map[schema.GroupVersionKind][]runtime.Object{}}
@@ -42,7 +42,7 @@ func TestLaggingCachesDoNoHarm(t *testing.T) {
 	})
 }
 
-// TestFailingAPIServerDoesNoHarm: requests are refused, or only their answers are lost.
+// Requests are rejected, or their responses are lost.
 func TestFailingAPIServerDoesNoHarm(t *testing.T) {
 	t.Parallel()
 	disturbed(t, func(*env) disturbance {
@@ -54,7 +54,7 @@ func TestFailingAPIServerDoesNoHarm(t *testing.T) {
 						return faultNone
 					}
 					if request.Method == http.MethodGet {
-						// client-go sleeps for a second when the answer to a read is lost, and asks again by itself.
+						// client-go sleeps for a second and retries if the response to a read is lost.
 						return []fault{faultBusy, faultInternal}[random.IntN(2)]
 					}
 					return []fault{faultBusy, faultInternal, faultAnswerLost, faultConflict}[random.IntN(4)]
@@ -65,7 +65,7 @@ func TestFailingAPIServerDoesNoHarm(t *testing.T) {
 	})
 }
 
-// disturbed lets clusters live while the operator is disturbed.
+// disturbed runs cluster lifecycles under fault injection.
 func disturbed(t *testing.T, begin func(*env) disturbance) {
 	t.Helper()
 	const lives = 3
@@ -81,8 +81,8 @@ func disturbed(t *testing.T, begin func(*env) disturbance) {
 	}
 }
 
-// live takes a cluster through what users ask for. After each wish there are some disturbed rounds, then it must come to
-// its end without help, with the data and the passwords that it had.
+// live applies a series of spec changes, each followed by rounds with faults. The cluster must then converge and keep
+// its data and passwords.
 func live(e *env, d disturbance, random *rand.Rand) {
 	e.t.Helper()
 	var secrets map[string]map[string][]byte
@@ -103,11 +103,11 @@ func live(e *env, d disturbance, random *rand.Rand) {
 		e.endState(change.replicas)
 		if i > 0 {
 			if diff := cmp.Diff(secrets, e.passwords()); diff != "" {
-				e.t.Errorf("after wish %d the passwords are others", i)
+				e.t.Errorf("the passwords differ after change %d", i)
 			}
 			for name, uid := range pods {
 				if e.podUIDs()[name] != uid {
-					e.t.Errorf("after wish %d pod %s is another", i, name)
+					e.t.Errorf("change %d replaced pod %s", i, name)
 				}
 			}
 		}
@@ -123,13 +123,13 @@ func live(e *env, d disturbance, random *rand.Rand) {
 	}
 }
 
-// shaken runs disturbed rounds, and then lets the cluster settle.
+// runWithFaults runs rounds with faults, and then lets the cluster settle.
 func (e *env) runWithFaults(d disturbance, random *rand.Rand) {
 	e.t.Helper()
 	const rounds = 25
 	for range rounds {
 		d.inject(e, random)
-		// That it fails is no wonder; that it would break an invariant is.
+		// Errors are expected, but invariant violations are not.
 		if _, err := e.round(); err != nil && strings.Contains(err.Error(), "check decision") {
 			e.t.Fatal(err)
 		}

@@ -17,7 +17,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// seed is the first of those that random tests draw from. A change must not fail for luck that it has nothing to do with; try your own now and then.
+// seed is the first seed of the random tests. It is fixed so that unrelated changes do not fail by chance.
 var seed = flag.Uint64("seed", 1, "the first seed of random tests")
 
 // choice is a field of the spec with values that users may try, good and bad.
@@ -25,7 +25,7 @@ type choice func(spec *mysqlv1.MySQLClusterSpec, random *rand.Rand)
 
 func one[T any](random *rand.Rand, values ...T) T { return values[random.IntN(len(values))] }
 
-// choices are those that can be taken back.
+// choices returns the changes that can be reverted.
 func choices() []choice {
 	return []choice{
 		func(s *mysqlv1.MySQLClusterSpec, r *rand.Rand) {
@@ -91,9 +91,9 @@ func choices() []choice {
 	}
 }
 
-// TestAnySpecConvergesOrSaysWhy tries random specs on a living cluster. One that is admitted ends in a cluster that is as
-// asked for, or in a condition that says why not; setting the spec back heals.
-func TestAnySpecConvergesOrSaysWhy(t *testing.T) {
+// Random specs are applied to an existing cluster. An admitted one must converge or be explained by a condition, and
+// reverting it must restore the cluster.
+func TestAnySpecConvergesOrIsExplained(t *testing.T) {
 	t.Parallel()
 	const tries = 25
 	random := rand.New(rand.NewPCG(*seed, 0))
@@ -114,7 +114,7 @@ func TestAnySpecConvergesOrSaysWhy(t *testing.T) {
 			t.Fatal(err)
 		}
 		admitted++
-		_ = e.settle() // an error is one way to say why; the condition must say it too
+		_ = e.settle() // an error is allowed, but a condition must explain it
 		e.deletePod("c-1")
 		_ = e.settle()
 		e.mustSayWhy(tried)
@@ -135,7 +135,7 @@ func TestAnySpecConvergesOrSaysWhy(t *testing.T) {
 	t.Logf("%d of %d specs were admitted", admitted, tries)
 }
 
-// mustSayWhy fails unless every instance runs what the spec says, or a condition says what is in the way.
+// mustSayWhy fails unless all instances match the spec or a condition explains why not.
 func (e *env) mustSayWhy(tried *mysqlv1.MySQLCluster) {
 	e.t.Helper()
 	status := e.get().Status

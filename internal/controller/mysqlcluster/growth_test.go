@@ -44,8 +44,8 @@ func TestVolumesGrowWhereTheirClassAllowsIt(t *testing.T) {
 	}
 }
 
-// TestVolumesGrowByThemselves: a volume grows by its own use, up to storage.maxSize, and an instance that comes later has room for the data of the others.
-func TestVolumesGrowByThemselves(t *testing.T) {
+// Each volume grows according to its own usage, and a new instance gets room for the others' data.
+func TestVolumesExpandAutomatically(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 3)
 	e.expands = true
@@ -70,8 +70,7 @@ func TestVolumesGrowByThemselves(t *testing.T) {
 	}
 }
 
-// TestAnInstanceHasRoomForItsClone: a volume was deleted, and the StatefulSet made the new one as the cluster had them at first. What the others have by
-// now did not fit, and an instance without data tells of no volume that is full.
+// The StatefulSet recreates a deleted PVC with the original size, and an empty instance reports no full volume.
 func TestAnInstanceHasRoomForItsClone(t *testing.T) {
 	claim := func(size string) *corev1.PersistentVolumeClaim {
 		has := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(size)}
@@ -118,9 +117,8 @@ func TestAVolumeGrowsByHalfUpToItsLimit(t *testing.T) {
 	}
 }
 
-// TestGrowthLeavesTheStatefulSetAlone: it was deleted without its pods and made anew, so that later volumes are as large. Twice in a
-// second, and the garbage collector took all pods with it.
-func TestGrowthLeavesTheStatefulSetAlone(t *testing.T) {
+// Recreating the StatefulSet twice in quick succession can make the garbage collector delete all pods.
+func TestExpansionDoesNotRecreateStatefulSet(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 3)
 	e.expands = true
@@ -144,9 +142,8 @@ func TestGrowthLeavesTheStatefulSetAlone(t *testing.T) {
 	}
 }
 
-// TestVolumesThatCannotGrowKeepNoInstanceFromComing: somebody wrote 100Ti for 100Gi, which cannot be taken back. New volumes were asked for with that size
-// too, and no driver made them.
-func TestVolumesThatCannotGrowKeepNoInstanceFromComing(t *testing.T) {
+// A typo such as 100Ti for 100Gi cannot be reverted, and no driver could provision a new volume of that size.
+func TestStuckExpansionDoesNotBlockNewInstances(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 3)
 	e.storageClass("fast", true)

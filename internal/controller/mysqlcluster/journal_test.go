@@ -10,7 +10,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-func TestJournalTellsWhyThePrimaryIsAnother(t *testing.T) {
+func TestJournalExplainsPrimaryChange(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	e.request(mysqlv1.PromoteRequest{ID: "r1", Object: string(e.get().UID), Instance: "c-1"})
@@ -27,8 +27,8 @@ func TestJournalTellsWhyThePrimaryIsAnother(t *testing.T) {
 	t.Errorf("no decision made c-1 the primary: %+v", status.Decisions)
 }
 
-// TestLongWordsDoNotKeepADecisionFromBeingStored: the journal is written with the state itself.
-func TestLongWordsDoNotKeepADecisionFromBeingStored(t *testing.T) {
+// The journal is written together with the HA state.
+func TestLongMessagesDoNotBlockStoringADecision(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 2)
 	long := strings.Repeat("ä\xff", 5000)

@@ -54,7 +54,7 @@ func TestReplicaServesReadsWithinItsLimit(t *testing.T) {
 			s.cluster.Spec.Replication.MaxLag = &metav1.Duration{Duration: time.Hour}
 		}, true},
 		"nobody can tell while nothing is applied": {-time.Millisecond, naming.TrafficRO, func(*scope) {}, false},
-		// It has applied all that it received, and so told a lag of nothing.
+		// It has applied everything that it received, and so reports no lag.
 		"cut off from the primary it grows old": {0, naming.TrafficRO, func(s *scope) {
 			s.observations["c-1"].Snapshot.Server.ReceiverDownMilliseconds = 11_000
 		}, false},
@@ -92,8 +92,8 @@ func TestReplicaServesReadsWithinItsLimit(t *testing.T) {
 	}
 }
 
-// TestLagThatOnlyGrowsIsLookedAt: nothing wakes the operator while a replica is at one long transaction.
-func TestLagThatOnlyGrowsIsLookedAt(t *testing.T) {
+// Nothing triggers a reconcile while a replica applies one long transaction.
+func TestGrowingLagIsPolled(t *testing.T) {
 	const source = "00000000-0000-0000-0000-000000000001"
 	for received, want := range map[string]string{source + ":1-5": "done", source + ":1-6": "wait"} {
 		s := replicaBehind(0, naming.TrafficRO)

@@ -24,7 +24,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// deleteCluster deletes the cluster and lets everybody do their part until it is gone.
+// deleteCluster deletes the cluster and runs rounds until it is gone.
 func (e *env) deleteCluster() {
 	e.t.Helper()
 	e.must(e.api.Delete(e.t.Context(), e.get()))
@@ -40,7 +40,7 @@ func (e *env) deleteCluster() {
 	e.t.Fatalf("the cluster is still there: %+v", e.get().Status.Conditions)
 }
 
-// kept returns the names of volume claims and Secrets that nobody owns.
+// kept returns the names of the PVCs and Secrets that have no owner.
 func (e *env) kept() []string {
 	e.t.Helper()
 	claims, secrets := &corev1.PersistentVolumeClaimList{}, &corev1.SecretList{}
@@ -61,7 +61,7 @@ func (e *env) kept() []string {
 	return out
 }
 
-func TestDeletedClusterLeavesWhatItsPolicySays(t *testing.T) {
+func TestDeletionFollowsDeletionPolicy(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		policy mysqlv1.DeletionPolicy
@@ -101,8 +101,8 @@ func paused(t *testing.T) (*env, *appsv1.StatefulSet) {
 	return e, set
 }
 
-// Somebody had deleted the StatefulSet of a paused cluster with --cascade=orphan, and then the cluster: it waited for its pods for ever.
-func TestOrphanedPodsGoWithTheirCluster(t *testing.T) {
+// After the StatefulSet is deleted with --cascade=orphan, nothing else would delete the pods.
+func TestOrphanedPodsAreDeletedWithCluster(t *testing.T) {
 	t.Parallel()
 	e, set := paused(t)
 	pods := &corev1.PodList{}
@@ -115,8 +115,8 @@ func TestOrphanedPodsGoWithTheirCluster(t *testing.T) {
 	e.deleteCluster()
 }
 
-// Somebody had changed the StatefulSet of a paused cluster, and then deleted the cluster: what made its pods anew was not seen, or not taken for its own.
-func TestAChangedStatefulSetGoesWithItsCluster(t *testing.T) {
+// A StatefulSet that lost its labels or its owner would otherwise keep recreating the pods.
+func TestModifiedStatefulSetIsDeletedWithCluster(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(*appsv1.StatefulSet){
 		"without our labels": func(set *appsv1.StatefulSet) { set.Labels = nil },
@@ -132,7 +132,7 @@ func TestAChangedStatefulSetGoesWithItsCluster(t *testing.T) {
 	}
 }
 
-func TestClusterOfTheSameNameTakesOverKeptVolumes(t *testing.T) {
+func TestRecreatedClusterAdoptsRetainedVolumes(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	uid := e.get().Status.HA.ClusterUID
@@ -149,7 +149,7 @@ func TestClusterOfTheSameNameTakesOverKeptVolumes(t *testing.T) {
 	}
 }
 
-// claimOfOthers makes a volume claim that has the name of an instance's, and no label of ours.
+// claimOfOthers creates a PVC that has an instance's name but no cluster label.
 func (e *env) claimOfOthers(name string) *corev1.PersistentVolumeClaim {
 	e.t.Helper()
 	claim := &corev1.PersistentVolumeClaim{
@@ -165,7 +165,7 @@ func (e *env) claimOfOthers(name string) *corev1.PersistentVolumeClaim {
 	return claim
 }
 
-func TestNothingIsInitialisedBesideAClaimWithoutOurLabel(t *testing.T) {
+func TestUnlabeledPVCBlocksInitialization(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 1)
 	claim := e.claimOfOthers("data-c-1")
@@ -181,8 +181,7 @@ func TestNothingIsInitialisedBesideAClaimWithoutOurLabel(t *testing.T) {
 	}
 }
 
-// TestDeleteLeavesVolumesThatNeverBelongedToTheCluster: a Helm release had left its claim under the name of an instance's. It got our label, and was
-// deleted with the cluster, and all that was on it.
+// An unrelated PVC, such as one left by a Helm release, may have an instance's name.
 func TestDeleteLeavesVolumesThatNeverBelongedToTheCluster(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 1)
@@ -200,7 +199,7 @@ func TestDeleteLeavesVolumesThatNeverBelongedToTheCluster(t *testing.T) {
 	}
 }
 
-// TestDeleteTakesRestoredVolumesOfTheCluster: a person made the claims anew, say for the volumes of before, and the instances found the cluster's data there.
+// The user recreated the PVCs for existing volumes, and the instances found the cluster's data on them.
 func TestDeleteTakesRestoredVolumesOfTheCluster(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 2)
@@ -226,7 +225,7 @@ func TestDeleteTakesRestoredVolumesOfTheCluster(t *testing.T) {
 	}
 }
 
-func TestWrongImageShowsTheKubeletsWordsAndFixingItHeals(t *testing.T) {
+func TestWrongImageIsReportedAndCorrectable(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 3)
 	e.unpullable = "docker.io/library/mysql:9.7.99"
@@ -250,7 +249,7 @@ func TestChangedSettingWaitsForARestart(t *testing.T) {
 	before := e.podUIDs()
 	drainEvents(e)
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.MySQL.Config = map[string]string{"max_connections": "500"} })
-	// Before the StatefulSet controller looked, every pod looked up to date, and a script that waits for that went on.
+	// UpToDate must not be True before the StatefulSet controller has observed the change.
 	e.must(e.reconcile())
 	unknown := e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionUnknown, mysqlv1.ReasonWaitingForStatefulSet)
 	if want := e.get().Generation; unknown.ObservedGeneration != want {
@@ -270,8 +269,8 @@ func TestChangedSettingWaitsForARestart(t *testing.T) {
 	}
 }
 
-// TestAnImageThatHoldsAnotherSeriesIsTold: no tag says what latest holds, so that admission lets it pass.
-func TestAnImageThatHoldsAnotherSeriesIsTold(t *testing.T) {
+// Admission cannot tell which series the tag latest contains.
+func TestImageOfAnotherSeriesIsReported(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	const image = "registry.example/own-mysql:latest"
@@ -295,7 +294,7 @@ func TestAnImageThatHoldsAnotherSeriesIsTold(t *testing.T) {
 	}
 	e.mustBe(mysqlv1.ConditionAvailable, metav1.ConditionTrue, mysqlv1.ReasonPrimaryOpen)
 
-	// Admission knows no series to stay within any more.
+	// The spec no longer identifies a series, so admission accepts any.
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Version, c.Spec.Image = "8.4.6", "" })
 	e.mustSettle()
 	c = e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonSeriesRefused)
@@ -332,7 +331,7 @@ func TestReplicasUpJoinByClone(t *testing.T) {
 	e.checkChildren(3)
 }
 
-// TestScaleWorksUpwardsOnly: `kubectl scale` must not be a way round the rule of replicas.
+// `kubectl scale` must not bypass the rule on replicas.
 func TestScaleWorksUpwardsOnly(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 1)
@@ -354,9 +353,8 @@ func TestScaleWorksUpwardsOnly(t *testing.T) {
 	mustRefuse(t, scale(1), "replicas cannot be lowered yet")
 }
 
-// TestPauseLetsAChangeOfThePrimaryEnd: somebody saw a failover, paused the cluster to have a look, and nobody was primary until the end
-// of the pause.
-func TestPauseLetsAChangeOfThePrimaryEnd(t *testing.T) {
+// A pause in the middle of a primary change would leave the cluster without a primary.
+func TestPauseLetsPrimaryChangeFinish(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	e.ask(mysqlv1.PromoteRequest{ID: "r", Object: string(e.get().UID), Instance: "c-1"})
@@ -402,8 +400,7 @@ func (e *env) storageClass(name string, expandable bool) {
 	}
 }
 
-// TestStatefulSetThatAWebhookChangedIsUpdated: it had put an annotation and a limit on the template of the volume claims, which can never be
-// changed, and every later write was refused.
+// A webhook may modify the immutable volumeClaimTemplates at creation. Later updates must still be accepted.
 func TestStatefulSetThatAWebhookChangedIsUpdated(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 1)
@@ -421,9 +418,8 @@ func TestStatefulSetThatAWebhookChangedIsUpdated(t *testing.T) {
 	e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending)
 }
 
-// TestWhatOthersMadeIsLeftAlone: a Service, a NetworkPolicy and a Secret of other applications that happened to have our names were
-// rewritten, and deleted with the cluster.
-func TestWhatOthersMadeIsLeftAlone(t *testing.T) {
+// Objects of other applications may have the names that the cluster needs.
+func TestForeignObjectsAreNotModified(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 1)
 	meta := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: e.key.Namespace, Name: name} }
@@ -476,7 +472,7 @@ func TestVolumesDoNotGrowWhereTheirClassRefuses(t *testing.T) {
 	}
 }
 
-func TestSpecThatCannotBeCarriedOutLeavesTheObjectsAlone(t *testing.T) {
+func TestInvalidSpecLeavesChildObjectsUnchanged(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 1)
 	before := &appsv1.StatefulSet{}

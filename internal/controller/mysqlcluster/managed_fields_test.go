@@ -13,8 +13,7 @@ import (
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
 )
 
-// TestConversionWebhookMayBeDown: after a write in v1alpha1 the API server converted the object at each write of ours, and took
-// no status while it could not.
+// After a v1alpha1 write, the API server would otherwise need the conversion webhook for every status write.
 func TestConversionWebhookMayBeDown(t *testing.T) {
 	e := newEnv(t, 3)
 	e.create(e.cluster(2))

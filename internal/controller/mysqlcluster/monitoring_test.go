@@ -20,7 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-func TestMonitoringIsMadeOnceItsKindsExist(t *testing.T) {
+func TestMonitoringIsCreatedOnceItsAPIsExist(t *testing.T) {
 	config := server.Config(t)
 	api, err := discovery.NewDiscoveryClientForConfig(config)
 	if err != nil {
@@ -49,7 +49,7 @@ func TestMonitoringIsMadeOnceItsKindsExist(t *testing.T) {
 	monitor, rule := resources.PodMonitor(in), resources.PrometheusRule(in)
 	e.must(e.api.Get(t.Context(), client.ObjectKeyFromObject(monitor), monitor.DeepCopy()))
 	if err := e.api.Get(t.Context(), client.ObjectKeyFromObject(rule), rule.DeepCopy()); !apierrors.IsNotFound(err) {
-		t.Errorf("a cluster that comes up would wake somebody: reading its alerts gives %v", err)
+		t.Errorf("a bootstrapping cluster has alerts: reading them gives %v", err)
 	}
 	e.mustSettle()
 	for _, want := range []*unstructured.Unstructured{monitor, rule} {
@@ -66,8 +66,8 @@ func TestMonitoringIsMadeOnceItsKindsExist(t *testing.T) {
 	})
 }
 
-// checkReverted changes an object as people do: what is ours comes back. A label of theirs stays, since many a Prometheus takes only objects
-// that have its own.
+// checkReverted modifies an object and checks that the operator's fields are restored. An added label must stay,
+// because users need it for their Prometheus selectors.
 func (e *env) checkReverted(want *unstructured.Unstructured, change func(spec map[string]any)) {
 	e.t.Helper()
 	live := want.DeepCopy()
@@ -81,14 +81,14 @@ func (e *env) checkReverted(want *unstructured.Unstructured, change func(spec ma
 	e.mustSettle()
 	e.must(e.api.Get(e.t.Context(), client.ObjectKeyFromObject(want), live))
 	if diff := cmp.Diff(want.Object["spec"], live.Object["spec"]); diff != "" {
-		e.t.Errorf("the %s stays as somebody left it (-want +got):\n%s", want.GetKind(), diff)
+		e.t.Errorf("the %s was not restored (-want +got):\n%s", want.GetKind(), diff)
 	}
 	if got := live.GetLabels(); got["release"] != "prometheus" || got[naming.LabelCluster] != clusterName {
 		e.t.Errorf("labels of the %s are %v, want ours and the one that was added", want.GetKind(), got)
 	}
 }
 
-// TestMonitorsAreComparedAsTheAPIMergesThem: it replaces a list of alerts, and merges groups of them by name.
+// The API server replaces a list of alerts, but merges rule groups by name.
 func TestMonitorsAreComparedAsTheAPIMergesThem(t *testing.T) {
 	want := resources.PrometheusRule(resources.Input{Cluster: &mysqlv1.MySQLCluster{}})
 	for name, c := range map[string]struct {

@@ -22,7 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// node returns the node of an instance, and makes it if need be.
+// node returns the node of an instance, and creates it if necessary.
 func (e *env) node(instance string) *corev1.Node {
 	e.t.Helper()
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: e.key.Namespace + "-" + instance}}
@@ -33,8 +33,8 @@ func (e *env) node(instance string) *corev1.Node {
 	return node
 }
 
-// TestCordonedNodeLosesItsPrimaryBeforeThePodIsEvicted: a drain was an election, with a pause of seconds.
-func TestCordonedNodeLosesItsPrimaryBeforeThePodIsEvicted(t *testing.T) {
+// A drain must cause a switchover instead of a slower failover.
+func TestCordonTriggersSwitchoverBeforeEviction(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 3)
 	e.scheduled = true
@@ -57,7 +57,7 @@ func TestCordonedNodeLosesItsPrimaryBeforeThePodIsEvicted(t *testing.T) {
 	}
 }
 
-func TestWhatANodeMeansForItsInstances(t *testing.T) {
+func TestNodeState(t *testing.T) {
 	since := time.Unix(1e9, 0)
 	tainted := func(key string) corev1.NodeSpec {
 		return corev1.NodeSpec{Taints: []corev1.Taint{{Key: key, Effect: corev1.TaintEffectNoSchedule, TimeAdded: new(metav1.NewTime(since))}}}
@@ -71,7 +71,7 @@ func TestWhatANodeMeansForItsInstances(t *testing.T) {
 		"one that an autoscaler is about to end": {tainted("karpenter.sh/disrupted"), nodeState{leaving: true}},
 		"one that was declared out of service":   {tainted("node.kubernetes.io/out-of-service"), nodeState{outOfService: true}},
 		"one that is kept for others":            {tainted("example.com/gpu"), nodeState{}},
-		// Nobody wants the pod to go, and nobody knows whether it does.
+		// The pod is not being evicted, and may still be running.
 		"one that is not reachable": {tainted("node.kubernetes.io/unreachable"), nodeState{unreachable: true}},
 		"one that starts nothing":   {tainted("node.kubernetes.io/not-ready"), nodeState{unreadySince: since}},
 	}
@@ -93,7 +93,7 @@ func TestWhatANodeMeansForItsInstances(t *testing.T) {
 	}
 }
 
-// onNode is an instance whose pod is on a node, as the status of the cluster tells too.
+// onNode returns a scope with one instance whose pod and status name the same node.
 func onNode(now time.Time) *scope {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "c-0"}}
 	pod.Spec.NodeName = "n"
@@ -111,7 +111,7 @@ func seenSince(at time.Time) map[string]seen {
 	return map[string]seen{"c-0": {tracked: tracked{since: at}}}
 }
 
-func TestWhatThePlannerHearsOfANode(t *testing.T) {
+func TestViewReflectsNodeState(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	silent := func(s *scope) {
 		s.observations["c-0"] = Observation{Snapshot: &wire.Snapshot{}, Received: now.Add(-time.Minute)}
@@ -124,7 +124,7 @@ func TestWhatThePlannerHearsOfANode(t *testing.T) {
 	tests := map[string]struct {
 		node   nodeState
 		change func(*scope)
-		want   planner.Instance // only what a node tells
+		want   planner.Instance // only the fields that depend on the node
 	}{
 		"nothing":                                {nodeState{}, func(*scope) {}, planner.Instance{}},
 		"a pod on a cordoned node is to go":      {nodeState{leaving: true}, func(*scope) {}, planner.Instance{Leaving: true}},
@@ -156,9 +156,8 @@ func TestWhatThePlannerHearsOfANode(t *testing.T) {
 	}
 }
 
-// TestWhoseKubeletIsLostMayStillLead: pods had been marked to go, and their kubelets did not hear of it. Their instances served, and when the primary was lost none
-// of them was allowed to take over.
-func TestWhoseKubeletIsLostMayStillLead(t *testing.T) {
+// If a kubelet never learns that its pod was deleted, the instance keeps serving and must remain a failover candidate.
+func TestInstanceWithPartitionedKubeletStaysEligible(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	for name, test := range map[string]struct {
 		late              time.Duration
@@ -180,8 +179,8 @@ func TestWhoseKubeletIsLostMayStillLead(t *testing.T) {
 	}
 }
 
-// TestInstanceWithoutAPodGrowsSilent: it was never silent for long, so that the only copy left gave no clone to replace it.
-func TestInstanceWithoutAPodGrowsSilent(t *testing.T) {
+// Without a growing silence, the planner would wait for the missing instance forever.
+func TestInstanceWithoutPodBecomesUnreachable(t *testing.T) {
 	var a firstSeen
 	cluster, begin := types.NamespacedName{Name: "c"}, time.Unix(1000, 0)
 	a.note(cluster, map[string]types.UID{"c-0": "", "c-1": ""}, begin)
@@ -203,9 +202,8 @@ func TestInstanceWithoutAPodGrowsSilent(t *testing.T) {
 	}
 }
 
-// TestWaitsForANewPodByItsOwnClock: the age of a pod without an address was worked out from the clock of the API server. An operator whose
-// clock was an hour behind waited an hour for a primary whose new pod got no volume; one that was ahead took each new pod for lost at once.
-func TestWaitsForANewPodByItsOwnClock(t *testing.T) {
+// With the API server's timestamps, clock skew would delay a failover or make every new pod look lost.
+func TestNewPodAgeUsesOperatorClock(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	for _, ahead := range []time.Duration{-time.Hour, time.Hour} {
 		var a firstSeen
@@ -227,7 +225,7 @@ func TestWaitsForANewPodByItsOwnClock(t *testing.T) {
 	}
 }
 
-// An operator that has just begun has not seen the pods come, and must give each its time.
+// An operator that has just started has not seen the pods being created, so none of them counts as recreated.
 func TestWhichPodIsRecreated(t *testing.T) {
 	for name, test := range map[string]struct {
 		pods         []types.UID
@@ -253,8 +251,8 @@ func TestWhichPodIsRecreated(t *testing.T) {
 	}
 }
 
-// A primary that had been killed with its pod was asked to hand over, for three seconds.
-func TestWhoseStreamBrokeDoesNotSpeak(t *testing.T) {
+// A switchover must not be started on a primary that was just killed with its pod.
+func TestObservationWithBrokenStreamIsNotLive(t *testing.T) {
 	now := time.Unix(1000, 0)
 	reported := Observation{Snapshot: &wire.Snapshot{}, Received: now}
 	if !reported.isLive(now.Add(planner.FailureThreshold)) || reported.isLive(now.Add(planner.FailureThreshold+1)) {
@@ -265,9 +263,8 @@ func TestWhoseStreamBrokeDoesNotSpeak(t *testing.T) {
 	}
 }
 
-// TestWhoIsDeletedByForceIsHeardUntilItIsSilent: the operator hung up as soon as the pod was gone, in the middle of the switchover
-// that its end had begun, and clients were kept out until another pod had come up.
-func TestWhoIsDeletedByForceIsHeardUntilItIsSilent(t *testing.T) {
+// Closing the stream when the pod object disappears would interrupt the switchover that its deletion started.
+func TestForceDeletedInstanceIsTrackedUntilUnreachable(t *testing.T) {
 	e := readyCluster(t, 2)
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: "c-0"}}
 	e.must(e.api.Delete(t.Context(), pod, client.GracePeriodSeconds(0)))

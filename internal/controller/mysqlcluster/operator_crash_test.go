@@ -20,15 +20,15 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// scenario is something that a user asks for, and that an operator may die of at any write.
+// scenario is an operation during which the operator may be killed after any write.
 type scenario struct {
-	// begin returns the cluster that it happens to; before is the one of the last time, or nil.
+	// begin returns the cluster to use. before is the one from the previous run, or nil.
 	begin func(t *testing.T, before *env) *env
-	// ask asks for it, for the k-th time.
+	// ask starts the operation for the k-th time.
 	ask func(e *env, k int)
-	// end is what must be the same however the operator died on the way.
+	// end returns the state that must be the same wherever the operator was killed.
 	end func(e *env) any
-	// least is how many writes it takes at least; with fewer the test does not see what it should.
+	// least is the minimum number of writes. Fewer means that the test is not exercising the operation.
 	least int
 }
 
@@ -106,7 +106,7 @@ func scenarios() map[string]scenario {
 	}
 }
 
-// threeOnce returns a cluster of three, which is as before when another primary has taken over.
+// threeOnce returns a cluster of three, and reuses it across runs.
 func threeOnce(t *testing.T, before *env) *env {
 	t.Helper()
 	if before != nil {
@@ -136,9 +136,8 @@ func deletion(policy mysqlv1.DeletionPolicy) scenario {
 	}
 }
 
-// TestOperatorKilledAfterAnyWriteEndsTheSame kills the operator after its first, second, … write of what was asked for,
-// and lets another one finish.
-func TestOperatorKilledAfterAnyWriteEndsTheSame(t *testing.T) {
+// The operator is killed after each write of an operation in turn, and a new one finishes it.
+func TestOperatorConvergesAfterCrashAtAnyWrite(t *testing.T) {
 	t.Parallel()
 	for name, s := range scenarios() {
 		t.Run(name, func(t *testing.T) {
@@ -181,15 +180,15 @@ func (s scenario) run(t *testing.T) {
 	}
 }
 
-// reigned notes the primary, which is about to be another, and returns it.
+// rememberPrimary records and returns the primary that is about to be replaced.
 func (e *env) rememberPrimary() string {
 	e.t.Helper()
 	e.formerPrimary = e.get().Status.HA.Primary
 	return e.formerPrimary
 }
 
-// reign is how a cluster of three is led in the end, and that its clients are led to the new primary. An operator that died may
-// have needed one election more.
+// topologyState returns the final HA state, and checks that traffic goes to the new primary. It omits the epoch,
+// because a killed operator may need an extra election.
 func (e *env) topologyState() map[string]any {
 	e.t.Helper()
 	status := e.get().Status
@@ -211,17 +210,17 @@ func (e *env) topologyState() map[string]any {
 	}
 }
 
-// aReplica is one of a cluster of three that nobody has given another primary.
+// aReplica is a replica in a cluster of three whose primary has not changed.
 const aReplica = "c-1"
 
-// unchangedTopologyState is reign, of a cluster that has lost a replica only: that is no reason to elect anybody.
+// unchangedTopologyState adds the primary and the epoch to topologyState. Losing a replica must change neither.
 func (e *env) unchangedTopologyState() []any {
 	e.t.Helper()
 	ha := e.get().Status.HA
 	return []any{e.topologyState(), ha.Primary, ha.Epoch}
 }
 
-// endState is what a cluster of n is in the end, whatever happened on the way.
+// endState returns the final state of a cluster of n instances.
 func (e *env) endState(n int) map[string]any {
 	e.t.Helper()
 	status := e.get().Status

@@ -17,7 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// loops has the container of c-1 end again and again, for so long, after it had been Ready.
+// loops makes the container of c-1, which has been Ready, crash-loop for the given time.
 func loops(s *scope, since time.Duration) {
 	pod := s.pods["c-1"]
 	pod.Labels[naming.LabelRole] = naming.RoleReplica
@@ -28,7 +28,7 @@ func loops(s *scope, since time.Duration) {
 	s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{Ready: true, State: wire.State_STATE_RUNNING}}}
 }
 
-// strands lets the first container be down for so long on a node that is not ready.
+// strands makes c-0 down on a NotReady node for the given time.
 func strands(s *scope, since time.Duration) {
 	loops(s, since)
 	pod := s.pods["c-0"]
@@ -38,18 +38,18 @@ func strands(s *scope, since time.Duration) {
 	s.pods["c-1"].Status, s.pods["c-1"].Labels[naming.LabelRole], s.observations = corev1.PodStatus{}, "", nil
 }
 
-// runs has the container of c-0 run, and the instance say something now.
+// runs makes the container of c-0 run and report now.
 func runs(s *scope) {
 	s.pods["c-0"].Status.ContainerStatuses[0].State = corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
 	s.observations = map[string]Observation{"c-0": {Snapshot: &wire.Snapshot{}, Received: s.now}}
 }
 
-// following is the state of a cluster that has this primary.
+// following returns an HA state with the given primary.
 func following(primary string) *mysqlv1.HAStatus {
 	return &mysqlv1.HAStatus{Bootstrapped: true, Primary: primary}
 }
 
-// TestPodToReplace: a pod that served once has data that others wait for, and is not started anew by itself while its container runs.
+// A pod that has been Ready holds data that the cluster needs, and is not recreated while its container runs.
 func TestPodToReplace(t *testing.T) {
 	tests := map[string]struct {
 		change func(*scope)
@@ -73,22 +73,22 @@ func TestPodToReplace(t *testing.T) {
 		"not the next, when mysqld of that one does not start": {func(s *scope) {
 			s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_DOWN}}}
 		}, "c-1"},
-		// The memory limit was too low, and when it was raised nobody started those that had served once.
+		// For example, the memory limit was too low and has been raised.
 		"not the next, when the container of that one has ended again and again for long since it was Ready": {func(s *scope) { loops(s, rollout.FailureGrace) }, "c-1"},
-		// A setting that waited for a restart was wrong. One crash at night brought it to an instance, and the load of that to the next one.
+		// A bad pending setting must not be rolled out by one crash after another.
 		"the next, when that one has just begun to end":      {func(s *scope) { loops(s, time.Minute) }, "c-2"},
 		"the next, when one fails with the present template": {func(s *scope) { loops(s, rollout.FailureGrace); s.pods["c-0"].Status = s.pods["c-1"].Status }, "c-2"},
-		// Its container had ended, and the kubelet starts none while the network of its node does not work.
+		// The kubelet starts no container while the node's network is down.
 		"one with the present template that is down on a node that is not ready": {func(s *scope) { strands(s, rollout.FailureGrace) }, "c-0"},
 		"not one that has just ended there":                                      {func(s *scope) { strands(s, time.Minute) }, "c-1"},
-		// The power was back, and each node was not ready for a moment: pods that were about to start were deleted.
+		// After a power failure every node is briefly NotReady, and its pods are about to start.
 		"not one that was down before its node was not ready": {func(s *scope) {
 			strands(s, rollout.FailureGrace)
 			s.nodes["n"] = nodeState{unreadySince: s.now.Add(-time.Second)}
 		}, "c-1"},
-		// In a new pod it was in doubt, and the last copy could not lead.
+		// In a new pod its relay log could not be trusted, so the last copy could not be promoted.
 		"not one that may have to take over there": {func(s *scope) {
-			s.now = time.Unix(1e9, 0) // nobody has heard the primary
+			s.now = time.Unix(1e9, 0) // the primary is unreachable
 			strands(s, rollout.FailureGrace)
 			s.pods["c-0"].Status.ContainerStatuses[0].RestartCount = 1
 			s.cluster.Status.HA = following("c-2")
@@ -100,7 +100,7 @@ func TestPodToReplace(t *testing.T) {
 		}, "c-0"},
 		"the primary there":         {func(s *scope) { strands(s, rollout.FailureGrace); s.cluster.Status.HA = following("c-0") }, "c-0"},
 		"nor one that serves there": {func(s *scope) { strands(s, rollout.FailureGrace); runs(s) }, "c-1"},
-		// The network of its node had failed, and it was away until somebody mended that.
+		// It would otherwise be unavailable until the node's network is repaired.
 		"one that runs there, and was not heard for long": {func(s *scope) { strands(s, rollout.FailureGrace); runs(s); s.now = s.now.Add(rollout.FailureGrace) }, "c-0"},
 		"not one that others count on": {func(s *scope) {
 			strands(s, rollout.FailureGrace)
@@ -109,7 +109,7 @@ func TestPodToReplace(t *testing.T) {
 			s.cluster.Status.HA = following("c-0")
 			s.cluster.Status.HA.InSync = []mysqlv1.MemberStatus{{Name: "c-0"}}
 		}, "c-1"},
-		// All three were started anew, one after the other, and their data were gone.
+		// Its terminating PVC would be removed with the pod.
 		"the next, when that one would lose its data": {func(s *scope) {
 			s.cluster.Status.HA = &mysqlv1.HAStatus{Bootstrapped: true}
 			s.claims = map[string]*corev1.PersistentVolumeClaim{"c-1": {ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: new(metav1.Now())}}}

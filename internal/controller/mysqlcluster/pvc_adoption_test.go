@@ -11,8 +11,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// TestClaimThatWillHoldDataIsNotEmpty: a person gave an instance the volume of before, or a snapshot of it. Until that is bound its
-// claim looks like a new one, and the cluster was initialised beside its data.
+// A PVC for an existing volume or a snapshot looks like a new one until it is bound.
 func TestClaimThatWillHoldDataIsNotEmpty(t *testing.T) {
 	tests := map[string]struct {
 		change func(*corev1.PersistentVolumeClaim)

@@ -17,9 +17,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// TestDeletedVolumeClaimsAreToldBeforeTheyGo: somebody ended `kubectl delete pvc --all` with Ctrl-C. Nothing was seen of it until the pods were
-// restarted weeks later, and each lost its data.
-func TestDeletedVolumeClaimsAreToldBeforeTheyGo(t *testing.T) {
+// After an interrupted `kubectl delete pvc --all`, each instance loses its data at its next restart, possibly weeks
+// later.
+func TestTerminatingPVCsAreReported(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	drainEvents(e)
@@ -54,7 +54,7 @@ func TestDeletedVolumeClaimsAreToldBeforeTheyGo(t *testing.T) {
 	}
 }
 
-// warnings drains the events, and counts those that warn of volume claims.
+// warnings drains the events and counts the warnings about PVCs.
 func warnings(e *env) (n int) {
 	for _, recorded := range drainEvents(e) {
 		if strings.Contains(recorded, "VolumeClaimDeleted PVC deletion is pending") {

@@ -14,7 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// ask asks for another primary, as `kubectl mysql promote` does.
+// ask requests a promotion, as `kubectl mysql promote` does.
 func (e *env) ask(r mysqlv1.PromoteRequest) {
 	e.t.Helper()
 	value, err := json.Marshal(r)
@@ -24,7 +24,7 @@ func (e *env) ask(r mysqlv1.PromoteRequest) {
 	})
 }
 
-// request asks for another primary, and returns the events that came of it.
+// request requests a promotion and returns the resulting events.
 func (e *env) request(r mysqlv1.PromoteRequest) []string {
 	e.t.Helper()
 	e.ask(r)
@@ -32,7 +32,7 @@ func (e *env) request(r mysqlv1.PromoteRequest) []string {
 	return slices.DeleteFunc(drainEvents(e), func(text string) bool { return !strings.Contains(text, "Request "+r.ID) })
 }
 
-func TestEventsTellWhoLeadsAndWhoIsInSync(t *testing.T) {
+func TestEventsReportPrimaryAndInSyncChanges(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	expectEvents := func(want ...string) {
@@ -55,7 +55,7 @@ func TestEventsTellWhoLeadsAndWhoIsInSync(t *testing.T) {
 	expectEvents("Normal JoinedInSync c-2 joined the in-sync set")
 }
 
-func TestInstanceIsFencedWhileAPersonWantsItSo(t *testing.T) {
+func TestInstanceIsFencedWhileRequested(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	annotate := func(instance, value string) {
@@ -77,7 +77,7 @@ func TestInstanceIsFencedWhileAPersonWantsItSo(t *testing.T) {
 	e.mustBe(mysqlv1.ConditionAvailable, metav1.ConditionTrue, mysqlv1.ReasonPrimaryOpen)
 	e.mustBe(mysqlv1.ConditionProgressing, metav1.ConditionFalse, "InstanceFenced")
 
-	// The wish for c-2 is taken back by this, and the primary is relieved before it is stopped.
+	// This also unfences c-2. The primary switches over before it is stopped.
 	annotate("c-0", string(e.get().UID))
 	if i, ha := instance(0), e.get().Status.HA; i.State != "Fenced" || ha.Primary == "c-0" || len(ha.InSync) != 2 {
 		t.Errorf("c-0 is %+v, and the state %+v; want it fenced, and another primary", i, ha)
@@ -87,7 +87,7 @@ func TestInstanceIsFencedWhileAPersonWantsItSo(t *testing.T) {
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
 }
 
-func TestAPersonIsToldWhatCameOfARequest(t *testing.T) {
+func TestPromoteRequestResultIsRecorded(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	uid := string(e.get().UID)
@@ -108,7 +108,7 @@ func TestAPersonIsToldWhatCameOfARequest(t *testing.T) {
 			"c-1",
 		},
 		{mysqlv1.PromoteRequest{ID: "r4", Object: "copied with a manifest", Instance: "c-2"}, nil, "c-1"},
-		// Its answer could not be stored, and the cluster was not looked after any more.
+		// The result of this request could not be stored, which would block all other decisions.
 		{mysqlv1.PromoteRequest{ID: strings.Repeat("r", 65), Object: uid, Instance: "c-2", AcceptDataLoss: true}, nil, "c-1"},
 	}
 	for _, test := range tests {
@@ -117,7 +117,7 @@ func TestAPersonIsToldWhatCameOfARequest(t *testing.T) {
 		if primary := now.Status.HA.Primary; !slices.Equal(recorded, test.recorded) || primary != test.primary {
 			t.Errorf("request %+v: told %q, want %q; primary %s, want %s", test.give, recorded, test.recorded, primary, test.primary)
 		}
-		// A status that is lost, as by a restore of the object, must not bring an accepted loss of data a second time.
+		// If the status is lost, for example by a restore, a request that accepts data loss must not run again.
 		if _, stands := now.Annotations[naming.AnnotationPromote]; stands != (test.recorded == nil) {
 			t.Errorf("request %+v: it still stands: %v", test.give, stands)
 		}

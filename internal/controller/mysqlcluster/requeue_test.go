@@ -21,9 +21,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// TestAFailureHoldsUpNothingThatWaits: a Service could not be written, retries came minutes apart, and a primary that had been given thirty
-// seconds to come back was replaced minutes after its death.
-func TestAFailureHoldsUpNothingThatWaits(t *testing.T) {
+// Retry backoff for a Service that cannot be written must not delay a failover that is due.
+func TestFailureDoesNotDelayRequeue(t *testing.T) {
 	t.Parallel()
 	r, failed := &Reconciler{Retries: workqueue.DefaultTypedControllerRateLimiter[ctrl.Request]()}, kube.Retry(errors.New("a policy denies the Service"))
 	for n := range 30 {
@@ -37,9 +36,8 @@ func TestAFailureHoldsUpNothingThatWaits(t *testing.T) {
 	}
 }
 
-// TestADecisionThatCannotBeStoredIsTriedAgainSoon: clients were kept out in the middle of a change, and the operator came back ever more seldom, up to
-// five minutes apart.
-func TestADecisionThatCannotBeStoredIsTriedAgainSoon(t *testing.T) {
+// Clients are blocked in the middle of a primary change, so the retry must not back off.
+func TestFailedDecisionWriteIsRetriedSoon(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	e.ask(mysqlv1.PromoteRequest{ID: "r", Object: string(e.get().UID), Instance: "c-1"})
@@ -62,9 +60,8 @@ func TestADecisionThatCannotBeStoredIsTriedAgainSoon(t *testing.T) {
 	}
 }
 
-// TestAWebhookThatHangsHoldsUpNoFailover: each object that an upgrade changes took ten seconds to write, and a primary that died meanwhile was
-// looked at after all of them.
-func TestAWebhookThatHangsHoldsUpNoFailover(t *testing.T) {
+// Behind a hanging webhook each write takes ten seconds, and a failover must not wait for all of them.
+func TestHangingWebhookDoesNotDelayFailover(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 3)
 	e.create(e.cluster(3))

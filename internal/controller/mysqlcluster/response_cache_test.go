@@ -10,9 +10,8 @@ import (
 	"sync"
 )
 
-// memory remembers what the API server answered to reads of one namespace, until somebody writes to that kind of object. All who
-// write there share it, and no controller runs here, so what it answers is what the API server would. An operator reads from a
-// cache too; without one, nine of ten requests of these tests asked for what had not changed.
+// memory caches the API server's responses for one namespace until the next write to that kind. All writers share it
+// and no other controller runs, so it is never stale. It saves about 90% of these tests' requests.
 type memory struct {
 	namespace string
 
@@ -21,7 +20,7 @@ type memory struct {
 	answers map[string]answer
 }
 
-// answer is one answer of the API server, and how many writes to the kind there had been before it.
+// answer is a cached response and the number of writes to its kind before it.
 type answer struct {
 	response http.Response
 	body     []byte
@@ -32,7 +31,7 @@ func newMemory(namespace string) *memory {
 	return &memory{namespace: namespace, writes: map[string]int{}, answers: map[string]answer{}}
 }
 
-// wrap returns a transport that asks the memory first.
+// wrap returns a transport that checks the cache first.
 func (m *memory) wrap(next http.RoundTripper) http.RoundTripper {
 	return transport(func(request *http.Request) (*http.Response, error) {
 		_, path, inside := strings.Cut(request.URL.Path, "/namespaces/"+m.namespace+"/")
@@ -41,7 +40,7 @@ func (m *memory) wrap(next http.RoundTripper) http.RoundTripper {
 		case !inside:
 			return next.RoundTrip(request)
 		case request.Method != http.MethodGet:
-			// Once before, for who reads meanwhile, and once after, for what was read meanwhile.
+			// Invalidate before and after the write, to cover concurrent reads.
 			m.wrote(kind)
 			defer m.wrote(kind)
 			return next.RoundTrip(request)

@@ -13,9 +13,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// TestLabelsWaitForTheClientsOfANewPrimary: they were written as soon as it was told to open. The firewalls of all nodes answered by
-// writing their rules anew, which held up its clients for a second more.
-func TestLabelsWaitForTheClientsOfANewPrimary(t *testing.T) {
+// A label change makes every node's network policy agent rewrite its rules, which delays reconnecting clients.
+func TestLabelsAreDeferredAfterFailover(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1e9, 0)
 	for name, tc := range map[string]struct {
@@ -34,7 +33,7 @@ func TestLabelsWaitForTheClientsOfANewPrimary(t *testing.T) {
 			s := &scope{now: now, storedAt: tc.storedAt, cluster: withHA(&mysqlv1.MySQLCluster{}, ha)}
 			s.pods = map[string]*corev1.Pod{"c-1": {ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{naming.LabelRole: tc.label}}}}
 			if got := s.onFastPath(); got != tc.want {
-				t.Errorf("hurries() = %t, want %t", got, tc.want)
+				t.Errorf("onFastPath() = %t, want %t", got, tc.want)
 			}
 		})
 	}

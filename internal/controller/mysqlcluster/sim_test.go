@@ -22,24 +22,23 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// simInstances are the Instances of one simulated cluster: the planner's model of instances, spoken to through the
-// messages that real ones get.
+// simInstances implements Instances with the planner's model, using the real wire messages.
 type simInstances struct {
 	mu      sync.Mutex
 	clock   clock.PassiveClock
 	cluster types.NamespacedName
 	world   *plannertest.World
 	tracked map[string]types.UID
-	standby bool // said by the last who listened
+	standby bool // from the last Track call
 	orders  int
-	// passwords are the last that each instance was given, by instance, of itself and of others.
+	// passwords are the last passwords sent to each instance: its own, then its members'.
 	passwords map[string][]string
 	changes   chan client.Key
 	// versions are those of the mysqld in each pod's image.
 	versions map[string]string
 	// lag is how far replicas are behind with applying.
 	lag map[string]time.Duration
-	// volumes are what instances tell of the file systems of their data.
+	// volumes is the file system usage that each instance reports.
 	volumes map[string]*wire.Volume
 }
 
@@ -88,7 +87,7 @@ func (s *simInstances) Observe(key client.Key) Observation {
 // dataSeries97 is the MySQL series that all data here is of.
 const dataSeries97 = "9.7"
 
-// refuses tells that an instance has data and an image of another series.
+// refuses reports whether an instance has data and an image of another series.
 func (s *simInstances) refuses(name string) bool {
 	marker, _ := s.world.Get(name).Report().Marker.Get()
 	version := s.versions[name]

@@ -19,8 +19,8 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// laggingClient reads as from a cache whose watches lag, each kind by itself: what it shows of a kind may be old, but
-// never older than what it showed before.
+// laggingClient reads like a cache whose watches lag independently for each kind. Its results may be stale, but never
+// go back in time.
 type laggingClient struct {
 	client.Client
 	namespace string
@@ -28,7 +28,7 @@ type laggingClient struct {
 	old map[schema.GroupVersionKind][]runtime.Object
 }
 
-// lag lets about half of the kinds stand still from now on, and the others catch up.
+// lag freezes about half of the kinds and lets the others catch up.
 func (c *laggingClient) lag(ctx context.Context, random *rand.Rand) error {
 	for _, kind := range append(watched(), &mysqlv1.MySQLCluster{}) {
 		gvk, err := apiutil.GVKForObject(kind, c.Scheme())

@@ -9,8 +9,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 )
 
-// The standby must hear every instance before it leads: else a primary that was lost with the leader's node counts as silent only from then on.
-func TestTheStandbyHearsAllAndWritesNothing(t *testing.T) {
+// Otherwise the failure threshold for a primary that failed with the leader would start only after the takeover.
+func TestStandbyConnectsAndWritesNothing(t *testing.T) {
 	e := readyCluster(t, 3)
 	e.restart(0)
 	e.sim.tracked = map[string]types.UID{}

@@ -19,7 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-func TestEventsOfConditionsAreSentences(t *testing.T) {
+func TestConditionEventMessages(t *testing.T) {
 	condition := func(status metav1.ConditionStatus, reason mysqlv1.Reason, message string) metav1.Condition {
 		return metav1.Condition{Type: string(mysqlv1.ConditionAvailable), Status: status, Reason: string(reason), Message: message}
 	}
@@ -34,7 +34,7 @@ func TestEventsOfConditionsAreSentences(t *testing.T) {
 		"it is lost":                        {[]metav1.Condition{open}, closed, []string{"Not Available: mysqld of c-0 does not run"}},
 		"nobody can tell":                   {[]metav1.Condition{open}, silent, []string{"Available is unknown: c-0 does not answer"}},
 		"it comes back":                     {[]metav1.Condition{closed}, open, []string{"Available again: c-0 accepts writes"}},
-		"somebody can tell again":           {[]metav1.Condition{silent}, open, []string{"Available again: c-0 accepts writes"}},
+		"it is known again":                 {[]metav1.Condition{silent}, open, []string{"Available again: c-0 accepts writes"}},
 		"the first time":                    {nil, open, nil},
 		"nothing changed":                   {[]metav1.Condition{open}, open, nil},
 		"it was not so and is not so still": {[]metav1.Condition{silent}, closed, nil},
@@ -52,7 +52,7 @@ func TestEventsOfConditionsAreSentences(t *testing.T) {
 	}
 }
 
-func TestObstaclesAreTheKubeletsWords(t *testing.T) {
+func TestPodFailureQuotesKubelet(t *testing.T) {
 	waiting := func(reason, message string) corev1.PodStatus {
 		return corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
 			Name:                 "mysql",
@@ -91,8 +91,8 @@ func TestObstaclesAreTheKubeletsWords(t *testing.T) {
 	}
 }
 
-// An exporter that waits for mysqld crashed again and again: that proves nothing about mysqld.
-func TestASidecarDoesNotSilenceAnInstance(t *testing.T) {
+// A crash-looping exporter says nothing about mysqld.
+func TestFailingSidecarIsNotAReportingFailure(t *testing.T) {
 	crashes := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 	runs := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
 	for name, test := range map[string]struct {
@@ -113,8 +113,8 @@ func TestASidecarDoesNotSilenceAnInstance(t *testing.T) {
 	}
 }
 
-// Kubernetes starts the container again at once, and nothing in the status told why the primary had changed.
-func TestAnInstanceSaysThatItRanOutOfMemory(t *testing.T) {
+// Kubernetes restarts the container immediately, so nothing else would explain the resulting failover.
+func TestOutOfMemoryIsReported(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	killed := func(reason string, ago time.Duration) string {
 		end := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: reason, FinishedAt: metav1.NewTime(now.Add(-ago))}}
@@ -126,7 +126,7 @@ func TestAnInstanceSaysThatItRanOutOfMemory(t *testing.T) {
 	if got := killed("OOMKilled", 2*time.Hour) + killed("Error", time.Minute) + outOfMemory(nil, nil, now); got != "" {
 		t.Errorf("it says %q of what is long over, of another end, or of no pod", got)
 	}
-	// The kernel may kill mysqld alone: the container goes on, and the kubelet says nothing.
+	// The kernel may kill only mysqld, which the kubelet does not report.
 	if got := outOfMemory(&corev1.Pod{}, &wire.Snapshot{OutOfMemoryAt: now.Add(-time.Minute).Unix()}, now); !strings.Contains(got, "container mysql ran out of memory at 11:59 UTC") {
 		t.Errorf("it says %q of a mysqld that was killed alone", got)
 	}
@@ -142,13 +142,13 @@ func TestDifferenceOfSetsIsShown(t *testing.T) {
 			t.Errorf("describeDifference(%s) = %q, want %q", text, got, want)
 		}
 	}
-	// Healthy replicas of a busy primary were shown with transactions that it lacks.
+	// A healthy replica's report may be newer than that of a busy primary.
 	if got := describeDifference(primary, gtid.MustParse(u+":1-11"), false); got != "=" {
 		t.Errorf("a replica that is newer than the primary's report differs by %q, want =", got)
 	}
 }
 
-// MySQL refuses a longer password for a replication user (error 3056), so every join failed.
+// MySQL rejects a longer password for a replication user (error 3056).
 func TestAMemberPasswordIsNotTooLongForReplication(t *testing.T) {
 	got := memberPassword([]byte("key"), planner.Member{Name: "c-0", Incarnation: "a"})
 	if len(got) != 32 {

@@ -55,7 +55,7 @@ func TestObjectsOfANewerOperatorAreRefused(t *testing.T) {
 	}
 }
 
-// newCluster creates a cluster that says more than v1alpha1 can, and returns it as it is read.
+// newCluster creates a cluster with v1-only fields and returns it as stored.
 func newCluster(t *testing.T, c client.Client, namespace string) *mysqlv1.MySQLCluster {
 	t.Helper()
 	cluster := &mysqlv1.MySQLCluster{
@@ -104,7 +104,7 @@ func storedVersions(t *testing.T, c client.Client) []string {
 	return crd.Status.StoredVersions
 }
 
-func TestObjectsAreStoredAnewOnceTheStorageVersionHasChanged(t *testing.T) {
+func TestObjectsAreRewrittenAfterStorageVersionChange(t *testing.T) {
 	c, namespace := server.Client(t), server.Namespace(t)
 	current := newCluster(t, c, namespace)
 	storeIn(t, c, namespace, "v1alpha1")
@@ -147,9 +147,9 @@ func TestObjectsAreStoredAnewOnceTheStorageVersionHasChanged(t *testing.T) {
 	}
 }
 
-// TestNothingIsStoredAnewWhileNobodyConverts: OLM takes the converter away when it upgrades the operator, and what
-// is left of a cluster without it must not be stored. The API server refuses it, since it lacks what v1 requires.
-func TestNothingIsStoredAnewWhileNobodyConverts(t *testing.T) {
+// OLM removes the conversion webhook during an upgrade, and the pruned object must not be stored. The API server
+// rejects it because it lacks required v1 fields.
+func TestNothingIsRewrittenWithoutConversionWebhook(t *testing.T) {
 	c, namespace := server.Client(t), server.Namespace(t)
 	storeIn(t, c, namespace, "v1alpha1")
 	old := newCluster(t, c, namespace)
@@ -159,7 +159,7 @@ func TestNothingIsStoredAnewWhileNobodyConverts(t *testing.T) {
 		t.Fatal(err)
 	}
 	converted := crd.Spec.Conversion
-	// What the API server shows follows a change of the definition a moment later.
+	// The API server applies a CRD change with a short delay.
 	convert := func(ctx context.Context, conversion *apiextensionsv1.CustomResourceConversion, whole bool) {
 		crd.Spec.Conversion = conversion
 		if err := c.Update(ctx, crd); err != nil {

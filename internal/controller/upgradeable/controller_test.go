@@ -27,7 +27,7 @@ var server kubeapi.Server
 
 func TestMain(m *testing.M) { server.Main(m) }
 
-// notes is the condition as OLM would have it, with all that was ever written.
+// notes is a fake OLM condition that records every write.
 type notes struct {
 	mu    sync.Mutex
 	is    metav1.Condition
@@ -56,7 +56,7 @@ func (n *notes) written() []string {
 	return append([]string(nil), n.wrote...)
 }
 
-// status writes what the operator's other controller would say of a cluster.
+// status writes a cluster status, as the cluster controller would.
 func status(t *testing.T, cluster *mysqlv1.MySQLCluster, changes ...change) {
 	t.Helper()
 	template := newCluster(cluster.Name, changes...)
@@ -69,8 +69,8 @@ func status(t *testing.T, cluster *mysqlv1.MySQLCluster, changes ...change) {
 	}
 }
 
-func TestOLMHearsOfTheFirstOperationAndOfTheEndOfTheLast(t *testing.T) {
-	const patience = 30 * time.Second
+func TestConditionFollowsFirstAndLastOperation(t *testing.T) {
+	const timeout = 30 * time.Second
 	g := gomega.NewWithT(t)
 	mgr, err := ctrl.NewManager(server.Config(t), ctrl.Options{
 		Scheme: kubeapi.Scheme(t), Metrics: metricsserver.Options{BindAddress: "0"}, HealthProbeBindAddress: "0",
@@ -78,7 +78,7 @@ func TestOLMHearsOfTheFirstOperationAndOfTheEndOfTheLast(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The condition was True for long when the operator began.
+	// The condition has been True for a long time when the operator starts.
 	olm := &notes{is: metav1.Condition{Status: metav1.ConditionTrue}}
 	if err := (&Reconciler{Client: mgr.GetClient(), Condition: olm, Clock: clock.RealClock{}}).SetupWithManager(mgr); err != nil {
 		t.Fatal(err)
@@ -90,7 +90,7 @@ func TestOLMHearsOfTheFirstOperationAndOfTheEndOfTheLast(t *testing.T) {
 			t.Errorf("the manager ended with %v", err)
 		}
 	})
-	g.Eventually(olm.written, patience).Should(gomega.Equal([]string{"True Idle"}), "OLM hears of an operator without clusters")
+	g.Eventually(olm.written, timeout).Should(gomega.Equal([]string{"True Idle"}), "OLM hears of an operator without clusters")
 
 	var clusters []*mysqlv1.MySQLCluster
 	namespace := server.Namespace(t)
@@ -105,16 +105,16 @@ func TestOLMHearsOfTheFirstOperationAndOfTheEndOfTheLast(t *testing.T) {
 		clusters = append(clusters, cluster)
 	}
 	status(t, clusters[0], cloning)
-	g.Eventually(olm.written, patience).Should(gomega.Equal([]string{"True Idle", "False Cloning"}))
+	g.Eventually(olm.written, timeout).Should(gomega.Equal([]string{"True Idle", "False Cloning"}))
 	status(t, clusters[1], closed, progressing)
 	status(t, clusters[0])
-	g.Eventually(olm.written, patience).Should(gomega.Equal([]string{"True Idle", "False Cloning", "False ClientsWait"}), "the other one is still busy")
+	g.Eventually(olm.written, timeout).Should(gomega.Equal([]string{"True Idle", "False Cloning", "False ClientsWait"}), "the other one is still busy")
 	status(t, clusters[1])
-	g.Eventually(olm.written, patience).Should(gomega.Equal([]string{"True Idle", "False Cloning", "False ClientsWait", "True Idle"}))
+	g.Eventually(olm.written, timeout).Should(gomega.Equal([]string{"True Idle", "False Cloning", "False ClientsWait", "True Idle"}))
 }
 
-// TestCrashingOperatorLetsItsCureIn: one that died before it led left the condition at False, and nobody upgraded it.
-func TestCrashingOperatorLetsItsCureIn(t *testing.T) {
+// An operator that crashes before it becomes the leader must not block the upgrade that fixes it.
+func TestCrashingOperatorReleasesOverdueCondition(t *testing.T) {
 	tests := map[string]struct {
 		is   metav1.Condition
 		want []string

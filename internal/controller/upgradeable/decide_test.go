@@ -54,7 +54,7 @@ func growing(c *mysqlv1.MySQLCluster) {
 	})
 }
 
-func TestWhatAnUpgradeDisturbs(t *testing.T) {
+func TestBlockingOperation(t *testing.T) {
 	tests := map[string]struct {
 		cluster mysqlv1.MySQLCluster
 		want    string // the reason; empty: nothing
@@ -63,11 +63,11 @@ func TestWhatAnUpgradeDisturbs(t *testing.T) {
 		"one whose primary is being replaced":        {newCluster("db", closed, progressing), reasonClientsWait},
 		"a clone":                                    {newCluster("db", progressing, cloning), reasonCloning},
 		"a clone for which the primary is closed":    {newCluster("db", closed, progressing, cloning), reasonClientsWait},
-		"one that waits for a person":                {newCluster("db", closed), ""},
+		"one that needs user action":                 {newCluster("db", closed), ""},
 		"one that changes something and serves":      {newCluster("db", progressing), ""},
 		"one of which nobody can tell whether it is": {newCluster("db", set(mysqlv1.ConditionAvailable, metav1.ConditionUnknown), progressing), ""},
 		"one without data":                           {newCluster("db", closed, progressing, func(c *mysqlv1.MySQLCluster) { c.Status.HA.Bootstrapped = false }), reasonInitializing},
-		"one without data that waits for a person":   {newCluster("db", closed, func(c *mysqlv1.MySQLCluster) { c.Status.HA = nil }), ""},
+		"one without data that needs user action":    {newCluster("db", closed, func(c *mysqlv1.MySQLCluster) { c.Status.HA = nil }), ""},
 		"one whose next clone begins in a moment": {newCluster("db", progressing, func(c *mysqlv1.MySQLCluster) {
 			c.Status.Instances = []mysqlv1.InstanceStatus{{Name: "db-2", State: "Running"}, {Name: "db-3", State: "Empty"}}
 		}), reasonCloning},
@@ -87,7 +87,7 @@ func TestWhatAnUpgradeDisturbs(t *testing.T) {
 	}
 }
 
-// told is the condition as OLM has it, for so long.
+// told returns a condition that has been set for the given time.
 func told(c metav1.Condition, ago time.Duration) metav1.Condition {
 	c.LastTransitionTime = metav1.NewTime(now.Add(-ago))
 	return c

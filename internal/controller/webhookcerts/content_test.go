@@ -33,7 +33,7 @@ func mustCurrent(t *testing.T, data map[string][]byte, now time.Time) map[string
 	return out
 }
 
-// mustTrust fails unless somebody who trusts bundle accepts the certificate in data as the webhooks' own.
+// mustTrust fails unless a client that trusts bundle accepts the certificate in data for the webhook Service.
 func mustTrust(t *testing.T, bundle []byte, data map[string][]byte, now time.Time) {
 	t.Helper()
 	roots, err := pki.ParseRoots(bundle)
@@ -89,10 +89,10 @@ func TestContentIsRenewedInTime(t *testing.T) {
 	}
 }
 
-// TestBothAuthoritiesAreTrustedDuringARotation: another replica serves the old certificate for a while.
-func TestBothAuthoritiesAreTrustedDuringARotation(t *testing.T) {
+// Another replica keeps serving the old certificate for a while.
+func TestBothCAsAreTrustedDuringRotation(t *testing.T) {
 	now := start().Add(7 * 365 * day)
-	old := mustCurrent(t, mustCurrent(t, nil, start()), now.Add(-400*day)) // the certificate is renewed, the authority is not
+	old := mustCurrent(t, mustCurrent(t, nil, start()), now.Add(-400*day)) // renews only the leaf
 	old = mustCurrent(t, old, now.Add(-340*day))
 	rotated := mustCurrent(t, old, now)
 	mustTrust(t, rotated[naming.KeyCACert], rotated, now)

@@ -31,7 +31,7 @@ var server kubeapi.Server
 
 func TestMain(m *testing.M) { server.Main(m) }
 
-// newClient returns a client of an administrator, or of somebody else.
+// newClient returns a client for an administrator or another user.
 func newClient(t *testing.T, user string) client.WithWatch {
 	t.Helper()
 	config := server.Config(t)
@@ -81,8 +81,8 @@ func secret(t *testing.T, c client.Client, namespace string) *corev1.Secret {
 	return out
 }
 
-// TestReplicasAgreeOnOneAuthority: each would otherwise serve what the API server was told to distrust by the other.
-func TestReplicasAgreeOnOneAuthority(t *testing.T) {
+// Otherwise each replica would replace the CA bundle that the other one needs.
+func TestReplicasAgreeOnOneCA(t *testing.T) {
 	c, namespace := newClient(t, ""), server.Namespace(t)
 	manifests.Install(t, c, "default")
 	const replicas = 4
@@ -117,8 +117,8 @@ func TestReplicasAgreeOnOneAuthority(t *testing.T) {
 	}
 }
 
-// TestTakenTrustComesBack: whoever installs the manifests by `kubectl replace` takes it away.
-func TestTakenTrustComesBack(t *testing.T) {
+// Installing the manifests with `kubectl replace` clears caBundle.
+func TestClearedCABundleIsRestored(t *testing.T) {
 	g := gomega.NewWithT(t)
 	c, namespace := newClient(t, ""), server.Namespace(t)
 	manifests.Install(t, c, "default")
@@ -134,8 +134,8 @@ func TestTakenTrustComesBack(t *testing.T) {
 		}
 		return true
 	}
-	const patience = 30 * time.Second
-	g.Eventually(isTrusted, patience).Should(gomega.BeTrue())
+	const timeout = 30 * time.Second
+	g.Eventually(isTrusted, timeout).Should(gomega.BeTrue())
 	configuration := &admissionregistrationv1.ValidatingWebhookConfiguration{}
 	if err := c.Get(t.Context(), types.NamespacedName{Name: naming.WebhookValidating}, configuration); err != nil {
 		t.Fatal(err)
@@ -144,15 +144,15 @@ func TestTakenTrustComesBack(t *testing.T) {
 	if err := c.Update(t.Context(), configuration); err != nil {
 		t.Fatal(err)
 	}
-	g.Eventually(isTrusted, patience).Should(gomega.BeTrue())
+	g.Eventually(isTrusted, timeout).Should(gomega.BeTrue())
 	cancel()
 	if err := <-ended; err != nil {
 		t.Errorf("Start() = %v, want nil: the operator would end with it", err)
 	}
 }
 
-// TestWithoutPrivilegesItStillServes: an administrator may write the caBundle by hand.
-func TestWithoutPrivilegesItStillServes(t *testing.T) {
+// An administrator may write caBundle manually.
+func TestCertificateIsServedWithoutPermissions(t *testing.T) {
 	admin, nobody, namespace := newClient(t, ""), newClient(t, "nobody"), server.Namespace(t)
 	manifests.Install(t, admin, "default")
 	forbidding := interceptor.NewClient(admin, interceptor.Funcs{
@@ -170,7 +170,7 @@ func TestWithoutPrivilegesItStillServes(t *testing.T) {
 	served(t, k)
 }
 
-// TestNothingIsServedBeforeItIsTrusted: the API server would refuse the new certificate until it hears of the new authority.
+// The API server would reject the new certificate until it has the new CA.
 func TestNothingIsServedBeforeItIsTrusted(t *testing.T) {
 	admin, namespace := newClient(t, ""), server.Namespace(t)
 	manifests.Install(t, admin, "default")

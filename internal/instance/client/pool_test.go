@@ -21,7 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// instance is a server that says what a test puts into it.
+// instance is a server that streams the snapshots that a test gives it.
 type instance struct {
 	wire.UnimplementedInstanceServer
 	say   chan *wire.Snapshot
@@ -48,7 +48,7 @@ func (i *instance) SetRole(_ context.Context, o *wire.RoleOrder) (*wire.OrderRep
 	return i.reply(o)
 }
 
-// fixture is an authority with a server of db-0 and what reaches it.
+// fixture is a CA, a server for db-0, and its endpoint.
 type fixture struct {
 	t        *testing.T
 	ca       pki.CA
@@ -69,7 +69,7 @@ func (f *fixture) source(id pki.Identity) *pki.Store {
 	return &s
 }
 
-// fill gives a store a new certificate, and the authority.
+// fill puts a new certificate and the CA into a store.
 func (f *fixture) fill(s *pki.Store, id pki.Identity) {
 	f.t.Helper()
 	pair, err := f.ca.Issue(pki.Request{Identity: id}, time.Now())
@@ -149,7 +149,7 @@ func TestPoolKeepsTheNewestSnapshot(t *testing.T) {
 	if got := get(t, p).GetState(); got != wire.State_STATE_CLONING {
 		t.Errorf("state is %s", got)
 	}
-	// A heartbeat changes nothing, and wakes nobody; what follows does.
+	// A heartbeat causes no notification, but the change after it does.
 	i.say <- &wire.Snapshot{ManagerId: "m", Sequence: 2, State: wire.State_STATE_CLONING}
 	i.say <- &wire.Snapshot{ManagerId: "m", Sequence: 3, State: wire.State_STATE_RUNNING}
 	changed(t, p)
@@ -162,7 +162,7 @@ func TestPoolKeepsTheNewestSnapshot(t *testing.T) {
 	}
 }
 
-func TestPoolComesBackAfterTheStreamEnded(t *testing.T) {
+func TestPoolReconnectsAfterStreamCloses(t *testing.T) {
 	i := &instance{say: make(chan *wire.Snapshot)}
 	f := serve(t, i)
 	p := pool(t)
@@ -201,8 +201,8 @@ func TestReplyThatOvertakesTheStreamIsKept(t *testing.T) {
 	}
 }
 
-// TestProgressAfterAnOrderIsToldAtOnce: a switchover waits for what the others have received, and clients for it.
-func TestProgressAfterAnOrderIsToldAtOnce(t *testing.T) {
+// A switchover waits for the replicas' progress, and clients wait for the switchover.
+func TestProgressAfterAnOrderIsNotifiedImmediately(t *testing.T) {
 	i := &instance{say: make(chan *wire.Snapshot)}
 	i.reply = func(*wire.RoleOrder) (*wire.OrderReply, error) { return &wire.OrderReply{}, nil }
 	f := serve(t, i)
@@ -247,8 +247,7 @@ func TestAnotherInstanceIsNotTrusted(t *testing.T) {
 	}
 }
 
-// TestTheOldStreamIsKeptUntilNewCertificatesWork: the kubelet takes up to a minute to give an instance a new authority, and a
-// primary that dies meanwhile must be replaced.
+// The kubelet takes up to a minute to deliver a new CA, and a failover must work meanwhile.
 func TestTheOldStreamIsKeptUntilNewCertificatesWork(t *testing.T) {
 	i := &instance{say: make(chan *wire.Snapshot)}
 	i.reply = func(*wire.RoleOrder) (*wire.OrderReply, error) { return &wire.OrderReply{}, nil }
@@ -259,7 +258,7 @@ func TestTheOldStreamIsKeptUntilNewCertificatesWork(t *testing.T) {
 	changed(t, p)
 	old := p.link(key)
 
-	next := serve(t, &instance{}) // another authority, which the instance does not know yet
+	next := serve(t, &instance{}) // another CA, which the instance does not trust yet
 	next.endpoint.Address, next.endpoint.Version = f.endpoint.Address, "2"
 	p.Ensure(key, next.endpoint)
 	p.Ensure(key, next.endpoint) // the same again: nothing happens
@@ -303,9 +302,8 @@ func waitErr(t *testing.T, p *Pool) <-chan struct{} {
 	return failed
 }
 
-// TestNoProxyStandsBetweenUsAndAnInstance: gRPC takes the proxy of the environment unless it is told how to dial, and OLM hands
-// the operator that of the cluster.
-func TestNoProxyStandsBetweenUsAndAnInstance(t *testing.T) {
+// gRPC uses the proxy from the environment unless it has a custom dialer, and OLM passes on the cluster-wide proxy.
+func TestInstanceConnectionsBypassProxy(t *testing.T) {
 	i := &instance{say: make(chan *wire.Snapshot)}
 	f := serve(t, i)
 	_, port, err := net.SplitHostPort(f.endpoint.Address)

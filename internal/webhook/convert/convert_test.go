@@ -46,8 +46,8 @@ func (endless) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TestARequestWithoutAnEndIsRefused: whoever reached the port took the operator's memory.
-func TestARequestWithoutAnEndIsRefused(t *testing.T) {
+// Any client that reaches the port could otherwise exhaust the operator's memory.
+func TestOversizedRequestIsRejected(t *testing.T) {
 	handler, err := convert.Handler()
 	must(t, err)
 	response := httptest.NewRecorder()
@@ -57,7 +57,7 @@ func TestARequestWithoutAnEndIsRefused(t *testing.T) {
 	}
 }
 
-// flat is a spec without anything wrong.
+// flat returns a valid v1alpha1 cluster.
 func flat(namespace string) *mysqlv1alpha1.MySQLCluster {
 	return &mysqlv1alpha1.MySQLCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "a-"},
@@ -84,12 +84,12 @@ func TestSampleIsAdmittedAndStoredInV1(t *testing.T) {
 	}
 }
 
-// TestBadFlatSpecIsRefusedWithTheSentencesOfV1: the API server looks at the rules of the version that is spoken only.
-func TestBadFlatSpecIsRefusedWithTheSentencesOfV1(t *testing.T) {
+// The API server applies only the rules of the version that the client uses.
+func TestInvalidV1alpha1SpecGetsV1Messages(t *testing.T) {
 	c, namespace := server.Client(t), server.Namespace(t)
 	tests := map[string]struct {
 		create func(*mysqlv1alpha1.MySQLCluster)
-		change func(*mysqlv1alpha1.MySQLCluster) // of a living cluster
+		change func(*mysqlv1alpha1.MySQLCluster) // applied to an existing cluster
 		want   string                            // empty: it is accepted
 	}{
 		"MySQL 8.4 is admitted": {create: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "8.4.6" }},
@@ -147,8 +147,8 @@ func TestBadFlatSpecIsRefusedWithTheSentencesOfV1(t *testing.T) {
 	}
 }
 
-// TestWhatIsNoQuantityIsNamed: the conversion could not read it, and the client saw an internal error without a field.
-func TestWhatIsNoQuantityIsNamed(t *testing.T) {
+// If the conversion failed on it, the client would see an internal error that names no field.
+func TestInvalidQuantityNamesItsField(t *testing.T) {
 	c, cluster := server.Client(t), &unstructured.Unstructured{}
 	must(t, cluster.UnmarshalJSON([]byte(`{"apiVersion":"mysql.keelson.dev/v1alpha1","kind":"MySQLCluster","metadata":{"name":"db"},`+
 		`"spec":{"replicas":99999999999,"version":"9.7.4","storageSize":"10GB"}}`)))
@@ -161,9 +161,9 @@ func TestWhatIsNoQuantityIsNamed(t *testing.T) {
 	}
 }
 
-// TestOneAnnotationStopsNobody: the API server stored what the conversion had made of it, which no rule of v1 was asked about, and the operator
-// could read no cluster any more. The quantity is refused as 1e-999999999 is, and harms no machine where it is not.
-func TestOneAnnotationStopsNobody(t *testing.T) {
+// The API server stores a conversion result without applying the v1 rules, and one unreadable object would stop the
+// operator for all clusters. The test quantity is rejected like 1e-999999999, but is cheap to parse if the check fails.
+func TestUnreadableSpecAnnotationIsRejected(t *testing.T) {
 	c, namespace := server.Client(t), server.Namespace(t)
 	for spec, want := range map[string]string{
 		`{"resources":{"limits":{"cpu":"1e-1000"}}}`: "such as 1e-1000",
@@ -178,7 +178,7 @@ func TestOneAnnotationStopsNobody(t *testing.T) {
 	}
 }
 
-// whole creates a cluster with settings that v1alpha1 cannot say, and the state of one that is alive.
+// whole creates a cluster with v1-only settings and the status of a running cluster.
 func whole(t *testing.T, c client.Client) *mysqlv1.MySQLCluster {
 	t.Helper()
 	cluster := &mysqlv1.MySQLCluster{
@@ -198,8 +198,7 @@ func whole(t *testing.T, c client.Client) *mysqlv1.MySQLCluster {
 	return cluster
 }
 
-// TestFlatClientsLoseNothing plays the accident that would be a split brain: a cluster whose status.ha is gone looks like one
-// that was restored, while its primary is open.
+// Losing status.ha could cause split brain: the cluster would look restored while its primary is open.
 func TestFlatClientsLoseNothing(t *testing.T) {
 	tests := map[string]struct {
 		write func(t *testing.T, c client.Client, view *mysqlv1alpha1.MySQLCluster)

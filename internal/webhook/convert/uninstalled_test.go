@@ -25,8 +25,9 @@ import (
 
 const definition = "mysqlclusters.mysql.keelson.dev"
 
-// uninstall does to the definition what OLM does when it uninstalls the operator: nobody converts any more, and the API server shows
-// what is stored under the name of any version, cut to its fields. It waits until a cluster is seen so, and undoes it in the end.
+// uninstall removes the conversion webhook from the CRD, as OLM does when it uninstalls the operator. The API server
+// then serves stored objects as any version, pruned to its fields. It waits until that takes effect, and reverts it on
+// cleanup.
 func uninstall(t *testing.T, c client.Client, cluster *mysqlv1.MySQLCluster) *apiextensionsv1.CustomResourceDefinition {
 	t.Helper()
 	crd := &apiextensionsv1.CustomResourceDefinition{}
@@ -46,8 +47,7 @@ func uninstall(t *testing.T, c client.Client, cluster *mysqlv1.MySQLCluster) *ap
 	return crd
 }
 
-// TestFlatClientsHarmNothingWhileTheOperatorIsUninstalled: a label that was set in v1alpha1 took storage class, image and status.ha
-// from the stored object, since the client's view had none of them.
+// Writing a pruned v1alpha1 view back would remove the StorageClass, the image and status.ha from the stored object.
 func TestFlatClientsHarmNothingWhileTheOperatorIsUninstalled(t *testing.T) {
 	c := server.Client(t)
 	before := whole(t, c)
@@ -73,9 +73,8 @@ func TestFlatClientsHarmNothingWhileTheOperatorIsUninstalled(t *testing.T) {
 	}
 }
 
-// TestOLMInstallsTheOperatorAgainOverItsClusters: OLM lists the clusters that an uninstalled operator left, in each version, and
-// installs nothing when one of them does not fit the schema. In v1alpha1 none did, and there was no way back.
-func TestOLMInstallsTheOperatorAgainOverItsClusters(t *testing.T) {
+// OLM lists the remaining clusters in each version, and refuses to install if one does not match the schema.
+func TestOLMCanReinstallOverExistingClusters(t *testing.T) {
 	c := server.Client(t)
 	cluster := whole(t, c)
 	cluster.Status.Phase = "Degraded" // a phase that v1alpha1 does not have
@@ -95,7 +94,7 @@ func TestOLMInstallsTheOperatorAgainOverItsClusters(t *testing.T) {
 	}
 }
 
-// fit judges objects as OLM's catalog operator does: by the schema, without its rules.
+// fit validates objects as OLM's catalog operator does: against the schema, without the CEL rules.
 func fit(version apiextensionsv1.CustomResourceDefinitionVersion, objects []unstructured.Unstructured) error {
 	schema := &apiextensions.CustomResourceValidation{}
 	if err := apiextensionsv1.Convert_v1_CustomResourceValidation_To_apiextensions_CustomResourceValidation(version.Schema, schema, nil); err != nil {

@@ -23,8 +23,8 @@ func cluster(annotations string) runtime.RawExtension {
 	return runtime.RawExtension{Raw: fmt.Appendf(nil, text, annotations)}
 }
 
-// TestCreatorIsNoted also shows that nothing else is touched: 1024Mi stays 1024Mi, and a field of a newer release stays.
-func TestCreatorIsNoted(t *testing.T) {
+// Nothing else may change: 1024Mi stays 1024Mi, and unknown fields are kept.
+func TestCreatorIsRecorded(t *testing.T) {
 	const path = "/metadata/annotations"
 	const key = path + "/mysql.keelson.dev~1created-by"
 	tests := map[string]struct {

@@ -24,7 +24,7 @@ func newCluster(memory string) *mysqlv1.MySQLCluster {
 	}
 }
 
-func TestWhatIsWrongIsOneInvalidError(t *testing.T) {
+func TestErrorsAreCombinedIntoOneInvalidError(t *testing.T) {
 	bad := newCluster("100Mi")
 	bad.Spec.Version = "8.0.36"
 	_, err := Validator{}.ValidateCreate(t.Context(), bad)
@@ -38,7 +38,7 @@ func TestWhatIsWrongIsOneInvalidError(t *testing.T) {
 	}
 }
 
-// TestAnObjectOlderThanARuleLosesItsFinalizer: it could never be deleted otherwise.
+// Otherwise the object could never be deleted.
 func TestAnObjectOlderThanARuleLosesItsFinalizer(t *testing.T) {
 	old := newCluster("100Mi")
 	old.Finalizers = []string{"mysql.keelson.dev/cleanup"}
@@ -53,7 +53,7 @@ func TestAnObjectOlderThanARuleLosesItsFinalizer(t *testing.T) {
 	}
 }
 
-func TestAcceptedRisksAreToldOnce(t *testing.T) {
+func TestAcceptedRisksAreNotRepeated(t *testing.T) {
 	old := newCluster("1Gi")
 	old.Spec.Replicas = new(int32(1))
 	if warnings, err := (Validator{}).ValidateCreate(t.Context(), old); err != nil || len(warnings) != 1 {

@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 )
 
-// TestNoRequestStopsTheWebhooks: any pod could send 1e-999999999, and both replicas of the operator read it until their memory was used up. The
-// quantity here is refused as that one is, and harms no machine where it is not.
-func TestNoRequestStopsTheWebhooks(t *testing.T) {
+// Any pod can send 1e-999999999, which would exhaust the memory of both operator replicas. The test quantity is
+// rejected in the same way, but is cheap to parse if the check fails.
+func TestWebhookRejectsOversizedQuantity(t *testing.T) {
 	const endless, plain = `"resources":{"limits":{"cpu":"1e-1000"}}`, `"resources":{"limits":{"cpu":"1"}}`
 	tests := map[string]struct {
 		operation admissionv1.Operation
@@ -24,7 +24,7 @@ func TestNoRequestStopsTheWebhooks(t *testing.T) {
 		"in a new object":                {admissionv1.Create, "", endless, "such as 1e-1000"},
 		"in a change":                    {admissionv1.Update, plain, endless, "such as 1e-1000"},
 		"and another, in a change":       {admissionv1.Update, endless, `"replicas":5,` + endless, "such as 1e-1000"},
-		"once, and then a plain one":     {admissionv1.Create, "", endless + "," + plain, ""}, // the last one counts, and the first is never read
+		"once, and then a plain one":     {admissionv1.Create, "", endless + "," + plain, ""}, // the last key wins
 		"it is taken out":                {admissionv1.Update, endless, plain, ""},
 		"its object is deleted":          {admissionv1.Delete, endless, "", ""},
 		"its object loses its finalizer": {admissionv1.Update, endless, endless, ""},

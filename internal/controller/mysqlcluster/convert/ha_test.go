@@ -13,7 +13,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-func TestStoredStateSurvivesTheWayThroughThePlanner(t *testing.T) {
+func TestHAStatusRoundTrips(t *testing.T) {
 	at := metav1.NewMicroTime(time.Date(2026, 1, 1, 0, 0, 0, 250_000_000, time.UTC))
 	ha := mysqlv1.HAStatus{
 		ClusterUID: "u", Bootstrapping: "c-0", Bootstrapped: true, Epoch: 2, Revision: 7, Primary: "c-1",

@@ -194,8 +194,8 @@ func toLag(milli int64) planner.Known[time.Duration] {
 	return planner.Of(milliseconds(milli))
 }
 
-// toConnectedReplicas returns the instances whose own accounts have a binlog dump thread on instance. The cluster name is
-// derived from the instance name. The shared catch-up account identifies no instance and is ignored.
+// toConnectedReplicas returns the instances whose own accounts have a binlog dump thread on instance. The cluster
+// name is derived from the instance name. The shared catch-up account identifies no instance and is ignored.
 func toConnectedReplicas(instance string, accounts []string) []string {
 	cluster := instance[:max(0, strings.LastIndexByte(instance, '-'))]
 	var out []string

@@ -18,8 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// During an upgrade the operator and the instances are of different releases: what an instance of each release says of
-// itself must be understood.
+// During an upgrade the operator and the instances run different releases.
 func TestSnapshotsOfEveryReleaseAreUnderstood(t *testing.T) {
 	files, err := filepath.Glob("../../../wire/testdata/*/snapshot-primary.golden.hex")
 	if err != nil {
@@ -57,9 +56,9 @@ func TestSnapshotsOfEveryReleaseAreUnderstood(t *testing.T) {
 	}
 }
 
-// How long the primary had served was never told, so that after each restart of it the members that were about to connect
-// again were left out, and with dataDurability Preferred it opened alone.
-func TestEveryFactOfAServerReachesThePlanner(t *testing.T) {
+// A field that is not converted changes decisions silently. Without UpFor, for example, a restarted primary would drop
+// members that are about to reconnect.
+func TestEveryServerFieldIsConverted(t *testing.T) {
 	got, _ := toServer("c-0", &wire.Server{
 		StartId: "s", UpMilliseconds: 1, ServerUuid: "u", SourceEnabled: true, WaitFor: 1, WaitSessions: 1, Open: true,
 		Barrier: "00000000-0000-0000-0000-000000000001:1", ReplicaEnabled: true, ReplicaStatus: true,
@@ -74,7 +73,7 @@ func TestEveryFactOfAServerReachesThePlanner(t *testing.T) {
 	}
 }
 
-func TestGTIDsThatCannotBeReadAreUnknownNotEmpty(t *testing.T) {
+func TestUnparsableGTIDsAreUnknown(t *testing.T) {
 	if _, known := toGTIDs(&wire.GTIDs{Executed: "nonsense"}); known {
 		t.Error("a set that cannot be read is known: the instance would count as one that has nothing")
 	}
@@ -86,7 +85,7 @@ func TestGTIDsThatCannotBeReadAreUnknownNotEmpty(t *testing.T) {
 	}
 }
 
-func TestStateOfANewerManagerMatchesNothing(t *testing.T) {
+func TestUnknownStateMatchesNothing(t *testing.T) {
 	if got := State(wire.State(99)); got != "" {
 		t.Errorf("an unknown state became %q", got)
 	}
@@ -97,7 +96,7 @@ func TestStateOfANewerManagerMatchesNothing(t *testing.T) {
 	}
 }
 
-func TestFollowersAreNamedByTheirAccounts(t *testing.T) {
+func TestConnectedReplicasAreNamedByTheirAccounts(t *testing.T) {
 	got := toConnectedReplicas("my-db-0", []string{"keelson_catchup", naming.AccountReplication(10), naming.AccountReplication(2), "keelson_repl_02"})
 	if diff := cmp.Diff([]string{"my-db-10", "my-db-2"}, got); diff != "" {
 		t.Errorf("toConnectedReplicas() mismatch (-want +got):\n%s", diff)

@@ -15,7 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// fine are the facts of a cluster of three with nothing wrong.
+// healthyFacts returns the facts of a healthy cluster of three.
 func healthyFacts() Facts {
 	return Facts{
 		Replicas: 3, Ready: 3, MinInSync: 2, Why: map[string]string{},
@@ -27,11 +27,11 @@ func healthyFacts() Facts {
 	}
 }
 
-func TestConditionsSayWhatTheirContractsSay(t *testing.T) {
+func TestConditionsMatchTheirSpecification(t *testing.T) {
 	tests := map[string]struct {
 		change func(*Facts)
 		phase  string
-		want   map[mysqlv1.ConditionType]string // only those that differ from all being well
+		want   map[mysqlv1.ConditionType]string // only those that differ from a healthy cluster
 	}{
 		"nothing is wrong": {func(*Facts) {}, PhaseRunning, nil},
 		"nothing has data yet": {
@@ -167,8 +167,8 @@ func TestConditionsSayWhatTheirContractsSay(t *testing.T) {
 	}
 }
 
-// An error before the plan was taken for a primary that does not answer.
-func TestWithoutADecisionNothingIsSaidThatRestsOnOne(t *testing.T) {
+// An error before the plan must not be reported as an unreachable primary.
+func TestConditionsThatNeedADecisionAreOmittedWithoutOne(t *testing.T) {
 	f := healthyFacts()
 	f.Decision, f.Planned = planner.Decision{}, false
 	for _, c := range Conditions(f) {
@@ -190,7 +190,7 @@ func TestReasonsOfThePlannerAreReasonsOfConditions(t *testing.T) {
 	}
 }
 
-func TestTheClusterIsDegradedByWhatItSurvives(t *testing.T) {
+func TestDegradedReportsProblemsOfAReadyCluster(t *testing.T) {
 	for want, change := range map[mysqlv1.Reason]func(*Facts){
 		mysqlv1.ReasonOutOfMemory:   func(f *Facts) { f.OutOfMemory = []string{"c-0: container mysql ran out of memory at 11:59 UTC"} },
 		mysqlv1.ReasonDiskSlow:      func(f *Facts) { f.SlowDisks = []string{"c-0"} },
@@ -208,8 +208,7 @@ func TestTheClusterIsDegradedByWhatItSurvives(t *testing.T) {
 	}
 }
 
-// TestWhyNotIsSaidOnce: with the primary lost the message told twice what is wrong with each instance.
-func TestWhyNotIsSaidOnce(t *testing.T) {
+func TestDecisionMessageHasNoDuplicates(t *testing.T) {
 	d := planner.Decision{
 		Because: []string{"c-0 has lost its data", "c-1 is not in sync"},
 		Refused: map[string]string{"c-1": "c-1 is not in sync", "c-2": "c-2 is silent"},
@@ -219,8 +218,8 @@ func TestWhyNotIsSaidOnce(t *testing.T) {
 	}
 }
 
-// TestTheOnlyCopyIsNotRestarted: it is what is advised where others are in sync.
-func TestTheOnlyCopyIsNotRestarted(t *testing.T) {
+// The usual advice for a terminating PVC, to restart the instance, would delete the only copy.
+func TestSingleInstanceIsNotAdvisedToRestart(t *testing.T) {
 	f := healthyFacts()
 	f.Replicas, f.Ready, f.MinInSync, f.HA.InSync, f.TerminatingPVCs = 1, 1, 1, f.HA.InSync[:1], []string{"c-0"}
 	for _, c := range Conditions(f) {

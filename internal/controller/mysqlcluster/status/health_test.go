@@ -17,9 +17,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/golden"
 )
 
-// TestStatusesThatDeploymentToolsRead writes the statuses that test/gitops shows to the health checks of Argo CD and Flux,
-// so that these are tried on what the operator really says.
-func TestStatusesThatDeploymentToolsRead(t *testing.T) {
+// test/gitops runs the Argo CD and Flux health checks against these golden files.
+func TestStatusGoldenFiles(t *testing.T) {
 	const directory = "testdata/health"
 	written := map[string]bool{}
 	for name, change := range map[string]func(*Facts){
