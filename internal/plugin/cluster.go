@@ -96,10 +96,10 @@ func abnormalConditions(c *mysqlv1.MySQLCluster) []metav1.Condition {
 		shown := slices.ContainsFunc(out, func(o metav1.Condition) bool {
 			return o.Reason == condition.Reason && o.Message == condition.Message
 		})
-		asAskedFor := condition.Reason == string(mysqlv1.ReasonSingleInstance)
+		expected := slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSingleInstance, mysqlv1.ReasonNoDrillYet}, mysqlv1.Reason(condition.Reason))
 		// The operator is making no progress although the cluster is not steady.
 		stuck := t == mysqlv1.ConditionProgressing && condition.Status == metav1.ConditionFalse && condition.Reason != string(mysqlv1.ReasonSteady)
-		if !isSummary(condition) && (condition.Status != wanted || stuck) && !shown && !asAskedFor {
+		if !isSummary(condition) && (condition.Status != wanted || stuck) && !shown && !expected {
 			out = append(out, condition)
 		}
 	}

@@ -55,7 +55,7 @@ func summary(c *mysqlv1.MySQLCluster) string {
 	if ha.Step != "" {
 		rows = append(rows, []string{"Step:", stepName(ha)})
 	}
-	return columns(rows)
+	return columns(append(rows, backupRows(c)...))
 }
 
 func stepName(ha mysqlv1.HAStatus) string {

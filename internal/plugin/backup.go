@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+)
+
+// backupOptions are the flags of the backup command.
+type backupOptions struct {
+	waitOptions
+	name, backupType, method, path string
+	retentionDays                  int32
+}
+
+func backupCommand(open opener) *cobra.Command {
+	var o backupOptions
+	command := &cobra.Command{
+		Use:   "backup NAME",
+		Short: "Take a backup",
+		Long: `Create a MySQLBackup of the cluster, and show its progress until it completes.
+
+The method, the path and the credentials default to those in spec.backup of the cluster. Without a path there, the
+backup goes to the PVC NAME-backups. Interrupting the command does not stop the backup.`,
+		Example: `  kubectl mysql backup my-cluster
+  kubectl mysql backup my-cluster --name before-upgrade --path s3://backups/manual --retention-days 30`,
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: complete(open, false),
+	}
+	command.RunE = onCluster(open, func(ctx context.Context, s session, c *mysqlv1.MySQLCluster, _ []string) error {
+		if command.Flags().Changed("retention-days") && o.retentionDays < 1 {
+			return errors.New("--retention-days must be at least 1")
+		}
+		return s.backup(ctx, c, o)
+	})
+	flags := command.Flags()
+	flags.StringVar(&o.name, "name", "", "Name of the MySQLBackup. The default is the cluster's name and the time.")
+	flags.StringVar(&o.backupType, "type", string(mysqlv1.BackupFull), "full, or incremental for the binlogs since the newest backup.")
+	flags.StringVar(&o.method, "method", "", "Physical or Logical.")
+	flags.StringVar(&o.path, "path", "", "s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.")
+	flags.Int32Var(&o.retentionDays, "retention-days", 0, "Days to keep the backup. The default is the cluster's retentionDays.")
+	o.addFlags(flags)
+	return command
+}
+
+func (s session) backup(ctx context.Context, c *mysqlv1.MySQLCluster, o backupOptions) error {
+	backup := &mysqlv1.MySQLBackup{ObjectMeta: s.newObjectMeta(c, o.name), Spec: o.spec(c)}
+	if err := s.api.Create(ctx, backup, client.FieldOwner(fieldOwner)); err != nil {
+		return fmt.Errorf("create MySQLBackup: %w", err)
+	}
+	return s.follow(ctx, o.waitOptions, operation{
+		kind: "MySQLBackup", object: backup,
+		state: func() operationState {
+			state := phaseState(backup.Status.Phase, backup.Status.Progress, backup.Status.Conditions)
+			state.result = fmt.Sprintf("Backup %s is complete: %s in %s.", backup.Name, backup.Status.Size, backup.Status.BackupPath)
+			return state
+		},
+	})
+}
+
+func (o backupOptions) spec(c *mysqlv1.MySQLCluster) mysqlv1.MySQLBackupSpec {
+	settings, _ := spec.ForCluster(c)
+	return mysqlv1.MySQLBackupSpec{
+		MySQLClusterRef: mysqlv1.ClusterReference{Name: c.Name},
+		BackupType:      spelled(o.backupType, mysqlv1.BackupFull, mysqlv1.BackupIncremental),
+		Method:          spelled(o.method, mysqlv1.BackupPhysical, mysqlv1.BackupLogical),
+		BackupPath:      mysqlv1.StoragePath(o.path),
+		RetentionDays:   cmp.Or(o.retentionDays, settings.RetentionDays),
+	}
+}
+
+// spelled returns the value that equals text except for case. Any other text is left for the API server to reject.
+func spelled[T ~string](text string, values ...T) T {
+	for _, value := range values {
+		if strings.EqualFold(text, string(value)) {
+			return value
+		}
+	}
+	return T(text)
+}
+
+// newObjectMeta names a new object of a cluster. Without a name, the API server generates one that includes the time.
+func (s session) newObjectMeta(c *mysqlv1.MySQLCluster, name string) metav1.ObjectMeta {
+	if name != "" {
+		return metav1.ObjectMeta{Namespace: c.Namespace, Name: name}
+	}
+	return metav1.ObjectMeta{Namespace: c.Namespace, GenerateName: c.Name + s.Clock.Now().UTC().Format("-20060102-1504-")}
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+)
+
+func backupsCommand(open opener) *cobra.Command {
+	return &cobra.Command{
+		Use:   "backups [NAME]",
+		Short: "List backups and the recoverable range",
+		Long: `List the MySQLBackups and the recoverable range of one cluster, or of every cluster in the namespace.
+
+The end of the range is updated at most once a minute, so the binlog archive is usually ahead of it. The backups of a
+deleted cluster are listed for as long as their MySQLBackups exist.`,
+		Example:           "  kubectl mysql backups my-cluster -n shop",
+		Args:              cobra.MaximumNArgs(1),
+		ValidArgsFunction: complete(open, false),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s, err := open()
+			if err != nil {
+				return err
+			}
+			return s.listBackups(cmd.Context(), strings.Join(args, ""))
+		},
+	}
+}
+
+// listBackups prints the backups of the named cluster, or of all clusters if the name is empty.
+func (s session) listBackups(ctx context.Context, name string) error {
+	var backups mysqlv1.MySQLBackupList
+	if err := s.api.List(ctx, &backups, client.InNamespace(s.namespace)); err != nil {
+		return fmt.Errorf("list MySQLBackups: %w", err)
+	}
+	var clusters mysqlv1.MySQLClusterList
+	if name == "" {
+		if err := s.api.List(ctx, &clusters, client.InNamespace(s.namespace)); err != nil {
+			return fmt.Errorf("list MySQLClusters: %w", err)
+		}
+	} else {
+		backups.Items = slices.DeleteFunc(backups.Items, func(b mysqlv1.MySQLBackup) bool {
+			return b.Spec.MySQLClusterRef.Name != name
+		})
+		switch cluster, err := s.cluster(ctx, name); {
+		case err == nil:
+			clusters.Items = append(clusters.Items, *cluster)
+		case len(backups.Items) == 0 || client.IgnoreNotFound(err) != nil:
+			return err
+		}
+	}
+	s.print(paragraphs(backupsTable(backups.Items), rangesTable(clusters.Items)))
+	return nil
+}
+
+func backupsTable(backups []mysqlv1.MySQLBackup) string {
+	if len(backups) == 0 {
+		return "No MySQLBackups found."
+	}
+	slices.SortFunc(backups, func(a, b mysqlv1.MySQLBackup) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	rows := [][]string{{"NAME", "CLUSTER", "TYPE", "PHASE", "SIZE", "FINISHED", "PATH", "MESSAGE"}}
+	for _, b := range backups {
+		phase, message := cmp.Or(b.Status.Phase, mysqlv1.OperationPending), ""
+		if phase != mysqlv1.OperationCompleted {
+			message = phaseState(b.Status.Phase, b.Status.Progress, b.Status.Conditions).message
+		}
+		if meta.IsStatusConditionTrue(b.Status.Conditions, string(mysqlv1.ConditionExpired)) {
+			phase = mysqlv1.OperationPhase(mysqlv1.ConditionExpired)
+		}
+		rows = append(rows, []string{
+			b.Name, b.Spec.MySQLClusterRef.Name, string(b.Spec.BackupType), string(phase), b.Status.Size,
+			timestamp(b.Status.CompletionTime), string(cmp.Or(b.Status.BackupPath, b.Spec.BackupPath)),
+			strings.Join(strings.Fields(message), " "),
+		})
+	}
+	return columns(rows)
+}
+
+func rangesTable(clusters []mysqlv1.MySQLCluster) string {
+	if len(clusters) == 0 {
+		return ""
+	}
+	rows := [][]string{{"CLUSTER", "RECOVERABLE RANGE"}}
+	for i := range clusters {
+		rows = append(rows, []string{clusters[i].Name, cmp.Or(recoverableRange(&clusters[i]), "none")})
+	}
+	return columns(rows)
+}
+
+// recoverableRange is empty if the cluster reports none.
+func recoverableRange(c *mysqlv1.MySQLCluster) string {
+	b := c.Status.Backup
+	if b == nil || b.RecoverableFrom == nil || b.RecoverableTo == nil {
+		return ""
+	}
+	return timestamp(b.RecoverableFrom) + " to " + timestamp(b.RecoverableTo)
+}
+
+// backupRows returns the lines of the status command about backups and a restore in progress.
+func backupRows(c *mysqlv1.MySQLCluster) [][]string {
+	rows := [][]string{{"Backup:", backupSummary(c)}}
+	if r := c.Status.Restore; r != nil && r.Step != mysqlv1.RestoreDone && r.Step != mysqlv1.RestoreFailed {
+		rows = append(rows, []string{"Restore:", restoreProgress(r)})
+	}
+	return rows
+}
+
+func backupSummary(c *mysqlv1.MySQLCluster) string {
+	var status mysqlv1.ClusterBackupStatus
+	if c.Status.Backup != nil {
+		status = *c.Status.Backup
+	}
+	var parts []string
+	if _, enabled := spec.ForCluster(c); !enabled {
+		parts = append(parts, "not configured (spec.backup)")
+	} else if status.LastSuccessfulTime == nil {
+		parts = append(parts, "none yet")
+	}
+	if status.LastSuccessfulTime != nil {
+		parts = append(parts, "last "+timestamp(status.LastSuccessfulTime))
+	}
+	if status.NextScheduleTime != nil {
+		parts = append(parts, "next "+timestamp(status.NextScheduleTime))
+	}
+	if span := recoverableRange(c); span != "" {
+		parts = append(parts, "recoverable from "+span)
+	}
+	return strings.Join(parts, ", ")
+}
+
+// timestamp uses the format that restore --time accepts.
+func timestamp(t *metav1.Time) string {
+	if t == nil {
+		return ""
+	}
+	return t.UTC().Format(time.RFC3339)
+}

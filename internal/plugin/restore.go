@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plugin
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+)
+
+// restoreOptions are the flags of the restore command.
+type restoreOptions struct {
+	waitOptions
+	point       mysqlv1.RecoveryTarget
+	backup, to  string
+	latest, yes bool
+}
+
+func restoreCommand(open opener) *cobra.Command {
+	var o restoreOptions
+	command := &cobra.Command{
+		Use:   "restore NAME",
+		Short: "Restore a cluster in place, or into a new cluster",
+		Long: `Restore a cluster to a time, a transaction, a backup or the latest point, and show the progress.
+
+Without --to, the data of the cluster is replaced. The cluster keeps running until the restored data has been verified,
+and then every instance is restarted. With --to, a new cluster is created and the source is not changed. The new
+cluster has the source's spec, except for spec.backup and deletionPolicy.
+
+--backup alone restores the end of that backup. With --time, --gtid or --before-gtid it selects the backup to start
+from. Interrupting the command does not stop the restore.`,
+		Example: `  kubectl mysql restore my-cluster --time 2026-12-01T10:15:00Z
+  kubectl mysql restore my-cluster --before-gtid 3e11fa47-71ca-11e1-9e33-c80aa9429562:1042 --yes
+  kubectl mysql restore my-cluster --latest --to my-copy`,
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: complete(open, false),
+	}
+	command.RunE = onCluster(open, func(ctx context.Context, s session, c *mysqlv1.MySQLCluster, _ []string) error {
+		if err := o.check(command.Flags()); err != nil {
+			return err
+		}
+		return s.restore(ctx, c, o)
+	})
+	flags := command.Flags()
+	flags.StringVar(&o.point.Time, "time", "", "Restore the transactions committed up to this RFC 3339 time.")
+	flags.StringVar(&o.point.GTID, "gtid", "", "Restore up to and including this transaction (UUID:NUMBER).")
+	flags.StringVar(&o.point.BeforeGTID, "before-gtid", "", "Restore up to, but not including, this transaction.")
+	flags.StringVar(&o.backup, "backup", "", "Restore this MySQLBackup.")
+	flags.BoolVar(&o.latest, "latest", false, "Restore the latest point in the cluster's storage path.")
+	flags.StringVar(&o.to, "to", "", "Create a new cluster with this name instead of restoring in place.")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "Do not ask for confirmation.")
+	o.addFlags(flags)
+	command.MarkFlagsMutuallyExclusive("time", "gtid", "before-gtid", "latest")
+	command.MarkFlagsMutuallyExclusive("backup", "latest")
+	return command
+}
+
+func (o *restoreOptions) check(flags *pflag.FlagSet) error {
+	// An unset shell variable must not turn --to into an in-place restore, or a target into another point.
+	for _, name := range []string{"time", "gtid", "before-gtid", "backup", "to"} {
+		if flag := flags.Lookup(name); flag.Changed && flag.Value.String() == "" {
+			return fmt.Errorf("--%s is empty; give it a value or omit it", name)
+		}
+	}
+	if o.target() == nil && o.backup == "" && !o.latest {
+		return errors.New("choose what to restore with --time, --gtid, --before-gtid, --backup or --latest")
+	}
+	if _, err := time.Parse(time.RFC3339Nano, o.point.Time); err != nil && o.point.Time != "" {
+		return fmt.Errorf("--time %q is not an RFC 3339 time with a time zone, such as 2026-12-01T10:15:00Z", o.point.Time)
+	}
+	return nil
+}
+
+func (o *restoreOptions) target() *mysqlv1.RecoveryTarget {
+	if o.point == (mysqlv1.RecoveryTarget{}) {
+		return nil
+	}
+	return new(o.point)
+}
+
+func (o *restoreOptions) backupRef() *mysqlv1.ObjectReference {
+	if o.backup == "" {
+		return nil
+	}
+	return &mysqlv1.ObjectReference{Name: o.backup}
+}
+
+// describe names the point to restore.
+func (o *restoreOptions) describe() string {
+	switch {
+	case o.point.Time != "":
+		return "the state at " + o.point.Time
+	case o.point.GTID != "":
+		return "the state after transaction " + o.point.GTID
+	case o.point.BeforeGTID != "":
+		return "the state before transaction " + o.point.BeforeGTID
+	case o.backup != "":
+		return "backup " + o.backup
+	}
+	return "the latest point in its storage path"
+}
+
+func (s session) restore(ctx context.Context, c *mysqlv1.MySQLCluster, o restoreOptions) error {
+	if err := s.checkBackup(ctx, o.backup); err != nil {
+		return err
+	}
+	if o.to != "" {
+		return s.restoreToNewCluster(ctx, c, o)
+	}
+	restore := &mysqlv1.MySQLRestore{ObjectMeta: s.newObjectMeta(c, ""), Spec: mysqlv1.MySQLRestoreSpec{
+		MySQLClusterRef: mysqlv1.ClusterReference{Name: c.Name}, BackupRef: o.backupRef(), Target: o.target(),
+	}}
+	if !o.yes {
+		// The dry run reports invalid input before the user is asked to confirm it.
+		if err := s.api.Create(ctx, restore.DeepCopy(), client.DryRunAll); err != nil {
+			return fmt.Errorf("create MySQLRestore: %w", err)
+		}
+		if err := s.confirmRestore(c, o.describe()); err != nil {
+			return err
+		}
+	}
+	if err := s.api.Create(ctx, restore, client.FieldOwner(fieldOwner)); err != nil {
+		return fmt.Errorf("create MySQLRestore: %w", err)
+	}
+	return s.follow(ctx, o.waitOptions, operation{
+		kind: "MySQLRestore", object: restore,
+		state: func() operationState {
+			state := phaseState(restore.Status.Phase, restore.Status.Progress, restore.Status.Conditions)
+			state.result = fmt.Sprintf("Restored %s to %s.", c.Name, o.describe())
+			return state
+		},
+	})
+}
+
+// checkBackup fails for a backup that can never be restored. The operator waits for one that is still running.
+func (s session) checkBackup(ctx context.Context, name string) error {
+	if name == "" {
+		return nil
+	}
+	const advice = "choose another from `kubectl mysql backups`"
+	var backup mysqlv1.MySQLBackup
+	switch err := s.api.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: name}, &backup); {
+	case err != nil:
+		return fmt.Errorf("read MySQLBackup %s: %w", name, err)
+	case backup.Status.Phase == mysqlv1.OperationFailed:
+		return fmt.Errorf("backup %s failed and has no data; %s", name, advice)
+	case meta.IsStatusConditionTrue(backup.Status.Conditions, string(mysqlv1.ConditionExpired)):
+		return fmt.Errorf("backup %s has expired and its data is deleted; %s", name, advice)
+	}
+	return nil
+}
+
+func (s session) confirmRestore(c *mysqlv1.MySQLCluster, point string) error {
+	s.progress(fmt.Sprintf("This replaces all data of %s/%s with %s.\n"+
+		"Later writes are undone, and the cluster is unavailable while its instances restart. "+
+		"To keep it as it is, use --to NEW.", c.Namespace, c.Name, point))
+	_, _ = fmt.Fprintf(s.Streams.ErrOut, "Type %s to continue: ", c.Name)
+	line, _ := bufio.NewReader(s.Streams.In).ReadString('\n') // The end of the input is a refusal.
+	if strings.TrimSpace(line) != c.Name {
+		return fmt.Errorf("nothing was restored: type %s to confirm, or use --yes", c.Name)
+	}
+	return nil
+}
