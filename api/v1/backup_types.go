@@ -119,6 +119,8 @@ type BackupSpec struct {
 	StoragePath StoragePath `json:"storagePath,omitempty"`
 
 	// volumeSize is the size of the default PVC. It can be increased. The default is twice storage.size.
+	// +kubebuilder:validation:XValidation:rule="!string(self).matches('[eE][+-]?[0-9]{3}') && quantity(string(self)).compareTo(quantity('512Mi')) >= 0 && quantity(string(self)).compareTo(quantity('1Pi')) <= 0",message="volumeSize must be between 512Mi and 1Pi, for example 20Gi"
+	// +kubebuilder:validation:XValidation:rule="string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0",message="volumeSize cannot be decreased, because a PVC cannot shrink; set storagePath to a smaller PVC instead"
 	// +optional
 	VolumeSize *resource.Quantity `json:"volumeSize,omitempty"`
 

@@ -8,6 +8,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
+// +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.phase) || oldSelf.status.phase != 'Completed' || ((has(self.spec.backupType) ? has(oldSelf.spec.backupType) && self.spec.backupType == oldSelf.spec.backupType : !has(oldSelf.spec.backupType)) && (has(self.spec.method) ? has(oldSelf.spec.method) && self.spec.method == oldSelf.spec.method : !has(oldSelf.spec.method)) && (has(self.spec.retentionDays) ? has(oldSelf.spec.retentionDays) && self.spec.retentionDays == oldSelf.spec.retentionDays : !has(oldSelf.spec.retentionDays)) && (has(self.spec.backupPath) ? has(oldSelf.spec.backupPath) && self.spec.backupPath == oldSelf.spec.backupPath : !has(oldSelf.spec.backupPath)) && (has(self.spec.replicas) ? has(oldSelf.spec.replicas) && self.spec.replicas == oldSelf.spec.replicas : !has(oldSelf.spec.replicas)) && (has(self.spec.additionalPaths) ? has(oldSelf.spec.additionalPaths) && self.spec.additionalPaths == oldSelf.spec.additionalPaths : !has(oldSelf.spec.additionalPaths)) && (has(self.spec.retries) ? has(oldSelf.spec.retries) && self.spec.retries == oldSelf.spec.retries : !has(oldSelf.spec.retries)) && (has(self.spec.s3SecretRef) ? has(oldSelf.spec.s3SecretRef) && self.spec.s3SecretRef == oldSelf.spec.s3SecretRef : !has(oldSelf.spec.s3SecretRef)) && (has(self.spec.encryptionSecretRef) ? has(oldSelf.spec.encryptionSecretRef) && self.spec.encryptionSecretRef == oldSelf.spec.encryptionSecretRef : !has(oldSelf.spec.encryptionSecretRef)) && (has(self.spec.serviceAccountName) ? has(oldSelf.spec.serviceAccountName) && self.spec.serviceAccountName == oldSelf.spec.serviceAccountName : !has(oldSelf.spec.serviceAccountName)))",message="only deletionPolicy can be changed after a backup has completed; create another MySQLBackup",fieldPath=".spec"
 // +kubebuilder:subresource:scale:specpath=.spec.replicas,statuspath=.status.completedReplicas,selectorpath=.status.labelSelector
 // +kubebuilder:resource:shortName={myb,mb},categories={mysql}
 // +kubebuilder:printcolumn:name="Cluster",type=string,JSONPath=`.spec.mysqlClusterRef.name`
@@ -66,6 +67,7 @@ const (
 // MySQLBackupSpec describes a backup. Storage settings and method default to those in spec.backup of the cluster.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.replicas) || self.replicas <= 1 + (has(self.additionalPaths) ? size(self.additionalPaths) : 0)",message="replicas is the number of copies, and each copy after the first needs an entry in additionalPaths",fieldPath=".replicas"
+// +kubebuilder:validation:XValidation:rule="!has(self.additionalPaths) || self.additionalPaths.all(p, (!has(self.backupPath) || p != self.backupPath) && self.additionalPaths.exists_one(q, p == q))",message="each copy needs a different path; remove the duplicate",fieldPath=".additionalPaths"
 type MySQLBackupSpec struct {
 	// mysqlClusterRef names the cluster to back up. It is immutable.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="mysqlClusterRef is immutable; create another MySQLBackup for the other cluster"
@@ -108,7 +110,7 @@ type MySQLBackupSpec struct {
 
 	// additionalPaths are the locations of further copies. All s3:// paths use the same S3 Secret.
 	// +kubebuilder:validation:MaxItems=4
-	// +listType=set
+	// +listType=atomic
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Additional paths",order=7,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	AdditionalPaths []StoragePath `json:"additionalPaths,omitempty"`

@@ -46,6 +46,8 @@ type MySQLBackupScheduleList struct {
 // +kubebuilder:validation:XValidation:rule="!(has(self.s3Bucket) && has(self.backupPath))",message="set either s3Bucket or backupPath, not both"
 // +kubebuilder:validation:XValidation:rule="!has(self.s3Prefix) || has(self.s3Bucket)",message="s3Prefix requires s3Bucket"
 // +kubebuilder:validation:XValidation:rule="!has(self.databaseHost) || has(self.s3Bucket) || has(self.backupPath)",message="an external server has no default storage; set s3Bucket or backupPath"
+// +kubebuilder:validation:XValidation:rule="has(self.databaseHost) || !(has(self.databasePort) || has(self.databaseName) || has(self.databaseUser) || has(self.passwordSecretRef) || has(self.tls) || has(self.image))",message="databasePort, databaseName, databaseUser, passwordSecretRef, tls and image apply to an external server only; a cluster is always backed up as a whole"
+// +kubebuilder:validation:XValidation:rule="!has(self.databaseHost) || !has(self.method) || self.method == 'Logical'",message="an external server can only be dumped; remove method or set it to Logical",fieldPath=".method"
 type MySQLBackupScheduleSpec struct {
 	// schedule in cron format, for example "0 2 * * *". Runs never overlap. After missed runs, one run is made up.
 	// +kubebuilder:validation:MinLength=1

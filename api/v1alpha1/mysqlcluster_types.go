@@ -94,26 +94,29 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Size of each volume",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	StorageSize resource.Quantity `json:"storageSize,omitzero"`
 
-	// backup is the backup schedule and destination. It is stored with the cluster but has no effect.
+	// backup enables backups and the binlog archive for point-in-time recovery. Version v1 has more settings, such as
+	// the S3 Secret and encryption. They are kept when this field is changed, and removed with it.
 	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Backup (not acted on yet)",order=4,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Backup",order=4,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Backup *BackupSpec `json:"backup,omitempty"`
 }
 
-// BackupSpec is the backup schedule and destination.
+// BackupSpec configures the backups of a cluster. Its fields are those of the same names in v1.
 type BackupSpec struct {
-	// schedule is a five-field cron expression, for example "0 2 * * *" for 02:00 every day.
+	// schedule of full backups in cron format, for example "0 2 * * *". The time zone is UTC unless v1 sets another.
+	// A first backup is taken immediately, with or without a schedule.
 	// +kubebuilder:validation:MaxLength=128
 	// +optional
 	Schedule string `json:"schedule,omitempty"`
 
-	// retentionDays is the number of days for which a backup is kept.
+	// retentionDays is how far back the cluster can be restored. The default is 7.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=365
 	// +optional
 	RetentionDays int32 `json:"retentionDays,omitempty"`
 
-	// storagePath is the backup destination, for example s3://bucket/prefix.
+	// storagePath is s3://BUCKET/PREFIX (with the Secret s3-credentials), local://PVC/PATH or nfs://SERVER/PATH. The
+	// default is the PVC <name>-backups, which the operator creates. That PVC is lost with the namespace.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	StoragePath string `json:"storagePath,omitempty"`

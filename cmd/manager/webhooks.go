@@ -46,7 +46,10 @@ func addWebhooks(ctx context.Context, mgr ctrl.Manager, options *operatorOptions
 			return err
 		}
 	}
-	if err := webhookv1.SetupMySQLCluster(mgr); err != nil {
+	if err := webhookv1.SetupMySQLCluster(mgr, clock.RealClock{}); err != nil {
+		return err
+	}
+	if err := webhookv1.SetupBackupKinds(mgr, clock.RealClock{}); err != nil {
 		return err
 	}
 	if err := mgr.AddReadyzCheck("webhooks", mgr.GetWebhookServer().StartedChecker()); err != nil {

@@ -270,12 +270,8 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 		if err := alice.Create(t.Context(), flat(t, namespace, "8.0.32")); !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "MySQL 8.0 is at its end of life") {
 			t.Errorf("the API server answered %v, want a refusal that says why", err)
 		}
-		warnings.take()
 		if err := alice.Create(t.Context(), flat(t, namespace, "8.4.6")); err != nil {
 			t.Fatal(err)
-		}
-		if got := warnings.take(); !strings.Contains(got, "spec.backup of v1alpha1: no backup is made yet") {
-			t.Errorf("the client was warned of %q, want that spec.backup makes no backup", got)
 		}
 		stored := &mysqlv1.MySQLCluster{}
 		if err := admin.Get(t.Context(), flatKey, stored); err != nil {
@@ -291,22 +287,7 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 			t.Errorf("it cannot be read as it was written: %v", err)
 		}
 	})
-	t.Run("who asks for backups hears that none is made, in both versions", func(t *testing.T) {
-		warnsOfBackups := func(object client.Object, patch string) bool {
-			warnings.take()
-			if err := alice.Patch(t.Context(), object, client.RawPatch("application/merge-patch+json", []byte(patch))); err != nil {
-				t.Fatal(err)
-			}
-			return strings.Contains(warnings.take(), "no backup is made yet")
-		}
-		stored := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "flat"}}
-		if !warnsOfBackups(flat(t, namespace, ""), `{"spec":{"storageSize":"11Gi"}}`) || !warnsOfBackups(stored, `{"spec":{"storage":{"size":"12Gi"}}}`) {
-			t.Error("a change was answered without a word of it")
-		}
-		if warnsOfBackups(flat(t, namespace, ""), `{"spec":{"backup":null}}`) || warnsOfBackups(stored, `{"spec":{"storage":{"size":"13Gi"}}}`) {
-			t.Error("the warning is repeated after the backup was removed")
-		}
-	})
+	t.Run("backup objects", func(t *testing.T) { testBackupAdmission(t, alice, warnings) })
 
 	stop()
 	t.Run("without an operator nobody converts, and the status of a flat cluster is written all the same", func(t *testing.T) {

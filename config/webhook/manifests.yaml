@@ -38,6 +38,50 @@ webhooks:
     service:
       name: webhook-service
       namespace: system
+      path: /validate-mysql-keelson-dev-v1-mysqlbackup
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqlbackups.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqlbackups
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: webhook-service
+      namespace: system
+      path: /validate-mysql-keelson-dev-v1-mysqlbackupschedule
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqlbackupschedules.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqlbackupschedules
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: webhook-service
+      namespace: system
       path: /validate-mysql-keelson-dev-v1-mysqlcluster
   failurePolicy: Ignore
   matchPolicy: Equivalent
@@ -52,5 +96,26 @@ webhooks:
     - UPDATE
     resources:
     - mysqlclusters
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: webhook-service
+      namespace: system
+      path: /validate-mysql-keelson-dev-v1-mysqlrestore
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqlrestores.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    resources:
+    - mysqlrestores
   sideEffects: None
   timeoutSeconds: 3

@@ -4,6 +4,7 @@ package archtest
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -54,7 +55,9 @@ func TestWebhooksNeverBlock(t *testing.T) {
 				t.Errorf("%v has matchConditions or a namespaceSelector, which OLM does not install", webhook["name"])
 			}
 			for _, rule := range list(t, &unstructured.Unstructured{Object: webhook}, "rules") {
-				if diff := cmp.Diff([]any{"mysqlclusters"}, rule["resources"]); diff != "" {
+				// A webhook is named VERB.RESOURCE.GROUP.
+				name, _ := webhook["name"].(string)
+				if diff := cmp.Diff([]any{strings.Split(name, ".")[1]}, rule["resources"]); diff != "" {
 					t.Errorf("%v matches other resources (-want +got):\n%s", webhook["name"], diff)
 				}
 			}

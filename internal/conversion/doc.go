@@ -7,7 +7,8 @@
 //	v1                              v1alpha1
 //	spec.replicas, version       →  spec.replicas, version
 //	spec.storage.size            →  spec.storageSize
-//	annotation v1alpha1-backup   →  spec.backup
+//	spec.backup                  →  spec.backup (schedule, retentionDays, storagePath)
+//	annotation v1alpha1-backup   →  spec.backup, if v1 has none (stored by release 0.2.0)
 //	spec, all of it              →  annotation v1-spec, and status.v1.spec
 //	status, all of it            →  status.v1.status; phase, readyReplicas, masterNode and conditions are copies
 //

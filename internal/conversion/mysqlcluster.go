@@ -5,7 +5,6 @@ package conversion
 import (
 	"encoding/json"
 	"fmt"
-	"strings"
 
 	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -13,7 +12,6 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
@@ -57,14 +55,14 @@ func MySQLClusterToV1alpha1(in, out *unstructured.Unstructured) error {
 	if storage, ok := spec["storage"].(fields); ok {
 		put(flat, "storageSize", storage["size"])
 	}
-	if backup := takeBackup(annotations); backup != nil {
-		flat["backup"] = backup
-	}
 	view, err := viewOf(spec, status)
 	if err != nil {
 		return err
 	}
 	out.Object["spec"], out.Object["status"] = flat, view
+	if err := backupToV1alpha1(spec, annotations, out); err != nil {
+		return fmt.Errorf("convert spec.backup: %w", err)
+	}
 	return storeSpecAnnotation(out, annotations, spec)
 }
 
@@ -105,9 +103,7 @@ func MySQLClusterFromV1alpha1(in, out *unstructured.Unstructured) error {
 		return err
 	}
 	delete(annotations, naming.AnnotationV1Spec)
-	if annotations, err = storeBackupAnnotation(annotations, flat["backup"]); err != nil {
-		return err
-	}
+	annotations = backupFromV1alpha1(in, spec, annotations)
 	put(out.Object, "metadata", runtime.DeepCopyJSONValue(in.Object["metadata"]))
 	annotate(out, annotations)
 	out.Object["spec"] = spec
@@ -217,36 +213,4 @@ func annotate(object *unstructured.Unstructured, annotations map[string]string) 
 		annotations = nil
 	}
 	object.SetAnnotations(annotations)
-}
-
-// storeBackupAnnotation keeps what v1 has no field for yet.
-func storeBackupAnnotation(annotations map[string]string, backup any) (map[string]string, error) {
-	if backup == nil {
-		return annotations, nil
-	}
-	text, err := json.Marshal(backup)
-	if err != nil {
-		return nil, fmt.Errorf("write annotation %s: %w", naming.AnnotationV1Alpha1Backup, err)
-	}
-	if annotations == nil {
-		annotations = map[string]string{}
-	}
-	annotations[naming.AnnotationV1Alpha1Backup] = string(text)
-	return annotations, nil
-}
-
-// takeBackup removes and returns the backup annotation, unless storeBackupAnnotation did not write it.
-func takeBackup(annotations map[string]string) fields {
-	text := annotations[naming.AnnotationV1Alpha1Backup]
-	known := json.NewDecoder(strings.NewReader(text))
-	known.DisallowUnknownFields() // the API server would drop them
-	backup := fields{}
-	if known.Decode(&mysqlv1alpha1.BackupSpec{}) != nil || utiljson.Unmarshal([]byte(text), &backup) != nil {
-		return nil
-	}
-	if same, err := json.Marshal(backup); err != nil || string(same) != text {
-		return nil
-	}
-	delete(annotations, naming.AnnotationV1Alpha1Backup)
-	return backup
 }

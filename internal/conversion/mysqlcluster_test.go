@@ -211,7 +211,12 @@ func TestV1alpha1WriteKeepsV1Fields(t *testing.T) {
 		},
 		"a copy without a status, made elsewhere: the spec is whole, and the state is not the copy's": {
 			write: func(view *mysqlv1alpha1.MySQLCluster) { view.Status = mysqlv1alpha1.MySQLClusterStatus{} },
-			want:  func(c *mysqlv1.MySQLCluster) { c.Status = mysqlv1.MySQLClusterStatus{} },
+			want: func(c *mysqlv1.MySQLCluster) {
+				// A new object gets the field instead of the annotation of release 0.2.0.
+				delete(c.Annotations, naming.AnnotationV1Alpha1Backup)
+				c.Spec.Backup = &mysqlv1.BackupSpec{Schedule: "0 2 * * *", RetentionDays: 7}
+				c.Status = mysqlv1.MySQLClusterStatus{}
+			},
 		},
 		"no backup any more: its annotation goes": {
 			write: func(view *mysqlv1alpha1.MySQLCluster) { view.Spec.Backup = nil },

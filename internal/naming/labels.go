@@ -49,7 +49,8 @@ const (
 	AnnotationConfigHash = Group + "/config-hash"
 	// AnnotationV1Spec holds the v1 spec of a cluster that is read in v1alpha1; in v1 it does not exist.
 	AnnotationV1Spec = Group + "/v1-spec"
-	// AnnotationV1Alpha1Backup holds spec.backup of v1alpha1 on the v1 object, which has no field for it yet.
+	// AnnotationV1Alpha1Backup is where release 0.2.0 stored spec.backup of v1alpha1. It applies while the v1 object
+	// has no spec.backup.
 	AnnotationV1Alpha1Backup = Group + "/v1alpha1-backup"
 	// AnnotationUnconfirmed marks a PVC that the operator did not create, until its instance has found the cluster's data
 	// on it. Such a PVC is never deleted.

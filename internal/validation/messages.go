@@ -42,7 +42,7 @@ const (
 	messageAboveLimit        = "must not be greater than the limit"
 	messagePullSecret        = "must be the name of a Secret in the same namespace"
 	messageImage             = "an image name must not contain spaces, for example docker.io/library/mysql:9.7.4"
-	messagePolicy            = "must be Retain or Delete"
+	messagePolicy            = "must be Retain, Delete or BackupThenDelete"
 	messageBadPodSpec        = "must be a PodSpec without patch directives"
 	messageOversizedQuantity = "contains a quantity with too many digits or too large an exponent, such as 1e-1000: use a plain value, for example 100Mi"
 	messageNoName            = "every container and volume needs a name, which is its merge key"

@@ -21,7 +21,9 @@ func validateSecrets(cluster string, raw *runtime.RawExtension, path *field.Path
 	if raw == nil || json.UnmarshalCaseSensitivePreserveInts(raw.Raw, &pod) != nil {
 		return nil // validatePodSpec reports invalid JSON
 	}
-	own := []string{naming.SecretCA(cluster), naming.SecretTLS(cluster), naming.SecretInternal(cluster)}
+	own := []string{
+		naming.SecretCA(cluster), naming.SecretTLS(cluster), naming.SecretInternal(cluster), naming.SecretBackup(cluster),
+	}
 	return findSecrets(own, "", pod, path)
 }
 

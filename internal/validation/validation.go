@@ -38,6 +38,11 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 
 // ValidateCreate returns the errors in a new cluster.
 func ValidateCreate(c *mysqlv1.MySQLCluster) field.ErrorList {
+	return slices.Concat(validateAdmitted(c), validateBackupField(c))
+}
+
+// validateAdmitted applies the rules for every new or changed spec.
+func validateAdmitted(c *mysqlv1.MySQLCluster) field.ErrorList {
 	spec := field.NewPath("spec")
 	return slices.Concat(
 		Validate(c),
@@ -67,7 +72,11 @@ func ValidateUpdate(old, updated *mysqlv1.MySQLCluster) field.ErrorList {
 	if equality.Semantic.DeepEqual(old.Spec, updated.Spec) {
 		return nil
 	}
-	return slices.Concat(ValidateCreate(updated), validateTransition(&old.Spec, &updated.Spec, field.NewPath("spec")))
+	return slices.Concat(
+		validateAdmitted(updated),
+		Introduced(ValidateClusterBackup(old), validateBackupField(updated)),
+		validateTransition(&old.Spec, &updated.Spec, field.NewPath("spec")),
+	)
 }
 
 func validateName(name string) field.ErrorList {
@@ -177,7 +186,7 @@ func validatePullSecrets(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.Er
 
 func validatePolicy(policy mysqlv1.DeletionPolicy, path *field.Path) field.ErrorList {
 	switch policy {
-	case "", mysqlv1.DeletionRetain, mysqlv1.DeletionDelete:
+	case "", mysqlv1.DeletionRetain, mysqlv1.DeletionDelete, mysqlv1.DeletionBackupThenDelete:
 		return nil
 	}
 	return field.ErrorList{field.Invalid(path, policy, messagePolicy)}

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
@@ -27,28 +26,28 @@ const (
 	warningImage      = "spec.image: a restarted instance may get another MySQL version; pin a version (for example :9.7.4) or a digest"
 	warningImageAlone = "spec.version: the image tag does not identify the MySQL series; set the version so that a series change is rejected"
 	warningWithdrawn  = "spec.version: MySQL 8.4.1 was withdrawn because it crashes at startup with many tables; use a newer 8.4 release"
-	warningBackup     = "spec.backup of v1alpha1: no backup is made yet; until a later release makes them, run mysqldump against the Service <name>-ro on a schedule of your own"
 )
 
 // Warnings returns the warnings for a cluster, in field order.
 func Warnings(c *mysqlv1.MySQLCluster) []string {
 	var out []string
-	for _, warning := range []string{warnOfInstances(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec), warnOfDeletion(&c.Spec), warnOfBackup(c)} {
+	for _, warning := range []string{warnOfInstances(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec), warnOfDeletion(&c.Spec)} {
 		if warning != "" {
 			out = append(out, warning)
 		}
 	}
-	return out
+	return append(out, clusterBackupWarnings(c)...)
 }
 
-// NewWarnings returns the warnings that an update introduces, so that an accepted risk is not repeated for every label
-// change. The backup warning is an exception and is repeated for every spec change.
+// NewWarnings returns the warnings that an update introduces, so that an accepted risk is not repeated. Invalid backup
+// settings are not an accepted risk, and are reported with every change of the spec.
 func NewWarnings(old, updated *mysqlv1.MySQLCluster) []string {
 	known := Warnings(old)
-	if !equality.Semantic.DeepEqual(old.Spec, updated.Spec) || backupOf(old) != backupOf(updated) {
-		known = slices.DeleteFunc(known, func(warning string) bool { return warning == warningBackup })
+	warnings := slices.DeleteFunc(Warnings(updated), func(warning string) bool { return slices.Contains(known, warning) })
+	if equality.Semantic.DeepEqual(old.Spec, updated.Spec) {
+		return warnings
 	}
-	return slices.DeleteFunc(Warnings(updated), func(warning string) bool { return slices.Contains(known, warning) })
+	return append(warnings, warnOfInvalidBackup(old, updated)...)
 }
 
 // warnOfInstances returns the most serious warning about the loss of one instance.
@@ -106,17 +105,6 @@ func warnOfMemory(s *mysqlv1.MySQLClusterSpec) string {
 func warnOfDeletion(s *mysqlv1.MySQLClusterSpec) string {
 	if s.DeletionPolicy == mysqlv1.DeletionDelete {
 		return warningDelete
-	}
-	return ""
-}
-
-// backupOf returns spec.backup of v1alpha1 as the v1 object keeps it; empty: there is none.
-func backupOf(c *mysqlv1.MySQLCluster) string { return c.Annotations[naming.AnnotationV1Alpha1Backup] }
-
-// warnOfBackup: who asks for backups and hears nothing believes that there are some.
-func warnOfBackup(c *mysqlv1.MySQLCluster) string {
-	if backupOf(c) != "" {
-		return warningBackup
 	}
 	return ""
 }

@@ -6,12 +6,10 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // calm returns a spec that causes no warnings.
@@ -83,42 +81,6 @@ func TestWarnings(t *testing.T) {
 			}
 			if again := NewWarnings(cluster, cluster); len(again) > 0 {
 				t.Errorf("a change of nothing warns of %q", again)
-			}
-		})
-	}
-}
-
-// TestMissingBackupsAreToldAgain: whoever accepted a risk did so by a field. Nobody chose to have no backups.
-func TestMissingBackupsAreToldAgain(t *testing.T) {
-	asking := func(backup string, replicas int32) *mysqlv1.MySQLCluster {
-		c := &mysqlv1.MySQLCluster{Spec: *calm()}
-		c.Spec.Replicas = &replicas
-		if backup != "" {
-			c.Annotations = map[string]string{naming.AnnotationV1Alpha1Backup: backup}
-		}
-		return c
-	}
-	known := []string{warningBackup}
-	if diff := cmp.Diff(known, Warnings(asking(`{"retentionDays":7}`, 3))); diff != "" {
-		t.Errorf("Warnings() mismatch (-want +got):\n%s", diff)
-	}
-	if len(warningBackup) > 200 {
-		t.Errorf("%q is too long to be read in a terminal", warningBackup)
-	}
-	tests := map[string]struct {
-		old, updated *mysqlv1.MySQLCluster
-		want         []string
-	}{
-		"with a backup":                  {asking("", 3), asking(`{"retentionDays":7}`, 3), known},
-		"with another backup":            {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":8}`, 3), known},
-		"with another field":             {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":7}`, 5), known},
-		"not with a label":               {asking(`{"retentionDays":7}`, 3), asking(`{"retentionDays":7}`, 3), nil},
-		"not when the backup is removed": {asking(`{"retentionDays":7}`, 3), asking("", 5), nil},
-	}
-	for name, test := range tests {
-		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(test.want, NewWarnings(test.old, test.updated), cmpopts.EquateEmpty()); diff != "" {
-				t.Errorf("NewWarnings() mismatch (-want +got):\n%s", diff)
 			}
 		})
 	}

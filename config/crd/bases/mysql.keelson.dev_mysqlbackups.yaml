@@ -77,7 +77,7 @@ spec:
                   type: string
                 maxItems: 4
                 type: array
-                x-kubernetes-list-type: set
+                x-kubernetes-list-type: atomic
               backupPath:
                 description: 'backupPath is where the backup is stored: s3://BUCKET/PREFIX,
                   local://PVC/PATH or nfs://SERVER/PATH.'
@@ -196,6 +196,11 @@ spec:
                 needs an entry in additionalPaths
               rule: '!has(self.replicas) || self.replicas <= 1 + (has(self.additionalPaths)
                 ? size(self.additionalPaths) : 0)'
+            - fieldPath: .additionalPaths
+              message: each copy needs a different path; remove the duplicate
+              rule: '!has(self.additionalPaths) || self.additionalPaths.all(p, (!has(self.backupPath)
+                || p != self.backupPath) && self.additionalPaths.exists_one(q, p ==
+                q))'
           status:
             description: status is the observed state of the backup.
             properties:
@@ -388,6 +393,29 @@ spec:
         required:
         - spec
         type: object
+        x-kubernetes-validations:
+        - fieldPath: .spec
+          message: only deletionPolicy can be changed after a backup has completed;
+            create another MySQLBackup
+          rule: '!has(oldSelf.status) || !has(oldSelf.status.phase) || oldSelf.status.phase
+            != ''Completed'' || ((has(self.spec.backupType) ? has(oldSelf.spec.backupType)
+            && self.spec.backupType == oldSelf.spec.backupType : !has(oldSelf.spec.backupType))
+            && (has(self.spec.method) ? has(oldSelf.spec.method) && self.spec.method
+            == oldSelf.spec.method : !has(oldSelf.spec.method)) && (has(self.spec.retentionDays)
+            ? has(oldSelf.spec.retentionDays) && self.spec.retentionDays == oldSelf.spec.retentionDays
+            : !has(oldSelf.spec.retentionDays)) && (has(self.spec.backupPath) ? has(oldSelf.spec.backupPath)
+            && self.spec.backupPath == oldSelf.spec.backupPath : !has(oldSelf.spec.backupPath))
+            && (has(self.spec.replicas) ? has(oldSelf.spec.replicas) && self.spec.replicas
+            == oldSelf.spec.replicas : !has(oldSelf.spec.replicas)) && (has(self.spec.additionalPaths)
+            ? has(oldSelf.spec.additionalPaths) && self.spec.additionalPaths == oldSelf.spec.additionalPaths
+            : !has(oldSelf.spec.additionalPaths)) && (has(self.spec.retries) ? has(oldSelf.spec.retries)
+            && self.spec.retries == oldSelf.spec.retries : !has(oldSelf.spec.retries))
+            && (has(self.spec.s3SecretRef) ? has(oldSelf.spec.s3SecretRef) && self.spec.s3SecretRef
+            == oldSelf.spec.s3SecretRef : !has(oldSelf.spec.s3SecretRef)) && (has(self.spec.encryptionSecretRef)
+            ? has(oldSelf.spec.encryptionSecretRef) && self.spec.encryptionSecretRef
+            == oldSelf.spec.encryptionSecretRef : !has(oldSelf.spec.encryptionSecretRef))
+            && (has(self.spec.serviceAccountName) ? has(oldSelf.spec.serviceAccountName)
+            && self.spec.serviceAccountName == oldSelf.spec.serviceAccountName : !has(oldSelf.spec.serviceAccountName)))'
     served: true
     storage: true
     subresources:

@@ -256,6 +256,17 @@ spec:
             - message: an external server has no default storage; set s3Bucket or
                 backupPath
               rule: '!has(self.databaseHost) || has(self.s3Bucket) || has(self.backupPath)'
+            - message: databasePort, databaseName, databaseUser, passwordSecretRef,
+                tls and image apply to an external server only; a cluster is always
+                backed up as a whole
+              rule: has(self.databaseHost) || !(has(self.databasePort) || has(self.databaseName)
+                || has(self.databaseUser) || has(self.passwordSecretRef) || has(self.tls)
+                || has(self.image))
+            - fieldPath: .method
+              message: an external server can only be dumped; remove method or set
+                it to Logical
+              rule: '!has(self.databaseHost) || !has(self.method) || self.method ==
+                ''Logical'''
           status:
             description: status is the observed state of the schedule.
             properties:

@@ -227,6 +227,16 @@ spec:
                       be increased. The default is twice storage.size.
                     pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: volumeSize must be between 512Mi and 1Pi, for example
+                        20Gi
+                      rule: '!string(self).matches(''[eE][+-]?[0-9]{3}'') && quantity(string(self)).compareTo(quantity(''512Mi''))
+                        >= 0 && quantity(string(self)).compareTo(quantity(''1Pi''))
+                        <= 0'
+                    - message: volumeSize cannot be decreased, because a PVC cannot
+                        shrink; set storagePath to a smaller PVC instead
+                      rule: string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf)))
+                        >= 0
                 type: object
               bootstrap:
                 default:
@@ -2729,24 +2739,27 @@ spec:
             description: spec is the desired state of the cluster.
             properties:
               backup:
-                description: backup is the backup schedule and destination. It is
-                  stored with the cluster but has no effect.
+                description: |-
+                  backup enables backups and the binlog archive for point-in-time recovery. Version v1 has more settings, such as
+                  the S3 Secret and encryption. They are kept when this field is changed, and removed with it.
                 properties:
                   retentionDays:
-                    description: retentionDays is the number of days for which a backup
-                      is kept.
+                    description: retentionDays is how far back the cluster can be
+                      restored. The default is 7.
                     format: int32
                     maximum: 365
                     minimum: 1
                     type: integer
                   schedule:
-                    description: schedule is a five-field cron expression, for example
-                      "0 2 * * *" for 02:00 every day.
+                    description: |-
+                      schedule of full backups in cron format, for example "0 2 * * *". The time zone is UTC unless v1 sets another.
+                      A first backup is taken immediately, with or without a schedule.
                     maxLength: 128
                     type: string
                   storagePath:
-                    description: storagePath is the backup destination, for example
-                      s3://bucket/prefix.
+                    description: |-
+                      storagePath is s3://BUCKET/PREFIX (with the Secret s3-credentials), local://PVC/PATH or nfs://SERVER/PATH. The
+                      default is the PVC <name>-backups, which the operator creates. That PVC is lost with the namespace.
                     maxLength: 1024
                     type: string
                 type: object

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -30,10 +31,10 @@ import (
 func kind() schema.GroupVersionKind { return mysqlv1.GroupVersion.WithKind("MySQLCluster") }
 
 // SetupMySQLCluster registers the webhooks of MySQLCluster with the manager's server.
-func SetupMySQLCluster(mgr ctrl.Manager) error {
+func SetupMySQLCluster(mgr ctrl.Manager, c clock.PassiveClock) error {
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(kind())
-	validator := unstructuredValidator{Validator{Claims: mgr.GetAPIReader()}}
+	validator := unstructuredValidator{Validator{Claims: mgr.GetAPIReader(), Clock: c}}
 	if err := ctrl.NewWebhookManagedBy(mgr, object).WithDefaulter(Defaulter{}).WithValidator(validator).Complete(); err != nil {
 		return fmt.Errorf("build webhooks of MySQLCluster: %w", err)
 	}
@@ -54,13 +55,15 @@ func SetupMySQLCluster(mgr ctrl.Manager) error {
 type Validator struct {
 	// Claims reads PVCs and StorageClasses.
 	Claims client.Reader
+	// Clock is used to reject a recovery target in the future.
+	Clock clock.PassiveClock
 }
 
 var _ admission.Validator[*mysqlv1.MySQLCluster] = Validator{}
 
 // ValidateCreate validates a new cluster.
 func (v Validator) ValidateCreate(ctx context.Context, cluster *mysqlv1.MySQLCluster) (admission.Warnings, error) {
-	errs := validation.ValidateCreate(cluster)
+	errs := append(validation.ValidateCreate(cluster), validation.ValidateRecovery(cluster, v.Clock.Now())...)
 	if len(errs) == 0 {
 		errs = v.validateExpansion(ctx, "maxSize", &cluster.Spec.Storage.Size, cluster.Spec.Storage.MaxSize, cluster)
 	}

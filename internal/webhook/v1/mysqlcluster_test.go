@@ -10,9 +10,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
+
+func newValidator() Validator { return Validator{Clock: clock.RealClock{}} }
 
 func newCluster(memory string) *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
@@ -27,7 +30,7 @@ func newCluster(memory string) *mysqlv1.MySQLCluster {
 func TestErrorsAreCombinedIntoOneInvalidError(t *testing.T) {
 	bad := newCluster("100Mi")
 	bad.Spec.Version = "8.0.36"
-	_, err := Validator{}.ValidateCreate(t.Context(), bad)
+	_, err := newValidator().ValidateCreate(t.Context(), bad)
 	if !apierrors.IsInvalid(err) {
 		t.Fatalf("ValidateCreate() = %v, want an error of kind Invalid", err)
 	}
@@ -44,11 +47,11 @@ func TestAnObjectOlderThanARuleLosesItsFinalizer(t *testing.T) {
 	old.Finalizers = []string{"mysql.keelson.dev/cleanup"}
 	updated := old.DeepCopy()
 	updated.Finalizers = nil
-	if warnings, err := (Validator{}).ValidateUpdate(t.Context(), old, updated); err != nil || len(warnings) > 0 {
+	if warnings, err := newValidator().ValidateUpdate(t.Context(), old, updated); err != nil || len(warnings) > 0 {
 		t.Errorf("ValidateUpdate() = %v, %v, want neither a warning nor an error", warnings, err)
 	}
 	updated.Spec.Replicas = new(int32(5))
-	if _, err := (Validator{}).ValidateUpdate(t.Context(), old, updated); !apierrors.IsInvalid(err) {
+	if _, err := newValidator().ValidateUpdate(t.Context(), old, updated); !apierrors.IsInvalid(err) {
 		t.Errorf("ValidateUpdate() of a changed spec = %v, want an error of kind Invalid", err)
 	}
 }
@@ -56,12 +59,12 @@ func TestAnObjectOlderThanARuleLosesItsFinalizer(t *testing.T) {
 func TestAcceptedRisksAreNotRepeated(t *testing.T) {
 	old := newCluster("1Gi")
 	old.Spec.Replicas = new(int32(1))
-	if warnings, err := (Validator{}).ValidateCreate(t.Context(), old); err != nil || len(warnings) != 1 {
+	if warnings, err := newValidator().ValidateCreate(t.Context(), old); err != nil || len(warnings) != 1 {
 		t.Errorf("ValidateCreate() = %v, %v, want one warning", warnings, err)
 	}
 	updated := old.DeepCopy()
 	updated.Spec.DeletionPolicy = mysqlv1.DeletionDelete
-	warnings, err := (Validator{}).ValidateUpdate(t.Context(), old, updated)
+	warnings, err := newValidator().ValidateUpdate(t.Context(), old, updated)
 	if err != nil || len(warnings) != 1 || !strings.HasPrefix(warnings[0], "spec.deletionPolicy") {
 		t.Errorf("ValidateUpdate() = %v, %v, want one warning, of spec.deletionPolicy", warnings, err)
 	}

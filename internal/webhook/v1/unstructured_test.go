@@ -43,7 +43,7 @@ func TestWebhookRejectsOversizedQuantity(t *testing.T) {
 			if test.sent != "" {
 				request.Object = object(test.sent)
 			}
-			response := admission.WithValidator(runtime.NewScheme(), unstructuredValidator{}).Handler.Handle(t.Context(), request)
+			response := admission.WithValidator(runtime.NewScheme(), unstructuredValidator{newValidator()}).Handler.Handle(t.Context(), request)
 			if response.Allowed != (test.want == "") || !strings.Contains(response.Result.Message, test.want) {
 				t.Errorf("the answer is %t, %q, want %q", response.Allowed, response.Result.Message, test.want)
 			}

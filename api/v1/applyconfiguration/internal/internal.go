@@ -471,7 +471,7 @@ var schemaYAML = typed.YAMLObject(`types:
         list:
           elementType:
             namedType: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
-          elementRelationship: associative
+          elementRelationship: atomic
     - name: backupPath
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
