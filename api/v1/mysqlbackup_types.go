@@ -157,6 +157,10 @@ type MySQLBackupStatus struct {
 	// +optional
 	Attempts int32 `json:"attempts,omitempty"`
 
+	// retryTime is when the next attempt starts. It is set only between attempts.
+	// +optional
+	RetryTime *metav1.Time `json:"retryTime,omitempty"`
+
 	// backupPath is the storage path of the first copy.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Path",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
@@ -196,6 +200,14 @@ type MySQLBackupStatus struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Size",order=4,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	Size string `json:"size,omitempty"`
+
+	// recoverableFrom is the start of the recoverable range of backupPath when the backup completed.
+	// +optional
+	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
+
+	// recoverableTo is the end of the recoverable range of backupPath when the backup completed.
+	// +optional
+	RecoverableTo *metav1.Time `json:"recoverableTo,omitempty"`
 
 	// progress of the running attempt.
 	// +optional

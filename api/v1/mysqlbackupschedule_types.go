@@ -198,6 +198,14 @@ type MySQLBackupScheduleStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last status",order=2,xDescriptors={"urn:alm:descriptor:io.kubernetes.phase"}
 	LastBackupStatus OperationPhase `json:"lastBackupStatus,omitempty"`
 
+	// attempts is the number of attempts of the most recent dump of an external server.
+	// +optional
+	Attempts int32 `json:"attempts,omitempty"`
+
+	// retryTime is when the next attempt to dump an external server starts. It is set only between attempts.
+	// +optional
+	RetryTime *metav1.Time `json:"retryTime,omitempty"`
+
 	// nextBackupTime is when the next run starts. It is absent while the schedule is suspended.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Next backup",order=3,xDescriptors={"urn:alm:descriptor:timestamp"}

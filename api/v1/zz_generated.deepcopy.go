@@ -480,6 +480,10 @@ func (in *MySQLBackupScheduleStatus) DeepCopyInto(out *MySQLBackupScheduleStatus
 		in, out := &in.LastBackupTime, &out.LastBackupTime
 		*out = (*in).DeepCopy()
 	}
+	if in.RetryTime != nil {
+		in, out := &in.RetryTime, &out.RetryTime
+		*out = (*in).DeepCopy()
+	}
 	if in.NextBackupTime != nil {
 		in, out := &in.NextBackupTime, &out.NextBackupTime
 		*out = (*in).DeepCopy()
@@ -546,7 +550,19 @@ func (in *MySQLBackupStatus) DeepCopyInto(out *MySQLBackupStatus) {
 		in, out := &in.CompletionTime, &out.CompletionTime
 		*out = (*in).DeepCopy()
 	}
+	if in.RetryTime != nil {
+		in, out := &in.RetryTime, &out.RetryTime
+		*out = (*in).DeepCopy()
+	}
 	in.Access.DeepCopyInto(&out.Access)
+	if in.RecoverableFrom != nil {
+		in, out := &in.RecoverableFrom, &out.RecoverableFrom
+		*out = (*in).DeepCopy()
+	}
+	if in.RecoverableTo != nil {
+		in, out := &in.RecoverableTo, &out.RecoverableTo
+		*out = (*in).DeepCopy()
+	}
 	if in.Progress != nil {
 		in, out := &in.Progress, &out.Progress
 		*out = new(Progress)

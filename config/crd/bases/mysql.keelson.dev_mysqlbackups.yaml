@@ -372,6 +372,21 @@ spec:
                     format: int64
                     type: integer
                 type: object
+              recoverableFrom:
+                description: recoverableFrom is the start of the recoverable range
+                  of backupPath when the backup completed.
+                format: date-time
+                type: string
+              recoverableTo:
+                description: recoverableTo is the end of the recoverable range of
+                  backupPath when the backup completed.
+                format: date-time
+                type: string
+              retryTime:
+                description: retryTime is when the next attempt starts. It is set
+                  only between attempts.
+                format: date-time
+                type: string
               size:
                 description: size is the stored size of one copy, for example 312Mi.
                 maxLength: 32

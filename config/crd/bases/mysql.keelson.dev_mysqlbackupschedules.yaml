@@ -270,6 +270,11 @@ spec:
           status:
             description: status is the observed state of the schedule.
             properties:
+              attempts:
+                description: attempts is the number of attempts of the most recent
+                  dump of an external server.
+                format: int32
+                type: integer
               conditions:
                 description: conditions are Scheduled and BackedUp.
                 items:
@@ -359,6 +364,11 @@ spec:
                   this status describes.
                 format: int64
                 type: integer
+              retryTime:
+                description: retryTime is when the next attempt to dump an external
+                  server starts. It is set only between attempts.
+                format: date-time
+                type: string
             type: object
         required:
         - spec

@@ -440,6 +440,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupScheduleStatus
   map:
     fields:
+    - name: attempts
+      type:
+        scalar: numeric
     - name: conditions
       type:
         list:
@@ -463,6 +466,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: observedGeneration
       type:
         scalar: numeric
+    - name: retryTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupSpec
   map:
     fields:
@@ -550,6 +556,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: progress
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.Progress
+    - name: recoverableFrom
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: recoverableTo
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: retryTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: size
       type:
         scalar: string

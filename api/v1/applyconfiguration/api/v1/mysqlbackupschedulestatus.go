@@ -23,6 +23,10 @@ type MySQLBackupScheduleStatusApplyConfiguration struct {
 	LastBackupTime *metav1.Time `json:"lastBackupTime,omitempty"`
 	// lastBackupStatus is the phase of the most recent run.
 	LastBackupStatus *apiv1.OperationPhase `json:"lastBackupStatus,omitempty"`
+	// attempts is the number of attempts of the most recent dump of an external server.
+	Attempts *int32 `json:"attempts,omitempty"`
+	// retryTime is when the next attempt to dump an external server starts. It is set only between attempts.
+	RetryTime *metav1.Time `json:"retryTime,omitempty"`
 	// nextBackupTime is when the next run starts. It is absent while the schedule is suspended.
 	NextBackupTime *metav1.Time `json:"nextBackupTime,omitempty"`
 	// conditions are Scheduled and BackedUp.
@@ -64,6 +68,22 @@ func (b *MySQLBackupScheduleStatusApplyConfiguration) WithLastBackupTime(value m
 // If called multiple times, the LastBackupStatus field is set to the value of the last call.
 func (b *MySQLBackupScheduleStatusApplyConfiguration) WithLastBackupStatus(value apiv1.OperationPhase) *MySQLBackupScheduleStatusApplyConfiguration {
 	b.LastBackupStatus = &value
+	return b
+}
+
+// WithAttempts sets the Attempts field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Attempts field is set to the value of the last call.
+func (b *MySQLBackupScheduleStatusApplyConfiguration) WithAttempts(value int32) *MySQLBackupScheduleStatusApplyConfiguration {
+	b.Attempts = &value
+	return b
+}
+
+// WithRetryTime sets the RetryTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RetryTime field is set to the value of the last call.
+func (b *MySQLBackupScheduleStatusApplyConfiguration) WithRetryTime(value metav1.Time) *MySQLBackupScheduleStatusApplyConfiguration {
+	b.RetryTime = &value
 	return b
 }
 

@@ -25,6 +25,8 @@ type MySQLBackupStatusApplyConfiguration struct {
 	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
 	// attempts is the number of attempts that were started.
 	Attempts *int32 `json:"attempts,omitempty"`
+	// retryTime is when the next attempt starts. It is set only between attempts.
+	RetryTime *metav1.Time `json:"retryTime,omitempty"`
 	// backupPath is the storage path of the first copy.
 	BackupPath *apiv1.StoragePath `json:"backupPath,omitempty"`
 	// access holds the credentials that the backup was written with. A restore uses them, also after the cluster has
@@ -42,6 +44,10 @@ type MySQLBackupStatusApplyConfiguration struct {
 	GTIDSet *string `json:"gtidSet,omitempty"`
 	// size is the stored size of one copy, for example 312Mi.
 	Size *string `json:"size,omitempty"`
+	// recoverableFrom is the start of the recoverable range of backupPath when the backup completed.
+	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
+	// recoverableTo is the end of the recoverable range of backupPath when the backup completed.
+	RecoverableTo *metav1.Time `json:"recoverableTo,omitempty"`
 	// progress of the running attempt.
 	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
 	// conditions are Complete, and Expired once retention has deleted the data.
@@ -91,6 +97,14 @@ func (b *MySQLBackupStatusApplyConfiguration) WithCompletionTime(value metav1.Ti
 // If called multiple times, the Attempts field is set to the value of the last call.
 func (b *MySQLBackupStatusApplyConfiguration) WithAttempts(value int32) *MySQLBackupStatusApplyConfiguration {
 	b.Attempts = &value
+	return b
+}
+
+// WithRetryTime sets the RetryTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RetryTime field is set to the value of the last call.
+func (b *MySQLBackupStatusApplyConfiguration) WithRetryTime(value metav1.Time) *MySQLBackupStatusApplyConfiguration {
+	b.RetryTime = &value
 	return b
 }
 
@@ -155,6 +169,22 @@ func (b *MySQLBackupStatusApplyConfiguration) WithGTIDSet(value string) *MySQLBa
 // If called multiple times, the Size field is set to the value of the last call.
 func (b *MySQLBackupStatusApplyConfiguration) WithSize(value string) *MySQLBackupStatusApplyConfiguration {
 	b.Size = &value
+	return b
+}
+
+// WithRecoverableFrom sets the RecoverableFrom field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RecoverableFrom field is set to the value of the last call.
+func (b *MySQLBackupStatusApplyConfiguration) WithRecoverableFrom(value metav1.Time) *MySQLBackupStatusApplyConfiguration {
+	b.RecoverableFrom = &value
+	return b
+}
+
+// WithRecoverableTo sets the RecoverableTo field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RecoverableTo field is set to the value of the last call.
+func (b *MySQLBackupStatusApplyConfiguration) WithRecoverableTo(value metav1.Time) *MySQLBackupStatusApplyConfiguration {
+	b.RecoverableTo = &value
 	return b
 }
 
