@@ -12,6 +12,10 @@ generate-chart: render $(TOOL_kubebuilder) ## Generate the Helm chart in charts/
 	@sed 's/^plugins:$$/&\n  helm.kubebuilder.io\/v2-alpha: {}/' PROJECT > _output/chart/PROJECT
 	cd _output/chart && $(TOOL_kubebuilder) edit --plugins helm/v2-alpha --manifests ../deploy/install.yaml --output-dir scaffold 2>log || { cat log >&2; exit 1; }
 	go run ./hack/chart finish _output/chart/scaffold/chart $(CHART) _output/deploy/install.yaml '$(VERSION)'
+	@# The alerts contain Prometheus templates, which Helm must pass through.
+	sed -e 's/{{[^}]*}}/{{`&`}}/g' -e 's/^  name: /&mysql-operator-/' -e 's/^  namespace: system/  namespace: {{ .Release.Namespace }}/' \
+		-e '/managed-by: kustomize/d' -e '1i {{- if .Values.prometheus.enabled }}' -e '$$a {{- end }}' \
+		config/prometheus/backup-alerts.yaml > $(CHART)/templates/prometheus/backup-alerts.yaml
 
 .PHONY: lint-chart
 lint-chart: render $(TOOL_helm) ## Lint the chart, and compare its output with the manifests.

@@ -1,4 +1,5 @@
 # Separate from config/default, because it requires the CRDs of the Prometheus operator.
 resources:
+- backup-alerts.yaml
 - monitor.yaml
 - token.yaml

@@ -25,13 +25,18 @@ type rule struct {
 	Labels, Annotations map[string]string
 }
 
-// rules returns the alerts in the golden file of internal/resources, by name.
+// rules returns the alerts in the golden file of internal/resources and in config/prometheus, by name.
 func rules(t *testing.T) map[string]rule {
 	t.Helper()
 	text, err := os.ReadFile("../../internal/resources/testdata/minimal.golden.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+	backups, err := os.ReadFile("../../config/prometheus/backup-alerts.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text = slices.Concat(text, []byte("\n---\n"), backups)
 	out := map[string]rule{}
 	for decoder := yaml.NewDecoder(bytes.NewReader(text)); ; {
 		var object struct {
@@ -72,6 +77,10 @@ func TestAlertsFireWhenTheyShould(t *testing.T) {
 	exits := func(exited, started string) string {
 		return "mysql_instance_mysqld_ends_total{JOB} " + exited + "\nprocess_start_time_seconds{JOB} " + started + "\n"
 	}
+	backup := func(condition, status, reason string) string {
+		return `mysql_operator_backup_condition{namespace="operator",exported_namespace="a",cluster="b",condition="` +
+			condition + `",status="` + status + `",reason="` + reason + `"} 1x20`
+	}
 	all := rules(t)
 	tried := map[string]int{}
 	for _, scenario := range []struct {
@@ -96,6 +105,21 @@ func TestAlertsFireWhenTheyShould(t *testing.T) {
 		{"mysqld exits every minute", "MySQLServerKeepsEnding", exits("0+0.5x20", "7x20"), true},
 		{"the whole container was killed once", "MySQLServerKeepsEnding", exits("0x20", "7x10 300x10"), false},
 		{"the whole container is killed every two minutes", "MySQLServerKeepsEnding", exits("0x20", "7x4 120x4 240x4 360x4 480x4"), true},
+		{"a backup completed", "MySQLBackupFailed", backup("BackedUp", "True", "BackupCompleted"), false},
+		{"a schedule is suspended", "MySQLBackupFailed", backup("Scheduled", "False", "Suspended"), false},
+		{"a backup failed", "MySQLBackupFailed", backup("BackedUp", "False", "BackupFailed"), true},
+		{"a schedule lacks a Secret", "MySQLBackupFailed", backup("Scheduled", "False", "SecretMissing"), true},
+		{"the first backup is running", "MySQLBackupOverdue", backup("BackedUp", "False", "NoBackupYet"), false},
+		{"a backup is overdue", "MySQLBackupOverdue", backup("BackedUp", "False", "BackupOverdue"), true},
+		{"instances serve backups", "MySQLBackupRestartRequired", backup("BackedUp", "True", "BackupCompleted"), false},
+		{"instances are too old", "MySQLBackupRestartRequired", backup("BackedUp", "False", "RestartRequired"), true},
+		{"no drill has run", "MySQLRestoreDrillFailed", backup("BackupVerified", "Unknown", "NoDrillYet"), false},
+		{"a drill failed", "MySQLRestoreDrillFailed", backup("BackupVerified", "False", "DrillFailed"), true},
+		{"the archive is current", "MySQLBinlogArchiveLagging", backup("BinlogsArchived", "True", "Archiving"), false},
+		{"the archive lags", "MySQLBinlogArchiveLagging", backup("BinlogsArchived", "False", "ArchiveLagging"), true},
+		{"the archiver is down", "MySQLBinlogArchiveLagging", backup("BinlogsArchived", "Unknown", "ArchiverUnavailable"), true},
+		{"the archive only lags", "MySQLBinlogArchiveGap", backup("BinlogsArchived", "False", "ArchiveLagging"), false},
+		{"the archive has a gap", "MySQLBinlogArchiveGap", backup("BinlogsArchived", "False", "ArchiveGap"), true},
 	} {
 		t.Run(scenario.name, func(t *testing.T) {
 			r, known := all[scenario.alert]
@@ -107,7 +131,7 @@ func TestAlertsFireWhenTheyShould(t *testing.T) {
 			for line := range strings.Lines(strings.ReplaceAll(scenario.metrics, "JOB", job)) {
 				script += "  " + strings.TrimSpace(line) + "\n"
 			}
-			script += "\neval instant at 10m count(" + r.Expr + ")\n"
+			script += "\neval instant at 10m count(" + oneLine(r.Expr) + ")\n"
 			if scenario.fires {
 				script += "  {} 1\n"
 			}
@@ -121,6 +145,15 @@ func TestAlertsFireWhenTheyShould(t *testing.T) {
 		}
 	}
 }
+
+func TestMissingFirstBackupAlertsInTheClusterNamespace(t *testing.T) {
+	script := "load 1m\n" + `  mysql_operator_backup_condition{namespace="operator",exported_namespace="a",cluster="b",` +
+		`condition="BackedUp",status="False",reason="NoBackupYet"} 1x420` +
+		"\n\neval instant at 7h " + oneLine(rules(t)["MySQLBackupOverdue"].Expr) + "\n" + `  {namespace="a",cluster="b"} 1` + "\n"
+	promqltest.RunTest(t, script, promqltest.NewTestEngine(t, false, 5*time.Minute, promqltest.DefaultMaxSamplesPerQuery))
+}
+
+func oneLine(expression string) string { return strings.ReplaceAll(expression, "\n", " ") }
 
 // A replica that is an hour behind and applies twice as fast as the primary writes needs an hour. A replica that is
 // falling behind or has caught up has no estimate.

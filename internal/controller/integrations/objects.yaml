@@ -370,6 +370,94 @@ metadata:
 type: kubernetes.io/service-account-token
 ---
 apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  labels:
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: mysql-operator
+  name: mysql-operator-backup-alerts
+  namespace: mysql-operator-system
+spec:
+  groups:
+  - name: mysql-backups
+    rules:
+    - alert: MySQLBackupFailed
+      annotations:
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackupfailed
+        summary: Backups of {{ $labels.namespace }}/{{ $labels.cluster }}{{ $labels.schedule
+          }} fail or cannot start.
+      expr: |-
+        max by (namespace, cluster, schedule) (label_replace(
+          mysql_operator_backup_condition{condition="BackedUp",reason=~"BackupFailed|SecretMissing|InvalidSpec"}
+          or mysql_operator_backup_condition{condition="Scheduled",reason=~"SecretMissing|InvalidSpec"},
+          "namespace", "$1", "exported_namespace", "(.+)"))
+      for: 5m
+      labels:
+        severity: warning
+    - alert: MySQLBackupOverdue
+      annotations:
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackupoverdue
+        summary: A backup of {{ $labels.namespace }}/{{ $labels.cluster }}{{ $labels.schedule
+          }} is overdue.
+      expr: |-
+        max by (namespace, cluster, schedule) (label_replace(
+          mysql_operator_backup_condition{condition="BackedUp",reason="BackupOverdue"}
+          or (mysql_operator_backup_condition{condition="BackedUp",reason="NoBackupYet",cluster!=""}
+            and mysql_operator_backup_condition{reason="NoBackupYet"} offset 6h),
+          "namespace", "$1", "exported_namespace", "(.+)"))
+      for: 5m
+      labels:
+        severity: warning
+    - alert: MySQLBackupRestartRequired
+      annotations:
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackuprestartrequired
+        summary: '{{ $labels.namespace }}/{{ $labels.cluster }}{{ $labels.schedule
+          }} has no backups until its instances are restarted.'
+      expr: |-
+        max by (namespace, cluster, schedule) (label_replace(
+          mysql_operator_backup_condition{condition="BackedUp",reason="RestartRequired"},
+          "namespace", "$1", "exported_namespace", "(.+)"))
+      for: 15m
+      labels:
+        severity: warning
+    - alert: MySQLRestoreDrillFailed
+      annotations:
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlrestoredrillfailed
+        summary: The last restore drill of {{ $labels.namespace }}/{{ $labels.cluster
+          }}{{ $labels.schedule }} failed.
+      expr: |-
+        max by (namespace, cluster, schedule) (label_replace(
+          mysql_operator_backup_condition{condition="BackupVerified",status="False"},
+          "namespace", "$1", "exported_namespace", "(.+)"))
+      for: 0m
+      labels:
+        severity: warning
+    - alert: MySQLBinlogArchiveLagging
+      annotations:
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbinlogarchivelagging
+        summary: Recent transactions of {{ $labels.namespace }}/{{ $labels.cluster
+          }}{{ $labels.schedule }} are not archived.
+      expr: |-
+        max by (namespace, cluster, schedule) (label_replace(
+          mysql_operator_backup_condition{condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired"},
+          "namespace", "$1", "exported_namespace", "(.+)"))
+      for: 10m
+      labels:
+        severity: warning
+    - alert: MySQLBinlogArchiveGap
+      annotations:
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbinlogarchivegap
+        summary: The binlog archive of {{ $labels.namespace }}/{{ $labels.cluster
+          }}{{ $labels.schedule }} has a gap.
+      expr: |-
+        max by (namespace, cluster, schedule) (label_replace(
+          mysql_operator_backup_condition{condition="BinlogsArchived",reason="ArchiveGap"},
+          "namespace", "$1", "exported_namespace", "(.+)"))
+      for: 0m
+      labels:
+        severity: warning
+---
+apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   labels:

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package metrics
+
+import (
+	"fmt"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// BackupSource names a MySQLCluster or a MySQLBackupSchedule as label values. One of Cluster and Schedule is empty.
+type BackupSource struct{ Namespace, Cluster, Schedule string }
+
+// BackupCondition is one condition of a BackupSource.
+type BackupCondition struct{ Type, Status, Reason string }
+
+// BackupState is what the metrics of one BackupSource show. A zero time is not exported.
+type BackupState struct {
+	Conditions                     []BackupCondition
+	LastSuccess, LastVerified      time.Time
+	RecoverableFrom, RecoverableTo time.Time
+	// ArchiveLagSeconds is nil if the archiver does not report.
+	ArchiveLagSeconds *float64
+}
+
+// Backups holds the backup metrics. It collects from whole states, so that a scrape never sees half of an update and
+// the series of a condition's previous reason disappears.
+type Backups struct {
+	condition, success, verified, from, to, lag *prometheus.Desc
+
+	mu     sync.Mutex
+	states map[BackupSource]BackupState
+}
+
+// NewBackups creates the backup metrics and registers them.
+func NewBackups(registry prometheus.Registerer) (*Backups, error) {
+	describe := func(name, help string, labels ...string) *prometheus.Desc {
+		return prometheus.NewDesc(prefix+name, help, append([]string{"namespace", "cluster", "schedule"}, labels...), nil)
+	}
+	m := &Backups{
+		condition: describe("backup_condition",
+			"Backup conditions of a cluster or a schedule. The value is always 1.", "condition", "status", "reason"),
+		success:  describe("backup_last_success_timestamp_seconds", "When the most recent backup completed."),
+		verified: describe("backup_last_verified_timestamp_seconds", "When a restore drill last succeeded."),
+		from:     describe("backup_recoverable_from_timestamp_seconds", "Start of the recoverable range."),
+		to:       describe("backup_recoverable_to_timestamp_seconds", "End of the recoverable range."),
+		lag:      describe("backup_archive_lag_seconds", "Time since the binlog archive last held every committed transaction."),
+		states:   map[BackupSource]BackupState{},
+	}
+	if err := registry.Register(m); err != nil {
+		return nil, fmt.Errorf("register backup metrics: %w", err)
+	}
+	return m, nil
+}
+
+// Observe replaces the series of a source.
+func (m *Backups) Observe(source BackupSource, state BackupState) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.states[source] = state
+}
+
+// Forget removes the series of a source.
+func (m *Backups) Forget(source BackupSource) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.states, source)
+}
+
+// Describe implements prometheus.Collector.
+func (m *Backups) Describe(out chan<- *prometheus.Desc) {
+	for _, desc := range []*prometheus.Desc{m.condition, m.success, m.verified, m.from, m.to, m.lag} {
+		out <- desc
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (m *Backups) Collect(out chan<- prometheus.Metric) {
+	m.mu.Lock()
+	states := maps.Clone(m.states)
+	m.mu.Unlock()
+	for source, state := range states {
+		gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
+			labels = append([]string{source.Namespace, source.Cluster, source.Schedule}, labels...)
+			out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
+		}
+		for _, c := range state.Conditions {
+			gauge(m.condition, 1, c.Type, c.Status, c.Reason)
+		}
+		for desc, t := range map[*prometheus.Desc]time.Time{
+			m.success: state.LastSuccess, m.verified: state.LastVerified,
+			m.from: state.RecoverableFrom, m.to: state.RecoverableTo,
+		} {
+			if !t.IsZero() {
+				gauge(desc, float64(t.Unix()))
+			}
+		}
+		if state.ArchiveLagSeconds != nil {
+			gauge(m.lag, *state.ArchiveLagSeconds)
+		}
+	}
+}
