@@ -10,6 +10,7 @@ import (
 	"os"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -85,18 +86,26 @@ func newScheme() (*runtime.Scheme, error) {
 	return scheme, nil
 }
 
-// cacheOptions limits the cache to the watched namespaces and, except for MySQLClusters and Nodes, to objects with the
-// cluster label. Unrelated Secrets and PrometheusRules are never held in memory.
+// cacheOptions limits the cache to the watched namespaces and to labeled objects, so that memory does not grow with
+// unrelated Secrets or pods. The operator's own kinds and Nodes are cached without a label.
 func cacheOptions(namespaces []string) (cache.Options, error) {
 	ours, err := labels.NewRequirement(naming.LabelCluster, selection.Exists, nil)
 	if err != nil {
 		return cache.Options{}, fmt.Errorf("select objects by label: %w", err)
 	}
+	tasks, err := labels.Parse(naming.LabelTask)
+	if err != nil {
+		return cache.Options{}, fmt.Errorf("select Jobs by label: %w", err)
+	}
 	out := cache.Options{
 		DefaultLabelSelector: labels.NewSelector().Add(*ours),
 		ByObject: map[client.Object]cache.ByObject{
-			&mysqlv1.MySQLCluster{}: {Label: labels.Everything(), SyncPeriod: new(kube.ResyncInterval)},
-			&corev1.Node{}:          {Label: labels.Everything(), Transform: mysqlcluster.TrimNode},
+			&mysqlv1.MySQLCluster{}:        {Label: labels.Everything(), SyncPeriod: new(kube.ResyncInterval)},
+			&mysqlv1.MySQLBackup{}:         {Label: labels.Everything()},
+			&mysqlv1.MySQLBackupSchedule{}: {Label: labels.Everything()},
+			&mysqlv1.MySQLRestore{}:        {Label: labels.Everything()},
+			&batchv1.Job{}:                 {Label: tasks},
+			&corev1.Node{}:                 {Label: labels.Everything(), Transform: mysqlcluster.TrimNode},
 		},
 	}
 	for _, namespace := range namespaces {

@@ -78,6 +78,9 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		Plan:       planner.Plan,
 		Retries:    options.rateLimiter(),
 	}
+	if err := addBackupControllers(mgr, reconciler); err != nil {
+		return err
+	}
 
 	return reconciler.SetupWithManager(mgr, mysqlcluster.Options{
 		Concurrency: options.concurrency,

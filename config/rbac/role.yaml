@@ -19,6 +19,12 @@ rules:
 - apiGroups:
   - ""
   resources:
+  - events
+  verbs:
+  - list
+- apiGroups:
+  - ""
+  resources:
   - nodes
   verbs:
   - list
@@ -48,6 +54,14 @@ rules:
 - apiGroups:
   - apiextensions.k8s.io
   resourceNames:
+  - mysqlbackups.mysql.keelson.dev
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
   - mysqlclusters.mysql.keelson.dev
   resources:
   - customresourcedefinitions
@@ -64,6 +78,7 @@ rules:
 - apiGroups:
   - apps
   resources:
+  - deployments
   - statefulsets
   verbs:
   - create
@@ -71,6 +86,16 @@ rules:
   - get
   - list
   - patch
+  - watch
+- apiGroups:
+  - batch
+  resources:
+  - jobs
+  verbs:
+  - create
+  - delete
+  - get
+  - list
   - watch
 - apiGroups:
   - events.k8s.io
@@ -100,8 +125,10 @@ rules:
 - apiGroups:
   - mysql.keelson.dev
   resources:
-  - mysqlclusters
+  - mysqlbackups
   verbs:
+  - create
+  - delete
   - get
   - list
   - patch
@@ -109,9 +136,28 @@ rules:
 - apiGroups:
   - mysql.keelson.dev
   resources:
+  - mysqlbackups/status
+  - mysqlbackupschedules/status
   - mysqlclusters/finalizers
   verbs:
   - update
+- apiGroups:
+  - mysql.keelson.dev
+  resources:
+  - mysqlbackupschedules
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - mysql.keelson.dev
+  resources:
+  - mysqlclusters
+  verbs:
+  - get
+  - list
+  - patch
+  - watch
 - apiGroups:
   - mysql.keelson.dev
   resources:

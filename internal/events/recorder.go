@@ -6,11 +6,11 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 
-	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 )
 
@@ -53,11 +53,17 @@ func NewRecorder(sink events.EventRecorder, c clock.PassiveClock) *Recorder {
 	return &Recorder{sink: sink, clock: c, history: map[key]history{}}
 }
 
-// Publish publishes a cluster's events, except those that exceed the rate limit.
-func (r *Recorder) Publish(cluster *mysqlv1.MySQLCluster, list []Event) {
+// Object is what an event is about.
+type Object interface {
+	runtime.Object
+	GetUID() types.UID
+}
+
+// Publish publishes an object's events, except those that exceed the rate limit.
+func (r *Recorder) Publish(object Object, list []Event) {
 	for _, e := range list {
-		if r.allow(key{cluster.UID, e}) {
-			r.sink.Eventf(cluster, nil, e.Type, string(e.Reason), e.Action, "%s", kube.Truncate(e.Note, maxNote))
+		if r.allow(key{object.GetUID(), e}) {
+			r.sink.Eventf(object, nil, e.Type, string(e.Reason), e.Action, "%s", kube.Truncate(e.Note, maxNote))
 		}
 	}
 }

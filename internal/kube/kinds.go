@@ -70,3 +70,10 @@ func NetworkPolicies() Kind[*networkingv1.NetworkPolicy, *networkingv1ac.Network
 		Extract: networkingv1ac.ExtractNetworkPolicy,
 	}
 }
+
+// Deployments is the kind Deployment.
+func Deployments() Kind[*appsv1.Deployment, *appsv1ac.DeploymentApplyConfiguration] {
+	return Kind[*appsv1.Deployment, *appsv1ac.DeploymentApplyConfiguration]{
+		New: func() *appsv1.Deployment { return &appsv1.Deployment{} }, Extract: appsv1ac.ExtractDeployment,
+	}
+}

@@ -98,6 +98,10 @@ const (
 	AnnotationKeep = Group + "/keep"
 )
 
+// AnnotationFinalBackupFailed is set on a deleted MySQLCluster whose deletionPolicy BackupThenDelete has fallen back to
+// Retain. Its value is the cause.
+const AnnotationFinalBackupFailed = Group + "/final-backup-failed"
+
 // BackupFinalizer is set on a MySQLBackup with deletionPolicy Delete.
 const BackupFinalizer = Group + "/delete-data"
 

@@ -15,9 +15,9 @@ import (
 // labelNamespaceName is the label that the API server puts on every namespace.
 const labelNamespaceName = "kubernetes.io/metadata.name"
 
-// NetworkPolicy allows all traffic to the MySQL and metrics ports, and restricts the manager port to the cluster's pods
-// and the operator. MySQL is unrestricted because accounts and TLS protect it and the operator does not know the
-// clients. The probe port needs no rule, because policies do not apply to traffic from the pod's own node.
+// NetworkPolicy allows all traffic to the MySQL and metrics ports, and limits the manager port to the cluster's pods,
+// its backup pods and the operator. MySQL is unrestricted because accounts and TLS protect it and the operator does not
+// know the clients. The probe port needs no rule, because policies do not apply to traffic from the pod's own node.
 func NetworkPolicy(in Input) *networkingv1ac.NetworkPolicyApplyConfiguration {
 	public := networkingv1ac.NetworkPolicyIngressRule().
 		WithPorts(policyPort(naming.PortMySQL), policyPort(naming.PortMetrics))
@@ -43,7 +43,9 @@ func managerRule(in Input) *networkingv1ac.NetworkPolicyIngressRuleApplyConfigur
 			WithMatchLabels(map[string]string{labelNamespaceName: in.Platform.OperatorNamespace})).
 		WithPodSelector(metav1ac.LabelSelector().
 			WithMatchLabels(map[string]string{naming.LabelControlPlane: naming.ControlPlane}))
-	return rule.WithFrom(own, operator)
+	backups := networkingv1ac.NetworkPolicyPeer().
+		WithPodSelector(metav1ac.LabelSelector().WithMatchLabels(map[string]string{naming.LabelBackupOf: in.Cluster.Name}))
+	return rule.WithFrom(own, operator, backups)
 }
 
 func policyPort(port int32) *networkingv1ac.NetworkPolicyPortApplyConfiguration {

@@ -36,6 +36,7 @@ func StatefulSet(in Input, live *appsv1.StatefulSet) (*appsv1ac.StatefulSetApply
 		maps.Copy(annotations, t.Annotations)
 	}
 	annotations[naming.AnnotationConfigHash] = hash
+	annotations[naming.AnnotationServesBackups] = "true"
 	template := corev1ac.PodTemplateSpec().
 		WithLabels(podLabels(in.Cluster)).
 		WithAnnotations(annotations).

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package spec interprets the backup settings of the API: storage paths, schedules and defaults. It does no I/O.
 package spec
 
 import (

@@ -107,10 +107,13 @@ func (r *Reconciler) run(ctx context.Context, s *scope) kube.Outcome {
 		return kube.Retry(err)
 	}
 	s.found.observed = true
-	if s.cluster.DeletionTimestamp != nil {
-		return r.finalize(inPhase(ctx, "delete"), s)
-	}
 	out := kube.Done()
+	if s.cluster.DeletionTimestamp != nil {
+		var done bool
+		if out, done = r.reconcileDeletion(inPhase(ctx, "delete"), s); done {
+			return out
+		}
+	}
 	for _, step := range r.sequence(s) {
 		if out = out.Merge(step.run(ctx, s)); s.found.fastPath {
 			return out

@@ -27,9 +27,9 @@ import (
 // +kubebuilder:rbac:groups=apps,resources=statefulsets,verbs=delete;get;list;watch
 
 // finalize deletes a cluster. The pods stop first, so that nothing writes to a volume that is deleted or reused by a
-// new cluster with the same name. Then the PVCs and their Secrets are deleted, if deletionPolicy is Delete. All other
+// new cluster with the same name. Then the PVCs and their Secrets are deleted, if the policy is Delete. All other
 // objects have an owner reference and are garbage-collected.
-func (r *Reconciler) finalize(ctx context.Context, s *scope) kube.Outcome {
+func (r *Reconciler) finalize(ctx context.Context, s *scope, policy mysqlv1.DeletionPolicy) kube.Outcome {
 	s.found.deleting = "the cluster is being deleted" // reported even if a step below fails
 	if err := r.deleteSet(ctx, s); err != nil {
 		return kube.Retry(err)
@@ -41,7 +41,7 @@ func (r *Reconciler) finalize(ctx context.Context, s *scope) kube.Outcome {
 		s.found.deleting = "waiting for pods to stop: " + strings.Join(slices.Sorted(maps.Keys(s.pods)), ", ")
 		return kube.Wait(kube.DeletionInterval, mysqlv1.ReasonDeleting)
 	}
-	if s.cluster.Spec.DeletionPolicy == mysqlv1.DeletionDelete {
+	if policy == mysqlv1.DeletionDelete {
 		if err := r.deleteData(ctx, s); err != nil {
 			return kube.Retry(err)
 		}

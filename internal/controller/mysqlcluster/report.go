@@ -14,6 +14,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1ac "github.com/keelson-dev/mysql-operator/api/v1/applyconfiguration/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
@@ -101,8 +102,8 @@ func conditionEvent(was, is metav1.Condition) []events.Event {
 
 func equalStatus(a, b mysqlv1.MySQLClusterStatus) bool { return equality.Semantic.DeepEqual(a, b) }
 
-// statusConfiguration returns the whole status except ha, which kube.UpdateHA writes. Server-side apply would remove
-// any other field that is omitted here.
+// statusConfiguration returns the whole status except ha, which kube.UpdateHA writes, and what the backup and restore
+// controllers write. Server-side apply would remove any other field that is omitted here.
 func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClusterStatusApplyConfiguration {
 	out := mysqlv1ac.MySQLClusterStatus().
 		WithObservedGeneration(status.ObservedGeneration).
@@ -116,7 +117,7 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 			WithName(i.Name).WithRole(i.Role).WithInSync(i.InSync).WithReady(i.Ready).WithState(i.State).
 			WithVersion(i.Version).WithNode(i.Node).WithGTID(i.GTID).WithWhy(i.Why).WithReasons(i.Reasons...))
 	}
-	for _, c := range status.Conditions {
+	for _, c := range slices.DeleteFunc(slices.Clone(status.Conditions), spec.IsClusterCondition) {
 		out.WithConditions(metav1ac.Condition().
 			WithType(c.Type).WithStatus(c.Status).WithObservedGeneration(c.ObservedGeneration).
 			WithLastTransitionTime(c.LastTransitionTime).WithReason(c.Reason).WithMessage(c.Message))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -283,6 +284,9 @@ func sameStatus(a, b mysqlv1.MySQLClusterStatus) bool {
 	a, b = *a.DeepCopy(), *b.DeepCopy()
 	for _, st := range []*mysqlv1.MySQLClusterStatus{&a, &b} {
 		st.HA, st.Decisions = nil, nil
+		st.Backup, st.Restore, st.Origin = nil, nil, nil
+		// The order of the list depends on which field owner wrote last.
+		slices.SortFunc(st.Conditions, func(x, y metav1.Condition) int { return strings.Compare(x.Type, y.Type) })
 		for i := range st.Instances {
 			st.Instances[i].GTID = ""
 		}

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package backuppod builds the Jobs and the Deployment that run backup tasks, and the objects that they need.
 package backuppod
 
 import (
@@ -243,4 +242,9 @@ func (p Pod) clusterPVC() string {
 		return location.Host
 	}
 	return ""
+}
+
+// OwnerSelector returns the labels that select the Jobs and pods of one owner and one kind of task.
+func OwnerSelector(owner metav1.Object, kind task.Kind) map[string]string {
+	return map[string]string{naming.LabelTaskOwner: string(owner.GetUID()), naming.LabelTask: string(kind)}
 }

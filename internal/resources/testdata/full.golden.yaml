@@ -49,6 +49,7 @@ spec:
     metadata:
       annotations:
         mysql.keelson.dev/config-hash: 494ab875790e6837
+        mysql.keelson.dev/serves-backups: "true"
         note: mine
       labels:
         app.kubernetes.io/component: database
@@ -486,6 +487,9 @@ spec:
       podSelector:
         matchLabels:
           control-plane: controller-manager
+    - podSelector:
+        matchLabels:
+          mysql.keelson.dev/backup-of: db
     ports:
     - port: 8443
       protocol: TCP

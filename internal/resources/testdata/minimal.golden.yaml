@@ -49,6 +49,7 @@ spec:
     metadata:
       annotations:
         mysql.keelson.dev/config-hash: c9a6d85e88196629
+        mysql.keelson.dev/serves-backups: "true"
       labels:
         app.kubernetes.io/component: database
         app.kubernetes.io/managed-by: keelson-mysql-operator
@@ -444,6 +445,9 @@ spec:
       podSelector:
         matchLabels:
           control-plane: controller-manager
+    - podSelector:
+        matchLabels:
+          mysql.keelson.dev/backup-of: db
     ports:
     - port: 8443
       protocol: TCP

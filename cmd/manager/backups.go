@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"errors"
+
+	ctrl "sigs.k8s.io/controller-runtime"
+	controllermetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"github.com/keelson-dev/mysql-operator/internal/controller/backup"
+	"github.com/keelson-dev/mysql-operator/internal/controller/backupschedule"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterbackup"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/metrics"
+)
+
+// addBackupControllers adds the controllers of spec.backup, MySQLBackup and MySQLBackupSchedule. They share the
+// dependencies of the cluster controller.
+func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler) error {
+	backupMetrics, err := metrics.NewBackups(controllermetrics.Registry)
+	if err != nil {
+		return err
+	}
+	runner := taskpod.Runner{Client: shared.Client, Uncached: shared.Uncached, Fetcher: taskpod.HTTPFetcher{}}
+	backups := &backup.Reconciler{Runner: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
+	clusters := &clusterbackup.Reconciler{
+		Runner: runner, Platform: shared.Platform, Events: shared.Events, Metrics: backupMetrics, Clock: shared.Clock,
+	}
+	schedules := &backupschedule.Reconciler{
+		Runner: runner, Platform: shared.Platform, Events: shared.Events, Metrics: backupMetrics, Clock: shared.Clock,
+	}
+
+	return errors.Join(backups.SetupWithManager(mgr), clusters.SetupWithManager(mgr), schedules.SetupWithManager(mgr))
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package spec
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+// WaitForCluster returns why a cluster cannot be backed up now, or "".
+func WaitForCluster(c *mysqlv1.MySQLCluster) string {
+	replacing := []mysqlv1.RestoreStep{mysqlv1.RestoreClosing, mysqlv1.RestoreStopping, mysqlv1.RestoreLoading}
+	if restore := c.Status.Restore; restore != nil && slices.Contains(replacing, restore.Step) {
+		return fmt.Sprintf("MySQLCluster %s is being restored", c.Name)
+	}
+	available := meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionAvailable))
+	if ha := c.Status.HA; ha == nil || !ha.Bootstrapped || !ha.Opened || !available {
+		return fmt.Sprintf("MySQLCluster %s has no primary that accepts writes", c.Name)
+	}
+	return ""
+}
+
+// RestartRequired returns a message that names the instance pods which cannot serve backups, or "".
+func RestartRequired(cluster string, pods []corev1.Pod) string {
+	var names []string
+	for _, pod := range pods {
+		if _, ok := naming.Ordinal(cluster, pod.Name); ok && pod.Annotations[naming.AnnotationServesBackups] == "" {
+			names = append(names, pod.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	slices.Sort(names)
+	return "pods created by an earlier release cannot serve backups: " + strings.Join(names, ", ") +
+		"; restart them one at a time with kubectl mysql restart"
+}
+
+// NewBackup returns a full MySQLBackup for the operator to create. It has no owner, because it must outlive its cluster
+// and its schedule. Its storage settings are unset, so each attempt uses those of the cluster.
+func NewBackup(namespace, name, cluster, trigger string) *mysqlv1.MySQLBackup {
+	return &mysqlv1.MySQLBackup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{
+			naming.LabelBackupOf: cluster, naming.LabelTrigger: trigger,
+		}},
+		Spec: mysqlv1.MySQLBackupSpec{
+			MySQLClusterRef: mysqlv1.ClusterReference{Name: cluster}, BackupType: mysqlv1.BackupFull,
+		},
+	}
+}
+
+// IsClusterCondition reports whether a condition of a MySQLCluster is about backups. These conditions have their own
+// field owner.
+func IsClusterCondition(c metav1.Condition) bool {
+	return slices.Contains([]mysqlv1.ConditionType{
+		mysqlv1.ConditionBackedUp, mysqlv1.ConditionBinlogsArchived, mysqlv1.ConditionBackupVerified,
+	}, mysqlv1.ConditionType(c.Type))
+}

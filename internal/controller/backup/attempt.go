@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+)
+
+// startAttempt starts the next attempt, or records what it waits for.
+func (r *Reconciler) startAttempt(ctx context.Context, s *state) error {
+	ref := s.backup.Spec.MySQLClusterRef
+	if ref.Namespace != "" && ref.Namespace != s.backup.Namespace {
+		s.fail(mysqlv1.ReasonInvalidSpec, "the cluster must be in the same namespace; create the MySQLBackup in "+ref.Namespace)
+		return nil
+	}
+	cluster, err := r.clusterOf(ctx, s.backup)
+	if err != nil {
+		return err
+	}
+	if cluster == nil {
+		s.wait(mysqlv1.ReasonWaitingForCluster, fmt.Sprintf("MySQLCluster %s does not exist", ref.Name))
+		return nil
+	}
+	reason, message, err := r.blocker(ctx, s.backup, cluster)
+	if err != nil || message != "" {
+		s.wait(reason, message)
+		return err
+	}
+	return r.startJob(ctx, s, cluster)
+}
+
+// blocker returns what a backup must wait for. The message is empty if it may start.
+func (r *Reconciler) blocker(
+	ctx context.Context, backup *mysqlv1.MySQLBackup, cluster *mysqlv1.MySQLCluster,
+) (reason mysqlv1.Reason, message string, err error) {
+	if message = spec.WaitForCluster(cluster); message != "" {
+		return mysqlv1.ReasonWaitingForCluster, message, nil
+	}
+	var pods corev1.PodList
+	err = r.Client.List(ctx, &pods, client.InNamespace(cluster.Namespace), client.MatchingLabels(resources.Selector(cluster)))
+	if err != nil {
+		return "", "", fmt.Errorf("list instance pods: %w", err)
+	}
+	if message = spec.RestartRequired(cluster.Name, pods.Items); message != "" {
+		return mysqlv1.ReasonRestartRequired, message, nil
+	}
+	siblings, err := r.siblings(ctx, backup)
+	if err != nil {
+		return "", "", err
+	}
+	if other := ahead(backup, siblings); other != "" {
+		return mysqlv1.ReasonWaitingForBackup, fmt.Sprintf("MySQLBackup %s must finish first", other), nil
+	}
+	job, err := r.activeJob(ctx, backup, task.KindDelete)
+	if job != "" {
+		message = fmt.Sprintf("Job %s, which deletes another backup, must finish first", job)
+	}
+	return mysqlv1.ReasonWaitingForBackup, message, err
+}
+
+// activeJob returns the name of an unfinished Job of another backup of the same cluster, or "".
+func (r *Reconciler) activeJob(ctx context.Context, backup *mysqlv1.MySQLBackup, kinds ...task.Kind) (string, error) {
+	jobs, err := r.Jobs(ctx, backup.Namespace, backuppod.Selector(backup.Spec.MySQLClusterRef.Name))
+	for i := range jobs {
+		job := &jobs[i]
+		isOfKind := slices.Contains(kinds, task.Kind(job.Labels[naming.LabelTask]))
+		if isOfKind && !taskpod.JobEnded(job) && !metav1.IsControlledBy(job, backup) {
+			return job.Name, nil
+		}
+	}
+	return "", err
+}
+
+// startJob creates the Job before the status records the attempt. If the status cannot be written, the next reconcile
+// finds the Job under the same name.
+func (r *Reconciler) startJob(ctx context.Context, s *state, cluster *mysqlv1.MySQLCluster) error {
+	pod, invalidCluster := attemptPod(s.backup, resources.Input{Cluster: cluster, Platform: r.Platform})
+	job, invalidPod := backuppod.Job(pod)
+	if invalid := errors.Join(invalidCluster, invalidPod); invalid != nil {
+		s.fail(mysqlv1.ReasonInvalidSpec, invalid.Error())
+		return nil
+	}
+	missing, err := taskpod.MissingSecrets(ctx, r.Uncached, pod.Namespace, backuppod.RequiredSecrets(pod))
+	if err != nil || missing != "" {
+		s.wait(mysqlv1.ReasonSecretMissing, missing)
+		return err
+	}
+	// The pod of the previous attempt still holds its work volume.
+	if err := r.DeleteJobs(ctx, pod.Namespace, backuppod.OwnerSelector(s.backup, task.KindBackup), job.Name); err != nil {
+		return err
+	}
+	observed, err := r.Start(ctx, job)
+	if err != nil {
+		return err
+	}
+	s.begin(pod)
+	s.record(observed)
+	return nil
+}
+
+func (r *Reconciler) observeAttempt(ctx context.Context, s *state) error {
+	key := client.ObjectKey{Namespace: s.backup.Namespace, Name: attemptName(s.backup, s.backup.Status.Attempts)}
+	observed, err := r.Poll(ctx, key, s.now)
+	if err != nil {
+		return err
+	}
+	s.record(observed)
+	if result := observed.Status.Backup; observed.Finished && result != nil {
+		return r.expire(ctx, s, result.Deleted)
+	}
+	return nil
+}
+
+// expire updates the MySQLBackups whose data retention has deleted. It runs before the result is written to the status,
+// so it is repeated after an error.
+func (r *Reconciler) expire(ctx context.Context, s *state, deleted []string) error {
+	siblings, err := r.siblings(ctx, s.backup)
+	for _, other := range siblings {
+		samePath := spec.SamePath(other.Status.BackupPath, s.backup.Status.BackupPath)
+		if samePath && other.UID != s.backup.UID && slices.Contains(deleted, other.Status.SnapshotID) {
+			err = errors.Join(err, r.expireOne(ctx, other, s))
+		}
+	}
+	return err
+}
+
+func (r *Reconciler) expireOne(ctx context.Context, backup *mysqlv1.MySQLBackup, s *state) error {
+	backup.Status.Conditions = kube.SetCondition(backup.Status.Conditions, kube.Condition{
+		Type: mysqlv1.ConditionExpired, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonRetentionEnded,
+		Message: fmt.Sprintf("retention deleted the backup from %s", backup.Status.BackupPath),
+	}, backup.Generation, s.now)
+	if err := r.writeStatus(ctx, backup); err != nil || backup.Labels[naming.LabelTrigger] == "" {
+		return err
+	}
+	_, err := kube.DeleteExact(ctx, r.Client, backup)
+	return err
+}

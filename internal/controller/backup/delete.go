@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+)
+
+// +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,resourceNames=mysqlbackups.mysql.keelson.dev,verbs=get
+
+const (
+	// deleteTimeout bounds how long the finalizer keeps a MySQLBackup. After it, the data is left to retention.
+	deleteTimeout = time.Hour
+	crdName       = "mysqlbackups." + naming.Group
+	deleteSuffix  = "delete"
+)
+
+// syncFinalizer keeps the finalizer on exactly the backups with deletionPolicy Delete.
+func (r *Reconciler) syncFinalizer(ctx context.Context, backup *mysqlv1.MySQLBackup) error {
+	change := controllerutil.RemoveFinalizer
+	if backup.Spec.DeletionPolicy == mysqlv1.BackupDelete {
+		change = controllerutil.AddFinalizer
+	}
+	before := backup.DeepCopy()
+	if !change(backup, naming.BackupFinalizer) {
+		return nil
+	}
+	return kube.PatchExact(ctx, r.Client, before, backup, naming.OwnerBackup)
+}
+
+// finalize stops the Job of a deleted backup, deletes its data if the policy says so, and removes the finalizer.
+func (r *Reconciler) finalize(ctx context.Context, backup *mysqlv1.MySQLBackup) kube.Outcome {
+	if err := r.DeleteJobs(ctx, backup.Namespace, backuppod.OwnerSelector(backup, task.KindBackup), ""); err != nil {
+		return kube.Retry(err)
+	}
+	if !controllerutil.ContainsFinalizer(backup, naming.BackupFinalizer) {
+		return kube.Done()
+	}
+	var report []events.Event
+	if deletesData(backup) {
+		observed, err := r.deleteData(ctx, backup)
+		if err != nil {
+			return kube.Retry(err)
+		}
+		if !observed.Finished {
+			return kube.Wait(taskpod.PollInterval, mysqlv1.ReasonDeleting)
+		}
+		report = append(report, deletionEvent(backup.Status.SnapshotID, observed))
+	}
+	released := backup.DeepCopy()
+	controllerutil.RemoveFinalizer(released, naming.BackupFinalizer)
+	if err := kube.PatchExact(ctx, r.Client, backup, released, naming.OwnerBackup); err != nil {
+		return kube.From(client.IgnoreNotFound(err))
+	}
+	r.Events.Publish(backup, report)
+	return kube.Done()
+}
+
+// deletesData reports whether a deleted backup may have stored data that is to be deleted with it.
+func deletesData(backup *mysqlv1.MySQLBackup) bool {
+	// Expired describes only the first copy.
+	gone := spec.Expired(backup) && len(backup.Spec.AdditionalPaths) == 0
+	return backup.Spec.DeletionPolicy == mysqlv1.BackupDelete && backup.Status.SnapshotID != "" && !gone
+}
+
+func deletionEvent(id string, o taskpod.Observation) events.Event {
+	result := o.Status.Backup
+	switch {
+	case !o.Succeeded:
+		return events.BackupDataRetained(id, o.Status.Error)
+	case result != nil && len(result.Warnings) > 0:
+		return events.BackupDataRetained(id, strings.Join(result.Warnings, "; "))
+	}
+	return events.BackupDataDeleted(id)
+}
+
+// deleteData starts or observes the Job that deletes the data. A failed observation means that the data is retained.
+func (r *Reconciler) deleteData(ctx context.Context, backup *mysqlv1.MySQLBackup) (taskpod.Observation, error) {
+	now := r.Clock.Now()
+	if now.Sub(backup.DeletionTimestamp.Time) > deleteTimeout {
+		return taskpod.Failed("the deletion did not finish within %s", deleteTimeout), nil
+	}
+	key := client.ObjectKey{Namespace: backup.Namespace, Name: jobName(backup, deleteSuffix)}
+	if err := r.Client.Get(ctx, key, &batchv1.Job{}); err == nil {
+		return r.Poll(ctx, key, now)
+	}
+	crd := &apiextensionsv1.CustomResourceDefinition{}
+	if err := r.Uncached.Get(ctx, client.ObjectKey{Name: crdName}, crd); err != nil {
+		return taskpod.Observation{}, fmt.Errorf("get CRD %s: %w", crdName, err)
+	}
+	if crd.DeletionTimestamp != nil {
+		return taskpod.Failed("the CRD is being deleted"), nil
+	}
+	if busy, err := r.storeIsBusy(ctx, backup); err != nil || busy {
+		return taskpod.Observation{}, err
+	}
+	return r.startDeletion(ctx, backup)
+}
+
+// storeIsBusy reports whether the deletion must wait. Two concurrent deletions could each rely on the other's backup
+// and delete the last two, and a running backup may need this one as its parent.
+func (r *Reconciler) storeIsBusy(ctx context.Context, backup *mysqlv1.MySQLBackup) (bool, error) {
+	// During a foreground deletion, the garbage collector would delete the new Job.
+	if slices.Contains(backup.Finalizers, metav1.FinalizerDeleteDependents) {
+		return true, nil
+	}
+	if job, err := r.activeJob(ctx, backup, task.KindBackup, task.KindDelete); err != nil || job != "" {
+		return true, err
+	}
+	pod, err := taskpod.NewestPod(ctx, r.Uncached, backup.Namespace, backuppod.OwnerSelector(backup, task.KindBackup))
+	return pod != nil && pod.Status.Phase == corev1.PodRunning, err
+}
+
+// startDeletion creates the Job. A terminating namespace refuses it, which retains the data.
+func (r *Reconciler) startDeletion(ctx context.Context, backup *mysqlv1.MySQLBackup) (taskpod.Observation, error) {
+	cluster, err := r.clusterOf(ctx, backup)
+	if err != nil {
+		return taskpod.Observation{}, err
+	}
+	source := backup.Spec.MySQLClusterRef.Name
+	pod := backuppod.Pod{
+		Name:      jobName(backup, deleteSuffix),
+		Owner:     backuppod.OwnedBy(backup, kind),
+		Namespace: backup.Namespace,
+		Cluster:   cluster,
+		Platform:  r.Platform,
+		Paths:     spec.BackupPaths(backup.Spec, backup.Status.BackupPath),
+		Access:    backup.Status.Access,
+		Labels:    backuppod.Selector(source),
+		Deadline:  deleteTimeout,
+		Task: task.Task{
+			Kind:     task.KindDelete,
+			Source:   source,
+			Timeline: plan.Timeline{ID: backup.Status.Timeline},
+			Backup:   &task.Backup{ID: backup.Status.SnapshotID, Name: backup.Name},
+		},
+	}
+	return r.StartPod(ctx, pod)
+}

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backupschedule
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+	"github.com/keelson-dev/mysql-operator/internal/version"
+)
+
+// Defaults for an external server.
+const (
+	defaultUser           = "root"
+	defaultPasswordSecret = "db-secret"
+	defaultPasswordKey    = "password"
+)
+
+// reconcileExternal runs the schedule of an external server. The status holds the progress of the run, because its Jobs
+// expire.
+func (r *Reconciler) reconcileExternal(ctx context.Context, s *state) error {
+	status := &s.object.Status
+	if s.running() && status.RetryTime == nil {
+		key := client.ObjectKey{Namespace: s.object.Namespace, Name: s.jobName(spec.TimeOf(status.LastScheduleTime), status.Attempts)}
+		observed, err := r.Poll(ctx, key, s.now)
+		if err != nil {
+			return err
+		}
+		s.record(observed)
+	}
+	var err error
+	secrets := backuppod.RequiredSecrets(dumpPod(s, r.Platform, s.planned(), 1))
+	if s.missingSecrets, err = taskpod.MissingSecrets(ctx, r.Uncached, s.object.Namespace, secrets); err != nil {
+		return err
+	}
+	err = r.startDump(ctx, s)
+	s.reportOverdue()
+	return err
+}
+
+// startDump starts a retry or the planned run if either is due. A run waits for missing Secrets.
+func (r *Reconciler) startDump(ctx context.Context, s *state) error {
+	status := &s.object.Status
+	slot, attempt := s.planned(), int32(1)
+	switch {
+	case status.RetryTime != nil && s.now.Before(status.RetryTime.Time):
+		s.checkIn(status.RetryTime.Sub(s.now))
+		return nil
+	case status.RetryTime != nil:
+		slot, attempt = spec.TimeOf(status.LastScheduleTime), status.Attempts+1
+	case s.running() || !s.due() || s.missingSecrets != "":
+		return nil
+	}
+	pod := dumpPod(s, r.Platform, slot, attempt)
+	if err := r.DeleteJobs(ctx, pod.Namespace, backuppod.OwnerSelector(s.object, task.KindBackup), pod.Name); err != nil {
+		return err
+	}
+	observed, err := r.StartPod(ctx, pod)
+	if err != nil {
+		return err
+	}
+	if attempt == 1 {
+		s.beginRun()
+	}
+	status.LastBackupStatus, status.Attempts, status.RetryTime = mysqlv1.OperationRunning, attempt, nil
+	s.events = append(s.events, events.BackupStarted(pod.Name))
+	s.record(observed)
+	return nil
+}
+
+func (s *state) running() bool { return s.object.Status.LastBackupStatus == mysqlv1.OperationRunning }
+
+func (s *state) jobName(slot time.Time, attempt int32) string {
+	run := naming.ShortHash(string(s.object.UID), slot.UTC().String())
+	return naming.WithSuffix(s.object.Name, run+"-"+strconv.Itoa(int(attempt)))
+}
+
+// record applies the observation of the active attempt.
+func (s *state) record(o taskpod.Observation) {
+	status := &s.object.Status
+	switch {
+	case !o.Finished:
+		// The end of the Job triggers a reconcile. Polling detects a pod that cannot start.
+	case o.Succeeded:
+		id, path := spec.BackupID(spec.TimeOf(status.LastScheduleTime), s.object), spec.SchedulePath(s.object.Spec)
+		message := fmt.Sprintf("backup %s is stored in %s", id, path)
+		s.events = append(s.events, events.BackupCompleted(id, path))
+		if result := o.Status.Backup; result != nil && len(result.Warnings) > 0 {
+			s.events = append(s.events, events.BackupIncomplete(strings.Join(result.Warnings, "; ")))
+		}
+		status.LastBackupStatus, status.LastBackupTime = mysqlv1.OperationCompleted, spec.Time(s.now)
+		s.set(mysqlv1.ConditionBackedUp, mysqlv1.ReasonBackupCompleted, message)
+	case o.Status.Permanent || status.Attempts > mysqlv1.DefaultBackupRetries:
+		status.LastBackupStatus = mysqlv1.OperationFailed
+		s.set(mysqlv1.ConditionBackedUp, mysqlv1.ReasonBackupFailed, o.Status.Error)
+		s.events = append(s.events, events.BackupFailed(o.Status.Error))
+	default:
+		status.RetryTime = spec.RetryTime(status.Attempts, s.now)
+		s.checkIn(status.RetryTime.Sub(s.now))
+		s.events = append(s.events, events.BackupRetrying(status.Attempts, o.Status.Error))
+	}
+}
+
+func (s *state) reportOverdue() {
+	if s.due() && s.now.Sub(s.planned()) > spec.OverdueAfter {
+		s.set(mysqlv1.ConditionBackedUp, mysqlv1.ReasonBackupOverdue, fmt.Sprintf("the run scheduled for %s has not started: %s",
+			s.planned().UTC().Format(time.RFC3339), cmp.Or(s.missingSecrets, "the previous run has not finished")))
+	}
+}
+
+// dumpPod describes one attempt of the run that was scheduled for slot.
+func dumpPod(s *state, platform resources.Platform, slot time.Time, attempt int32) backuppod.Pod {
+	object, given := s.object, s.object.Spec
+	password := ptr.Deref(given.PasswordSecretRef, mysqlv1.SecretKeyReference{})
+	tls := ptr.Deref(given.TLS, mysqlv1.ExternalTLS{})
+	image := resources.Input{Platform: platform, Cluster: &mysqlv1.MySQLCluster{
+		Spec: mysqlv1.MySQLClusterSpec{Image: given.Image, Version: version.DefaultMySQL},
+	}}.Image()
+	return backuppod.Pod{
+		Name:      s.jobName(slot, attempt),
+		Owner:     backuppod.OwnedBy(object, "MySQLBackupSchedule"),
+		Namespace: object.Namespace,
+		Platform:  platform,
+		Paths:     []mysqlv1.StoragePath{spec.SchedulePath(given)},
+		Access:    given.StorageAccess,
+		External: backuppod.External{
+			Image:          image,
+			PasswordSecret: cmp.Or(password.Name, defaultPasswordSecret),
+			PasswordKey:    cmp.Or(password.Key, defaultPasswordKey),
+			CASecret:       ptr.Deref(tls.CASecretRef, mysqlv1.ObjectReference{}).Name,
+		},
+		Task: task.Task{
+			Kind:     task.KindBackup,
+			Source:   task.ExternalSource(object.Name),
+			Timeline: plan.Timeline{Format: plan.FormatVersion, ID: task.ExternalTimeline, Created: object.CreationTimestamp.UTC()},
+			External: &task.External{
+				Host:     given.DatabaseHost,
+				Port:     int(cmp.Or(given.DatabasePort, naming.PortMySQL)),
+				User:     cmp.Or(given.DatabaseUser, defaultUser),
+				Database: given.DatabaseName,
+				SSLMode:  sslMode(tls),
+			},
+			Backup: &task.Backup{
+				ID:            spec.BackupID(slot, object),
+				Method:        plan.Logical,
+				Schedule:      object.Name,
+				Keep:          int(given.Retention),
+				RetentionDays: int(mysqlv1.DefaultRetentionDays),
+			},
+		},
+	}
+}
+
+// sslMode returns the value of --ssl-mode.
+func sslMode(tls mysqlv1.ExternalTLS) string {
+	mode := cmp.Or(tls.Mode, mysqlv1.TLSPreferred)
+	if tls.Mode == "" && tls.CASecretRef != nil {
+		mode = mysqlv1.TLSVerifyIdentity
+	}
+	return strings.ToUpper(strings.Replace(string(mode), "Verify", "Verify_", 1))
+}

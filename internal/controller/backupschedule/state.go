@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backupschedule
+
+import (
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+)
+
+const (
+	// pollInterval is how often an idle schedule is checked, and secretInterval one that waits for a Secret. The user's
+	// Secrets are not watched.
+	pollInterval   = time.Minute
+	secretInterval = 5 * time.Second
+)
+
+// state is a schedule whose status one reconcile changes. Its methods do no I/O.
+type state struct {
+	object *mysqlv1.MySQLBackupSchedule
+	now    time.Time
+	// schedule is usable only if invalid is nil.
+	schedule       spec.Schedule
+	invalid        error
+	missingSecrets string
+	events         []events.Event
+	// wait is the time until the next reconcile.
+	wait time.Duration
+}
+
+func newState(object *mysqlv1.MySQLBackupSchedule, now time.Time) *state {
+	s := &state{object: object, now: now, wait: pollInterval}
+	s.schedule, s.invalid = validate(object)
+	if object.Status.ObservedGeneration == 0 && s.active() {
+		// The first run may have been missed before the operator saw the object.
+		object.Status.NextBackupTime = spec.Time(s.schedule.Next(object.CreationTimestamp.Time))
+	}
+	object.Status.ObservedGeneration = object.Generation
+	return s
+}
+
+func validate(object *mysqlv1.MySQLBackupSchedule) (spec.Schedule, error) {
+	if ref := object.Spec.MySQLClusterRef; ref != nil && ref.Namespace != "" && ref.Namespace != object.Namespace {
+		return spec.Schedule{}, fmt.Errorf("the cluster must be in the same namespace; create the schedule in %s", ref.Namespace)
+	}
+	if path := spec.SchedulePath(object.Spec); path != "" {
+		if _, err := spec.ParseLocation(string(path)); err != nil {
+			return spec.Schedule{}, err
+		}
+	}
+	return spec.ParseSchedule(object.Spec.Schedule, object.Spec.TimeZone)
+}
+
+func (s *state) active() bool { return s.invalid == nil && !s.object.Spec.Suspend }
+
+func (s *state) planned() time.Time { return spec.TimeOf(s.object.Status.NextBackupTime) }
+
+// due reports whether the planned run should start, provided that the previous one has finished.
+func (s *state) due() bool { return s.active() && s.schedule.Due(s.planned(), s.now) }
+
+// beginRun records that the planned run has started. The next run is the first after now, so missed runs are made up
+// with one, and the duration of a run never shifts the schedule.
+func (s *state) beginRun() {
+	status := &s.object.Status
+	status.LastScheduleTime, status.LastBackupStatus = status.NextBackupTime, mysqlv1.OperationPending
+	status.NextBackupTime = spec.Time(s.schedule.Next(s.now))
+}
+
+// checkIn requests the next reconcile within a duration. It ignores a duration that has passed.
+func (s *state) checkIn(d time.Duration) {
+	if d > 0 {
+		s.wait = min(s.wait, d)
+	}
+}
+
+func (s *state) set(t mysqlv1.ConditionType, reason mysqlv1.Reason, message string) {
+	c := kube.Condition{Type: t, Status: metav1.ConditionFalse, Reason: reason, Message: message}
+	if reason == mysqlv1.ReasonBackupCompleted || reason == mysqlv1.ReasonScheduleActive {
+		c.Status = metav1.ConditionTrue
+	}
+	s.object.Status.Conditions = kube.SetCondition(s.object.Status.Conditions, c, s.object.Generation, s.now)
+}
+
+// finish plans the next run and sets the condition Scheduled.
+func (s *state) finish() {
+	const t = mysqlv1.ConditionScheduled
+	status := &s.object.Status
+	if meta.FindStatusCondition(status.Conditions, string(mysqlv1.ConditionBackedUp)) == nil {
+		s.set(mysqlv1.ConditionBackedUp, mysqlv1.ReasonNoBackupYet, "no run has finished")
+	}
+	if !s.active() {
+		status.NextBackupTime = nil
+	} else if !s.due() {
+		status.NextBackupTime = spec.Time(s.schedule.Next(s.now))
+		s.checkIn(s.planned().Sub(s.now))
+	}
+	switch {
+	case s.invalid != nil:
+		s.set(t, mysqlv1.ReasonInvalidSpec, s.invalid.Error())
+	case s.object.Spec.Suspend:
+		s.set(t, mysqlv1.ReasonSuspended, "spec.suspend is true")
+	case s.missingSecrets != "":
+		s.set(t, mysqlv1.ReasonSecretMissing, s.missingSecrets)
+		s.checkIn(secretInterval)
+	default:
+		s.set(t, mysqlv1.ReasonScheduleActive, "backups start on schedule")
+	}
+}

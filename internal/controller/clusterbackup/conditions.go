@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package clusterbackup
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+)
+
+const (
+	// maxLagSeconds is the lag from which the archive is reported as lagging.
+	maxLagSeconds = 60
+	// errorGraceSeconds keeps the reconnection after a failover from being reported as a failure.
+	errorGraceSeconds = 15
+)
+
+func isFalse(t mysqlv1.ConditionType, reason mysqlv1.Reason, message string) kube.Condition {
+	return kube.Condition{Type: t, Status: metav1.ConditionFalse, Reason: reason, Message: message}
+}
+
+// conditions returns the conditions that apply to the cluster's settings. Their messages hold no running values,
+// because each change is a write to the cluster's status.
+func (s *state) conditions() []kube.Condition {
+	if !s.enabled {
+		return nil
+	}
+	list := []kube.Condition{s.backedUp()}
+	if s.archives() {
+		list = append(list, s.binlogsArchived())
+	}
+	if s.settings.VerifySchedule != "" {
+		list = append(list, s.backupVerified())
+	}
+	return list
+}
+
+func (s *state) backedUp() kube.Condition {
+	const t = mysqlv1.ConditionBackedUp
+	if reason, message := s.blocked(); message != "" {
+		return isFalse(t, reason, message)
+	}
+	last, failed, overdue := s.lastFull(), s.lastFailure(), s.overdue()
+	switch {
+	case s.invalidSchedule != nil:
+		return isFalse(t, mysqlv1.ReasonInvalidSpec, s.invalidSchedule.Error())
+	case s.createFailure != nil:
+		return isFalse(t, mysqlv1.ReasonBackupFailed, s.createFailure.Error())
+	case failed != nil:
+		return isFalse(t, mysqlv1.ReasonBackupFailed, fmt.Sprintf("MySQLBackup %s failed: %s", failed.Name, spec.Complete(failed).Message))
+	case last == nil:
+		return isFalse(t, mysqlv1.ReasonNoBackupYet, fmt.Sprintf("%s has no full backup of the current data yet", s.settings.StoragePath))
+	case overdue != "":
+		return isFalse(t, mysqlv1.ReasonBackupOverdue, overdue)
+	}
+	return kube.Condition{
+		Type: t, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonBackupCompleted,
+		Message: "the most recent full backup is MySQLBackup " + last.Name,
+	}
+}
+
+// lastFailure returns this controller's failed backup, unless a full backup has completed since.
+func (s *state) lastFailure() *mysqlv1.MySQLBackup {
+	failed := s.ownBackups().InPhase(mysqlv1.OperationFailed).Where(func(b *mysqlv1.MySQLBackup) bool {
+		return b.Status.Attempts == 0 || s.isCurrent(b)
+	})
+	if last := append(failed, s.stored().Where(isFull)...).LastFinished(); last != nil && last.Status.Phase == mysqlv1.OperationFailed {
+		return last
+	}
+	return nil
+}
+
+func (s *state) overdue() string {
+	own := s.ownBackups()
+	if late := own.Overdue(s.now); late != nil {
+		return fmt.Sprintf("MySQLBackup %s has not finished in time: %s", late.Name, spec.Complete(late).Message)
+	}
+	planned := spec.TimeOf(s.status.NextScheduleTime)
+	if planned.IsZero() || s.now.Sub(planned) <= spec.OverdueAfter || len(own.Unfinished()) > 0 {
+		return ""
+	}
+	return fmt.Sprintf("the backup scheduled for %s has not started: %s",
+		planned.UTC().Format(time.RFC3339), cmp.Or(spec.WaitForCluster(s.cluster), "the cluster is paused"))
+}
+
+func (s *state) binlogsArchived() kube.Condition {
+	const t = mysqlv1.ConditionBinlogsArchived
+	if reason, message := s.blocked(); message != "" {
+		return isFalse(t, reason, message)
+	}
+	archive := s.archiver.Status.Archive
+	if archive == nil {
+		return archiverUnavailable(s.archiver.Waiting)
+	}
+	wasArchiving := s.condition(t).Status == metav1.ConditionTrue
+	switch {
+	case s.hasGap():
+		return isFalse(t, mysqlv1.ReasonArchiveGap,
+			"binlogs were purged before they were archived; the next full backup starts a new recoverable range")
+	case archive.Error != "" && (!wasArchiving || archive.LagSeconds >= errorGraceSeconds):
+		return isFalse(t, mysqlv1.ReasonArchiveFailed, archive.Error)
+	case archive.LagSeconds > maxLagSeconds:
+		return isFalse(t, mysqlv1.ReasonArchiveLagging, "the archive is more than a minute behind the primary")
+	case archive.Primary == "" && !wasArchiving:
+		return archiverUnavailable("it is not connected to the primary")
+	}
+	return kube.Condition{
+		Type: t, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonArchiving,
+		Message: fmt.Sprintf("committed transactions are archived to %s", s.settings.StoragePath),
+	}
+}
+
+func archiverUnavailable(cause string) kube.Condition {
+	return kube.Condition{
+		Type: mysqlv1.ConditionBinlogsArchived, Status: metav1.ConditionUnknown,
+		Reason: mysqlv1.ReasonArchiverUnavailable, Message: "the archiver is unavailable: " + cause,
+	}
+}
+
+func (s *state) backupVerified() kube.Condition {
+	const t = mysqlv1.ConditionBackupVerified
+	if s.drillResult != nil {
+		return *s.drillResult
+	}
+	if stored := s.condition(t); stored.Type != "" {
+		return kube.Condition{Type: t, Status: stored.Status, Reason: mysqlv1.Reason(stored.Reason), Message: stored.Message}
+	}
+	return kube.Condition{
+		Type: t, Status: metav1.ConditionUnknown, Reason: mysqlv1.ReasonNoDrillYet, Message: "no restore drill has finished",
+	}
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package clusterbackup
+
+import (
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+const (
+	// pollInterval is how often the archiver and the user's Secrets are checked. Neither is watched.
+	pollInterval  = 15 * time.Second
+	errorInterval = 5 * time.Second
+	// settleTime is how long the archiver may take to start, or to notice a new backup.
+	settleTime = 2 * time.Minute
+)
+
+// state is what one reconcile knows about a cluster. Its methods do no I/O.
+type state struct {
+	cluster  *mysqlv1.MySQLCluster
+	now      time.Time
+	settings mysqlv1.BackupSpec
+	enabled  bool
+	paused   bool
+	// schedule and verifySchedule are nil if they are unset or invalid.
+	schedule, verifySchedule *spec.Schedule
+	// invalidPath stops all backups. invalidSchedule stops only the schedule that it names.
+	invalidPath, invalidSchedule error
+
+	backups         spec.Backups
+	restartRequired string
+	missingSecrets  string
+	archiver        taskpod.Observation
+	drillRunning    bool
+	createFailure   error
+
+	// status is the next status.backup, and drillResult the next BackupVerified if a drill has finished.
+	status      mysqlv1.ClusterBackupStatus
+	drillResult *kube.Condition
+	events      []events.Event
+	// wait is the time until the next reconcile, or zero.
+	wait time.Duration
+}
+
+func newState(c *mysqlv1.MySQLCluster, now time.Time) *state {
+	s := &state{cluster: c, now: now, paused: c.Annotations[naming.AnnotationPaused] == "true"}
+	if s.settings, s.enabled = spec.ForCluster(c); !s.enabled {
+		return s
+	}
+	s.wait = kube.Jitter(pollInterval)
+	s.status = ptr.Deref(c.Status.Backup.DeepCopy(), mysqlv1.ClusterBackupStatus{})
+	_, s.invalidPath = spec.ParseLocation(string(s.settings.StoragePath))
+	s.verifySchedule = s.parseSchedule("verifySchedule", s.settings.VerifySchedule)
+	s.schedule = s.parseSchedule("schedule", s.settings.Schedule)
+	return s
+}
+
+func (s *state) parseSchedule(field, cron string) *spec.Schedule {
+	if cron == "" {
+		return nil
+	}
+	schedule, err := spec.ParseSchedule(cron, s.settings.TimeZone)
+	if err != nil {
+		s.invalidSchedule = fmt.Errorf("spec.backup.%s: %w", field, err)
+		return nil
+	}
+	return &schedule
+}
+
+// checkIn requests the next reconcile within a duration. It ignores a duration that has passed.
+func (s *state) checkIn(d time.Duration) {
+	if d > 0 && (s.wait == 0 || d < s.wait) {
+		s.wait = d
+	}
+}
+
+// timeline returns the ID of the current timeline, or "" while the cluster has no data.
+func (s *state) timeline() string {
+	if ha := s.cluster.Status.HA; ha != nil && ha.Bootstrapped && restoreStep(s.cluster) != mysqlv1.RestoreLoading {
+		return ha.ClusterUID
+	}
+	return ""
+}
+
+func restoreStep(c *mysqlv1.MySQLCluster) mysqlv1.RestoreStep {
+	if c.Status.Restore == nil {
+		return ""
+	}
+	return c.Status.Restore.Step
+}
+
+// archives reports whether the cluster's settings ask for an archiver.
+func (s *state) archives() bool {
+	return s.enabled && s.settings.BinlogArchive == mysqlv1.BinlogArchiveEnabled
+}
+
+// blocked returns why no pod can work on the storage path. The message is empty if they can.
+func (s *state) blocked() (mysqlv1.Reason, string) {
+	switch {
+	case s.invalidPath != nil:
+		return mysqlv1.ReasonInvalidSpec, s.invalidPath.Error()
+	case s.restartRequired != "":
+		return mysqlv1.ReasonRestartRequired, s.restartRequired
+	}
+	return mysqlv1.ReasonSecretMissing, s.missingSecrets
+}
+
+// mayStartWork reports whether a backup or a drill could start now.
+func (s *state) mayStartWork() bool {
+	_, blocked := s.blocked()
+	return s.enabled && blocked == "" && spec.WaitForCluster(s.cluster) == ""
+}
+
+// stored returns the completed backups of the current timeline in the storage path.
+func (s *state) stored() spec.Backups {
+	return s.backups.InPhase(mysqlv1.OperationCompleted).Where(func(b *mysqlv1.MySQLBackup) bool {
+		return s.isCurrent(b) && !spec.Expired(b)
+	})
+}
+
+// isCurrent reports whether a backup has worked on the current timeline and storage path.
+func (s *state) isCurrent(b *mysqlv1.MySQLBackup) bool {
+	return b.Status.Timeline == s.timeline() && spec.SamePath(b.Status.BackupPath, s.settings.StoragePath)
+}
+
+// lastFull returns the newest stored full backup, or nil.
+func (s *state) lastFull() *mysqlv1.MySQLBackup { return s.stored().Where(isFull).LastFinished() }
+
+func isFull(b *mysqlv1.MySQLBackup) bool { return b.Spec.BackupType != mysqlv1.BackupIncremental }
+
+// condition returns a condition of the cluster's stored status, or the zero condition.
+func (s *state) condition(t mysqlv1.ConditionType) metav1.Condition {
+	return ptr.Deref(meta.FindStatusCondition(s.cluster.Status.Conditions, string(t)), metav1.Condition{})
+}
