@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package replay
+
+import (
+	"bytes"
+	"database/sql"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	_ "github.com/go-sql-driver/mysql"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func start(t *testing.T, datadir string, flags ...string) (*mysqld.Server, *sql.DB) {
+	t.Helper()
+	socket := datadir + ".sock"
+	server := mysqld.Start(t, socket, append([]string{
+		"--no-defaults", "--datadir=" + datadir, "--socket=" + socket, "--skip-networking", "--mysqlx=OFF",
+		"--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--skip-replica-start",
+	}, flags...)...)
+	db, err := sql.Open("mysql", "root@unix("+socket+")/")
+	must(t, err)
+	t.Cleanup(func() { _ = db.Close() })
+	return server, db
+}
+
+// everyKind writes each kind of transaction that a binlog can hold.
+const everyKind = `CREATE DATABASE d; USE d;
+	CREATE TABLE t (id INT PRIMARY KEY, v LONGBLOB);
+	CREATE TABLE counters (id INT PRIMARY KEY, n BIGINT); INSERT INTO counters VALUES (0, 0), (1, 0), (2, 0), (3, 0);
+	CREATE TABLE plain (id INT PRIMARY KEY) ENGINE = MyISAM; INSERT INTO plain VALUES (1);
+	INSERT INTO t VALUES (1, REPEAT('x', 17 << 20));
+	CREATE TABLE copy AS SELECT * FROM counters;
+	XA START 'a'; INSERT INTO t VALUES (2, 'xa'); XA END 'a'; XA PREPARE 'a'; XA COMMIT 'a';
+	SET binlog_transaction_compression = ON; INSERT INTO t VALUES (3, REPEAT('y', 100000));
+	SET gtid_next = 'AUTOMATIC:packed'; INSERT INTO t VALUES (4, REPEAT('z', 100000));
+	SET binlog_transaction_compression = OFF; ALTER TABLE copy ADD note TEXT;
+	SET gtid_next = 'aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa:7'; BEGIN; COMMIT; SET gtid_next = 'AUTOMATIC';
+	FLUSH BINARY LOGS;`
+
+// writeConcurrently runs updates whose result depends on their order, with and without tags and across a rotation.
+func writeConcurrently(t *testing.T, server *mysqld.Server) {
+	t.Helper()
+	var writers sync.WaitGroup
+	for writer := range 4 {
+		var script strings.Builder
+		if writer%2 == 0 {
+			script.WriteString("SET gtid_next = 'AUTOMATIC:blue';")
+		}
+		for i := range 100 {
+			fmt.Fprintf(&script, "UPDATE d.counters SET n = (n * 3 + %d) %% 1000003 WHERE id = %d;", writer+1, i%4)
+			// These sizes cross 16384, where the transaction length in a tagged GTID event needs another byte.
+			fmt.Fprintf(&script, "INSERT INTO d.t VALUES (%d, REPEAT('v', %d));", 1000*(writer+1)+i, 16030+50*writer+i)
+			if writer == 1 && i == 50 {
+				script.WriteString("FLUSH BINARY LOGS;")
+			}
+		}
+		writers.Go(func() {
+			if out, err := server.Client(t, script.String(), "--user=root", "--socket="+server.Socket); err != nil {
+				t.Errorf("write: %v: %s", err, out)
+			}
+		})
+	}
+	writers.Wait()
+}
+
+func readBinlogs(t *testing.T, datadir string) (files [][]byte) {
+	t.Helper()
+	paths, err := filepath.Glob(filepath.Join(datadir, "binlog.0*"))
+	must(t, err)
+	for _, path := range paths {
+		file, err := os.ReadFile(path)
+		must(t, err)
+		files = append(files, file)
+	}
+	return files
+}
+
+func writeLog(t *testing.T, datadir string, wanted gtid.Set, files [][]byte) *Log {
+	t.Helper()
+	log, err := NewLog(datadir, wanted)
+	must(t, err)
+	log.maxFileSize = 1 << 20
+	for _, file := range files {
+		must(t, log.Add(bytes.NewReader(file)))
+	}
+	must(t, log.Close())
+	if !log.Added().Equal(wanted) {
+		t.Fatalf("Added() = %s, want %s", log.Added(), wanted)
+	}
+	return log
+}
+
+func TestReplayReproducesSource(t *testing.T) {
+	const state = `CHECKSUM TABLE d.t, d.counters, d.plain, d.copy; SELECT @@gtid_executed`
+	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket has at most 107 characters
+	must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	sourceDir, targetDir := filepath.Join(dir, "source"), filepath.Join(dir, "target")
+	mysqld.Initialize(t, "--no-defaults", "--initialize-insecure", "--datadir="+sourceDir, "--skip-log-bin")
+	must(t, os.CopyFS(targetDir, os.DirFS(sourceDir)))
+
+	began := time.Now()
+	source, _ := start(t, sourceDir, "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=0")
+	source.Query(t, everyKind)
+	writeConcurrently(t, source)
+	executed := func() gtid.Set { return gtid.MustParse(source.Query(t, `SELECT @@gtid_executed`)) }
+	wanted, wantedState := executed(), source.Query(t, state)
+	source.Query(t, `DROP TABLE d.plain`)
+	drop := executed().Subtract(wanted)
+	source.Query(t, `DELETE FROM d.t WHERE id = 3`)
+	all := executed()
+	files := readBinlogs(t, sourceDir)
+	source.Kill(t)
+
+	t.Run("Scan lists every transaction", func(t *testing.T) {
+		var ids []string
+		for _, file := range files {
+			found, err := Scan(bytes.NewReader(file))
+			must(t, err)
+			for _, tx := range found {
+				ids = append(ids, tx.GTID)
+				if tx.Committed.Before(began) || tx.Committed.After(time.Now()) {
+					t.Errorf("%s was committed at %s, outside the test", tx.GTID, tx.Committed)
+				}
+			}
+		}
+		if got := gtid.MustParse(strings.Join(ids, ",")); !got.Equal(all) || int64(len(ids)) != all.Count() {
+			t.Errorf("Scan found %d transactions %s, want %s", len(ids), got, all)
+		}
+	})
+	t.Run("damage is refused", func(t *testing.T) { checkDamage(t, files[len(files)-1], all) })
+
+	// Overlapping runs repeat transactions.
+	log := writeLog(t, targetDir, wanted, slices.Concat(files[:2], files))
+	t.Run("relay logs are valid", func(t *testing.T) {
+		for number := 2; number <= log.files; number++ {
+			path := filepath.Join(targetDir, fileName(number))
+			must(t, mysqld.Binlog(t, path, io.Discard))
+			file, err := os.ReadFile(path)
+			must(t, err)
+			_, err = Scan(bytes.NewReader(file))
+			must(t, err)
+		}
+	})
+	target, db := start(t, targetDir, append(ServerFlags(), "--skip-log-bin")...)
+	defer func() { must(t, db.Close()); target.Kill(t) }()
+	checkClean := func() {
+		t.Helper()
+		left, err := filepath.Glob(filepath.Join(targetDir, relayLogBase+"*"))
+		if channels := target.Query(t, `SHOW REPLICA STATUS`); err != nil || len(left) > 0 || channels != "" {
+			t.Errorf("Apply left the files %v (%v) and the channels %q", left, err, channels)
+		}
+	}
+	var done, total int64
+	must(t, log.Apply(t.Context(), db, func(d, n int64) { done, total = d, n }))
+	if got := target.Query(t, state); got != wantedState {
+		t.Errorf("the target has\n%s\nwant\n%s", got, wantedState)
+	}
+	if done != total || total < 17<<20 {
+		t.Errorf("the last progress is %d of %d bytes", done, total)
+	}
+	checkClean()
+
+	must(t, writeLog(t, targetDir, gtid.Set{}, files).Apply(t.Context(), db, nil))
+	target.Query(t, `DROP TABLE d.plain`)
+	err = writeLog(t, targetDir, drop, files).Apply(t.Context(), db, nil)
+	if !task.IsPermanent(err) || !strings.Contains(err.Error(), "d.plain") {
+		t.Errorf("Apply() of a failing transaction = %v, want a permanent error that names the table", err)
+	}
+	checkClean()
+}
+
+func checkDamage(t *testing.T, file []byte, all gtid.Set) {
+	t.Helper()
+	flip := func(at int) []byte {
+		damaged := bytes.Clone(file)
+		damaged[at] ^= 1
+		return damaged
+	}
+	const xidEvent = 31
+	for name, damaged := range map[string][]byte{
+		"empty":              nil,
+		"magic number":       flip(0),
+		"format description": flip(30),
+		"last event":         flip(len(file) - 6),
+		"partial event":      file[:len(file)-1],
+		"missing commit":     file[:len(file)-xidEvent],
+	} {
+		if _, err := Scan(bytes.NewReader(damaged)); !errors.Is(err, binlog.ErrDamaged) {
+			t.Errorf("%s: Scan() = %v, want ErrDamaged", name, err)
+		}
+		log, err := NewLog(t.TempDir(), all)
+		must(t, err)
+		if log.Add(bytes.NewReader(damaged)) == nil || log.Close() == nil || log.Apply(t.Context(), nil, nil) == nil {
+			t.Errorf("%s: the log accepted the damaged file", name)
+		}
+	}
+}
