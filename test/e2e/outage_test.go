@@ -566,7 +566,7 @@ func twoLeaders(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	})
 	log, err := env.Core.CoreV1().Pods(naming.OperatorNamespace).GetLogs("second-leader", &corev1.PodLogOptions{}).DoRaw(t.Context())
 	must(t, err)
-	acted := regexp.MustCompile(`"msg":"(Stored decision|Sent order)".*"name":"` + c.Name + `"`)
+	acted := regexp.MustCompile(`"msg":"(Stored decision|Sent command)".*"name":"` + c.Name + `"`)
 	if !acted.Match(log) {
 		t.Errorf("the second leader did nothing for %s", c.Name)
 	}
