@@ -205,7 +205,7 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 
 	cluster := newCluster(namespace, "db")
 	key := client.ObjectKeyFromObject(cluster)
-	t.Run("who creates a cluster is noted, for good", func(t *testing.T) {
+	t.Run("the creator is recorded and immutable", func(t *testing.T) {
 		if err := alice.Create(t.Context(), cluster); err != nil {
 			t.Fatal(err)
 		}
@@ -217,7 +217,7 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 			t.Errorf("the cluster is said to be created by %q, want alice", got)
 		}
 	})
-	t.Run("a risk is told, and the cluster created", func(t *testing.T) {
+	t.Run("a risky spec is admitted with a warning", func(t *testing.T) {
 		warnings.take()
 		risky := newCluster(namespace, "risky")
 		risky.Spec.Replicas = new(int32(2))
@@ -252,7 +252,7 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 		}
 		grow = client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"storage":{"maxSize":"20Gi"}}}`))
 		if err := alice.Patch(t.Context(), db, grow); !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "does not allow expansion") {
-			t.Errorf("volumes that cannot grow may grow by themselves: the API server answered %v", err)
+			t.Errorf("maxSize was accepted for volumes that cannot be expanded: the API server answered %v", err)
 		}
 		another := newCluster(namespace, "another")
 		another.Spec.Storage.StorageClassName, another.Spec.Storage.MaxSize = &rigid, new(resource.MustParse("20Gi"))
@@ -290,7 +290,7 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 	t.Run("backup objects", func(t *testing.T) { testBackupAdmission(t, alice, warnings) })
 
 	stop()
-	t.Run("without an operator nobody converts, and the status of a flat cluster is written all the same", func(t *testing.T) {
+	t.Run("the status of a v1alpha1 cluster is writable without the conversion webhook", func(t *testing.T) {
 		if err := admin.Get(t.Context(), flatKey, flat(t, namespace, "")); err == nil {
 			t.Error("something still converts, and this test proves nothing")
 		}
@@ -316,7 +316,7 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 			t.Errorf("status.ha cannot be written, and nothing could fail over: %v", err)
 		}
 	})
-	t.Run("without an operator a cluster can be changed, and the rules of the definition hold", func(t *testing.T) {
+	t.Run("without an operator a cluster can be changed, and the CRD rules apply", func(t *testing.T) {
 		cluster.Spec.Version = "8.0.36"
 		if err := alice.Update(t.Context(), cluster); !apierrors.IsInvalid(err) {
 			t.Errorf("MySQL 8.0 was answered with %v, want a refusal", err)
@@ -335,7 +335,7 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 		}
 		cluster.Finalizers = nil
 		if err := admin.Update(t.Context(), cluster); err != nil {
-			t.Errorf("the finalizer stays for ever: %v", err)
+			t.Errorf("the finalizer cannot be removed: %v", err)
 		}
 		if err := admin.Get(t.Context(), key, cluster); !apierrors.IsNotFound(err) {
 			t.Errorf("the cluster is still there: %v", err)

@@ -66,7 +66,7 @@ func bindRole(t *testing.T, c client.Client) {
 		t.Fatal(err)
 	}
 	gomega.NewWithT(t).Eventually(func() error { return bearer.List(t.Context(), &mysqlv1.MySQLClusterList{}) }, 30*time.Second).
-		Should(gomega.Succeed(), "the API server hears of the role a moment later")
+		Should(gomega.Succeed(), "the role takes effect after a short delay")
 }
 
 // watchedTransport counts the operator's writes and the requests it was not allowed to make.

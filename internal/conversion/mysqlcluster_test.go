@@ -128,7 +128,7 @@ func TestConversionDoesNotParseUnvalidatedQuantity(t *testing.T) {
 		t.Fatal(err)
 	}
 	if size, _, _ := unstructured.NestedString(again.Object, "spec", "storageSize"); size != endless {
-		t.Errorf("storageSize is %q, want it to reach the rules of the definition", size)
+		t.Errorf("storageSize is %q, want it passed on to the CRD rules", size)
 	}
 }
 

@@ -21,9 +21,9 @@ func TestPhaseSumsUpTheConditions(t *testing.T) {
 		upToDate  string
 		want      mysqlv1alpha1.Phase
 	}{
-		"nobody has looked yet":                       {want: mysqlv1alpha1.PhasePending},
+		"not reconciled yet":                          {want: mysqlv1alpha1.PhasePending},
 		"a volume has not reported":                   {phase: "Pending", available: metav1.ConditionFalse, reason: "WaitingForInstances", want: mysqlv1alpha1.PhasePending},
-		"the first data is made":                      {phase: "Initializing", available: metav1.ConditionFalse, reason: "Bootstrapping", want: mysqlv1alpha1.PhaseInitializing},
+		"the data is being initialized":               {phase: "Initializing", available: metav1.ConditionFalse, reason: "Bootstrapping", want: mysqlv1alpha1.PhaseInitializing},
 		"writes are accepted":                         {phase: "Running", available: metav1.ConditionTrue, reason: "PrimaryOpen", want: mysqlv1alpha1.PhaseRunning},
 		"writes are accepted and a replica is lost":   {phase: "Degraded", available: metav1.ConditionTrue, reason: "PrimaryOpen", want: mysqlv1alpha1.PhaseRunning},
 		"the operator does not reach the primary":     {phase: "Unavailable", available: metav1.ConditionUnknown, reason: "PrimaryUnreachable", want: mysqlv1alpha1.PhaseRunning},
@@ -55,7 +55,7 @@ func TestReasonsOfFailedExist(t *testing.T) {
 	for _, reason := range userActionReasons() {
 		own := slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonInvalidSpec}, mysqlv1.Reason(reason))
 		if !own && !slices.Contains(planner.Reasons(), planner.Reason(reason)) {
-			t.Errorf("nobody gives the reason %s", reason)
+			t.Errorf("the planner has no reason %s", reason)
 		}
 	}
 }

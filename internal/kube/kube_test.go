@@ -75,7 +75,7 @@ func TestOutcomeResult(t *testing.T) {
 		t.Errorf("Retry gave %v", err)
 	}
 	if _, err := Stop(broken, "").Result(); !errors.Is(err, reconcile.TerminalError(nil)) {
-		t.Errorf("Stop gave %v, want a terminal error: it would be retried for ever", err)
+		t.Errorf("Stop gave %v, want a terminal error", err)
 	}
 }
 

@@ -46,7 +46,7 @@ func (r *recording) Set(_ context.Context, status metav1.ConditionStatus, option
 func TestInsideOLMWithoutANamespaceIsAnError(t *testing.T) {
 	t.Setenv(EnvName, "x")
 	if _, err := New(nil); err == nil {
-		t.Error("no error although the OperatorCondition cannot be found: OLM would never hear from us")
+		t.Error("no error although the OperatorCondition cannot be found")
 	}
 }
 

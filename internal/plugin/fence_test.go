@@ -79,7 +79,7 @@ func TestUnfenceDoesNotPrintEarlierState(t *testing.T) {
 		c.Status.Instances[2].State, c.Status.Instances[2].Why = stateFenced, "fenced by request"
 		r := run(t, interceptor.Funcs{}, []client.Object{c}, "", "unfence", "orders", "orders-2")
 		if r.err == nil || strings.Contains(r.reported, "orders-2: fenced") {
-			t.Fatalf("told %q, error %v", r.reported, r.err)
+			t.Fatalf("stderr %q, error %v", r.reported, r.err)
 		}
 		mustContain(t, r.err.Error(), "is not in sync yet (Fenced: fenced")
 	})

@@ -83,7 +83,7 @@ func TestOnlyLaggingReplicasAreSampled(t *testing.T) {
 	}{
 		"a replica lags":         {lagging(), 130, "orders-1 is 2m behind and will catch up in about 60s.", sampleInterval},
 		"it has caught up since": {lagging(), 0, "", 0},
-		"nobody knows its lag":   {lagging(), -1, "", 0},
+		"its lag is unknown":     {lagging(), -1, "", 0},
 		"all is well":            {healthy(), 130, "", 0},
 	}
 	for name, test := range tests {

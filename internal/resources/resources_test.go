@@ -297,13 +297,13 @@ func TestBudgetBlocksEvictionUntilReplicaIsInSync(t *testing.T) {
 		inSync     int
 		want       int32
 	}{
-		"all are in sync":                        {3, mysqlv1.DurabilityRequired, 3, 1},
-		"one catches up, and writes need both":   {3, mysqlv1.DurabilityRequired, 2, 0},
-		"one catches up, and writes need nobody": {3, mysqlv1.DurabilityPreferred, 2, 1},
-		"the primary is alone":                   {3, mysqlv1.DurabilityPreferred, 1, 0},
-		"two, of which each write needs both":    {2, mysqlv1.DurabilityRequired, 2, 1},
-		"a single one":                           {1, mysqlv1.DurabilityRequired, 1, 1},
-		"nothing has data":                       {3, mysqlv1.DurabilityRequired, 0, 1},
+		"all are in sync":                            {3, mysqlv1.DurabilityRequired, 3, 1},
+		"one catches up, and writes need both":       {3, mysqlv1.DurabilityRequired, 2, 0},
+		"one catches up, and writes need no replica": {3, mysqlv1.DurabilityPreferred, 2, 1},
+		"the primary is alone":                       {3, mysqlv1.DurabilityPreferred, 1, 0},
+		"two, of which each write needs both":        {2, mysqlv1.DurabilityRequired, 2, 1},
+		"a single one":                               {1, mysqlv1.DurabilityRequired, 1, 1},
+		"nothing has data":                           {3, mysqlv1.DurabilityRequired, 0, 1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -322,7 +322,7 @@ func TestBudgetBlocksEvictionUntilReplicaIsInSync(t *testing.T) {
 func TestBudgetProtectsTerminatingPVCs(t *testing.T) {
 	budget := PodDisruptionBudget(Input{Cluster: minimal(), Platform: testPlatform(), BlockEviction: true}).Spec
 	if budget.MaxUnavailable.IntVal != 0 || *budget.UnhealthyPodEvictionPolicy != policyv1.IfHealthyBudget {
-		t.Errorf("%d may be evicted, and who is not Ready %s", budget.MaxUnavailable.IntVal, *budget.UnhealthyPodEvictionPolicy)
+		t.Errorf("%d may be evicted, and the unhealthy pod policy is %s", budget.MaxUnavailable.IntVal, *budget.UnhealthyPodEvictionPolicy)
 	}
 }
 

@@ -214,7 +214,7 @@ func TestLostSecretsAreRegenerated(t *testing.T) {
 	before := passwords()
 	e.mustSettle()
 	if diff := cmp.Diff(before, passwords()); diff != "" {
-		t.Errorf("Secrets changed by themselves (-before +after):\n%s", diff)
+		t.Errorf("Secrets changed unexpectedly (-before +after):\n%s", diff)
 	}
 	e.must(e.api.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
 		Namespace: e.key.Namespace, Name: naming.SecretInternal(clusterName),

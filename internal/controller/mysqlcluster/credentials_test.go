@@ -42,7 +42,7 @@ func TestNewCADoesNotAffectOldStreams(t *testing.T) {
 	old, before := source()
 	_, next := source()
 	if after, _ := old.Material(); !after.Roots.Equal(before.Roots) || next.Roots.Equal(before.Roots) {
-		t.Error("old streams trust the new authority, or new ones the old")
+		t.Error("old streams trust the new CA, or new streams trust the old CA")
 	}
 }
 
@@ -127,7 +127,7 @@ func TestCARotationOverlaps(t *testing.T) {
 			certificate, err := pki.ParseCertificate(tls.Data[naming.CertKey(instance)])
 			e.must(err)
 			if err := certificate.CheckSignatureFrom(clusterCA); err != nil {
-				t.Errorf("%s: %s has a certificate of another authority: %v", when, instance, err)
+				t.Errorf("%s: %s has a certificate from another CA: %v", when, instance, err)
 			}
 		}
 	}

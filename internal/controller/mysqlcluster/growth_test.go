@@ -103,13 +103,13 @@ func TestAVolumeGrowsByHalfUpToItsLimit(t *testing.T) {
 		used int64
 		want string
 	}{
-		"it has room":                         {"10Gi", 7 * gib, "10Gi"},
-		"it is nearly full":                   {"10Gi", 8 * gib, "15Gi"},
-		"one step is not enough":              {"10Gi", 15 * gib, "23040Mi"},
-		"the limit is near":                   {"80Gi", 79 * gib, "100Gi"},
-		"it has reached the limit":            {"100Gi", 100 * gib, "100Gi"},
-		"it was larger before there was one":  {"200Gi", 199 * gib, "200Gi"},
-		"nobody has told how much it is used": {"10Gi", 0, "10Gi"},
+		"it has room":                        {"10Gi", 7 * gib, "10Gi"},
+		"it is nearly full":                  {"10Gi", 8 * gib, "15Gi"},
+		"one step is not enough":             {"10Gi", 15 * gib, "23040Mi"},
+		"the limit is near":                  {"80Gi", 79 * gib, "100Gi"},
+		"it has reached the limit":           {"100Gi", 100 * gib, "100Gi"},
+		"it was larger before there was one": {"200Gi", 199 * gib, "200Gi"},
+		"usage is unknown":                   {"10Gi", 0, "10Gi"},
 	} {
 		if got := expandedSize(resource.MustParse(c.size), c.used, resource.MustParse("100Gi")); got.Cmp(resource.MustParse(c.want)) != 0 {
 			t.Errorf("%s: %s with %d GiB used becomes %s, want %s", name, c.size, c.used/gib, got.String(), c.want)

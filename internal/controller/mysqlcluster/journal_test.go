@@ -48,7 +48,7 @@ func TestLongMessagesDoNotBlockStoringADecision(t *testing.T) {
 	}
 	status := e.get().Status
 	if status.HA.Epoch != before+passes*maxPersistsPerPass || len(status.Decisions) != 10 {
-		t.Errorf("the epoch went from %d to %d, and the journal has %d entries; want %d decisions stored and the last ten told",
+		t.Errorf("the epoch went from %d to %d, and the journal has %d entries; want %d decisions stored and the last ten listed",
 			before, status.HA.Epoch, len(status.Decisions), passes*maxPersistsPerPass)
 	}
 }

@@ -53,9 +53,9 @@ func TestReplicaServesReadsWithinItsLimit(t *testing.T) {
 		"the spec says another limit": {time.Minute, naming.TrafficRO, func(s *scope) {
 			s.cluster.Spec.Replication.MaxLag = &metav1.Duration{Duration: time.Hour}
 		}, true},
-		"nobody can tell while nothing is applied": {-time.Millisecond, naming.TrafficRO, func(*scope) {}, false},
+		"lag is unknown while the applier is stopped": {-time.Millisecond, naming.TrafficRO, func(*scope) {}, false},
 		// It has applied everything that it received, and so reports no lag.
-		"cut off from the primary it grows old": {0, naming.TrafficRO, func(s *scope) {
+		"disconnected time counts as lag": {0, naming.TrafficRO, func(s *scope) {
 			s.observations["c-1"].Snapshot.Server.ReceiverDownMilliseconds = 11_000
 		}, false},
 		"while the primary changes it stays": {time.Minute, naming.TrafficRO, func(s *scope) {

@@ -481,7 +481,7 @@ func TestInvalidSpecLeavesChildObjectsUnchanged(t *testing.T) {
 		c.Spec.PodTemplate = &mysqlv1.PodTemplateSpec{Spec: &runtime.RawExtension{Raw: []byte(`{"hostNetwork":true}`)}}
 	})
 	if err := e.settle(); err == nil {
-		t.Error("the reconcile gave no error: nobody would be told")
+		t.Error("the reconcile returned no error")
 	}
 	e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonInvalidSpec)
 	e.mustBe(mysqlv1.ConditionAvailable, metav1.ConditionTrue, mysqlv1.ReasonPrimaryOpen)

@@ -52,7 +52,7 @@ func TestCordonTriggersSwitchoverBeforeEviction(t *testing.T) {
 	}
 	for name, uid := range e.podUIDs() {
 		if pods[name] != uid {
-			t.Errorf("the pod of %s was replaced: nobody asked for that", name)
+			t.Errorf("the pod of %s was replaced unexpectedly", name)
 		}
 	}
 }
@@ -126,12 +126,12 @@ func TestViewReflectsNodeState(t *testing.T) {
 		change func(*scope)
 		want   planner.Instance // only the fields that depend on the node
 	}{
-		"nothing":                                {nodeState{}, func(*scope) {}, planner.Instance{}},
-		"a pod on a cordoned node is to go":      {nodeState{leaving: true}, func(*scope) {}, planner.Instance{Leaving: true}},
-		"without a pod there is nothing to go":   {nodeState{leaving: true}, gone, planner.Instance{Silence: time.Minute}},
-		"who speaks is not gone":                 {nodeState{outOfService: true}, func(*scope) {}, planner.Instance{}},
-		"who is silent on a node that is out is": {nodeState{outOfService: true}, silent, planner.Instance{Silence: time.Minute, Gone: true}},
-		"so is one whose pod was deleted there":  {nodeState{outOfService: true}, gone, planner.Instance{Silence: time.Minute, Gone: true}},
+		"nothing":                                                   {nodeState{}, func(*scope) {}, planner.Instance{}},
+		"a pod on a cordoned node is to go":                         {nodeState{leaving: true}, func(*scope) {}, planner.Instance{Leaving: true}},
+		"without a pod there is nothing to go":                      {nodeState{leaving: true}, gone, planner.Instance{Silence: time.Minute}},
+		"a reporting instance is not gone":                          {nodeState{outOfService: true}, func(*scope) {}, planner.Instance{}},
+		"an unreachable instance on an out-of-service node is gone": {nodeState{outOfService: true}, silent, planner.Instance{Silence: time.Minute, Gone: true}},
+		"so is one whose pod was deleted there":                     {nodeState{outOfService: true}, gone, planner.Instance{Silence: time.Minute, Gone: true}},
 		"and one whose new pod has no node yet": {nodeState{outOfService: true}, func(s *scope) {
 			s.pods["c-0"].Spec.NodeName = ""
 			delete(s.observations, "c-0")
@@ -164,10 +164,10 @@ func TestInstanceWithPartitionedKubeletStaysEligible(t *testing.T) {
 		reported          Observation
 		deleting, leaving bool
 	}{
-		"it has time left to end":          {-time.Second, Observation{Snapshot: &wire.Snapshot{}, Received: now}, true, false},
-		"it should have ended long ago":    {rollout.StuckAfter, Observation{Snapshot: &wire.Snapshot{}, Received: now}, false, true},
-		"it was told, and ends late":       {rollout.StuckAfter, Observation{Snapshot: &wire.Snapshot{StopRequested: true}, Received: now}, true, false},
-		"nobody has heard it for a minute": {rollout.StuckAfter, Observation{Snapshot: &wire.Snapshot{}, Received: now.Add(-time.Minute)}, true, false},
+		"it has time left to end":              {-time.Second, Observation{Snapshot: &wire.Snapshot{}, Received: now}, true, false},
+		"it should have ended long ago":        {rollout.StuckAfter, Observation{Snapshot: &wire.Snapshot{}, Received: now}, false, true},
+		"it was asked to stop and is late":     {rollout.StuckAfter, Observation{Snapshot: &wire.Snapshot{StopRequested: true}, Received: now}, true, false},
+		"it has been unreachable for a minute": {rollout.StuckAfter, Observation{Snapshot: &wire.Snapshot{}, Received: now.Add(-time.Minute)}, true, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := onNode(now)
@@ -198,7 +198,7 @@ func TestInstanceWithoutPodBecomesUnreachable(t *testing.T) {
 	delete(s.pods, "c-0")
 	s.claims = map[string]*corev1.PersistentVolumeClaim{"c-0": {}, "c-7": {}}
 	if diff := cmp.Diff(map[string]types.UID{"c-0": ""}, s.podUIDs()); diff != "" {
-		t.Errorf("nobody waits for a volume that is left over (-want +got):\n%s", diff)
+		t.Errorf("a leftover PVC is tracked (-want +got):\n%s", diff)
 	}
 }
 
@@ -231,11 +231,11 @@ func TestWhichPodIsRecreated(t *testing.T) {
 		pods         []types.UID
 		spoke, wants bool
 	}{
-		"the one that was there":  {pods: []types.UID{"first", "first"}},
-		"one after another":       {pods: []types.UID{"first", "second", "second"}, wants: true},
-		"one after none":          {pods: []types.UID{"", "first"}, wants: true},
-		"none after one":          {pods: []types.UID{"first", ""}},
-		"not once that was heard": {pods: []types.UID{"first", "second"}, spoke: true},
+		"the one that was there":    {pods: []types.UID{"first", "first"}},
+		"one after another":         {pods: []types.UID{"first", "second", "second"}, wants: true},
+		"one after none":            {pods: []types.UID{"", "first"}, wants: true},
+		"none after one":            {pods: []types.UID{"first", ""}},
+		"not after it has reported": {pods: []types.UID{"first", "second"}, spoke: true},
 	} {
 		var a firstSeen
 		s := onNode(time.Unix(1000, 0))
@@ -256,10 +256,10 @@ func TestObservationWithBrokenStreamIsNotLive(t *testing.T) {
 	now := time.Unix(1000, 0)
 	reported := Observation{Snapshot: &wire.Snapshot{}, Received: now}
 	if !reported.isLive(now.Add(planner.FailureThreshold)) || reported.isLive(now.Add(planner.FailureThreshold+1)) {
-		t.Error("who was heard does not speak for just as long as the threshold")
+		t.Error("a snapshot is not live for exactly the failure threshold")
 	}
 	if reported.Err = io.EOF; reported.isLive(now) {
-		t.Error("it speaks on a stream that has ended")
+		t.Error("a snapshot from a closed stream is live")
 	}
 }
 

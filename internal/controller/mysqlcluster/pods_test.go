@@ -66,7 +66,7 @@ func TestPodToReplace(t *testing.T) {
 		"the next, when that one is cloned, which may take hours": {func(s *scope) {
 			s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_CLONING}}}
 		}, "c-2"},
-		"not the next, when that one was heard for the last time long ago": {func(s *scope) {
+		"not the next, when that one has long been unreachable": {func(s *scope) {
 			s.now = s.now.Add(time.Minute)
 			s.observations = map[string]Observation{"c-1": {Snapshot: &wire.Snapshot{State: wire.State_STATE_STARTING}}}
 		}, "c-1"},
@@ -101,7 +101,7 @@ func TestPodToReplace(t *testing.T) {
 		"the primary there":         {func(s *scope) { strands(s, rollout.FailureGrace); s.cluster.Status.HA = following("c-0") }, "c-0"},
 		"nor one that serves there": {func(s *scope) { strands(s, rollout.FailureGrace); runs(s) }, "c-1"},
 		// It would otherwise be unavailable until the node's network is repaired.
-		"one that runs there, and was not heard for long": {func(s *scope) { strands(s, rollout.FailureGrace); runs(s); s.now = s.now.Add(rollout.FailureGrace) }, "c-0"},
+		"one that runs there and has long been unreachable": {func(s *scope) { strands(s, rollout.FailureGrace); runs(s); s.now = s.now.Add(rollout.FailureGrace) }, "c-0"},
 		"not one that others count on": {func(s *scope) {
 			strands(s, rollout.FailureGrace)
 			runs(s)

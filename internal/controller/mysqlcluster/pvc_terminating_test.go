@@ -27,7 +27,7 @@ func TestTerminatingPVCsAreReported(t *testing.T) {
 	e.mustSettle()
 	for _, i := range e.get().Status.Instances {
 		if !i.Ready || !slices.Equal(i.Reasons, []string{"VolumeClaimDeleted"}) || !strings.Contains(i.Why, "its PVC is being deleted") {
-			t.Errorf("%s: ready %v, %q: want that it goes with its pod", i.Name, i.Ready, i.Why)
+			t.Errorf("%s: ready %v, %q: want a terminating PVC", i.Name, i.Ready, i.Why)
 		}
 	}
 	e.mustBe(mysqlv1.ConditionDurable, metav1.ConditionFalse, mysqlv1.ReasonVolumeClaimDeleted)

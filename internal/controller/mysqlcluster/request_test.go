@@ -115,7 +115,7 @@ func TestPromoteRequestResultIsRecorded(t *testing.T) {
 		recorded := e.request(test.give)
 		now := e.get()
 		if primary := now.Status.HA.Primary; !slices.Equal(recorded, test.recorded) || primary != test.primary {
-			t.Errorf("request %+v: told %q, want %q; primary %s, want %s", test.give, recorded, test.recorded, primary, test.primary)
+			t.Errorf("request %+v: events %q, want %q; primary %s, want %s", test.give, recorded, test.recorded, primary, test.primary)
 		}
 		// If the status is lost, for example by a restore, a request that accepts data loss must not run again.
 		if _, stands := now.Annotations[naming.AnnotationPromote]; stands != (test.recorded == nil) {

@@ -32,7 +32,7 @@ func TestFailureDoesNotDelayRequeue(t *testing.T) {
 		}
 	}
 	if _, err := r.requeue(t.Context(), ctrl.Request{}, failed); err == nil {
-		t.Error("a failure beside which nothing waits is not told")
+		t.Error("a failure without a due requeue returned no error")
 	}
 }
 
@@ -83,7 +83,7 @@ func TestHangingWebhookDoesNotDelayFailover(t *testing.T) {
 	}
 	for pass := 1; hung < 3; pass++ {
 		if _, err := e.r.Reconcile(t.Context(), ctrl.Request{NamespacedName: e.key}); err == nil && hung < 3 {
-			t.Error("nobody is told that objects are missing")
+			t.Error("the missing objects are not reported")
 		}
 		if hung != pass {
 			t.Fatalf("after %d passes %d writes were begun, want one in each", pass, hung)

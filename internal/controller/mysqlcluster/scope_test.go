@@ -22,7 +22,7 @@ func TestLabelsAreDeferredAfterFailover(t *testing.T) {
 		storedAt time.Time
 		want     bool
 	}{
-		"it was told to open a moment ago":     {label: naming.RoleReplica, storedAt: now.Add(-fastPathWindow / 2), want: true},
+		"it was just opened":                   {label: naming.RoleReplica, storedAt: now.Add(-fastPathWindow / 2), want: true},
 		"it has been the primary for long":     {label: naming.RolePrimary, storedAt: now.Add(-fastPathWindow / 2)},
 		"the rest cannot wait longer":          {label: naming.RoleReplica, storedAt: now.Add(-fastPathWindow)},
 		"another operator stored, or long ago": {label: naming.RoleReplica},

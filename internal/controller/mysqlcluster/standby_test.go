@@ -21,7 +21,7 @@ func TestStandbyConnectsAndWritesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(e.sim.tracked) != 3 || e.transport.writes != 0 || !e.sim.standby {
-		t.Errorf("it hears %v, as a standby: %t, and has written %d times: %v", e.sim.tracked, e.sim.standby, e.transport.writes, e.transport.log)
+		t.Errorf("it tracks %v, as a standby: %t, and has written %d times: %v", e.sim.tracked, e.sim.standby, e.transport.writes, e.transport.log)
 	}
 
 	close(elected)
@@ -31,6 +31,6 @@ func TestStandbyConnectsAndWritesNothing(t *testing.T) {
 	}
 	e.must(e.reconcile())
 	if e.sim.standby {
-		t.Error("the instances are not told that it leads now")
+		t.Error("the streams are still marked as standby")
 	}
 }

@@ -32,7 +32,7 @@ func TestConditionEventMessages(t *testing.T) {
 		want   []string
 	}{
 		"it is lost":                        {[]metav1.Condition{open}, closed, []string{"Not Available: mysqld of c-0 does not run"}},
-		"nobody can tell":                   {[]metav1.Condition{open}, silent, []string{"Available is unknown: c-0 does not answer"}},
+		"it becomes unknown":                {[]metav1.Condition{open}, silent, []string{"Available is unknown: c-0 does not answer"}},
 		"it comes back":                     {[]metav1.Condition{closed}, open, []string{"Available again: c-0 accepts writes"}},
 		"it is known again":                 {[]metav1.Condition{silent}, open, []string{"Available again: c-0 accepts writes"}},
 		"the first time":                    {nil, open, nil},

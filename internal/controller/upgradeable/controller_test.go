@@ -90,7 +90,7 @@ func TestConditionFollowsFirstAndLastOperation(t *testing.T) {
 			t.Errorf("the manager ended with %v", err)
 		}
 	})
-	g.Eventually(olm.written, timeout).Should(gomega.Equal([]string{"True Idle"}), "OLM hears of an operator without clusters")
+	g.Eventually(olm.written, timeout).Should(gomega.Equal([]string{"True Idle"}), "the condition is set even without clusters")
 
 	var clusters []*mysqlv1.MySQLCluster
 	namespace := server.Namespace(t)

@@ -59,15 +59,15 @@ func TestBlockingOperation(t *testing.T) {
 		cluster mysqlv1.MySQLCluster
 		want    string // the reason; empty: nothing
 	}{
-		"a healthy one":                              {newCluster("db"), ""},
-		"one whose primary is being replaced":        {newCluster("db", closed, progressing), reasonClientsWait},
-		"a clone":                                    {newCluster("db", progressing, cloning), reasonCloning},
-		"a clone for which the primary is closed":    {newCluster("db", closed, progressing, cloning), reasonClientsWait},
-		"one that needs user action":                 {newCluster("db", closed), ""},
-		"one that changes something and serves":      {newCluster("db", progressing), ""},
-		"one of which nobody can tell whether it is": {newCluster("db", set(mysqlv1.ConditionAvailable, metav1.ConditionUnknown), progressing), ""},
-		"one without data":                           {newCluster("db", closed, progressing, func(c *mysqlv1.MySQLCluster) { c.Status.HA.Bootstrapped = false }), reasonInitializing},
-		"one without data that needs user action":    {newCluster("db", closed, func(c *mysqlv1.MySQLCluster) { c.Status.HA = nil }), ""},
+		"a healthy one":                           {newCluster("db"), ""},
+		"one whose primary is being replaced":     {newCluster("db", closed, progressing), reasonClientsWait},
+		"a clone":                                 {newCluster("db", progressing, cloning), reasonCloning},
+		"a clone for which the primary is closed": {newCluster("db", closed, progressing, cloning), reasonClientsWait},
+		"one that needs user action":              {newCluster("db", closed), ""},
+		"one that changes something and serves":   {newCluster("db", progressing), ""},
+		"one whose availability is unknown":       {newCluster("db", set(mysqlv1.ConditionAvailable, metav1.ConditionUnknown), progressing), ""},
+		"one without data":                        {newCluster("db", closed, progressing, func(c *mysqlv1.MySQLCluster) { c.Status.HA.Bootstrapped = false }), reasonInitializing},
+		"one without data that needs user action": {newCluster("db", closed, func(c *mysqlv1.MySQLCluster) { c.Status.HA = nil }), ""},
 		"one whose next clone begins in a moment": {newCluster("db", progressing, func(c *mysqlv1.MySQLCluster) {
 			c.Status.Instances = []mysqlv1.InstanceStatus{{Name: "db-2", State: "Running"}, {Name: "db-3", State: "Empty"}}
 		}), reasonCloning},
@@ -99,7 +99,7 @@ func TestDecide(t *testing.T) {
 	free := yes(reasonIdle, "The operator may be upgraded")
 	aWaits, bClones := blockingOperation(&waits), no(reasonCloning, "An instance of MySQLCluster %s/%s is being cloned", &clones)
 	if bClones.Message != cloningShopB {
-		t.Errorf("people read %q, want %q", bClones.Message, cloningShopB)
+		t.Errorf("the message is %q, want %q", bClones.Message, cloningShopB)
 	}
 	tests := map[string]struct {
 		is           metav1.Condition
@@ -114,7 +114,7 @@ func TestDecide(t *testing.T) {
 		"one of two has ended":                             {told(bClones, time.Second), []mysqlv1.MySQLCluster{waits}, aWaits, maxBlock - time.Second},
 		"another one begins, which is no news":             {told(bClones, time.Second), []mysqlv1.MySQLCluster{waits, clones}, told(bClones, time.Second), maxBlock - time.Second},
 		"one begins before OLM saw that there was none":    {told(free, time.Second), []mysqlv1.MySQLCluster{clones}, told(free, time.Second), minUpgradeable - time.Second},
-		"one cluster is broken for ever":                   {told(bClones, maxBlock), []mysqlv1.MySQLCluster{clones}, overdue(), minUpgradeable},
+		"one cluster is permanently broken":                {told(bClones, maxBlock), []mysqlv1.MySQLCluster{clones}, overdue(), minUpgradeable},
 		"OLM has its chance":                               {told(overdue(), time.Second), []mysqlv1.MySQLCluster{clones}, told(overdue(), time.Second), minUpgradeable - time.Second},
 		"there was nothing to upgrade to":                  {told(overdue(), minUpgradeable), []mysqlv1.MySQLCluster{clones}, bClones, maxBlock},
 	}

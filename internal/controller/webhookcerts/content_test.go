@@ -61,8 +61,8 @@ func TestContentIsRenewedInTime(t *testing.T) {
 		"a fresh one stays": {after: day, sameCertificate: true, sameCA: true},
 		"a certificate is replaced 30 days before it ends": {after: 61 * day, sameCA: true},
 		"one that ended is replaced":                       {after: 100 * day, sameCA: true},
-		"an authority is replaced years before it ends":    {after: 7 * 365 * day},
-		"a lost key is a new authority":                    {after: day, damage: naming.KeyCAKey},
+		"the CA is replaced years before it expires":       {after: 7 * 365 * day},
+		"a lost key causes a new CA":                       {after: day, damage: naming.KeyCAKey},
 		"a lost certificate is issued again":               {after: day, damage: corev1.TLSCertKey, sameCA: true},
 	}
 	for name, test := range tests {
@@ -79,7 +79,7 @@ func TestContentIsRenewedInTime(t *testing.T) {
 				t.Errorf("the certificate stayed: %v, want %v", is, test.sameCertificate)
 			}
 			if is := bytes.Equal(got[naming.KeyCAKey], first[naming.KeyCAKey]); is != test.sameCA {
-				t.Errorf("the authority stayed: %v, want %v", is, test.sameCA)
+				t.Errorf("the CA was kept: %v, want %v", is, test.sameCA)
 			}
 			mustTrust(t, got[naming.KeyCACert], got, now)
 			if !same(got, mustCurrent(t, got, now)) {
@@ -99,6 +99,6 @@ func TestBothCAsAreTrustedDuringRotation(t *testing.T) {
 	mustTrust(t, rotated[naming.KeyCACert], old, now.Add(-340*day))
 	later := mustCurrent(t, rotated, start().Add(10*365*day+day))
 	if bytes.Count(later[naming.KeyCACert], []byte("BEGIN CERTIFICATE")) != 1 {
-		t.Errorf("an authority that ended is still trusted:\n%s", later[naming.KeyCACert])
+		t.Errorf("an expired CA is still trusted:\n%s", later[naming.KeyCACert])
 	}
 }

@@ -108,11 +108,11 @@ func TestReplicasAgreeOnOneCA(t *testing.T) {
 	}
 	all := trusted(t, c)
 	if len(all) != 3 {
-		t.Errorf("the API server is told %d times whom to trust, want 3: defaulting, validation, conversion", len(all))
+		t.Errorf("%d CA bundles are set, want 3: defaulting, validation, conversion", len(all))
 	}
 	for _, bundle := range all {
 		if !bytes.Equal(bundle, secret(t, c, namespace).Data[naming.KeyCACert]) {
-			t.Error("the API server trusts another authority than that of the Secret")
+			t.Error("the API server trusts another CA than the Secret's")
 		}
 	}
 }
@@ -200,13 +200,13 @@ func TestNothingIsServedBeforeItIsTrusted(t *testing.T) {
 		t.Fatalf("Look() = %v, want %v", err, broken)
 	}
 	if !bytes.Equal(first, served(t, k)) {
-		t.Error("a certificate is served whose authority nobody trusts yet")
+		t.Error("a certificate is served before its CA is trusted")
 	}
 	fails = false
 	if _, err := k.Reconcile(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if bytes.Equal(first, served(t, k)) {
-		t.Error("the old certificate is served although the new authority is trusted")
+		t.Error("the old certificate is served although the new CA is trusted")
 	}
 }

@@ -120,7 +120,7 @@ func changed(t *testing.T, p *Pool) {
 			t.Fatalf("the key is %v", k)
 		}
 	case <-time.After(20 * time.Second):
-		t.Fatalf("no change was told; the stream says %v", p.Err(key))
+		t.Fatalf("no change was notified; the stream error is %v", p.Err(key))
 	}
 }
 
@@ -154,7 +154,7 @@ func TestPoolKeepsTheNewestSnapshot(t *testing.T) {
 	i.say <- &wire.Snapshot{ManagerId: "m", Sequence: 3, State: wire.State_STATE_RUNNING}
 	changed(t, p)
 	if got := get(t, p).GetState(); got != wire.State_STATE_RUNNING {
-		t.Errorf("state is %s: a heartbeat was told as a change", got)
+		t.Errorf("state is %s: a heartbeat was notified as a change", got)
 	}
 	p.Forget(key)
 	if _, ok := p.Get(key); ok || len(p.Keys("ns", "db")) != 0 {
@@ -265,14 +265,14 @@ func TestTheOldStreamIsKeptUntilNewCertificatesWork(t *testing.T) {
 	select {
 	case i.say <- &wire.Snapshot{ManagerId: "m", Sequence: 2, State: wire.State_STATE_DOWN}:
 	case <-time.After(5 * time.Second):
-		t.Fatal("nobody listens to the instance")
+		t.Fatal("the instance's port is closed")
 	}
 	changed(t, p)
 	if o, _ := p.Get(key); !o.Connected || o.Snapshot.GetState() != wire.State_STATE_DOWN {
-		t.Errorf("before the instance has the new authority: %v", o)
+		t.Errorf("before the instance has the new CA: %v", o)
 	}
 	if _, err := p.SetRole(t.Context(), key, &wire.RoleOrder{}); err != nil {
-		t.Errorf("before the instance has the new authority: %v", err)
+		t.Errorf("before the instance has the new CA: %v", err)
 	}
 
 	next.fill(f.server, identity("db-0"))

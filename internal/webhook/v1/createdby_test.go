@@ -38,7 +38,7 @@ func TestCreatorIsRecorded(t *testing.T) {
 		"other annotations stay": {
 			admissionv1.Create, "", `{"a":"b"}`, `[{"op":"add","path":"` + key + `","value":"alice"}]`,
 		},
-		"nobody creates in another's name": {
+		"the creator cannot be forged": {
 			admissionv1.Create, "", `{"mysql.keelson.dev/created-by":"bob"}`, `[{"op":"replace","path":"` + key + `","value":"alice"}]`,
 		},
 		"a change by another user changes nothing": {

@@ -45,7 +45,7 @@ func TestConditionsMatchTheirSpecification(t *testing.T) {
 				"Progressing": "True WaitingForInstances", "Degraded": "True NotBootstrapped",
 			},
 		},
-		"the first data is made": {
+		"the data is being initialized": {
 			func(f *Facts) {
 				f.HA = mysqlv1.HAStatus{Bootstrapping: "c-0", Epoch: 1}
 				f.Decision = planner.Decision{Reason: "Bootstrapping", Available: planner.Of(false), Progressing: true}
@@ -84,7 +84,7 @@ func TestConditionsMatchTheirSpecification(t *testing.T) {
 			PhaseRunning,
 			map[mysqlv1.ConditionType]string{"Durable": "False SingleInstance"},
 		},
-		"one volume goes with its pod": {
+		"one PVC is terminating": {
 			func(f *Facts) { f.TerminatingPVCs = []string{"c-1"} },
 			PhaseRunning,
 			map[mysqlv1.ConditionType]string{"Degraded": "True VolumeClaimDeleted"},
@@ -203,7 +203,7 @@ func TestDegradedReportsProblemsOfAReadyCluster(t *testing.T) {
 			is[c.Type] = c
 		}
 		if got := is[mysqlv1.ConditionDegraded]; !isTrue(got) || got.Reason != want || !strings.Contains(got.Message, "c-0") || !isTrue(is[mysqlv1.ConditionReady]) {
-			t.Errorf("the conditions are %+v, want one that names the cause (%s), and a cluster that is Ready all the same", is, want)
+			t.Errorf("the conditions are %+v, want Degraded with reason %s and Ready", is, want)
 		}
 	}
 }
