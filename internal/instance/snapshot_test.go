@@ -32,16 +32,16 @@ func TestWireServerSetsEveryField(t *testing.T) {
 	closed := v
 	closed.closed = true
 	closed.status.ReadOnly, closed.status.SuperReadOnly, closed.status.Offline = true, true, true
-	told := map[protoreflect.Name]bool{"barrier": true, "hearsay": true} // set by snapshot, because they belong to an order
+	isSet := map[protoreflect.Name]bool{"barrier": true, "hearsay": true} // set by snapshot, because they belong to an order
 	for _, v := range []view{v, closed} {
 		wireServer(v).ProtoReflect().Range(func(f protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
-			told[f.Name()] = true
+			isSet[f.Name()] = true
 			return true
 		})
 	}
 	fields := wireServer(v).ProtoReflect().Descriptor().Fields()
 	for i := range fields.Len() {
-		if name := fields.Get(i).Name(); !told[name] {
+		if name := fields.Get(i).Name(); !isSet[name] {
 			t.Errorf("%s is never set", name)
 		}
 	}

@@ -28,8 +28,8 @@ func TestMayCommitOnlyWhileOpen(t *testing.T) {
 // operator, it must not admit the account's previous owner.
 func TestAccountStaysLockedUntilSetUp(t *testing.T) {
 	peer := Peer{Name: "db-1", Incarnation: "new", Account: "keelson_repl_1"}
-	told := peer
-	told.Password = "secret"
+	withPassword := peer
+	withPassword.Password = "secret"
 	for name, c := range map[string]struct {
 		peer   Peer
 		stored mysql.Account
@@ -40,7 +40,7 @@ func TestAccountStaysLockedUntilSetUp(t *testing.T) {
 		"locked, for the previous incarnation":   {peer, mysql.Account{Locked: true, Incarnation: "old"}, false, false},
 		"unlocked, for the previous incarnation": {peer, mysql.Account{Incarnation: "old"}, false, true},
 		"set up for this incarnation":            {peer, mysql.Account{Locked: true, Incarnation: "new"}, true, false},
-		"the order provides the password":        {told, mysql.Account{Locked: true, Incarnation: "old"}, true, false},
+		"the order provides the password":        {withPassword, mysql.Account{Locked: true, Incarnation: "old"}, true, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.stored.Name = peer.Account
