@@ -18,7 +18,7 @@ import (
 
 // addBackupControllers adds the controllers of spec.backup, MySQLBackup and MySQLBackupSchedule. They share the
 // dependencies of the cluster controller.
-func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler) error {
+func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, holder clusterbackup.BinlogHolder) error {
 	backupMetrics, err := metrics.NewBackups(controllermetrics.Registry)
 	if err != nil {
 		return err
@@ -27,6 +27,7 @@ func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler) err
 	backups := &backup.Reconciler{Runner: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
 	clusters := &clusterbackup.Reconciler{
 		Runner: runner, Platform: shared.Platform, Events: shared.Events, Metrics: backupMetrics, Clock: shared.Clock,
+		Instances: holder,
 	}
 	schedules := &backupschedule.Reconciler{
 		Runner: runner, Platform: shared.Platform, Events: shared.Events, Metrics: backupMetrics, Clock: shared.Clock,

@@ -16,7 +16,9 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance"
+	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -48,8 +50,8 @@ func runInstance(args []string) error {
 }
 
 // instanceComponents constructs the components that run beside the manager's loop. Register new ones here.
-func instanceComponents() component.Set {
-	return component.Set{}
+func instanceComponents(paths layout.Paths) component.Set {
+	return component.Set{binloghold.New(paths)}
 }
 
 func instanceConfig() (instance.Config, error) {
@@ -63,7 +65,7 @@ func instanceConfig() (instance.Config, error) {
 		return instance.Config{}, fmt.Errorf("%s is not an instance of cluster %s", name, cluster)
 	}
 	cfg := instance.PodConfig(namespace, cluster, name)
-	cfg.Version, cfg.Components = version, instanceComponents()
+	cfg.Version, cfg.Components = version, instanceComponents(cfg.Paths)
 	limit := os.Getenv(naming.EnvMemoryLimit)
 	var errs [2]error
 	if limit != "" {

@@ -59,10 +59,11 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 	if err != nil {
 		return fmt.Errorf("create metrics: %w", err)
 	}
+	pool := instances.NewPool(ctx)
 	reconciler := &mysqlcluster.Reconciler{
 		Client:    kube.NewClient(mgr.GetClient(), uncached),
 		Uncached:  mgr.GetAPIReader(),
-		Instances: mysqlcluster.NewPool(instances.NewPool(ctx), clock.RealClock{}),
+		Instances: mysqlcluster.NewPool(pool, clock.RealClock{}),
 		Platform: resources.Platform{
 			OperatorImage:     image,
 			MySQLRepository:   options.mysqlRepository,
@@ -78,7 +79,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		Plan:       planner.Plan,
 		Retries:    options.rateLimiter(),
 	}
-	if err := addBackupControllers(mgr, reconciler); err != nil {
+	if err := addBackupControllers(mgr, reconciler, pool); err != nil {
 		return err
 	}
 

@@ -47,9 +47,13 @@ type Reconciler struct {
 	Events   *events.Recorder
 	Metrics  *metrics.Backups
 	Clock    clock.PassiveClock
+	// Instances receives the binlog hold. If it is nil, no hold is sent.
+	Instances BinlogHolder
 
 	// rangeWritten maps the key of a cluster to the time at which its recoverable range was last written.
 	rangeWritten sync.Map
+	// holdsSent maps the key of a cluster to its sentHold.
+	holdsSent sync.Map
 }
 
 // SetupWithManager registers the reconciler with the manager.
@@ -103,6 +107,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	cluster := &mysqlv1.MySQLCluster{}
 	if err := r.Client.Get(ctx, request.NamespacedName, cluster); apierrors.IsNotFound(err) {
 		r.rangeWritten.Delete(request.NamespacedName)
+		r.holdsSent.Delete(request.NamespacedName)
 		r.Metrics.Forget(metrics.BackupSource{Namespace: request.Namespace, Cluster: request.Name})
 		return ctrl.Result{}, nil
 	} else if err != nil {
@@ -147,6 +152,7 @@ func (r *Reconciler) run(ctx context.Context, s *state) error {
 		} {
 			err = errors.Join(err, step(ctx, s))
 		}
+		r.holdBinlogs(ctx, s)
 	}
 	return errors.Join(err, r.report(ctx, s))
 }

@@ -17,6 +17,8 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance"
+	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 )
@@ -71,6 +73,7 @@ func runManager(file string) error {
 	cfg.BindAddress, cfg.Port, cfg.AdminPort = "127.0.0.1", s.Ports.MySQL, s.Ports.Admin
 	cfg.PeerAddress = func(peer string) string { return local(s.Managers[peer]) }
 	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Patience
+	cfg.Components = component.Set{binloghold.New(cfg.Paths)}
 	cfg.Log = logr.FromSlogHandler(slog.NewJSONHandler(os.Stdout, &slog.HandlerOptions{Level: slog.Level(-2)}))
 	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM) //nolint:forbidigo // the main function of the child
 	defer cancel()

@@ -50,6 +50,9 @@ func (p Paths) Lock() string { return filepath.Join(p.Data, naming.DirManager, "
 // Probe returns the file that is written to check that the volume is writable.
 func (p Paths) Probe() string { return filepath.Join(p.Data, naming.DirManager, "probe") }
 
+// BinlogHold returns the file that exists while binlogs must be kept until they are archived.
+func (p Paths) BinlogHold() string { return filepath.Join(p.Data, naming.DirManager, "binlog-hold") }
+
 // LostAndFound returns the directory for transactions that a rewind or a re-clone discarded.
 func (p Paths) LostAndFound() string { return filepath.Join(p.Data, naming.DirManager, naming.DirLost) }
 

@@ -83,6 +83,10 @@ func (l *Launcher) Start(id Identity) (*Server, error) {
 		ServerID: id.ServerID(), ReportHost: l.Instance,
 		BindAddress: l.BindAddress, Port: l.Port, AdminPort: l.AdminPort,
 	})
+	if layout.Exists(l.Paths.BinlogHold()) {
+		// mysqld expires binlogs at startup, before package binloghold can connect.
+		flags = append(flags, "--binlog-expire-logs-auto-purge=OFF")
+	}
 	config := mysql.Config{
 		Socket: l.Paths.Socket(), User: naming.AccountManager, Password: credentials.Manager, Prefix: naming.AccountPrefix,
 	}
