@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -82,9 +83,7 @@ func breakAfter(bytes int, f fault) fault {
 	return func(w http.ResponseWriter, r *http.Request, next http.Handler) {
 		response := httptest.NewRecorder()
 		next.ServeHTTP(response, r)
-		for name, values := range response.Header() {
-			w.Header()[name] = values
-		}
+		maps.Copy(w.Header(), response.Header())
 		w.WriteHeader(response.Code)
 		_, _ = w.Write(response.Body.Next(bytes))
 		if response.Body.Len() > 0 {
