@@ -106,7 +106,7 @@ func Gone(path string) bool {
 
 // ReplaceFile replaces a file atomically, so that a failed write leaves the previous content. It does not sync.
 func ReplaceFile(path string, data []byte, mode os.FileMode) error {
-	if err := os.WriteFile(path+".new", data, mode); err != nil { //nolint:gosec // the pod's own layout
+	if err := os.WriteFile(path+".new", data, mode); err != nil {
 		return err
 	}
 	return os.Rename(path+".new", path)

@@ -37,7 +37,7 @@ func (s Service) recovering(log logr.Logger) *grpc.ServiceDesc {
 	desc := *s.Desc
 	desc.Methods, desc.Streams = slices.Clone(desc.Methods), slices.Clone(desc.Streams)
 	for i, m := range s.Desc.Methods {
-		desc.Methods[i].Handler = func(impl any, ctx context.Context, decode func(any) error, next grpc.UnaryServerInterceptor) (reply any, err error) { //nolint:revive // gRPC defines the signature
+		desc.Methods[i].Handler = func(impl any, ctx context.Context, decode func(any) error, next grpc.UnaryServerInterceptor) (reply any, err error) {
 			defer recoverCall(log, m.MethodName, &err)
 			return m.Handler(impl, ctx, decode, next)
 		}
