@@ -20,13 +20,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
 // startAttempt starts the next attempt, or records what it waits for.
 func (r *Reconciler) startAttempt(ctx context.Context, s *state) error {
-	ref := s.backup.Spec.MySQLClusterRef
-	if ref.Namespace != "" && ref.Namespace != s.backup.Namespace {
-		s.fail(mysqlv1.ReasonInvalidSpec, "the cluster must be in the same namespace; create the MySQLBackup in "+ref.Namespace)
+	// The webhook fails open.
+	if invalid := validation.ValidateBackup(s.backup); len(invalid) > 0 {
+		s.fail(mysqlv1.ReasonInvalidSpec, invalid.ToAggregate().Error())
 		return nil
 	}
 	cluster, err := r.clusterOf(ctx, s.backup)
@@ -34,7 +35,7 @@ func (r *Reconciler) startAttempt(ctx context.Context, s *state) error {
 		return err
 	}
 	if cluster == nil {
-		s.wait(mysqlv1.ReasonWaitingForCluster, fmt.Sprintf("MySQLCluster %s does not exist", ref.Name))
+		s.wait(mysqlv1.ReasonWaitingForCluster, fmt.Sprintf("MySQLCluster %s does not exist", s.backup.Spec.MySQLClusterRef.Name))
 		return nil
 	}
 	reason, message, err := r.blocker(ctx, s.backup, cluster)
@@ -92,7 +93,7 @@ func (r *Reconciler) activeJob(ctx context.Context, backup *mysqlv1.MySQLBackup,
 func (r *Reconciler) startJob(ctx context.Context, s *state, cluster *mysqlv1.MySQLCluster) error {
 	pod, invalidCluster := attemptPod(s.backup, resources.Input{Cluster: cluster, Platform: r.Platform})
 	job, invalidPod := backuppod.Job(pod)
-	if invalid := errors.Join(invalidCluster, invalidPod); invalid != nil {
+	if invalid := errors.Join(invalidCluster, invalidPod, validatePaths(s.backup, pod)); invalid != nil {
 		s.fail(mysqlv1.ReasonInvalidSpec, invalid.Error())
 		return nil
 	}
@@ -112,6 +113,16 @@ func (r *Reconciler) startJob(ctx context.Context, s *state, cluster *mysqlv1.My
 	s.begin(pod)
 	s.record(observed)
 	return nil
+}
+
+// validatePaths validates a backup with the storage settings that it inherits from its cluster.
+func validatePaths(backup *mysqlv1.MySQLBackup, pod backuppod.Pod) error {
+	resolved := backup.DeepCopy()
+	resolved.Spec.StorageAccess = pod.Access
+	if path := pod.Paths[0]; path != spec.DefaultPath(pod.Cluster.Name) {
+		resolved.Spec.BackupPath = path
+	}
+	return validation.ValidateBackup(resolved).ToAggregate()
 }
 
 func (r *Reconciler) observeAttempt(ctx context.Context, s *state) error {

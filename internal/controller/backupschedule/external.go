@@ -96,7 +96,7 @@ func (s *state) record(o taskpod.Observation) {
 	status := &s.object.Status
 	switch {
 	case !o.Finished:
-		// The end of the Job triggers a reconcile. Polling detects a pod that cannot start.
+		s.podWaiting = o.Waiting
 	case o.Succeeded:
 		id, path := spec.BackupID(spec.TimeOf(status.LastScheduleTime), s.object), spec.SchedulePath(s.object.Spec)
 		message := fmt.Sprintf("backup %s is stored in %s", id, path)

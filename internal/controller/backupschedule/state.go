@@ -3,7 +3,6 @@
 package backupschedule
 
 import (
-	"fmt"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -13,13 +12,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
 const (
-	// pollInterval is how often an idle schedule is checked, and secretInterval one that waits for a Secret. The user's
-	// Secrets are not watched.
-	pollInterval   = time.Minute
-	secretInterval = 5 * time.Second
+	// pollInterval is how often a schedule is checked, and waitInterval one that waits for a Secret or a pod. Neither
+	// is watched.
+	pollInterval = time.Minute
+	waitInterval = 5 * time.Second
 )
 
 // state is a schedule whose status one reconcile changes. Its methods do no I/O.
@@ -30,7 +30,9 @@ type state struct {
 	schedule       spec.Schedule
 	invalid        error
 	missingSecrets string
-	events         []events.Event
+	// podWaiting is why the pod of a dump does not run yet.
+	podWaiting string
+	events     []events.Event
 	// wait is the time until the next reconcile.
 	wait time.Duration
 }
@@ -46,14 +48,10 @@ func newState(object *mysqlv1.MySQLBackupSchedule, now time.Time) *state {
 	return s
 }
 
+// validate repeats the checks of the webhook, which fails open.
 func validate(object *mysqlv1.MySQLBackupSchedule) (spec.Schedule, error) {
-	if ref := object.Spec.MySQLClusterRef; ref != nil && ref.Namespace != "" && ref.Namespace != object.Namespace {
-		return spec.Schedule{}, fmt.Errorf("the cluster must be in the same namespace; create the schedule in %s", ref.Namespace)
-	}
-	if path := spec.SchedulePath(object.Spec); path != "" {
-		if _, err := spec.ParseLocation(string(path)); err != nil {
-			return spec.Schedule{}, err
-		}
+	if invalid := validation.ValidateSchedule(object); len(invalid) > 0 {
+		return spec.Schedule{}, invalid.ToAggregate()
 	}
 	return spec.ParseSchedule(object.Spec.Schedule, object.Spec.TimeZone)
 }
@@ -108,7 +106,10 @@ func (s *state) finish() {
 		s.set(t, mysqlv1.ReasonSuspended, "spec.suspend is true")
 	case s.missingSecrets != "":
 		s.set(t, mysqlv1.ReasonSecretMissing, s.missingSecrets)
-		s.checkIn(secretInterval)
+		s.checkIn(waitInterval)
+	case s.podWaiting != "":
+		s.set(t, mysqlv1.ReasonScheduleActive, "the current run has not started: "+s.podWaiting)
+		s.checkIn(waitInterval)
 	default:
 		s.set(t, mysqlv1.ReasonScheduleActive, "backups start on schedule")
 	}

@@ -45,7 +45,7 @@ func (r *Reconciler) reconcileArchiver(ctx context.Context, s *state) error {
 		}
 		return err
 	}
-	if s.invalidPath != nil || s.restartRequired != "" {
+	if s.invalidStorage != nil || s.restartRequired != "" {
 		return nil //nolint:nilerr // The conditions report the cause, and a running archiver keeps its settings.
 	}
 	want, err := backuppod.Archiver(r.input(s))

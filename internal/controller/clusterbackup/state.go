@@ -3,11 +3,12 @@
 package clusterbackup
 
 import (
-	"fmt"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -16,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
 const (
@@ -35,8 +37,8 @@ type state struct {
 	paused   bool
 	// schedule and verifySchedule are nil if they are unset or invalid.
 	schedule, verifySchedule *spec.Schedule
-	// invalidPath stops all backups. invalidSchedule stops only the schedule that it names.
-	invalidPath, invalidSchedule error
+	// invalidStorage stops all backups. invalidSchedule stops only the schedule that it names.
+	invalidStorage, invalidSchedule error
 
 	backups         spec.Backups
 	restartRequired string
@@ -60,22 +62,30 @@ func newState(c *mysqlv1.MySQLCluster, now time.Time) *state {
 	}
 	s.wait = kube.Jitter(pollInterval)
 	s.status = ptr.Deref(c.Status.Backup.DeepCopy(), mysqlv1.ClusterBackupStatus{})
-	_, s.invalidPath = spec.ParseLocation(string(s.settings.StoragePath))
-	s.verifySchedule = s.parseSchedule("verifySchedule", s.settings.VerifySchedule)
-	s.schedule = s.parseSchedule("schedule", s.settings.Schedule)
+	s.validate()
+	s.schedule, s.verifySchedule = s.parseSchedule(s.settings.Schedule), s.parseSchedule(s.settings.VerifySchedule)
 	return s
 }
 
-func (s *state) parseSchedule(field, cron string) *spec.Schedule {
-	if cron == "" {
-		return nil
+// validate repeats the checks of the webhook, which fails open and never saw the annotation of release 0.2.0.
+func (s *state) validate() {
+	var schedules, others field.ErrorList
+	for _, err := range validation.ValidateClusterBackup(s.cluster) {
+		switch strings.TrimPrefix(err.Field, "spec.backup.") {
+		case "schedule", "verifySchedule", "timeZone":
+			schedules = append(schedules, err)
+		default:
+			others = append(others, err)
+		}
 	}
-	schedule, err := spec.ParseSchedule(cron, s.settings.TimeZone)
-	if err != nil {
-		s.invalidSchedule = fmt.Errorf("spec.backup.%s: %w", field, err)
-		return nil
+	s.invalidSchedule, s.invalidStorage = schedules.ToAggregate(), others.ToAggregate()
+}
+
+func (s *state) parseSchedule(cron string) *spec.Schedule {
+	if schedule, err := spec.ParseSchedule(cron, s.settings.TimeZone); err == nil {
+		return &schedule
 	}
-	return &schedule
+	return nil
 }
 
 // checkIn requests the next reconcile within a duration. It ignores a duration that has passed.
@@ -108,8 +118,8 @@ func (s *state) archives() bool {
 // blocked returns why no pod can work on the storage path. The message is empty if they can.
 func (s *state) blocked() (mysqlv1.Reason, string) {
 	switch {
-	case s.invalidPath != nil:
-		return mysqlv1.ReasonInvalidSpec, s.invalidPath.Error()
+	case s.invalidStorage != nil:
+		return mysqlv1.ReasonInvalidSpec, s.invalidStorage.Error()
 	case s.restartRequired != "":
 		return mysqlv1.ReasonRestartRequired, s.restartRequired
 	}
