@@ -21,7 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// certificate returns the owner's TLS with a client certificate of that identity.
+// certificate returns the owner's TLS configuration with a client certificate for that identity.
 func (w *world) certificate(id pki.Identity) *tls.Config {
 	w.t.Helper()
 	pair, err := w.ca.Issue(pki.Request{Identity: id}, time.Now())
@@ -39,9 +39,9 @@ func instanceIdentity(name string) pki.Identity {
 
 const denied, unknownPlugin = 1045, 1524
 
-// numberOf returns the server's error number of a login, 0 for success. To whoever has no account here MySQL 8.4 pretends one, so
-// that nobody learns who has, and now and then one of a plugin that it has not loaded: that is a denial too.
-func (w *world) numberOf(name string, l login) uint16 {
+// loginError returns the server's error number for a login, or 0 on success. For an unknown user, MySQL 8.4 simulates
+// an account to hide which ones exist, sometimes with a plugin that is not loaded. That also counts as a denial.
+func (w *world) loginError(name string, l login) uint16 {
 	w.t.Helper()
 	err := w.open(name, l).PingContext(w.t.Context())
 	var my *mysql.MySQLError
@@ -57,7 +57,7 @@ func (w *world) numberOf(name string, l login) uint16 {
 	return 0
 }
 
-// networkAccountsNeedTLS: with the right password, and without what else is asked.
+// networkAccountsNeedTLS logs in with the right password but without TLS or the required certificate.
 func networkAccountsNeedTLS(w *world) {
 	const needsTLS = 3159
 	plain := w.owner().tls
@@ -77,20 +77,20 @@ func networkAccountsNeedTLS(w *world) {
 		"the manager's from the network":      {login{naming.AccountManager, w.secrets[naming.KeyManagerPassword], plain}, denied},
 		"root":                                {login{"root", "", plain}, denied},
 	} {
-		if got := w.numberOf(w.ha.primary, c.login); got != c.want {
+		if got := w.loginError(w.ha.primary, c.login); got != c.want {
 			w.t.Errorf("%s: error %d, want %d", name, got, c.want)
 		}
 	}
 }
 
-// callersAreChecked: each method is for the identities of the table only.
+// callersAreChecked checks that each RPC accepts only its authorized identities.
 func callersAreChecked(w *world) {
 	for name, c := range map[string]struct {
 		identity pki.Identity
 		call     func(wire.InstanceClient) error
 		want     string
 	}{
-		"an instance may not order": {instanceIdentity("db-1"), func(c wire.InstanceClient) error {
+		"an instance may not send orders": {instanceIdentity("db-1"), func(c wire.InstanceClient) error {
 			_, err := c.SetRole(w.t.Context(), w.primaryOrder())
 			return err
 		}, "PermissionDenied"},
@@ -102,14 +102,14 @@ func callersAreChecked(w *world) {
 			_, err := c.Ask(w.t.Context(), &wire.AskRequest{})
 			return err
 		}, "PermissionDenied"},
-		"the operator may not borrow": {pki.Identity{Namespace: namespace, Cluster: cluster, Role: naming.IdentityOperator}, func(c wire.InstanceClient) error {
+		"the operator may not request a clone": {pki.Identity{Namespace: namespace, Cluster: cluster, Role: naming.IdentityOperator}, func(c wire.InstanceClient) error {
 			stream, err := c.LendClone(w.t.Context(), &wire.LendCloneRequest{})
 			if err == nil {
 				_, err = stream.Recv()
 			}
 			return err
 		}, "PermissionDenied"},
-		"the operator may not spend GTIDs": {pki.Identity{Namespace: namespace, Cluster: cluster, Role: naming.IdentityOperator}, func(c wire.InstanceClient) error {
+		"the operator may not inject empty transactions": {pki.Identity{Namespace: namespace, Cluster: cluster, Role: naming.IdentityOperator}, func(c wire.InstanceClient) error {
 			_, err := c.CommitEmpty(w.t.Context(), &wire.CommitEmptyRequest{ClusterUid: w.ha.uid})
 			return err
 		}, "PermissionDenied"},
@@ -156,7 +156,7 @@ func (w *world) get(port int, path string) (status int, body string) {
 	return resp.StatusCode, string(raw)
 }
 
-// probesAndMetrics of a primary and a replica that are well.
+// probesAndMetrics checks the endpoints of a healthy primary and its replicas.
 func probesAndMetrics(w *world) {
 	for _, name := range w.ha.inSync {
 		p := w.instances[name].setup.Ports
@@ -174,8 +174,8 @@ func probesAndMetrics(w *world) {
 	}
 }
 
-// secretsAreNotLeftLying: no password is in a file of ours, but for those the server keeps.
-func secretsAreNotLeftLying(w *world) {
+// secretsAreNotInFiles checks that no file that the manager writes contains a password.
+func secretsAreNotInFiles(w *world) {
 	for _, name := range w.ha.inSync {
 		paths := w.instances[name].setup.Paths
 		if _, err := os.Stat(paths.InitFile()); !errors.Is(err, os.ErrNotExist) {

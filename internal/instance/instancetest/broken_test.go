@@ -11,17 +11,17 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// behind executes a statement on a replica that nobody else hears of.
-func (w *world) behind(name, statement string) {
+// execUnlogged runs a statement on a replica without binary logging.
+func (w *world) execUnlogged(name, statement string) {
 	w.t.Helper()
-	// The manager closes the server again at its next look, so it may take more than one attempt.
+	// The manager restores super_read_only on its next pass, so this may take several attempts.
 	w.eventually(statement, func() bool {
 		return w.inOneSession(name, "SET GLOBAL super_read_only = 0, SESSION sql_log_bin = 0", statement) == nil
 	})
 }
 
-// steady checks every snapshot for a while: the operator acts on a single one.
-func (w *world) steady(name, what string, cond func(*wire.Snapshot) bool) {
+// consistently checks every snapshot for a while, because the operator acts on a single one.
+func (w *world) consistently(name, what string, cond func(*wire.Snapshot) bool) {
 	w.t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -30,18 +30,18 @@ func (w *world) steady(name, what string, cond func(*wire.Snapshot) bool) {
 		<-tick.C
 		s := w.snapshot(name)
 		if s != nil && !cond(s) {
-			w.t.Fatalf("%s: not steadily so: %s; it says %v", name, what, s)
+			w.t.Fatalf("%s: not consistently true: %s; snapshot: %v", name, what, s)
 		}
 		heard = heard || s != nil
 	}
 	if !heard {
-		w.t.Fatalf("%s said nothing while this was to be seen: %s", name, what)
+		w.t.Fatalf("%s sent no snapshot while checking that %s", name, what)
 	}
 }
 
-// A replica that cannot apply, and then one whose source has purged what it lacks, say so steadily: both were seen to
-// alternate with each attempt, and the second was not recognised at all.
-func TestAReplicaThatIsBrokenSaysSoSteadily(t *testing.T) {
+// A replica that cannot apply, or whose source has purged what it needs, must report that in every snapshot rather
+// than alternate with each retry.
+func TestBrokenReplicaReportsConsistently(t *testing.T) {
 	w := newWorld(t, 2)
 	w.bootstrap()
 	w.openAll()
@@ -49,7 +49,7 @@ func TestAReplicaThatIsBrokenSaysSoSteadily(t *testing.T) {
 	c.exec("CREATE TABLE t (id INT PRIMARY KEY)")
 	w.clone("db-1")
 	w.catchUp("db-1")
-	w.behind("db-1", "INSERT INTO app.t VALUES (1)")
+	w.execUnlogged("db-1", "INSERT INTO app.t VALUES (1)")
 	before := time.Now()
 	c.exec("INSERT INTO t VALUES (1)")
 	broken := func(s *wire.Snapshot) bool {
@@ -57,10 +57,10 @@ func TestAReplicaThatIsBrokenSaysSoSteadily(t *testing.T) {
 	}
 	w.await("db-1", "its applier is broken", broken)
 	if took := time.Since(before); took < 5*time.Second {
-		t.Errorf("it is given up after %s: some errors go away by themselves", took)
+		t.Errorf("it is reported as broken after %s, but some errors are transient", took)
 	}
-	w.steady("db-1", "its applier is broken", broken)
-	w.behind("db-1", "DELETE FROM app.t WHERE id = 1")
+	w.consistently("db-1", "its applier is broken", broken)
+	w.execUnlogged("db-1", "DELETE FROM app.t WHERE id = 1")
 	w.await("db-1", "it applies again", func(s *wire.Snapshot) bool {
 		return s.GetServer().GetApplierRunning() && s.GetServer().GetApplierError() == ""
 	})
@@ -78,15 +78,14 @@ func TestAReplicaThatIsBrokenSaysSoSteadily(t *testing.T) {
 	w.instances["db-1"].start()
 	needsClone := func(s *wire.Snapshot) bool { return s.GetServer().GetNeedsClone() }
 	w.await("db-1", "it needs a clone", needsClone)
-	w.steady("db-1", "it needs a clone", needsClone)
+	w.consistently("db-1", "it needs a clone", needsClone)
 }
 
-// brokenReplicaCrashes: a replica that cannot apply is needed for each write, and acknowledges. When its mysqld came back it was told of its source
-// anew, which took what it had only received: gone, if the source is lost as well. And while its applier stood still it did not connect, so that
-// every commit waited for it. When the primary's mysqld came back and let nobody in for a moment, it stopped its receiver to tell it the password anew,
-// could not without that loss, and stayed away for good.
+// brokenReplicaCrashes: a replica that cannot apply is still required to acknowledge each write. After its mysqld
+// restarts, reconfiguring its source would purge its unapplied relay logs, and not connecting would block every
+// commit. After the primary restarts and briefly refuses it, it must reconnect without reconfiguring.
 func brokenReplicaCrashes(w *world) {
-	w.behind("db-2", "INSERT INTO app.ledger VALUES (1900001)")
+	w.execUnlogged("db-2", "INSERT INTO app.ledger VALUES (1900001)")
 	c := w.connect("db-0")
 	c.exec("INSERT INTO ledger VALUES (1900001)")
 	broken := func(s *wire.Snapshot) bool { return s.GetServer() != nil && !s.GetServer().GetApplierRunning() }
@@ -97,36 +96,37 @@ func brokenReplicaCrashes(w *world) {
 	resume := w.instances["db-0"].pause()
 	w.crash("db-2")()
 	w.await("db-2", "its applier is broken again", broken)
-	w.steady("db-2", "it has what it had received", func(s *wire.Snapshot) bool { return held(s).Contains(had) })
+	w.consistently("db-2", "it has what it had received", func(s *wire.Snapshot) bool { return held(s).Contains(had) })
 	resume()
 	c.exec("INSERT INTO ledger VALUES (1900003)")
 
 	w.must(w.inOneSession("db-0", "SET SESSION sql_log_bin = 0", `ALTER USER keelson_repl_2 ATTRIBUTE '{"incarnation": "before"}'`))
 	w.instances["db-0"].kill()
-	w.instances["db-0"].start() // and lets db-2 in when it is told to
+	w.instances["db-0"].start() // db-2 is admitted only after the next order
 	w.await("db-2", "it is locked out", func(s *wire.Snapshot) bool { return strings.Contains(s.GetServer().GetReceiverError(), "locked") })
 	w.sendPrimary()
 	w.await("db-0", "it is open again", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
 	w.connect("db-0").exec("INSERT INTO ledger VALUES (1900004)")
-	w.behind("db-2", "DELETE FROM app.ledger WHERE id = 1900001")
+	w.execUnlogged("db-2", "DELETE FROM app.ledger WHERE id = 1900001")
 	w.equal()
 }
 
-// brokenReplicaHasMore: a replica that cannot apply has received what nobody was told is committed, and the new primary lacks it. It cannot be told of
-// that one without losing what it has, so it never came to comparing itself, and nobody knew that it may be cloned.
+// brokenReplicaHasMore: a replica that cannot apply has received an unacknowledged transaction that the new primary
+// lacks. It cannot change its source without losing its relay logs, but must still report the errant set so that it
+// can be re-cloned.
 func brokenReplicaHasMore(w *world) {
 	old, others := w.ha.primary, w.others()
 	name, next := others[0], others[1]
-	w.behind(name, "INSERT INTO app.ledger VALUES (5000001)")
+	w.execUnlogged(name, "INSERT INTO app.ledger VALUES (5000001)")
 	w.connect(old).exec("INSERT INTO ledger VALUES (5000001)")
 	w.await(name, "its applier is broken", func(s *wire.Snapshot) bool { return s.GetServer() != nil && !s.GetServer().GetApplierRunning() })
 	w.crashWaiting("INSERT INTO ledger VALUES (5000002)", next)
-	w.standStill(others...)
+	w.stopReceivers(others...)
 	w.promote(next)
 	w.sendReplica(name)
 	s := w.awaitErrant(name)
 	if s.GetCannotRewind() == "" || !set(s.GetGtid().GetReceived()).Contains(set(s.GetErrant())) {
-		w.t.Errorf("it says %v", s)
+		w.t.Errorf("snapshot: %v", s)
 	}
 	w.replace(name)
 	w.grow(name)
@@ -139,7 +139,7 @@ func brokenReplicaHasMore(w *world) {
 	}
 }
 
-// skipping are the ways in which people get an applier beyond a transaction that it cannot apply.
+// skipping returns the ways in which administrators make an applier skip a transaction.
 func skipping(gtid string) map[string][]string {
 	return map[string][]string{
 		"an empty transaction in its place": {"SET GTID_NEXT = '" + gtid + "'", "BEGIN", "COMMIT", "SET GTID_NEXT = AUTOMATIC"},
@@ -147,19 +147,19 @@ func skipping(gtid string) map[string][]string {
 	}
 }
 
-// A replica could not apply a transaction, and somebody did what every guide says: an empty one took its place. The instance counted as healthy, and might have led
-// without those rows.
-func TestAReplicaThatWasMadeToSkipNeedsAClone(t *testing.T) {
+// A replica on which a failed transaction was skipped must not count as healthy, or it could be promoted without those
+// rows.
+func TestSkippedTransactionRequiresClone(t *testing.T) {
 	w := newWorld(t, 2)
 	w.build(2)
 	w.connect("db-0").exec("CREATE TABLE ledger (id INT PRIMARY KEY)")
 	row := 0
 	for name := range skipping("") {
 		row += 3
-		w.behind("db-1", fmt.Sprintf("INSERT INTO app.ledger VALUES (%d)", row))
+		w.execUnlogged("db-1", fmt.Sprintf("INSERT INTO app.ledger VALUES (%d)", row))
 		w.connect("db-0").exec(fmt.Sprintf("INSERT INTO ledger VALUES (%d), (%d)", row, row+1))
 		all := w.admin("db-0").query("SELECT @@GLOBAL.gtid_executed")
-		w.connect("db-0").exec(fmt.Sprintf("INSERT INTO ledger VALUES (%d)", row+2)) // its worker stops as well, and mysqld names it
+		w.connect("db-0").exec(fmt.Sprintf("INSERT INTO ledger VALUES (%d)", row+2)) // its worker stops too
 		w.await("db-1", "its applier is broken", func(s *wire.Snapshot) bool { return !s.GetServer().GetApplierRunning() })
 		last := all[:strings.LastIndex(all, ":")+1] + all[strings.LastIndexAny(all, ":-")+1:]
 		w.must(w.inOneSession("db-1", skipping(last)[name]...))
@@ -171,7 +171,7 @@ func TestAReplicaThatWasMadeToSkipNeedsAClone(t *testing.T) {
 		w.grow("db-1")
 		w.equal()
 	}
-	w.eventually("a filter is set", func() bool { // the manager starts the applier again at its next look
+	w.eventually("a filter is set", func() bool { // the manager restarts the applier on its next pass
 		return w.inOneSession("db-1", "STOP REPLICA SQL_THREAD", "CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = (app.ledger)") == nil
 	})
 	w.await("db-1", "it needs another", func(s *wire.Snapshot) bool { return s.GetServer().GetNeedsClone() })

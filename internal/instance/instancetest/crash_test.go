@@ -44,8 +44,9 @@ func (w *world) waiting(statement string) <-chan error {
 	return done
 }
 
-// awaitWaiting waits until the statement waits for an acknowledgement, as the server itself tells: for its own, or behind another commit. The server
-// shows only the first of them as waiting for one, and that may be an earlier statement or the manager's transaction that changes nothing.
+// awaitWaiting waits until the server shows that the statement waits for an acknowledgement, directly or behind
+// another commit. Only the first commit shows the semi-sync state, and that may be an earlier statement or the
+// manager's no-op transaction.
 func (w *world) awaitWaiting(statement string, done <-chan error) {
 	w.t.Helper()
 	server := w.admin(w.ha.primary)
@@ -63,21 +64,21 @@ func (w *world) awaitWaiting(statement string, done <-chan error) {
 	})
 }
 
-// waitingGTID returns the GTIDs of the statement that waits for an acknowledgement, and of the one that the primary's manager sends after it, which
-// changes nothing. Whoever looked before that was there could miss it in one place and find it in another. The manager's last snapshot may still be
-// about the statement before, which is done.
+// waitingGTID returns the GTIDs of the waiting statement and of the no-op transaction that the manager sends after it.
+// It waits for both, so that later checks see the same set, and ignores snapshots that still show an earlier
+// statement.
 func (w *world) waitingGTID() gtid.Set {
 	w.t.Helper()
 	done := set(w.admin(w.ha.primary).query("SELECT @@GLOBAL.gtid_executed"))
-	s := w.await(w.ha.primary, "it tells what waits", func(s *wire.Snapshot) bool {
+	s := w.await(w.ha.primary, "it reports what waits", func(s *wire.Snapshot) bool {
 		owned := set(s.GetGtid().GetOwned())
 		return owned.Count() == 2 && owned.Intersect(done).IsEmpty()
 	})
 	return set(s.GetGtid().GetOwned())
 }
 
-// waitingAccount starts a statement that makes an account, and returns once it waits for an acknowledgement: from then on nobody can
-// log in, and only the manager can see it, since it keeps its connections open.
+// waitingAccount starts a CREATE USER and returns once it waits for an acknowledgement. Logins are blocked from then
+// on, so only the manager, with its open connections, can observe it.
 func (w *world) waitingAccount(name string) <-chan error {
 	w.t.Helper()
 	c := w.admin(w.ha.primary)
@@ -126,9 +127,9 @@ func primaryCrashes(w *world) {
 	result := w.waiting("INSERT INTO ledger VALUES (2000001)")
 	w.instances["db-0"].killMysqld()
 	if err := <-result; err == nil {
-		w.t.Error("a commit without an acknowledgement was reported as done")
+		w.t.Error("a commit returned success without an acknowledgement")
 	}
-	w.await("db-0", "it is offline and tells its set", func(s *wire.Snapshot) bool {
+	w.await("db-0", "it is offline and reports its set", func(s *wire.Snapshot) bool {
 		return s.GetState() == wire.State_STATE_OFFLINE && s.GetOffline() && s.GetGtid() != nil
 	})
 	w.sendPrimary()
@@ -150,15 +151,15 @@ func primaryCrashes(w *world) {
 	}
 }
 
-// A statement about accounts waits for a replica that lost its connection: nobody can log in, the replica neither, and
-// only the end of the process frees it (ha-rules B1).
+// An account-management statement waits for a disconnected replica. That blocks all logins, including the replica's,
+// and only killing mysqld ends it (HA rule B1).
 func blockedLogins(w *world) {
 	w.instances["db-2"].pause()
 	result := w.waitingAccount("blocked")
 	start := w.snapshot("db-0").GetServer().GetStartId()
 	w.instances["db-2"].killMysqld()
 	if err := <-result; err == nil {
-		w.t.Error("a statement without an acknowledgement was reported as done")
+		w.t.Error("a statement returned success without an acknowledgement")
 	}
 	w.await("db-0", "it is open again", func(s *wire.Snapshot) bool {
 		return s.GetServer().GetOpen() && s.GetServer().GetStartId() != start
@@ -169,15 +170,15 @@ func blockedLogins(w *world) {
 	w.equal()
 }
 
-// blockedLoginsOfAnAbsentMember: while it is gone, the end of the process would free nothing, and would end what still
-// reads. It comes when the member is there to log in.
+// blockedLoginsOfAnAbsentMember: while the member is down, killing mysqld would not help and would end the remaining
+// reads. It is killed only once the member is back to log in.
 func blockedLoginsOfAnAbsentMember(w *world) {
 	n := w.instances["db-2"]
 	n.pause()
 	result := w.waitingAccount("absent")
 	start := w.snapshot("db-0").GetServer().GetStartId()
 	n.kill()
-	s := w.await("db-0", "it says what is missing", func(s *wire.Snapshot) bool {
+	s := w.await("db-0", "it reports what is missing", func(s *wire.Snapshot) bool {
 		return strings.Contains(s.GetWhy(), "logins are blocked") && strings.Contains(s.GetWhy(), "db-2 is not responding")
 	})
 	if s.GetServer().GetStartId() != start {
@@ -185,7 +186,7 @@ func blockedLoginsOfAnAbsentMember(w *world) {
 	}
 	n.start()
 	if err := <-result; err == nil {
-		w.t.Error("a statement without an acknowledgement was reported as done")
+		w.t.Error("a statement returned success without an acknowledgement")
 	}
 	w.await("db-0", "it is open again", func(s *wire.Snapshot) bool {
 		return s.GetServer().GetOpen() && s.GetServer().GetStartId() != start
@@ -193,12 +194,13 @@ func blockedLoginsOfAnAbsentMember(w *world) {
 	w.equal()
 }
 
-// leftOutBehindAnAccount leaves db-1 out while a statement about accounts waits for it: what the manager has to say about accounts waits behind that, and
-// nobody can log in (ha-rules B1). The primary was killed for it, and nobody could write for five seconds.
-func (w *world) leftOutBehindAnAccount(result <-chan error, goOn func() (stop func())) {
+// removeBehindAccountStatement removes db-1 while an account-management statement waits for it. That statement blocks
+// the manager's own account statements and all logins (HA rule B1). Killing the primary for it would block writes for
+// about five seconds.
+func (w *world) removeBehindAccountStatement(result <-chan error, goOn func() (stop func())) {
 	w.t.Helper()
 	defer goOn()()
-	// What a snapshot does not hold beside its barrier counts as rolled back, and the others need not have it.
+	// A barrier GTID that the same snapshot does not hold counts as rolled back, and the other members need not have it.
 	passedOver := w.ever("db-0", func(s *wire.Snapshot) bool {
 		return !set(s.GetGtid().GetExecuted()).Union(set(s.GetGtid().GetOwned())).Contains(set(s.GetServer().GetBarrier()))
 	})
@@ -214,16 +216,17 @@ func (w *world) leftOutBehindAnAccount(result <-chan error, goOn func() (stop fu
 	if w.snapshot("db-0").GetServer().GetStartId() != start {
 		w.t.Error("mysqld was killed for it")
 	}
-	w.eventually("whoever wants can connect again", func() bool { return w.admin("db-0").query("SELECT @@max_connections") == most })
+	w.eventually("max_connections is restored", func() bool { return w.admin("db-0").query("SELECT @@max_connections") == most })
 	if got := w.admin("db-0").query("SELECT account_locked FROM mysql.user WHERE User = 'keelson_repl_1'"); got != "Y" {
 		w.t.Errorf("db-1 can log in to acknowledge: locked is %q", got)
 	}
 }
 
-// commitNowAndThen logs in many times, and returns what has one session after the other commit a row, until it is stopped. Each may wait.
-func (w *world) commitNowAndThen(from int) (begin func() (stop func())) {
+// periodicCommits opens many sessions in advance. The returned function commits one row per session, one after
+// another, until it is stopped. Each commit may wait.
+func (w *world) periodicCommits(from int) (begin func() (stop func())) {
 	w.t.Helper()
-	everything := w.administrator("db-0") // whoever has rights of a database alone waits for the accounts too
+	everything := w.administrator("db-0") // accounts with only schema privileges would block too
 	sessions := make([]*session, 50)
 	for n := range sessions {
 		sessions[n] = &session{w: w, db: w.open("db-0", everything)}
@@ -252,17 +255,17 @@ func (w *world) commitNowAndThen(from int) (begin func() (stop func())) {
 	}
 }
 
-// shrinkBehindAnAccountStatement: the replica hangs, and its connection stays.
+// shrinkBehindAnAccountStatement: the replica hangs and stays connected.
 func shrinkBehindAnAccountStatement(w *world) {
-	goOn := w.commitNowAndThen(7_000_000)
+	goOn := w.periodicCommits(7_000_000)
 	resume := w.instances["db-1"].pause()
-	w.leftOutBehindAnAccount(w.waitingAccount("behind"), goOn)
+	w.removeBehindAccountStatement(w.waitingAccount("behind"), goOn)
 	resume()
 	w.grow("db-1")
 	w.equal()
 }
 
-// startAgain starts an instance that was killed, and returns once it takes orders.
+// startAgain starts an instance that was killed, and returns once it accepts orders.
 func (w *world) startAgain(name string) {
 	w.t.Helper()
 	before := w.snapshot(name).GetManagerId()
@@ -270,16 +273,16 @@ func (w *world) startAgain(name string) {
 	w.await(name, "it is back", func(s *wire.Snapshot) bool { return s.GetManagerId() != before })
 }
 
-// comeBack starts an instance that was killed and left out, and lets it join again.
-func (w *world) comeBack(name string) {
+// rejoin starts an instance that was killed and removed, and adds it to the in-sync set again.
+func (w *world) rejoin(name string) {
 	w.t.Helper()
 	w.startAgain(name)
 	w.grow(name)
 }
 
-// shrinkWhileNobodyCanLogIn: the replica has gone, and its connection with it.
-func shrinkWhileNobodyCanLogIn(w *world) {
-	goOn := w.commitNowAndThen(8_000_000)
+// shrinkWhileLoginsBlocked: the replica is down and disconnected.
+func shrinkWhileLoginsBlocked(w *world) {
+	goOn := w.periodicCommits(8_000_000)
 	w.instances["db-1"].kill()
 	c := w.admin("db-0")
 	result := make(chan error, 1)
@@ -287,14 +290,14 @@ func shrinkWhileNobodyCanLogIn(w *world) {
 	w.await("db-0", "the statement waits, and the replica has gone", func(s *wire.Snapshot) bool {
 		return s.GetServer().GetWaitSessions() > 0 && s.GetServer().GetClients() == 1
 	})
-	w.leftOutBehindAnAccount(result, goOn)
-	w.comeBack("db-1")
+	w.removeBehindAccountStatement(result, goOn)
+	w.rejoin("db-1")
 	w.equal()
 }
 
-// accountsChangeWhileAMemberJoins: a CREATE USER that began after the primary waits for the member, and before that has logged in, kept it
-// out, and the primary was killed. Where one statement takes over a second the member is let in without the lock, and that may happen again:
-// on a busy machine now and then, and not each time.
+// accountsChangeWhileAMemberJoins: a CREATE USER that starts after the primary waits for the member, but before the
+// member has logged in, would block that login and get the primary killed. If a statement takes over a second, the
+// member is admitted without the lock, so the test retries on a busy machine.
 func accountsChangeWhileAMemberJoins(w *world) {
 	for range 3 {
 		w.skipLogs()
@@ -310,14 +313,15 @@ func accountsChangeWhileAMemberJoins(w *world) {
 			continue
 		}
 		if again || err != nil {
-			w.t.Errorf("the primary was started again: %t; accounts change: %v", again, err)
+			w.t.Errorf("the primary was restarted: %t; accounts change: %v", again, err)
 		}
 		return
 	}
-	w.t.Error("the primary never keeps accounts from changing while it lets a member in")
+	w.t.Error("the primary never blocks account changes while it admits a member")
 }
 
-// changeAccounts makes and drops an account on the primary until that fails or stop is called, which returns the error.
+// changeAccounts repeatedly creates and drops an account on the primary until that fails or stop is called. stop
+// returns the error.
 func (w *world) changeAccounts() (stop func() error) {
 	w.t.Helper()
 	c, over, result := w.admin("db-0"), make(chan struct{}), make(chan error, 1)
@@ -338,8 +342,8 @@ func (w *world) changeAccounts() (stop func() error) {
 	return func() error { close(over); return <-result }
 }
 
-// membersChangeDuringABackup: a backup holds its lock for hours, and statements about accounts wait for it. The primary was killed, since
-// that looked like one that waits for its acknowledgement.
+// membersChangeDuringABackup: a backup holds its lock for hours and blocks account-management statements. That must
+// not be mistaken for a statement that waits for its acknowledgement, which gets the primary killed.
 func membersChangeDuringABackup(w *world) {
 	start := w.snapshot("db-0").GetServer().GetStartId()
 	w.admin("db-0").exec("GRANT BACKUP_ADMIN ON *.* TO " + owner + "@'%'")
@@ -348,16 +352,16 @@ func membersChangeDuringABackup(w *world) {
 	write := w.waiting("INSERT INTO ledger VALUES (4000001)")
 	w.shrink("db-1")
 	w.must(<-write)
-	s := w.await("db-0", "it tells what it has ended", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "locked the instance for a backup") })
+	s := w.await("db-0", "it reports the killed session", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "locked the instance for a backup") })
 	if s.GetServer().GetStartId() != start {
-		w.t.Error("the primary was started again")
+		w.t.Error("the primary was restarted")
 	}
-	w.comeBack("db-1")
+	w.rejoin("db-1")
 	w.equal()
 }
 
-// A statement without an InnoDB transaction waits for its ACK, the binlog is rotated, the server crashes: it forgets
-// the GTID, and would give it out again (ha-rules A2).
+// A statement without an InnoDB transaction waits for its ACK, the binlog is rotated, and the server crashes. It
+// forgets the GTID and would generate it again (HA rule A2).
 func forgottenGTID(w *world) {
 	resume := w.instances["db-2"].pause()
 	result := w.waiting("ANALYZE TABLE ledger")
@@ -384,8 +388,9 @@ func forgottenGTID(w *world) {
 	}
 }
 
-// holeInAReplica: a commit without an XID waits for its acknowledgement, the binlog is rotated, and a replica connects anew just then. It is never sent that
-// one, acknowledges it with the next, and might lead without its rows.
+// holeInAReplica: a commit without an XID waits for its acknowledgement, the binlog is rotated, and a replica
+// reconnects at that moment. It never receives that commit but acknowledges it with the next one, and could be
+// promoted without its rows.
 func holeInAReplica(w *world) {
 	w.must(w.inOneSession("db-0", "XA START 'x'", "INSERT INTO app.ledger VALUES (3100001)", "XA END 'x'", "XA PREPARE 'x'"))
 	resume := w.instances["db-2"].pause()
@@ -395,7 +400,7 @@ func holeInAReplica(w *world) {
 	w.instances["db-2"].killMysqld()
 	resume()
 	w.must(<-result)
-	w.await("db-2", "it says that it needs a clone", func(s *wire.Snapshot) bool {
+	w.await("db-2", "it reports that it needs a clone", func(s *wire.Snapshot) bool {
 		return s.GetServer().GetNeedsClone() && strings.Contains(s.GetServer().GetReceiverError(), never.String())
 	})
 	w.shrink("db-2")
@@ -409,16 +414,16 @@ func primaryResumes(w *world) {
 	l.progress(5)
 	w.instances["db-0"].kill()
 	w.instances["db-0"].start() // and no order is sent
-	w.await("db-0", "it has opened by itself", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
+	w.await("db-0", "it has opened without an order", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
 	l.progress(5)
 	l.end()
 	w.equal()
 	l.verify("db-1")
 }
 
-// memberIsNotAdmittedByHalf: a container ended after it had stored whom to let in, and before that one's account was set. It resumes by
-// itself, and the account is still that of the incarnation before.
-func memberIsNotAdmittedByHalf(w *world) {
+// memberIsNotPartlyAdmitted: a container stops after it has stored a new member but before it has updated that
+// member's account. It resumes without an order, and the account still belongs to the previous incarnation.
+func memberIsNotPartlyAdmitted(w *world) {
 	const account = "keelson_repl_1"
 	w.must(w.inOneSession("db-0", "SET SESSION sql_log_bin = 0", "ALTER USER "+account+` ATTRIBUTE '{"incarnation": "before"}'`))
 	w.instances["db-0"].kill()
@@ -429,12 +434,12 @@ func memberIsNotAdmittedByHalf(w *world) {
 	if locked := w.admin("db-0").query("SELECT account_locked FROM mysql.user WHERE User = '" + account + "'"); locked != "Y" {
 		w.t.Error("the account was unlocked as it was")
 	}
-	w.tellAll()
+	w.sendRoles()
 	w.await("db-0", "it is open", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
 	w.equal()
 }
 
-// logsAreMarked: what is complete before a rotation is remembered, so that a scan begins after it.
+// logsAreMarked: the GTIDs before a rotation are stored, so that a scan can start at the new file.
 func logsAreMarked(w *world) {
 	server := w.admin("db-0")
 	server.exec("FLUSH BINARY LOGS")
@@ -445,9 +450,9 @@ func logsAreMarked(w *world) {
 	})
 }
 
-// A container was killed with all that ran in it. In the next one another process had the number that mysqld had left in the lock of its socket, and it never
-// started again in that pod.
-func TestTheLockOfAnEarlierSocketKeepsNoServerFromStarting(t *testing.T) {
+// After a container is killed, another process in the new container may have the PID in mysqld's socket lock file.
+// mysqld must still start.
+func TestStaleSocketLockDoesNotBlockStart(t *testing.T) {
 	w := newWorld(t, 1)
 	w.build(1)
 	n := w.instances["db-0"]
@@ -455,13 +460,13 @@ func TestTheLockOfAnEarlierSocketKeepsNoServerFromStarting(t *testing.T) {
 	w.must(os.WriteFile(n.setup.Paths.Socket()+".lock", []byte(strconv.Itoa(os.Getpid())+"\n"), 0o600))
 	n.start()
 	w.await("db-0", "it is back", func(*wire.Snapshot) bool { return true })
-	w.tellAll()
+	w.sendRoles()
 	w.await("db-0", "it is open again", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
 }
 
-// A primary that was alone in its list was lost, and a person made another one the primary. It came back while no operator ran, had nobody to ask, and opened
-// beside that one.
-func TestAPrimaryThatWasAloneAsksWhoeverIsThere(t *testing.T) {
+// A primary that was the only member is lost, and the user promotes another instance. If the old primary returns while
+// no operator runs, it has no member to ask, but must not open beside the new one.
+func TestSoleMemberChecksPeersBeforeResuming(t *testing.T) {
 	w := newWorld(t, 2)
 	w.build(2)
 	w.shrink("db-1")
@@ -469,19 +474,19 @@ func TestAPrimaryThatWasAloneAsksWhoeverIsThere(t *testing.T) {
 	w.cas(func(h *ha) { h.epoch++ })
 	w.sendReplica("db-1")
 	w.instances["db-0"].start()
-	w.await("db-0", "it says who knows better", func(s *wire.Snapshot) bool {
+	w.await("db-0", "it names the peer with newer state", func(s *wire.Snapshot) bool {
 		return s.GetState() == wire.State_STATE_OFFLINE && strings.Contains(s.GetWhy(), "db-1 reports a later epoch")
 	})
 }
 
-func TestPrimaryStaysOfflineWhenAPeerKnowsBetter(t *testing.T) {
+func TestPrimaryStaysOfflineIfPeerHasNewerOrder(t *testing.T) {
 	w := newWorld(t, 2)
 	w.build(2)
 	w.instances["db-0"].kill()
 	w.cas(func(h *ha) { h.epoch++ })
 	w.sendReplica("db-1") // of the same primary, in the next epoch
 	w.instances["db-0"].start()
-	w.await("db-0", "it says who knows better", func(s *wire.Snapshot) bool {
+	w.await("db-0", "it names the peer with newer state", func(s *wire.Snapshot) bool {
 		return s.GetState() == wire.State_STATE_OFFLINE && strings.Contains(s.GetWhy(), "db-1 has a newer command")
 	})
 	w.instances["db-1"].kill()
@@ -489,7 +494,7 @@ func TestPrimaryStaysOfflineWhenAPeerKnowsBetter(t *testing.T) {
 		return s.GetState() == wire.State_STATE_OFFLINE && strings.Contains(s.GetWhy(), "db-1 is not responding")
 	})
 	w.sendPrimary()
-	w.await("db-0", "the operator's word starts it", func(s *wire.Snapshot) bool { return s.GetState() == wire.State_STATE_RUNNING })
+	w.await("db-0", "an order starts it", func(s *wire.Snapshot) bool { return s.GetState() == wire.State_STATE_RUNNING })
 }
 
 func TestInterruptedCloneLeavesAnEmptyInstance(t *testing.T) {
@@ -516,9 +521,9 @@ func TestInterruptedCloneLeavesAnEmptyInstance(t *testing.T) {
 	w.grow("db-1")
 }
 
-// A volume was set back to an older copy, and its instance followed. It never got what it had written itself since then: a server drops events that seem to be its
-// own. And once it led again it gave out the same numbers.
-func TestAnInstanceThatWasSetBackTakesANewUUID(t *testing.T) {
+// An instance whose volume is restored from an older copy needs a new server_uuid. Otherwise it would drop its own
+// later transactions as a replica, and generate the same GTIDs again as the primary.
+func TestRestoredInstanceGetsNewUUID(t *testing.T) {
 	w := newWorld(t, 2)
 	w.build(2)
 	w.connect("db-0").exec("CREATE TABLE ledger (id INT PRIMARY KEY)")
@@ -537,7 +542,7 @@ func TestAnInstanceThatWasSetBackTakesANewUUID(t *testing.T) {
 	n.start()
 	w.await("db-0", "it is there", func(s *wire.Snapshot) bool { return s.GetState() == wire.State_STATE_OFFLINE })
 	w.sendReplica("db-0")
-	w.await("db-0", "it follows under another server_uuid", func(s *wire.Snapshot) bool {
+	w.await("db-0", "it replicates under another server_uuid", func(s *wire.Snapshot) bool {
 		return w.applied(s) && s.GetServer().GetServerUuid() != before && s.GetServer().GetReceiver() == wire.ReceiverState_RECEIVER_STATE_CONNECTED
 	})
 	w.grow("db-0")

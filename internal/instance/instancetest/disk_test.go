@@ -17,7 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// volume is a small file system below the folder of an instance's data.
+// volume is a small file system mounted on an instance's data directory.
 type volume struct {
 	n      *node
 	filler *os.File
@@ -38,7 +38,7 @@ func (n *node) mountVolume(size string) *volume {
 	return &volume{n: n}
 }
 
-// fill takes all the room there is.
+// fill uses up all free space.
 func (v *volume) fill() {
 	v.n.w.t.Helper()
 	if v.filler == nil {
@@ -56,7 +56,7 @@ func (v *volume) fill() {
 	}
 }
 
-// free gives the room back.
+// free releases that space.
 func (v *volume) free() {
 	v.n.w.t.Helper()
 	v.n.w.must(v.filler.Truncate(0))
@@ -64,8 +64,7 @@ func (v *volume) free() {
 	v.n.w.must(err)
 }
 
-// unreserve takes from the marker the room that it has for its next record, as a file system does that writes every
-// change to a new place.
+// unreserve frees the space that the marker has reserved for its next record, as a copy-on-write file system does.
 func (v *volume) unreserve() {
 	v.n.w.t.Helper()
 	f, err := os.OpenFile(v.n.setup.Paths.Marker(), os.O_RDWR, 0)
@@ -86,8 +85,8 @@ func (v *volume) unreserve() {
 	v.n.w.must(unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, older*half, half))
 }
 
-// A full volume takes neither the instance's memory of its orders nor, for good, the instance.
-func TestAFullVolume(t *testing.T) {
+// A full volume neither loses the stored orders nor disables the instance permanently.
+func TestFullVolumeKeepsOrdersAndRecovers(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.instances["db-0"]
 	v := n.mountVolume("600m")
@@ -98,7 +97,7 @@ func TestAFullVolume(t *testing.T) {
 
 	v.fill()
 	w.cas(func(*ha) {})
-	w.sendPrimary() // its place in the marker is reserved (ha-rules M12)
+	w.sendPrimary() // the marker has reserved space (HA rule M12)
 	w.await("db-0", "an order is stored on a full volume", w.applied)
 
 	w.eventually("an order that cannot be stored is refused", func() bool {
@@ -122,57 +121,57 @@ func TestAFullVolume(t *testing.T) {
 		t.Errorf("the marker lost what was stored: %+v", r)
 	}
 
-	v.unreserve() // mysqld made room when it ended
+	v.unreserve() // mysqld freed space when it exited
 	v.fill()
 	n.start()
 	noSpace := func(s *wire.Snapshot) bool {
 		return s.GetState() == wire.State_STATE_DOWN && strings.Contains(s.GetWhy(), "no space left")
 	}
-	w.await("db-0", "it says why it does not start", noSpace)
-	w.steady("db-0", "it says why it does not start", noSpace)
+	w.await("db-0", "it reports why it does not start", noSpace)
+	w.consistently("db-0", "it reports why it does not start", noSpace)
 	v.free()
 	w.await("db-0", "it is open again", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
 	before.verify("db-0")
 
-	l := w.write() // its first statement may end mysqld where the volume is full already
+	l := w.write() // before the volume is full, or its first statement may crash mysqld
 	l.progress(5)
 	v.fill()
 	w.eventually("mysqld meets the full volume", func() bool { return n.logged("isk is full") || n.logged("No space left") })
-	w.await("db-0", "it tells that its volume is full", func(s *wire.Snapshot) bool {
-		return noSpace(s) || hangs(wire.HangKind_HANG_KIND_DISK, "no space left")(s) // mysqld waits for room, or ends
+	w.await("db-0", "it reports that its volume is full", func(s *wire.Snapshot) bool {
+		return noSpace(s) || hangs(wire.HangKind_HANG_KIND_DISK, "no space left")(s) // mysqld waits for space, or exits
 	})
 	w.cas(func(*ha) {})
 	w.sendPrimary()
 	v.free()
 	w.await("db-0", "it is open and orders are in effect", func(s *wire.Snapshot) bool {
-		return w.applied(s) && s.GetServer().GetOpen() && goesOn(s)
+		return w.applied(s) && s.GetServer().GetOpen() && notHung(s)
 	})
 	l.progress(5)
 	l.end()
 	l.verify("db-0")
 }
 
-// TestServerIsNotStartedOnAFullVolume: mysqld was started again and again, and the status told that it could not sync its index file.
+// Restarting mysqld repeatedly on a full volume would only report that it cannot sync its index file.
 func TestServerIsNotStartedOnAFullVolume(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.instances["db-0"]
 	v := n.mountVolume("600m")
 	w.build(1)
 	v.fill()
-	w.await("db-0", "it tells that its volume is full", hangs(wire.HangKind_HANG_KIND_DISK, "no space left"))
+	w.await("db-0", "it reports that its volume is full", hangs(wire.HangKind_HANG_KIND_DISK, "no space left"))
 	n.killMysqld()
 	full := func(s *wire.Snapshot) bool {
 		return s.GetState() == wire.State_STATE_DOWN && s.GetWhy() == "writes to the volume fail: no space left on device"
 	}
-	w.await("db-0", "it says that the volume is full", full)
-	w.steady("db-0", "it says that the volume is full", full)
+	w.await("db-0", "it reports that the volume is full", full)
+	w.consistently("db-0", "it reports that the volume is full", full)
 	v.free()
 	w.await("db-0", "it is open again", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
 }
 
-// TestServerWhoseDataAreGoneEnds: a pod that is deleted by force gives its volume free at once. mysqld went on for as long as it may
-// take to stop, asking for its redo log tens of thousands of times a second, and the whole node was slow.
-func TestServerWhoseDataAreGoneEnds(t *testing.T) {
+// A force-deleted pod releases its volume at once. A mysqld that kept running would retry its redo log tens of
+// thousands of times a second and slow down the whole node.
+func TestServerIsKilledWhenDataIsGone(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.instances["db-0"]
 	w.build(1)
@@ -184,8 +183,8 @@ func TestServerWhoseDataAreGoneEnds(t *testing.T) {
 	n.awaitExit()
 }
 
-// busyDisk: a receiver that has ended writes where it stands, and a disk may take a second for that. A table lock is one that does. The replicas that an election
-// needed were killed for it, and recovered for minutes.
+// busyDisk: a stopping receiver writes its position, which can take a second on a busy disk; a table lock simulates
+// that. Killing the replica for it would delay the election by minutes of crash recovery.
 func busyDisk(w *world) {
 	others := w.others()
 	name := others[0]
@@ -193,7 +192,8 @@ func busyDisk(w *world) {
 	disk, err := w.admin(name).db.Conn(w.t.Context())
 	w.must(err)
 	defer func() { _ = disk.Close() }() // back to the pool
-	// A receiver that is just writing where it stands would keep everybody from asking how it is, which no disk does for as long as this lock.
+	// If the receiver were writing its position now, the lock would also block SHOW REPLICA STATUS, for longer than any
+	// disk does.
 	w.eventually("the table is locked while the receiver does not write to it", func() bool {
 		_, err := disk.ExecContext(w.t.Context(), "UNLOCK TABLES")
 		w.must(err)
@@ -212,9 +212,9 @@ func busyDisk(w *world) {
 		return is || w.snapshot(name).GetServer().GetStartId() != start
 	})
 	_, _ = disk.ExecContext(w.t.Context(), "UNLOCK TABLES") // it may have been killed
-	s := w.await(name, "it follows nobody and tells its sets", func(s *wire.Snapshot) bool { return w.applied(s) && s.GetGtid() != nil })
+	s := w.await(name, "its receiver is stopped and reports its sets", func(s *wire.Snapshot) bool { return w.applied(s) && s.GetGtid() != nil })
 	if s.GetServer().GetStartId() != start {
 		w.t.Error("it was killed")
 	}
-	w.goOn()
+	w.abortElection()
 }

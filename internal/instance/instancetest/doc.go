@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package instancetest runs whole managers, each a process of its own with a real mysqld, on loopback, and orders them
-// about as the operator would. It holds nothing but tests and their harness.
+// Package instancetest runs complete instance managers, each in its own process with a real mysqld on loopback, and
+// sends them orders as the operator does. It contains only tests and their harness.
 package instancetest

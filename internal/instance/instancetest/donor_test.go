@@ -11,22 +11,22 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// TestDonors: who gives a clone, and what a clone may replace.
+// TestDonors checks which instances can be clone donors, and what a clone may replace.
 func TestDonors(t *testing.T) {
 	w := newWorld(t, 3)
 	w.build(2)
 	w.connect("db-0").exec("CREATE TABLE ledger (id INT PRIMARY KEY)")
-	w.live([]scenario{
-		{"a replica gives a clone with its applier stopped", lendReplica},
+	w.runScenarios([]scenario{
+		{"a donor replica stops its applier", donorStopsApplier},
 		{"a clone can be taken from a replica", cloneFromReplica},
-		{"a cloned instance tells its whole set without a server", clonedInstanceIsFenced},
-		{"a donor keeps what it has only received", donorKeepsWhatItReceived},
+		{"a cloned instance reports its full set offline", clonedInstanceIsFenced},
+		{"a donor keeps its unapplied relay logs", donorKeepsWhatItReceived},
 		{"a clone replaces only the data it names", reprovision},
-		{"a node reset is seen", nodeReset},
+		{"a node reset is detected", nodeReset},
 	})
 }
 
-func lendReplica(w *world) {
+func donorStopsApplier(w *world) {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	defer cancel()
 	recipient := w.dial("db-1", instanceIdentity("db-2"))
@@ -38,7 +38,7 @@ func lendReplica(w *world) {
 		w.t.Error("the donor is not ready")
 	}
 	w.await("db-1", "its applier is stopped", func(s *wire.Snapshot) bool { return s.GetLending() && !s.GetServer().GetApplierRunning() })
-	w.connect("db-0").exec("INSERT INTO ledger VALUES (1)") // it is received and acknowledged all the same
+	w.connect("db-0").exec("INSERT INTO ledger VALUES (1)") // still received and acknowledged
 	second, err := recipient.LendClone(ctx, &wire.LendCloneRequest{Recipient: "db-3"})
 	w.must(err)
 	_, err = second.Recv()
@@ -48,8 +48,8 @@ func lendReplica(w *world) {
 	w.equal()
 }
 
-// lend begins a clone from the donor, which applies nothing until ctx ends.
-func (w *world) lend(ctx context.Context, donor, recipient string) {
+// startDonating takes a donor lease. The donor applies nothing until ctx is done.
+func (w *world) startDonating(ctx context.Context, donor, recipient string) {
 	w.t.Helper()
 	stream, err := w.dial(donor, instanceIdentity(recipient)).LendClone(ctx, &wire.LendCloneRequest{Recipient: recipient})
 	w.must(err)
@@ -57,13 +57,13 @@ func (w *world) lend(ctx context.Context, donor, recipient string) {
 	w.must(err)
 }
 
-// receivedOnly waits until a donor has all that the primary has, some of it in its relay logs only.
+// receivedOnly waits until a donor has all of the primary's transactions, some only in its relay logs.
 func (w *world) receivedOnly(donor string) (all gtid.Set) {
 	w.t.Helper()
 	all = set(w.admin(w.ha.primary).query("SELECT @@GLOBAL.gtid_executed"))
 	s := w.await(donor, "it has received everything", func(s *wire.Snapshot) bool { return held(s).Contains(all) })
 	if set(s.GetGtid().GetExecuted()).Contains(all) {
-		w.t.Fatal("everything was applied: this would not see what is in relay logs only")
+		w.t.Fatal("everything was applied, so the relay logs are not tested")
 	}
 	return all
 }
@@ -81,45 +81,46 @@ func cloneFromReplica(w *world) {
 	}
 }
 
-// clonedInstanceIsFenced: its past is in no binlog, and the newest it has received is in a relay log only (ha-rules F12).
-// In a full outage others decide by exactly this set.
+// clonedInstanceIsFenced: its history is in no binlog, and its newest transactions are only in relay logs (HA rule
+// F12). The election after a full outage depends on this set.
 func clonedInstanceIsFenced(w *world) {
 	w.shrink("db-2")
 	w.sendReplica("db-2")
-	w.await("db-2", "it follows without acknowledging", w.applied)
-	w.lend(w.t.Context(), "db-2", "db-1")
+	w.await("db-2", "it replicates without acknowledging", w.applied)
+	w.startDonating(w.t.Context(), "db-2", "db-1")
 	for _, kind := range []string{"gtid_next = 'AUTOMATIC'", "gtid_next = 'AUTOMATIC:blue'", "binlog_transaction_compression = ON"} {
 		w.must(w.inOneSession("db-0", "SET SESSION "+kind, "INSERT INTO app.ledger SELECT MAX(id) + 100 FROM app.ledger"))
-		w.admin("db-2").exec("FLUSH LOCAL RELAY LOGS") // not binlogged: it would be a transaction of its own
+		w.admin("db-2").exec("FLUSH LOCAL RELAY LOGS") // LOCAL, or it would be an errant transaction
 	}
 	has := w.receivedOnly("db-2")
 	w.cas(func(*ha) {})
 	_, err := w.pool.SetRole(w.t.Context(), w.instances["db-2"].key(), &wire.RoleOrder{Order: w.header(), Role: wire.Role_ROLE_FENCED})
 	w.must(err)
-	s := w.await("db-2", "it is fenced and tells what it has", func(s *wire.Snapshot) bool {
+	s := w.await("db-2", "it is fenced and reports what it has", func(s *wire.Snapshot) bool {
 		return s.GetState() == wire.State_STATE_FENCED && s.GetOffline()
 	})
-	sent := set(w.admin("db-0").query("SELECT @@GLOBAL.gtid_executed")) // one that changes nothing may have come since
+	sent := set(w.admin("db-0").query("SELECT @@GLOBAL.gtid_executed")) // may include a later no-op transaction
 	if !held(s).Contains(has) || !sent.Contains(held(s)) {
 		w.t.Errorf("without a server it tells %s; it had %s, and the primary has %s", held(s), has, sent)
 	}
 	w.cas(func(*ha) {})
-	w.tellAll()
+	w.sendRoles()
 	w.grow("db-2")
 	w.equal()
 }
 
-// donorKeepsWhatItReceived: a donor is left out, and then the primary is lost. mysqld deletes its relay logs when it is told anew whom to
-// receive from while it applies nothing: what was acknowledged, and is in no other place than these, would be gone (ha-rules A5d).
+// donorKeepsWhatItReceived: a donor is removed from the set, and then the primary is lost. mysqld deletes its relay
+// logs if its source is changed while the applier is stopped, which would lose acknowledged writes that exist only
+// there (HA rule A5d).
 func donorKeepsWhatItReceived(w *world) {
 	ctx, end := context.WithCancel(w.t.Context())
 	defer end()
-	w.lend(ctx, "db-2", "db-1")
+	w.startDonating(ctx, "db-2", "db-1")
 	w.connect("db-0").exec("INSERT INTO ledger VALUES (3)")
 	all := w.receivedOnly("db-2")
 	w.shrink("db-2")
-	w.instances["db-0"].kill() // nobody gives it again
-	w.sendReplica("db-2")      // it is not to acknowledge any more, and has another account for that
+	w.instances["db-0"].kill() // the transaction cannot be fetched again
+	w.sendReplica("db-2")      // switches to the catch-up account
 	lost := func(s *wire.Snapshot) bool { return s.GetServer() != nil && !held(s).Contains(all) }
 	s := w.await("db-2", "it has taken in the order", func(s *wire.Snapshot) bool {
 		return lost(s) || strings.Contains(s.GetWhy(), "the source cannot be changed while the applier is stopped")
@@ -135,7 +136,7 @@ func donorKeepsWhatItReceived(w *world) {
 	w.equal()
 }
 
-// replace gives an instance new data from the primary.
+// replace re-clones an instance from the primary.
 func (w *world) replace(name string) *wire.Snapshot {
 	w.t.Helper()
 	old := w.ha.incarnations[name]
@@ -155,9 +156,9 @@ func reprovision(w *world) {
 	w.wantCode(err, "FailedPrecondition")
 	w.shrink("db-2")
 	if s := w.replace("db-2"); s.GetServer().GetServerUuid() == uuid {
-		w.t.Error("the new incarnation has the old server_uuid (ha-rules F6)")
+		w.t.Error("the new incarnation has the old server_uuid (HA rule F6)")
 	}
-	// A clone has the accounts as they are on the primary, where members may log in. Nobody may follow a replica (ha-rules A6).
+	// A clone copies the primary's unlocked member accounts. On a replica they must be locked (HA rule A6).
 	const open = `SELECT COUNT(*) FROM mysql.user WHERE User LIKE 'keelson\_repl\__' AND account_locked = 'N'`
 	if here, there := w.admin("db-2").query(open), w.admin("db-0").query(open); here != "0" || there == "0" {
 		w.t.Errorf("%s replication accounts are open on the clone, and %s on the primary", here, there)
@@ -174,7 +175,7 @@ func nodeReset(w *world) {
 	n.start()
 	s := w.await("db-2", "it runs again", func(s *wire.Snapshot) bool { return s.GetState() == wire.State_STATE_RUNNING && s.GetServer() != nil })
 	if s.GetIntact() {
-		w.t.Error("after a node reset it claims to have everything it acknowledged (ha-rules A5b)")
+		w.t.Error("after a node reset it claims to have everything it acknowledged (HA rule A5b)")
 	}
 	resume()
 	w.await("db-2", "it has all that its source had", func(s *wire.Snapshot) bool { return s.GetIntact() })

@@ -16,7 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
-// load lets as many clients write to the primary, until stop is called.
+// load runs that many clients against the primary until stop is called.
 func (w *world) load(clients int) (stop func()) {
 	w.t.Helper()
 	w.connect(w.ha.primary).exec("CREATE TABLE IF NOT EXISTS noise (id BIGINT AUTO_INCREMENT PRIMARY KEY, client INT)")
@@ -37,8 +37,9 @@ func (w *world) load(clients int) (stop func()) {
 	return sync.OnceFunc(func() { close(end); all.Wait() })
 }
 
-// noFalseAlarm compares an attached replica with its busy primary, as its manager does now and then, all the time. Whoever reads
-// the primary first takes for errant what arrives in between: it goes on until the load has shown that.
+// noFalseAlarm continuously compares an attached replica with its busy primary, as its manager does periodically.
+// Reading the primary first would report transactions in flight as errant; the test runs until the load has
+// demonstrated that.
 func noFalseAlarm(w *world) {
 	const transactions, rounds = 1000, 100
 	name := w.others()[0]
@@ -47,7 +48,7 @@ func noFalseAlarm(w *world) {
 		Password: w.secrets[naming.KeyManagerPassword], Prefix: naming.AccountPrefix,
 	})
 	w.must(err)
-	defer func() { _ = replica.Close() }() // it was only for this
+	defer func() { _ = replica.Close() }() // only used here
 	asker := w.asker(name)
 	defer func() { _ = asker.Close() }()
 	mine := func() (held gtid.Set) {
@@ -61,7 +62,7 @@ func noFalseAlarm(w *world) {
 	lasting := role.Comparison{Epoch: w.ha.epoch, Source: w.ha.primary}
 	compare := func() (errant gtid.Set, answered bool) {
 		if err := lasting.Update(w.t.Context(), asker, w.ha.uid, mine()); err == nil && !lasting.Missed().IsEmpty() {
-			w.t.Fatalf("it takes itself for passed over: %s", lasting.Missed())
+			w.t.Fatalf("it reports missed transactions: %s", lasting.Missed())
 		}
 		c := role.Comparison{Epoch: w.ha.epoch, Source: w.ha.primary}
 		if err := c.Update(w.t.Context(), asker, w.ha.uid, mine()); err != nil {
@@ -96,7 +97,7 @@ func noFalseAlarm(w *world) {
 	w.equal()
 }
 
-// asker asks other instances as this one does.
+// asker returns a peer client with this instance's identity.
 func (w *world) asker(name string) *peers.Client {
 	w.t.Helper()
 	pair, err := w.ca.Issue(pki.InstanceRequest(namespace, cluster, name), time.Now())
@@ -112,9 +113,9 @@ func (w *world) asker(name string) *peers.Client {
 	}
 }
 
-// flushedReplicas: a job runs FLUSH on every replica each night. mysqld gives it a GTID that nobody else has, and each replica lost its data
-// for that. One of them has no connection then: it is not sent what the primary commits in the place of its GTID, and so never
-// acknowledges it.
+// flushedReplicas: a nightly job runs FLUSH on every replica, which creates errant GTIDs. The replicas must not be
+// re-cloned for that. One is disconnected at the time; it is never sent the primary's empty transaction for its GTID,
+// and so never acknowledges it.
 func flushedReplicas(w *world) {
 	others := w.others()
 	w.instances[others[0]].killMysqld()
@@ -127,7 +128,8 @@ func flushedReplicas(w *world) {
 	w.equal()
 }
 
-// haveFlushed waits until the primary has all that the replicas have, which must not be said to have transactions of their own meanwhile.
+// haveFlushed waits until the primary has all of the replicas' GTIDs. No replica may report errant transactions
+// meanwhile.
 func (w *world) haveFlushed(names []string) {
 	w.t.Helper()
 	executed := func(name string) gtid.Set { return set(w.admin(name).query("SELECT @@GLOBAL.gtid_executed")) }
@@ -144,8 +146,9 @@ func (w *world) haveFlushed(names []string) {
 	}
 }
 
-// flushedReplicaFollowsAnother: the primary changes before it has heard of a FLUSH on a replica, and the new one lacks it.
-func flushedReplicaFollowsAnother(w *world) {
+// flushedReplicaChangesSource: the primary changes before it knows of a FLUSH on a replica, so the new primary lacks
+// that GTID.
+func flushedReplicaChangesSource(w *world) {
 	old := w.ha.primary
 	others := w.closeGently()
 	w.admin(others[1]).exec("FLUSH STATUS")

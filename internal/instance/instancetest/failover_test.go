@@ -24,33 +24,33 @@ func (w *world) order(name string, o *wire.RoleOrder) {
 	w.must(err)
 }
 
-// standStill lets the members follow nobody in a new epoch, and returns once all have answered (CAS 0 of an election).
-func (w *world) standStill(names ...string) {
+// stopReceivers stops the members' receivers in a new epoch and waits for their answers (CAS 0 of an election).
+func (w *world) stopReceivers(names ...string) {
 	w.t.Helper()
 	w.cas(func(h *ha) { h.epoch++ })
 	for _, name := range names {
 		w.order(name, &wire.RoleOrder{Order: w.header(), Role: wire.Role_ROLE_REPLICA, InSync: w.members(w.ha.inSync), MinInSync: 1})
 	}
 	for _, name := range names {
-		w.await(name, "it follows nobody and tells its sets", func(s *wire.Snapshot) bool { return w.applied(s) && s.GetGtid() != nil })
+		w.await(name, "its receiver is stopped and reports its sets", func(s *wire.Snapshot) bool { return w.applied(s) && s.GetGtid() != nil })
 	}
 }
 
-// promote makes another instance primary, with those who follow it, and opens it (CAS 1 and 2).
-func (w *world) promote(name string, followers ...string) {
+// promote makes another instance the primary, with the given replicas, and opens it (CAS 1 and 2).
+func (w *world) promote(name string, replicas ...string) {
 	w.t.Helper()
-	list := append([]string{name}, followers...)
+	list := append([]string{name}, replicas...)
 	w.cas(func(h *ha) {
 		h.epoch++
-		h.primary, h.list, h.waitFor, h.open = name, list, len(followers), false
+		h.primary, h.list, h.waitFor, h.open = name, list, len(replicas), false
 	})
 	w.sendPrimary()
 	p := w.await(name, "it is primary and closed", w.applied)
-	for _, follower := range followers {
-		w.sendMember(follower)
+	for _, replica := range replicas {
+		w.sendMember(replica)
 	}
-	for _, follower := range followers {
-		w.await(follower, "it holds what the primary has", func(s *wire.Snapshot) bool {
+	for _, replica := range replicas {
+		w.await(replica, "it holds what the primary has", func(s *wire.Snapshot) bool {
 			return w.applied(s) && s.GetServer().GetReplicaStatus() && held(s).Contains(set(p.GetServer().GetBarrier()))
 		})
 	}
@@ -58,10 +58,10 @@ func (w *world) promote(name string, followers ...string) {
 	w.openAll()
 }
 
-// awaitErrant waits until the instance has found out what its source lacks.
+// awaitErrant waits until the instance reports errant transactions.
 func (w *world) awaitErrant(name string) *wire.Snapshot {
 	w.t.Helper()
-	return w.await(name, "it tells what its source lacks", func(s *wire.Snapshot) bool { return s.GetErrant() != "" })
+	return w.await(name, "it reports what its source lacks", func(s *wire.Snapshot) bool { return s.GetErrant() != "" })
 }
 
 func (w *world) rewind(name, discard string) error {
@@ -69,45 +69,46 @@ func (w *world) rewind(name, discard string) error {
 	return err
 }
 
-// TestFailover lets one cluster go through changes of its primary.
+// TestFailover takes one cluster through several primary changes.
 func TestFailover(t *testing.T) {
-	underAnOperator(t, []scenario{
-		{"what nobody received is cut, and the old primary follows", oldPrimaryIsRewound},
+	runWithOperator(t, []scenario{
+		{"the old primary is rewound and rejoins", oldPrimaryIsRewound},
 		{"a former primary that was killed while it started is not rewound", killedWhileItStarted},
 		{"what the winner received is kept", tailThatTheWinnerHas},
-		{"what was cut comes back with a member that was away", cutTransactionComesBack},
-		{"what was cut can be received again", cutTransactionIsReceivedAgain},
-		{"a primary that runs is fenced while a commit waits", fencedWhileACommitWaits},
-		{"a primary that runs follows another while a commit waits", deposedWhileACommitWaits},
-		{"a busy replica is not taken for errant", noFalseAlarm},
-		{"a planned change loses nothing and cuts nothing", switchover},
-		{"an application may do everything, and writes during a planned change", applicationMayDoEverything},
-		{"it writes while the former primary is fenced", fencedWhileItInsists},
+		{"a rewound transaction returns with an absent member", rewoundTransactionReturns},
+		{"a rewound transaction can be received again", rewoundTransactionIsReceivedAgain},
+		{"a running primary is fenced while a commit waits", fencedWhileACommitWaits},
+		{"a running primary is demoted while a commit waits", deposedWhileACommitWaits},
+		{"a busy replica is not reported as errant", noFalseAlarm},
+		{"a switchover loses nothing and needs no rewind", switchover},
+		{"a privileged application writes during a switchover", privilegedWriterDuringSwitchover},
+		{"a privileged application writes while the former primary is fenced", privilegedWriterDuringFence},
 		{"an XA transaction is committed after the primary has closed", committedInTwoPhases},
-		{"somebody shuts mysqld down while a commit waits", shutDownByHand},
-		{"a primary that must stop serves until it is relieved", stoppingPrimaryIsRelieved},
-		{"a gentle close ends nothing that waits, and can be taken back", drainIsGentle},
-		{"a member is left out while the primary closes", shrinkWhileItCloses},
-		{"a member that hangs answers an election all the same", hungMemberAnswers},
+		{"a user shuts mysqld down while a commit waits", shutDownByHand},
+		{"a terminating primary serves until the switchover", stoppingPrimaryServesUntilSwitchover},
+		{"a drain kills no waiting commit and can be reverted", drainIsGentle},
+		{"a member is removed while the primary closes", shrinkWhileItCloses},
+		{"a hung member still answers an election", hungMemberAnswers},
 		{"a member whose source vanished answers without being killed", sourceVanished},
-		{"so does one whose disk is busy", busyDisk},
+		{"a member with a busy disk answers without being killed", busyDisk},
 	})
 }
 
-// TestFailoverBringsEverybodyBack has the rest of TestFailover's scenarios, on servers of its own, so that both run at once.
-func TestFailoverBringsEverybodyBack(t *testing.T) {
-	underAnOperator(t, []scenario{
-		{"a winner that has half a transaction leads at once", halfATransaction},
-		{"a donor follows the new primary with all that it acknowledged", donorFollowsAnother},
-		{"what mysqld has committed cannot be cut", committedTail},
-		{"what mysqld had committed is found after the cut", committedAfterAll},
-		{"a replica on which somebody ran FLUSH follows another primary", flushedReplicaFollowsAnother},
-		{"a replica that somebody wrote to says so", writtenReplica},
+// TestFailoverRecoversAllInstances runs the remaining failover scenarios on its own servers, in parallel with
+// TestFailover.
+func TestFailoverRecoversAllInstances(t *testing.T) {
+	runWithOperator(t, []scenario{
+		{"a winner with a partial transaction is promoted at once", partialTransaction},
+		{"a donor changes its source without losing acknowledged writes", donorChangesSource},
+		{"a committed tail cannot be rewound", committedTail},
+		{"a committed tail is detected after the rewind", committedAfterAll},
+		{"a replica that ran FLUSH changes its source", flushedReplicaChangesSource},
+		{"a direct write to a replica is reported", writtenReplica},
 		{"a replica that cannot apply, and has more than the new primary, is cloned", brokenReplicaHasMore},
 	})
 }
 
-// others returns the members but the primary, in order.
+// others returns the members other than the primary, sorted.
 func (w *world) others() []string {
 	out := without(w.ha.inSync, w.ha.primary)
 	slices.Sort(out)
@@ -134,19 +135,19 @@ func switchover(w *world) {
 	l.progress(20)
 	old := w.ha.primary
 	uuid := w.snapshot(old).GetServer().GetServerUuid()
-	sessions := w.stay(old)
+	sessions := w.openPooled(old)
 	w.switchOver(l)
 	w.sendReplica(old)
-	w.await(old, "it follows, and lets clients in", func(s *wire.Snapshot) bool {
+	w.await(old, "it replicates, and lets clients in", func(s *wire.Snapshot) bool {
 		return s.GetMarker().GetRole() == wire.Role_ROLE_REPLICA && w.applied(s) && s.GetReady()
 	})
-	stray := w.stray(old)
+	stray := w.connectEarly(old)
 	w.grow(old)
 	l.end()
 	w.t.Logf("%d rows acknowledged, longest pause %s", l.count(), l.gap)
 	w.equal()
 	l.verify(old)
-	w.eventually("who was faster than the Service is sent away", func() bool {
+	w.eventually("a client that connected before the Service changed is disconnected", func() bool {
 		return w.admin(old).query("SELECT COUNT(*) FROM performance_schema.processlist WHERE ID = "+stray) == "0"
 	})
 	if left := w.admin(old).query("SELECT USER FROM performance_schema.processlist WHERE ID IN (" + sessions + ")"); left != "" {
@@ -157,8 +158,8 @@ func switchover(w *world) {
 	}
 }
 
-// stray logs in as soon as the instance lets clients in, stays, and returns the id of the session.
-func (w *world) stray(name string) (id string) {
+// connectEarly logs in as soon as the instance accepts clients, keeps the session open, and returns its ID.
+func (w *world) connectEarly(name string) (id string) {
 	w.t.Helper()
 	db := w.open(name, w.owner())
 	w.eventually(name+" lets clients in", func() bool {
@@ -172,9 +173,9 @@ func (w *world) stray(name string) (id string) {
 	return id
 }
 
-// stay opens sessions as pools do, and returns their ids: one of the owner, and one of an administrator, whom offline mode
-// spares.
-func (w *world) stay(name string) (ids string) {
+// openPooled opens sessions like a connection pool and returns their IDs: one of the owner, and one of an
+// administrator, which offline_mode spares.
+func (w *world) openPooled(name string) (ids string) {
 	w.t.Helper()
 	var all []string
 	for _, l := range []login{w.owner(), w.administrator(name)} {
@@ -189,7 +190,7 @@ func (w *world) stay(name string) (ids string) {
 	return strings.Join(all, ", ")
 }
 
-// administrator makes an account on the primary that may do everything.
+// administrator creates an account with all privileges on the primary.
 func (w *world) administrator(name string) login {
 	w.t.Helper()
 	w.admin(name).exec("CREATE USER IF NOT EXISTS dba@'%' IDENTIFIED BY 'dba'")
@@ -199,7 +200,7 @@ func (w *world) administrator(name string) login {
 	return dba
 }
 
-// closeGently closes the primary, and returns the others once they have all that it has.
+// closeGently drains the primary and returns the other members once they have all its transactions.
 func (w *world) closeGently() (others []string) {
 	w.t.Helper()
 	w.drain()
@@ -210,7 +211,7 @@ func (w *world) closeGently() (others []string) {
 	return w.others()
 }
 
-// switchOver makes another member primary, and leads the client to it.
+// switchOver promotes another member and points the client at it.
 func (w *world) switchOver(l *ledger) {
 	w.t.Helper()
 	others := w.closeGently()
@@ -219,14 +220,14 @@ func (w *world) switchOver(l *ledger) {
 	l.progress(20)
 }
 
-// stoppingPrimaryIsRelieved: the end of a pod, or the drain of a node, costs clients no more than a planned change does.
-func stoppingPrimaryIsRelieved(w *world) {
+// stoppingPrimaryServesUntilSwitchover: a pod deletion or node drain costs clients no more than a switchover.
+func stoppingPrimaryServesUntilSwitchover(w *world) {
 	l := w.write()
 	l.progress(20)
 	old := w.ha.primary
 	n := w.instances[old]
 	n.terminate()
-	w.await(old, "it says that it must stop, and serves", func(s *wire.Snapshot) bool {
+	w.await(old, "it reports that it must stop, and serves", func(s *wire.Snapshot) bool {
 		return s.GetStopRequested() && s.GetState() == wire.State_STATE_RUNNING && s.GetReady() && s.GetServer().GetOpen()
 	})
 	l.progress(200)
@@ -247,7 +248,7 @@ func stoppingPrimaryIsRelieved(w *world) {
 	l.verify(old)
 }
 
-// drainIsGentle: whoever waits is answered once the member goes on, and nothing is started again.
+// drainIsGentle: a waiting commit succeeds once the member resumes, and mysqld is not restarted.
 func drainIsGentle(w *world) {
 	start := w.snapshot(w.ha.primary).GetServer().GetStartId()
 	resume := w.instances[w.others()[0]].pause()
@@ -257,7 +258,7 @@ func drainIsGentle(w *world) {
 		return w.applied(s) && s.GetServer().GetOldestWaitMilliseconds() > 0
 	})
 	if s.GetServer().GetClosed() {
-		w.t.Errorf("it says that it is closed while a commit waits: %v", s.GetServer())
+		w.t.Errorf("it reports that it is closed while a commit waits: %v", s.GetServer())
 	}
 	resume()
 	w.must(<-result)
@@ -269,7 +270,7 @@ func drainIsGentle(w *world) {
 	w.connect(w.ha.primary).exec("INSERT INTO ledger VALUES (1000003)")
 	w.equal()
 	if w.snapshot(w.ha.primary).GetServer().GetStartId() != start {
-		w.t.Error("mysqld was ended")
+		w.t.Error("mysqld was restarted")
 	}
 }
 
@@ -298,27 +299,27 @@ func shrinkWhileItCloses(w *world) {
 	w.equal()
 }
 
-// hungMemberAnswers: its mysqld does not stop receiving, and what it has is needed (ha-rules M5).
+// hungMemberAnswers: its mysqld does not stop the receiver, but the election needs its GTID set (HA rule M5).
 func hungMemberAnswers(w *world) {
 	others := w.others()
 	w.instances[others[0]].pause()
-	w.standStill(others...)
+	w.stopReceivers(others...)
 	if s := w.snapshot(others[0]); s.GetState() != wire.State_STATE_OFFLINE || !s.GetOffline() {
 		w.t.Errorf("the member that hung says %v", s)
 	}
-	w.goOn()
+	w.abortElection()
 }
 
-// goOn ends an election without a change: the primary of record is ordered again, in the epoch that was raised.
-func (w *world) goOn() {
+// abortElection ends an election without a change: the primary of record gets its role in the new epoch.
+func (w *world) abortElection() {
 	w.t.Helper()
 	w.cas(func(*ha) {})
-	w.tellAll()
+	w.sendRoles()
 	w.openAll()
 	w.equal()
 }
 
-// sourceVanished: the receivers are connecting to a node that says nothing, and the server needs two seconds to stop them.
+// sourceVanished: the receivers are connecting to an unresponsive node, and the server needs two seconds to stop them.
 func sourceVanished(w *world) {
 	others := w.others()
 	starts := map[string]string{}
@@ -329,40 +330,40 @@ func sourceVanished(w *world) {
 		})
 		starts[name] = s.GetServer().GetStartId()
 	}
-	w.standStill(others...)
+	w.stopReceivers(others...)
 	ended := 0
 	for _, name := range others {
 		if s := w.snapshot(name); s.GetServer().GetStartId() != starts[name] {
-			ended++ // for once: its disk may have been slow
+			ended++ // tolerated once: its disk may have been slow
 		}
 	}
 	if ended == len(others) {
-		w.t.Error("each mysqld was ended, since its receiver did not stop in time")
+		w.t.Error("every mysqld was killed because its receiver did not stop in time")
 	}
 	resume()
-	w.goOn()
+	w.abortElection()
 }
 
-// halfATransaction: the primary dies while it sends a large transaction. The applier of the winner has begun it, and when it is told
-// to stop it waits for the rest for a minute, if one lets it.
-func halfATransaction(w *world) {
+// partialTransaction: the primary fails while it sends a large transaction. The winner's applier has begun it, and a
+// plain STOP REPLICA would wait a minute for the rest.
+func partialTransaction(w *world) {
 	old, others := w.ha.primary, w.others()
-	result := w.sendMuch(others[0])
+	result := w.sendLarge(others[0])
 	w.instances[old].killMysqld()
 	if err := <-result; err == nil {
-		w.t.Error("a commit without an acknowledgement was reported as done")
+		w.t.Error("a commit returned success without an acknowledgement")
 	}
-	w.standStill(others...)
+	w.stopReceivers(others...)
 	broken := w.ever(others[0], func(s *wire.Snapshot) bool {
 		return s.GetMarker().GetRole() == wire.Role_ROLE_PRIMARY && s.GetServer().GetApplierError() != ""
 	})
 	w.promote(others[0], others[1])
 	if broken() {
-		w.t.Error("the new primary told of the applier that had been ended: it would be taken for broken, and replaced at once")
+		w.t.Error("the new primary reported the killed applier as an error: it would count as broken and be replaced at once")
 	}
 	for _, name := range others {
-		if log := strings.ReplaceAll(w.instances[name].said(), "mysqld is stuck: stop receiver", "its disk is slow"); strings.Contains(log, "mysqld is stuck") {
-			w.t.Errorf("%s: mysqld was ended, since its applier did not stop in time", name)
+		if log := strings.ReplaceAll(w.instances[name].logText(), "mysqld is stuck: stop receiver", "its disk is slow"); strings.Contains(log, "mysqld is stuck") {
+			w.t.Errorf("%s: mysqld was killed because its applier did not stop in time", name)
 		}
 	}
 	w.sendReplica(old)
@@ -371,27 +372,27 @@ func halfATransaction(w *world) {
 	w.equal()
 }
 
-// donorFollowsAnother: somebody takes a clone from a member, which applies nothing for as long as that lasts, and the primary dies. What
-// the member has acknowledged would be lost if it were told of another source then; until it follows, the new primary may not open.
-func donorFollowsAnother(w *world) {
+// donorChangesSource: the primary fails while a member is a clone donor with a stopped applier. Changing its source
+// then would lose writes that it acknowledged, but the new primary cannot open without it.
+func donorChangesSource(w *world) {
 	old, others := w.ha.primary, w.others()
-	w.lend(w.t.Context(), others[1], others[0])
+	w.startDonating(w.t.Context(), others[1], others[0])
 	w.connect(old).exec("INSERT INTO ledger VALUES (1000020)")
 	w.instances[old].killMysqld()
-	w.standStill(others...)
+	w.stopReceivers(others...)
 	w.promote(others[0], others[1])
 	w.equal()
 	w.sendReplica(old)
 	s := w.await(old, "it has compared itself with the new primary", func(s *wire.Snapshot) bool { return s.Errant != nil })
-	if errant := s.GetErrant(); errant != "" { // its manager has sent one after the row, which changed nothing
+	if errant := s.GetErrant(); errant != "" { // the manager's no-op transaction after the row
 		w.must(w.rewind(old, errant))
 	}
 	w.grow(old)
 	w.equal()
 }
 
-// sendMuch commits a large transaction on the primary, and returns while an instance receives it.
-func (w *world) sendMuch(to string) (result <-chan error) {
+// sendLarge commits a large transaction on the primary and returns while an instance is receiving it.
+func (w *world) sendLarge(to string) (result <-chan error) {
 	w.t.Helper()
 	server := w.connect(w.ha.primary)
 	server.exec("CREATE TABLE IF NOT EXISTS large (id INT PRIMARY KEY AUTO_INCREMENT, v LONGBLOB)")
@@ -406,32 +407,33 @@ func (w *world) sendMuch(to string) (result <-chan error) {
 	return done
 }
 
-// crashWaiting ends the primary's mysqld while the statement waits for members that never receive it, once all others have.
-func (w *world) crashWaiting(statement string, deaf ...string) {
+// crashWaiting kills the primary's mysqld while the statement waits for the given members, which never receive it. All
+// other members do.
+func (w *world) crashWaiting(statement string, nonReceivers ...string) {
 	w.t.Helper()
-	for _, name := range deaf {
+	for _, name := range nonReceivers {
 		w.instances[name].pause()
 	}
 	result := w.waiting(statement)
 	sent := w.waitingGTID()
 	for _, name := range w.others() {
-		if !slices.Contains(deaf, name) {
+		if !slices.Contains(nonReceivers, name) {
 			w.await(name, "it has received what waits", func(s *wire.Snapshot) bool { return held(s).Contains(sent) })
 		}
 	}
 	w.instances[w.ha.primary].killMysqld()
 	if err := <-result; err == nil {
-		w.t.Error("a commit without an acknowledgement was reported as done")
+		w.t.Error("a commit returned success without an acknowledgement")
 	}
-	for _, name := range deaf {
-		w.instances[name].killMysqld() // with what is in its sockets
+	for _, name := range nonReceivers {
+		w.instances[name].killMysqld() // drops the data in its sockets
 	}
 }
 
 func oldPrimaryIsRewound(w *world) {
 	w.crashWaiting("INSERT INTO ledger VALUES (1)", "db-1", "db-2")
-	w.standStill("db-1", "db-2")
-	s := w.await("db-0", "it waits and tells its set", func(s *wire.Snapshot) bool { return s.GetOffline() })
+	w.stopReceivers("db-1", "db-2")
+	s := w.await("db-0", "it waits and reports its set", func(s *wire.Snapshot) bool { return s.GetOffline() })
 	uuid, _, _ := strings.Cut(s.GetGtid().GetExecuted(), ":")
 	w.promote("db-1", "db-2")
 	w.connect("db-1").exec("INSERT INTO ledger VALUES (2)")
@@ -447,7 +449,7 @@ func oldPrimaryIsRewound(w *world) {
 	w.grow("db-0")
 	w.equal()
 	if got := w.snapshot("db-0").GetServer().GetServerUuid(); got == uuid {
-		w.t.Error("it kept the server_uuid under which transactions were cut: their numbers would be given out again (ha-rules A1)")
+		w.t.Error("it kept its server_uuid after a rewind, so the removed GTIDs would be generated again (HA rule A1)")
 	}
 	saved, err := filepath.Glob(filepath.Join(w.instances["db-0"].setup.Paths.LostAndFound(), "*.binlog"))
 	w.must(err)
@@ -461,11 +463,11 @@ func oldPrimaryIsRewound(w *world) {
 	w.must(os.RemoveAll(saved[0]))
 }
 
-// fencedWhileACommitWaits: what waited is part of what it tells.
+// fencedWhileACommitWaits: its reported set includes the waiting commit.
 func fencedWhileACommitWaits(w *world) {
 	w.depose(func(old string, others []string) {
 		w.order(old, &wire.RoleOrder{Order: w.header(), Role: wire.Role_ROLE_FENCED})
-		s := w.await(old, "it is fenced and tells its set", func(s *wire.Snapshot) bool {
+		s := w.await(old, "it is fenced and reports its set", func(s *wire.Snapshot) bool {
 			return w.applied(s) && s.GetState() == wire.State_STATE_FENCED && s.GetOffline()
 		})
 		if held(w.snapshot(others[0])).Contains(held(s)) {
@@ -474,11 +476,11 @@ func fencedWhileACommitWaits(w *world) {
 	})
 }
 
-// deposedWhileACommitWaits: the old primary was only out of reach, and hears at once whom to follow.
+// deposedWhileACommitWaits: the old primary was only unreachable, and is demoted directly.
 func deposedWhileACommitWaits(w *world) { w.depose(func(string, []string) {}) }
 
-// depose makes another member primary while a commit waits on the old one, which runs. A clean end of it would commit what
-// nobody has (ha-rules B6).
+// depose promotes another member while a commit waits on the running old primary. A clean shutdown would commit a
+// transaction that no replica has (HA rule B6).
 func (w *world) depose(before func(old string, others []string)) {
 	w.t.Helper()
 	old, others := w.ha.primary, w.others()
@@ -489,13 +491,13 @@ func (w *world) depose(before func(old string, others []string)) {
 	for _, name := range others {
 		w.instances[name].killMysqld()
 	}
-	w.standStill(others...)
+	w.stopReceivers(others...)
 	before(old, others)
 	w.promote(others[0], others[1])
 	w.sendReplica(old)
 	s := w.awaitErrant(old)
 	if err := <-result; err == nil {
-		w.t.Error("a commit without an acknowledgement was reported as done")
+		w.t.Error("a commit returned success without an acknowledgement")
 	}
 	w.must(w.rewind(old, s.GetErrant()))
 	w.grow(old)
@@ -507,13 +509,13 @@ func tailThatTheWinnerHas(w *world) {
 	slices.Sort(others)
 	old := w.ha.primary
 	w.crashWaiting("INSERT INTO ledger VALUES (3)", others[1])
-	w.standStill(others...)
+	w.stopReceivers(others...)
 	if a, b := held(w.snapshot(others[0])), held(w.snapshot(others[1])); !a.Contains(b) || b.Contains(a) {
 		w.t.Fatalf("%s has %s and %s has %s", others[0], a, others[1], b)
 	}
 	w.promote(others[0], others[1])
 	w.sendReplica(old)
-	w.await(old, "it follows, since its source has all that it has", func(s *wire.Snapshot) bool {
+	w.await(old, "it replicates, since its source has all that it has", func(s *wire.Snapshot) bool {
 		return w.applied(s) && s.Errant != nil && s.GetErrant() == "" && s.GetServer().GetReceiver() == wire.ReceiverState_RECEIVER_STATE_CONNECTED
 	})
 	w.grow(old)
@@ -523,25 +525,25 @@ func tailThatTheWinnerHas(w *world) {
 	}
 }
 
-// committedTail: the election came to nothing, and the old primary started with what its clients had waited for.
+// committedTail: an election fails, and the old primary restarts, which commits its waiting transactions.
 func committedTail(w *world) {
 	old, others := w.ha.primary, w.others()
 	w.crashWaiting("INSERT INTO ledger VALUES (1000010)", others...)
-	w.standStill(others...)
+	w.stopReceivers(others...)
 	w.ha.open = false
 	w.sendPrimary()
 	w.await(old, "it runs again", func(s *wire.Snapshot) bool { return w.applied(s) && s.GetServer() != nil })
 	w.cas(func(h *ha) { h.epoch++ })
 	w.order(old, &wire.RoleOrder{Order: w.header(), Role: wire.Role_ROLE_FENCED})
-	w.await(old, "it is fenced and tells its set", func(s *wire.Snapshot) bool {
+	w.await(old, "it is fenced and reports its set", func(s *wire.Snapshot) bool {
 		return w.applied(s) && s.GetState() == wire.State_STATE_FENCED && s.GetOffline()
 	})
-	w.standStill(others...)
+	w.stopReceivers(others...)
 	w.promote(others[0], others[1])
 	w.sendReplica(old)
 	s := w.awaitErrant(old)
 	if s.GetCannotRewind() == "" {
-		w.t.Errorf("it would cut what is in its tables: %v", s)
+		w.t.Errorf("it offers to rewind committed transactions: %v", s)
 	}
 	w.wantCode(w.rewind(old, s.GetErrant()), "FailedPrecondition")
 	w.replace(old)
@@ -550,36 +552,36 @@ func committedTail(w *world) {
 	w.equal()
 }
 
-// wantSaved checks that the instance has kept transactions that it gave up, where mysqlbinlog reads them.
+// wantSaved checks that the instance saved its discarded transactions in files that mysqlbinlog can read.
 func (w *world) wantSaved(name, errant string) {
 	w.t.Helper()
 	files, err := filepath.Glob(filepath.Join(w.instances[name].setup.Paths.LostAndFound(), "*"))
 	w.must(err)
 	for _, file := range files {
-		if err := mysqld.Binlog(w.t, file, io.Discard); err != nil { // one holds a transaction of hundreds of megabytes
+		if err := mysqld.Binlog(w.t, file, io.Discard); err != nil { // one may be hundreds of megabytes
 			w.t.Error(err)
 		}
 	}
 	index := filepath.Join(w.t.TempDir(), "index")
 	w.must(os.WriteFile(index, []byte(strings.Join(files, "\n")), 0o600))
-	saved, err := binlog.ScanRelay(index) // no file of these goes on where another ends
+	saved, err := binlog.ScanRelay(index) // the saved files are not contiguous
 	w.must(err)
 	if !saved.Found.Contains(set(errant)) {
-		w.t.Errorf("%s gave up %s and saved %q, in %v", name, errant, saved.Found, files)
+		w.t.Errorf("%s discarded %s and saved %q, in %v", name, errant, saved.Found, files)
 	}
 }
 
-// committedAfterAll: the binlog does not tell whether the engine has committed a transaction at its end. This one waited for
-// nobody (ha-rules C2).
+// committedAfterAll: the binlog does not show whether the engine has committed its last transaction. This one waited
+// for no replica (HA rule C2).
 func committedAfterAll(w *world) {
 	old, others := w.ha.primary, w.others()
 	for _, name := range others {
 		w.shrink(name)
 	}
 	w.connect(old).exec("INSERT INTO ledger VALUES (1000012)")
-	w.admin(old).exec("FLUSH LOCAL ENGINE LOGS") // until then not even this is certain
+	w.admin(old).exec("FLUSH LOCAL ENGINE LOGS") // makes sure that the commit is in the redo log
 	w.instances[old].killMysqld()
-	w.standStill(others...)
+	w.stopReceivers(others...)
 	w.promote(others[0], others[1])
 	w.sendReplica(old)
 	w.must(w.rewind(old, w.awaitErrant(old).GetErrant()))
@@ -593,12 +595,12 @@ func committedAfterAll(w *world) {
 
 func writtenReplica(w *world) {
 	name := w.others()[0]
-	w.eventually("somebody writes to it", func() bool {
+	w.eventually("a direct write succeeds", func() bool {
 		return w.inOneSession(name, "FLUSH STATUS", "SET GLOBAL super_read_only = 0", "INSERT INTO app.ledger VALUES (1000011)") == nil
 	})
 	s := w.awaitErrant(name)
 	if s.GetCannotRewind() == "" || !set(s.GetGtid().GetExecuted()).Contains(set(s.GetErrant())) {
-		w.t.Errorf("it says %v", s)
+		w.t.Errorf("it reports %v", s)
 	}
 	w.shrink(name)
 	w.replace(name)
@@ -607,16 +609,16 @@ func writtenReplica(w *world) {
 	w.equal()
 }
 
-// A rewind may be interrupted anywhere: what is stored says how it goes on (ha-rules C12).
-func TestARewindThatIsInterrupted(t *testing.T) {
+// A rewind may be interrupted at any point and continues from the stored state (HA rule C12).
+func TestRewindResumesAfterInterruption(t *testing.T) {
 	w := newWorld(t, 2)
 	for _, n := range w.instances {
-		n.setup.Patience.Operator = patience // an operator listens, and decides who leads
+		n.setup.Timeouts.Operator = waitTimeout // so that it waits for orders
 	}
 	w.build(2)
 	w.connect("db-0").exec("CREATE TABLE ledger (id INT PRIMARY KEY)")
 	w.crashWaiting("INSERT INTO ledger VALUES (1)", "db-1")
-	w.standStill("db-1")
+	w.stopReceivers("db-1")
 	w.promote("db-1")
 	w.sendReplica("db-0")
 	discard := w.awaitErrant("db-0").GetErrant()
@@ -633,8 +635,8 @@ func TestARewindThatIsInterrupted(t *testing.T) {
 		cut    bool
 	}{
 		{"when it was ordered", marker.Rewind{Discard: discard}, false},
-		{"when the place was stored", placed, false},
-		{"when it was cut", placed, true},
+		{"when the offset was stored", placed, false},
+		{"when it was truncated", placed, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w.t = t
@@ -645,7 +647,7 @@ func TestARewindThatIsInterrupted(t *testing.T) {
 				w.must(binlog.Cut(tail.Path, tail.Offset))
 			}
 			n.start()
-			w.await("db-0", "it follows", func(s *wire.Snapshot) bool {
+			w.await("db-0", "it replicates", func(s *wire.Snapshot) bool {
 				return s.Errant != nil && s.GetErrant() == "" && s.GetServer().GetReceiver() == wire.ReceiverState_RECEIVER_STATE_CONNECTED
 			})
 			if got := w.admin("db-0").query("SELECT COUNT(*) FROM app.ledger"); got != "0" {
@@ -660,7 +662,7 @@ func TestARewindThatIsInterrupted(t *testing.T) {
 	}
 }
 
-// copy copies a folder with everything in it.
+// copy copies a directory recursively.
 func (w *world) copy(from, to string) {
 	w.t.Helper()
 	if out, err := exec.CommandContext(w.t.Context(), "cp", "-a", from, to).CombinedOutput(); err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// hangs tells that the instance reports a hang of that kind, with a reason that contains why.
+// hangs returns a condition for a hang of that kind whose message contains why.
 func hangs(kind wire.HangKind, why string) func(*wire.Snapshot) bool {
 	return func(s *wire.Snapshot) bool {
 		h := s.GetHang()
@@ -22,61 +22,62 @@ func hangs(kind wire.HangKind, why string) func(*wire.Snapshot) bool {
 	}
 }
 
-func goesOn(s *wire.Snapshot) bool { return s.GetServer() != nil && s.GetHang() == nil }
+func notHung(s *wire.Snapshot) bool { return s.GetServer() != nil && s.GetHang() == nil }
 
-// blockedLoginsAreTold: others decide whether another primary does better than the end of this one's server. It ends it itself
-// once all members confirm that it is the primary; here one of them has heard a newer order first.
-func blockedLoginsAreTold(w *world) {
+// blockedLoginsAreReported: the operator decides whether a failover is better than killing this mysqld. The manager
+// kills it only once all members confirm its role; here one of them has a newer order first.
+func blockedLoginsAreReported(w *world) {
 	w.instances["db-2"].pause()
 	result := w.waitingAccount("told")
 	start := w.snapshot("db-0").GetServer().GetStartId()
 	w.cas(func(*ha) {})
 	w.sendMember("db-1")
 	w.instances["db-2"].killMysqld()
-	w.await("db-0", "it tells that nobody can log in", hangs(wire.HangKind_HANG_KIND_COMMIT, "logins are blocked"))
+	w.await("db-0", "it reports that logins are blocked", hangs(wire.HangKind_HANG_KIND_COMMIT, "logins are blocked"))
 	w.sendPrimary()
 	if err := <-result; err == nil {
-		w.t.Error("a statement without an acknowledgement was reported as done")
+		w.t.Error("a statement returned success without an acknowledgement")
 	}
 	w.await("db-0", "it is open again, and hangs no more", func(s *wire.Snapshot) bool {
-		return s.GetServer().GetOpen() && s.GetServer().GetStartId() != start && goesOn(s)
+		return s.GetServer().GetOpen() && s.GetServer().GetStartId() != start && notHung(s)
 	})
-	w.tellAll()
+	w.sendRoles()
 	w.equal()
 }
 
-// frozenServerIsSilentSinceTheFirstQuestion: it counted from the end of that question, and a frozen primary was replaced late.
-func frozenServerIsSilentSinceTheFirstQuestion(w *world) {
+// hangStartsAtFirstUnansweredQuery: if the hang were timed from the end of that query, a frozen primary would be
+// replaced late.
+func hangStartsAtFirstUnansweredQuery(w *world) {
 	begin := time.Now()
 	resume := w.instances["db-0"].pause()
-	s := w.await("db-0", "it tells that mysqld does not answer", hangs(wire.HangKind_HANG_KIND_PROBE, "is not responding"))
+	s := w.await("db-0", "it reports that mysqld does not answer", hangs(wire.HangKind_HANG_KIND_PROBE, "is not responding"))
 	lasts, since := time.Duration(s.GetHang().GetMilliseconds())*time.Millisecond, time.Since(begin)
 	if lasts < since/2 {
 		w.t.Errorf("%s after mysqld was frozen it is said to hang for %s", since, lasts)
 	}
 	resume()
-	w.await("db-0", "it goes on", goesOn)
+	w.await("db-0", "it goes on", notHung)
 }
 
-// stalledDiskIsTold: mysqld answers from memory meanwhile. A pipe that nobody reads stands for the disk.
-func stalledDiskIsTold(w *world) {
+// stalledDiskIsReported: mysqld keeps answering from memory. A pipe without a reader simulates the disk.
+func stalledDiskIsReported(w *world) {
 	probe := w.instances["db-1"].setup.Paths.Probe()
 	w.eventually("the pipe is in the place of the file", func() bool { return unix.Mkfifo(probe, 0o600) == nil })
-	s := w.await("db-1", "it tells that writes do not return", hangs(wire.HangKind_HANG_KIND_DISK, "are stalled"))
+	s := w.await("db-1", "it reports that writes do not return", hangs(wire.HangKind_HANG_KIND_DISK, "are stalled"))
 	if s.GetServer() == nil || s.GetState() != wire.State_STATE_RUNNING {
 		w.t.Errorf("its server does not answer: %v", s)
 	}
 	reader, err := os.OpenFile(probe, os.O_RDONLY|unix.O_NONBLOCK, 0)
 	w.must(err)
-	defer func() { _ = reader.Close() }() // it was only to let the writer go on
-	w.await("db-1", "it goes on", goesOn)
+	defer func() { _ = reader.Close() }() // only opened to unblock the writer
+	w.await("db-1", "it goes on", notHung)
 }
 
-// slowDisk tells of the machine, and may be true at any time: other tests write hundreds of megabytes.
+// slowDisk depends on the machine and may be true at any time, because other tests write hundreds of megabytes.
 func slowDisk(s *wire.Snapshot) bool { return s.GetHang().GetKind() == wire.HangKind_HANG_KIND_DISK }
 
-// says puts a line into the log of the running mysqld, as if it had written it: the other end of the pipe is its manager's.
-func (n *node) says(line string) {
+// injectLogLine writes a line to the standard error of the running mysqld, which its manager reads.
+func (n *node) injectLogLine(line string) {
 	n.w.t.Helper()
 	log, err := os.OpenFile(fmt.Sprintf("/proc/%d/fd/2", n.mysqldPID()), os.O_WRONLY, 0)
 	n.w.must(err)
@@ -84,23 +85,23 @@ func (n *node) says(line string) {
 	n.w.must(errors.Join(err, log.Close()))
 }
 
-// standingEngineIsTold: mysqld logs a long wait after four minutes, and again each half minute while it lasts. One line proves no more
-// than a moment: a primary that had got over it would be replaced.
-func standingEngineIsTold(w *world) {
+// stalledEngineIsReported: mysqld logs a long semaphore wait after four minutes, and every 30 seconds while it lasts.
+// One line proves only a moment, and must not get a primary replaced that has recovered.
+func stalledEngineIsReported(w *world) {
 	const line = "2026-12-17T09:00:00.000000Z 0 [Warning] [MY-012985] [InnoDB] A long semaphore wait:"
 	n := w.instances["db-1"]
 	engine := func(s *wire.Snapshot) bool { return s.GetHang().GetKind() == wire.HangKind_HANG_KIND_ENGINE }
-	n.says(line)
-	w.await("db-1", "it tells of the storage engine", engine)
-	w.steady("db-1", "it tells of a moment", func(s *wire.Snapshot) bool { return slowDisk(s) || engine(s) && s.GetHang().GetMilliseconds() == 0 })
-	n.says(line)
-	w.await("db-1", "it tells that the storage engine hangs", hangs(wire.HangKind_HANG_KIND_ENGINE, "waiting for a semaphore"))
+	n.injectLogLine(line)
+	w.await("db-1", "it reports the storage engine", engine)
+	w.consistently("db-1", "it reports a hang of zero duration", func(s *wire.Snapshot) bool { return slowDisk(s) || engine(s) && s.GetHang().GetMilliseconds() == 0 })
+	n.injectLogLine(line)
+	w.await("db-1", "it reports that the storage engine hangs", hangs(wire.HangKind_HANG_KIND_ENGINE, "waiting for a semaphore"))
 	w.crash("db-1")()
-	w.await("db-1", "what another process has logged does not count", goesOn)
+	w.await("db-1", "what another process has logged does not count", notHung)
 	w.equal()
 }
 
-// tooManyConnectionsAreNoHang: the manager's own are open already.
+// tooManyConnectionsAreNoHang: the manager's connections are already open.
 func tooManyConnectionsAreNoHang(w *world) {
 	const erTooManyConnections = 1040
 	server := w.admin("db-0")
@@ -108,10 +109,10 @@ func tooManyConnectionsAreNoHang(w *world) {
 	server.exec("SET GLOBAL max_connections = 30")
 	app := w.crowd("db-0")
 	full := func() bool { return app.refused() == erTooManyConnections }
-	w.eventually("nobody else is let in", full)
-	w.steady("db-0", "it does not hang", func(s *wire.Snapshot) bool { return slowDisk(s) || goesOn(s) })
+	w.eventually("max_connections is reached", full)
+	w.consistently("db-0", "it does not hang", func(s *wire.Snapshot) bool { return slowDisk(s) || notHung(s) })
 	if !full() {
-		w.t.Error("somebody was let in meanwhile")
+		w.t.Error("another connection was accepted meanwhile")
 	}
 	app.leave()
 	w.eventually("the manager's account is let in", func() bool { return server.try("SET GLOBAL max_connections = "+before) == nil })

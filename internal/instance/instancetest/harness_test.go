@@ -40,7 +40,7 @@ const (
 	owner     = "app"
 )
 
-// world is a cluster of managers on loopback, with what the operator would have made for them.
+// world is a cluster of managers on loopback, with the files that the operator would provide.
 type world struct {
 	t         *testing.T
 	dir       string
@@ -52,19 +52,19 @@ type world struct {
 	secrets   map[string]string
 }
 
-// node is one instance: its folders outlive its process, as a PVC outlives its pod.
+// node is one instance. Its directories outlive its process, as a PVC outlives its pod.
 type node struct {
 	w      *world
 	name   string
 	setup  setup
-	uid    uint32 // 0: as the test
+	uid    uint32 // 0 means the test's user
 	cmd    *exec.Cmd
 	exited chan struct{}
 	log    string
 	seen   int // bytes of the log that earlier scenarios wrote
 }
 
-// newWorld makes the folders of n instances. Most of a test's time is spent in waiting, so two run at once.
+// newWorld creates the directories of n instances. Tests mostly wait, so they run in parallel.
 func newWorld(t *testing.T, n int) *world {
 	t.Helper()
 	t.Parallel()
@@ -111,7 +111,7 @@ func (w *world) newNode(name string, p ports, managers map[string]int) *node {
 	root := filepath.Join(w.dir, name)
 	n := &node{w: w, name: name, log: filepath.Join(w.dir, name+".log"), setup: setup{
 		Namespace: namespace, Cluster: cluster, Instance: name, Ports: p, Managers: managers, BootID: "boot-1",
-		Patience: instance.Timeouts{Isolation: patience, Hang: patience, Login: patience},
+		Timeouts: instance.Timeouts{Isolation: waitTimeout, Hang: waitTimeout, Login: waitTimeout},
 		Paths: layout.Paths{
 			Data: root + "/data", Run: root + "/run", Tmp: root + "/tmp", Config: root + "/config", Internal: root + "/internal",
 			App: root + "/app", TLS: root + "/tls", Mysqld: filepath.Join(w.bin, "mysqld"),
@@ -159,7 +159,7 @@ func (n *node) writeCertificate() {
 	n.w.must(os.WriteFile(filepath.Join(dir, naming.PrivateKey(n.name)), pair.KeyPEM, 0o600))
 }
 
-// withAddress signs the certificate again with the address under which instances of a test reach each other.
+// withAddress re-signs the certificate with the loopback address, at which test instances reach each other.
 func (w *world) withAddress(pair pki.Pair) []byte {
 	cert, err := pki.ParseCertificate(pair.CertPEM)
 	w.must(err)
@@ -174,7 +174,7 @@ func (w *world) withAddress(pair pki.Pair) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
-// start starts the manager's process and tells the pool of it.
+// start starts the manager's process and adds it to the pool.
 func (n *node) start() {
 	n.w.t.Helper()
 	raw, err := json.Marshal(n.setup)
@@ -188,7 +188,7 @@ func (n *node) start() {
 	n.cmd = exec.CommandContext(context.WithoutCancel(n.w.t.Context()), self)
 	n.cmd.Env = append(os.Environ(), envSetup+"="+file)
 	n.cmd.Stdout, n.cmd.Stderr = out, out
-	// A test that is killed takes its managers with it, and those their servers.
+	// Kill the managers, and with them their servers, if the test process dies.
 	n.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if n.uid != 0 {
 		n.cmd.SysProcAttr.Credential = &syscall.Credential{Uid: n.uid, Gid: n.uid}
@@ -202,7 +202,7 @@ func (n *node) start() {
 		_ = cmd.Wait()
 		close(exited)
 	}()
-	n.w.pool.Forget(n.key()) // or what the process before had said would be taken for this one's word
+	n.w.pool.Forget(n.key()) // drop the previous process's snapshot
 	n.watch()
 }
 
@@ -213,7 +213,7 @@ func (n *node) watch() {
 	})
 }
 
-// runAs gives the instance's folders to a user without a name, whom its processes will run as, sealed.
+// runAs makes the instance run sealed, as a UID without a passwd entry that owns its directories.
 func (n *node) runAs(t *testing.T, uid int) {
 	t.Helper()
 	if os.Geteuid() != 0 {
@@ -228,7 +228,7 @@ func (n *node) runAs(t *testing.T, uid int) {
 	}))
 }
 
-// binary returns this test binary where the instance's user can reach it.
+// binary returns a path of this test binary that the instance's user can execute.
 func (n *node) binary() string {
 	self, err := os.Executable()
 	n.w.must(err)
@@ -246,7 +246,7 @@ func (n *node) key() client.Key {
 	return client.Key{Namespace: namespace, Cluster: cluster, Instance: n.name}
 }
 
-// kill ends the manager with SIGKILL; mysqld goes with it, as it does with a container.
+// kill sends SIGKILL to the manager. mysqld dies with it, as in a container.
 func (n *node) kill() {
 	n.w.t.Helper()
 	n.w.must(n.cmd.Process.Kill())
@@ -259,7 +259,7 @@ func (n *node) terminate() {
 	n.w.must(n.cmd.Process.Signal(syscall.SIGTERM))
 }
 
-// end is the end of the test.
+// end kills the manager at the end of the test.
 func (n *node) end() {
 	if n.cmd == nil || n.cmd.Process == nil {
 		return
@@ -280,7 +280,7 @@ func (n *node) mysqldPID() int {
 	return pid
 }
 
-// killMysqld ends mysqld alone with SIGKILL.
+// killMysqld sends SIGKILL to mysqld only.
 func (n *node) killMysqld() {
 	n.w.t.Helper()
 	n.w.must(syscall.Kill(n.mysqldPID(), syscall.SIGKILL))

@@ -10,7 +10,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// isolationLimit is how long a primary of these tests may be cut off.
+// isolationLimit is the isolation timeout in these tests.
 const isolationLimit = time.Second
 
 // servesAlone writes for several times the limit, while no operator is connected.
@@ -26,7 +26,7 @@ func (w *world) servesAlone() {
 	}
 }
 
-// awaitReady waits for what the kubelet hears of the primary.
+// awaitReady waits until the primary's readiness probe returns that status.
 func (w *world) awaitReady(want int) {
 	w.t.Helper()
 	w.eventually("the primary answers the readiness probe as it should", func() bool {
@@ -35,19 +35,19 @@ func (w *world) awaitReady(want int) {
 	})
 }
 
-// A primary that hears no operator and misses a member may have been replaced: it must not go on to show what may be out of
-// date. It is the primary again when all others say so.
-func TestAPrimaryThatIsCutOffCloses(t *testing.T) {
+// A primary that reaches no operator and misses a member may have been replaced, so it must stop serving possibly
+// stale data. It reopens when all members confirm its role.
+func TestIsolatedPrimaryCloses(t *testing.T) {
 	w := newWorld(t, 2)
 	for _, n := range w.instances {
-		n.setup.Patience.Isolation = isolationLimit
+		n.setup.Timeouts.Isolation = isolationLimit
 	}
 	w.bootstrap()
 	w.openAll()
 	primary, member := w.instances["db-0"], w.instances["db-1"]
 
 	w.pool.Forget(primary.key())
-	w.servesAlone() // nobody else is on its list, whom it could miss
+	w.servesAlone() // it is the only member
 	primary.watch()
 	w.clone("db-1")
 	w.grow("db-1")
@@ -71,7 +71,7 @@ func TestAPrimaryThatIsCutOffCloses(t *testing.T) {
 	result := w.waiting("INSERT INTO ledger VALUES (1000002)")
 	member.kill()
 	if err := <-result; err == nil {
-		t.Error("a commit without an acknowledgement was reported as done")
+		t.Error("a commit returned success without an acknowledgement")
 	}
 	w.awaitReady(http.StatusServiceUnavailable)
 	member.start()

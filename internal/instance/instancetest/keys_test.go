@@ -7,8 +7,9 @@ import (
 	"testing"
 )
 
-// InnoDB orders a table without a key by when a row was inserted, and a replica inserts when the transaction has ended. A column that numbers the
-// rows gave them other numbers there: equal sets, and what was then updated by number was another row.
+// InnoDB orders a table without a key by insertion, and a replica inserts in commit order. Adding an auto-increment
+// column would number the rows differently there, and an update by number would hit another row although the GTID sets
+// are equal.
 func TestRowsHaveTheSameNumbersEverywhere(t *testing.T) {
 	w := newWorld(t, 2)
 	w.build(2)
@@ -25,7 +26,7 @@ func TestRowsHaveTheSameNumbersEverywhere(t *testing.T) {
 		if !strings.Contains(err.Error(), "there can be only one auto column") {
 			t.Error(err)
 		}
-		app.exec(number + ", DROP COLUMN my_row_id") // as docs/troubleshooting.md has it
+		app.exec(number + ", DROP COLUMN my_row_id") // as in docs/troubleshooting.md
 	}
 	app.exec("UPDATE ledger SET v = 10 WHERE id = 1")
 	w.equal()

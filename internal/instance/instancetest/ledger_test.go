@@ -16,13 +16,13 @@ import (
 // ledger is a client that writes rows one after the other and remembers each that was acknowledged.
 type ledger struct {
 	w       *world
-	target  atomic.Pointer[session] // where the Service leads to
+	target  atomic.Pointer[session] // the current target of the Service
 	stop    chan struct{}
 	stopped sync.WaitGroup
 
 	mu    sync.Mutex
 	acked []int
-	// refused counts what was not acknowledged.
+	// refused counts the writes that were not acknowledged.
 	refused int
 	gap     time.Duration // the longest time between two acknowledgements
 }
@@ -53,19 +53,19 @@ func (w *world) write() *ledger {
 	return l
 }
 
-// note notes how a write ended that came so long after the last one which was acknowledged.
+// note records the result of a write and the time since the last acknowledged one.
 func (l *ledger) note(id int, err error, after time.Duration) (acknowledged bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if err != nil {
-		l.refused++ // or in doubt
+		l.refused++ // or the outcome is unknown
 		return false
 	}
 	l.acked, l.gap = append(l.acked, id), max(l.gap, after)
 	return true
 }
 
-// follow leads the client to another primary.
+// follow points the client at another primary.
 func (l *ledger) follow(name string) {
 	l.w.t.Helper()
 	l.target.Store(l.w.connect(name))
@@ -120,14 +120,14 @@ func (l *ledger) verify(name string) {
 // eventually waits until cond holds.
 func (w *world) eventually(what string, cond func() bool) {
 	w.t.Helper()
-	deadline := time.NewTimer(patience)
+	deadline := time.NewTimer(waitTimeout)
 	defer deadline.Stop()
 	again := time.NewTicker(20 * time.Millisecond)
 	defer again.Stop()
 	for !cond() {
 		select {
 		case <-deadline.C:
-			w.t.Fatalf("waited in vain until %s", what)
+			w.t.Fatalf("timed out waiting until %s", what)
 		case <-again.C:
 		}
 	}
@@ -140,7 +140,7 @@ func (w *world) equal() {
 	executed := func(name string) gtid.Set { return set(w.admin(name).query("SELECT @@GLOBAL.gtid_executed")) }
 	sum := w.admin(w.ha.primary).query("CHECKSUM TABLE " + database + ".ledger")
 	for _, name := range without(w.ha.inSync, w.ha.primary) {
-		// Read anew each time: the manager itself may send a transaction after the last one.
+		// Read both on each attempt, because the manager may add a no-op transaction.
 		w.eventually(name+" has executed what the primary has", func() bool { return executed(name).Equal(executed(w.ha.primary)) })
 		if got := w.admin(name).query("CHECKSUM TABLE " + database + ".ledger"); got != sum {
 			w.t.Errorf("%s has checksum %s, want %s: equal sets, different data", name, got, sum)

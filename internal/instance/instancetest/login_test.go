@@ -13,19 +13,19 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// halfLogin is a login that the server has looked up the account for, and that has not shown its password yet.
+// halfLogin is a login whose account the server has looked up, but that has not sent its password yet.
 type halfLogin struct {
 	w    *world
 	conn *tls.Conn
 }
 
-// beginLogin gets as far as that. No client can be stopped there, so it speaks MySQL itself.
+// beginLogin starts a halfLogin. No driver can pause there, so it implements the protocol itself.
 func (w *world) beginLogin(name string, l login) *halfLogin {
 	w.t.Helper()
 	plain, err := (&net.Dialer{}).DialContext(w.t.Context(), "tcp", local(w.instances[name].setup.Ports.MySQL))
 	w.must(err)
 	w.t.Cleanup(func() { _ = plain.Close() })
-	w.must(plain.SetDeadline(time.Now().Add(patience)))
+	w.must(plain.SetDeadline(time.Now().Add(waitTimeout)))
 	_, err = readPacket(plain) // the greeting
 	w.must(err)
 	const protocol41, useTLS, secure, plugins = 1 << 9, 1 << 11, 1 << 15, 1 << 19
@@ -35,7 +35,7 @@ func (w *world) beginLogin(name string, l login) *halfLogin {
 	head = append(head, make([]byte, 23)...)
 	w.must(writePacket(plain, 1, head))
 	h := &halfLogin{w: w, conn: tls.Client(plain, l.tls)}
-	// A digest that is wrong makes the server ask for the password itself.
+	// A wrong digest makes the server ask for the password.
 	const digest = 32
 	login := slices.Concat(head, []byte(l.user), []byte{0, digest}, make([]byte, digest), []byte("caching_sha2_password\x00"))
 	w.must(writePacket(h.conn, 2, login))
@@ -46,7 +46,7 @@ func (w *world) beginLogin(name string, l login) *halfLogin {
 	return h
 }
 
-// end shows the password, and tells whether the server lets it in.
+// end sends the password and reports whether the login succeeds.
 func (h *halfLogin) end(password string) bool {
 	if err := writePacket(h.conn, 4, append([]byte(password), 0)); err != nil {
 		return false
@@ -70,15 +70,15 @@ func writePacket(to io.Writer, number byte, body []byte) error {
 	return err
 }
 
-// loginUnderWay: the receiver of a member is logging in when that is left out. The server knows its account as it was before the lock, and
-// lets it in after that: it went on acknowledging, and clients were told that a write is kept which no member had.
-func loginUnderWay(w *world) {
+// pendingLoginIsRefused: a member's receiver is logging in when the member is removed. The server looked up its
+// account before the lock and would admit it, so it could acknowledge writes that no member has.
+func pendingLoginIsRefused(w *world) {
 	const name = "db-2"
 	password := w.member(name).GetPassword()
 	receiver := w.beginLogin("db-0", login{naming.AccountReplication(2), password, w.certificate(instanceIdentity(name))})
 	w.shrink(name)
 	if receiver.end(password) {
-		w.t.Error("a member that was left out is let in")
+		w.t.Error("a removed member was admitted")
 	}
 	w.grow(name)
 	w.equal()

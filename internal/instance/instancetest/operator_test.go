@@ -13,10 +13,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// patience is how long the harness waits for anything; a loaded machine may need much of it.
-const patience = 90 * time.Second
+// waitTimeout is the timeout of every wait in the harness. It is long, for loaded machines.
+const waitTimeout = 90 * time.Second
 
-// ha is what the operator would keep in status.ha, and the list it is bringing into effect.
+// ha is the state that the operator would keep in status.ha, with the primary's desired list.
 type ha struct {
 	uid             string
 	epoch, revision int64
@@ -32,7 +32,7 @@ func (w *world) header() *wire.Order {
 	return &wire.Order{ClusterUid: w.ha.uid, Epoch: w.ha.epoch, Revision: w.ha.revision, Primary: w.ha.primary}
 }
 
-// cas stands for a compare-and-swap of the status.
+// cas simulates a compare-and-swap of the status.
 func (w *world) cas(change func(*ha)) {
 	change(&w.ha)
 	w.ha.revision++
@@ -51,7 +51,7 @@ func (w *world) members(names []string) []*wire.Member {
 	return out
 }
 
-// snapshot returns the newest, or nil.
+// snapshot returns the instance's newest snapshot, or nil.
 func (w *world) snapshot(name string) *wire.Snapshot {
 	o, ok := w.pool.Get(w.instances[name].key())
 	if !ok || !o.Connected {
@@ -63,7 +63,7 @@ func (w *world) snapshot(name string) *wire.Snapshot {
 // await waits until the instance's newest snapshot satisfies cond.
 func (w *world) await(name, what string, cond func(*wire.Snapshot) bool) *wire.Snapshot {
 	w.t.Helper()
-	deadline := time.NewTimer(patience)
+	deadline := time.NewTimer(waitTimeout)
 	defer deadline.Stop()
 	again := time.NewTicker(20 * time.Millisecond)
 	defer again.Stop()
@@ -73,13 +73,13 @@ func (w *world) await(name, what string, cond func(*wire.Snapshot) bool) *wire.S
 		}
 		select {
 		case <-deadline.C:
-			w.t.Fatalf("%s: waited in vain until %s; it says:\n%v\n%v", name, what, w.snapshot(name), w.pool.Err(w.instances[name].key()))
+			w.t.Fatalf("%s: timed out waiting until %s; snapshot:\n%v\n%v", name, what, w.snapshot(name), w.pool.Err(w.instances[name].key()))
 		case <-again.C:
 		}
 	}
 }
 
-// ever looks at each snapshot of the instance from now on, until it is asked whether one was so.
+// ever watches the instance's snapshots. The returned function stops it and reports whether any satisfied cond.
 func (w *world) ever(name string, cond func(*wire.Snapshot) bool) (was func() bool) {
 	ctx, end := context.WithCancel(w.t.Context())
 	found := make(chan bool, 1)
@@ -103,7 +103,7 @@ func (w *world) awaitEmpty(name string) {
 	w.await(name, "it is empty", inState(wire.State_STATE_EMPTY))
 }
 
-// applied: the role that is persisted now is in effect.
+// applied reports whether the currently persisted role is in effect.
 func (w *world) applied(s *wire.Snapshot) bool {
 	return s.GetAppliedEpoch() == w.ha.epoch && s.GetAppliedRevision() == w.ha.revision
 }
@@ -114,7 +114,7 @@ func held(s *wire.Snapshot) gtid.Set {
 	return set(s.GetGtid().GetExecuted()).Union(set(s.GetGtid().GetReceived()))
 }
 
-// sendPrimary orders the primary of record.
+// sendPrimary sends the primary of record its role.
 func (w *world) sendPrimary() *wire.Snapshot {
 	w.t.Helper()
 	s, err := w.pool.SetRole(w.t.Context(), w.instances[w.ha.primary].key(), w.primaryOrder())
@@ -138,14 +138,14 @@ func (w *world) replicaOrder() *wire.RoleOrder {
 	}
 }
 
-// sendReplica makes the instance follow without acknowledging.
+// sendReplica makes the instance replicate without acknowledging.
 func (w *world) sendReplica(name string) {
 	w.t.Helper()
 	_, err := w.pool.SetRole(w.t.Context(), w.instances[name].key(), w.replicaOrder())
 	w.must(err)
 }
 
-// sendMember makes the instance follow and acknowledge.
+// sendMember makes the instance replicate and acknowledge.
 func (w *world) sendMember(name string) {
 	w.t.Helper()
 	o := w.replicaOrder()
@@ -154,7 +154,7 @@ func (w *world) sendMember(name string) {
 	w.must(err)
 }
 
-// bootstrap initialises db-0 and makes it a closed primary of itself.
+// bootstrap initializes db-0 and makes it a closed primary and the only member.
 func (w *world) bootstrap() {
 	w.t.Helper()
 	const first = "db-0"
@@ -166,10 +166,10 @@ func (w *world) bootstrap() {
 	})
 	w.must(err)
 	w.learn(first)
-	if made := w.admin(first).query("SELECT @@GLOBAL.gtid_executed"); made != "" { // no clone would have it, nor whoever is initialised next
+	if made := w.admin(first).query("SELECT @@GLOBAL.gtid_executed"); made != "" { // I9
 		w.t.Errorf("initialisation ends with transactions of its own: %s", made)
 	}
-	// Their names are compared as text, and so must all be of one length.
+	// Binlog names are compared as text, so they must all have the same length.
 	if status := w.admin(first).query("SHOW BINARY LOG STATUS"); !strings.HasPrefix(status, "binlog.1000000001") {
 		w.t.Errorf("its first binlog is %s", status)
 	}
@@ -194,7 +194,7 @@ func (w *world) cloneOrder(donor, reprovision string) *wire.CloneOrder {
 	}
 }
 
-// clone starts the instance if it does not run, and fills it from the primary.
+// clone starts the instance if needed and clones it from the primary.
 func (w *world) clone(name string) {
 	w.t.Helper()
 	if w.instances[name].cmd == nil {
@@ -206,7 +206,7 @@ func (w *world) clone(name string) {
 	w.learn(name)
 }
 
-// catchUp makes the instance follow without acknowledging, until it has all that the primary had.
+// catchUp makes the instance replicate without acknowledging until it has caught up with the primary.
 func (w *world) catchUp(name string) {
 	w.t.Helper()
 	w.sendReplica(name)
@@ -216,20 +216,20 @@ func (w *world) catchUp(name string) {
 	})
 }
 
-// grow admits the instance to the in-sync set, in the order of the design.
+// grow adds the instance to the in-sync set, with the steps of the HA protocol.
 func (w *world) grow(name string) {
 	w.t.Helper()
-	p := w.letIn(name)
+	p := w.admit(name)
 	w.sendMember(name)
 	w.await(name, "it acknowledges and has the barrier", func(s *wire.Snapshot) bool {
 		return w.applied(s) && s.GetServer().GetReplicaStatus() && held(s).Contains(set(p.GetServer().GetBarrier()))
 	})
 	w.cas(func(h *ha) { h.inSync = append(slices.Clone(h.inSync), name) })
-	w.tellAll()
+	w.sendRoles()
 }
 
-// letIn makes the primary wait for the instance, which does not acknowledge yet.
-func (w *world) letIn(name string) (primary *wire.Snapshot) {
+// admit makes the primary wait for the instance, which does not acknowledge yet.
+func (w *world) admit(name string) (primary *wire.Snapshot) {
 	w.t.Helper()
 	w.catchUp(name)
 	w.ha.list = append(slices.Clone(w.ha.list), name)
@@ -238,7 +238,7 @@ func (w *world) letIn(name string) (primary *wire.Snapshot) {
 	return w.await(w.ha.primary, "the longer list is in effect", w.applied)
 }
 
-// shrink drops the instance from the in-sync set, in the order of the design.
+// shrink removes the instance from the in-sync set, with the steps of the HA protocol.
 func (w *world) shrink(name string) {
 	w.t.Helper()
 	w.cas(func(h *ha) { h.inSync = without(h.inSync, name) })
@@ -252,15 +252,15 @@ func (w *world) shrink(name string) {
 		w.await(other, "it has the barrier", func(s *wire.Snapshot) bool { return held(s).Contains(set(p.GetServer().GetBarrier())) })
 	}
 	w.ha.waitFor = len(w.ha.list) - 1
-	w.tellAll()
+	w.sendRoles()
 }
 
 func without(list []string, name string) []string {
 	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return s == name })
 }
 
-// tellAll sends its role to every member and waits until all are in effect.
-func (w *world) tellAll() {
+// sendRoles sends every member its role and waits until all are in effect.
+func (w *world) sendRoles() {
 	w.t.Helper()
 	w.sendPrimary()
 	for _, name := range w.ha.inSync {
@@ -277,7 +277,7 @@ func (w *world) tellAll() {
 func (w *world) openAll() {
 	w.t.Helper()
 	w.cas(func(h *ha) { h.open = true })
-	w.tellAll()
+	w.sendRoles()
 	w.await(w.ha.primary, "it is open", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() && s.GetReady() })
 }
 

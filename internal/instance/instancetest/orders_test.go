@@ -19,7 +19,7 @@ func (w *world) wantCode(err error, want string) {
 	}
 }
 
-func TestOrdersThatAreRefused(t *testing.T) {
+func TestInvalidOrdersAreRefused(t *testing.T) {
 	w := newWorld(t, 2)
 	w.bootstrap()
 	key := w.instances["db-0"].key()
@@ -50,8 +50,8 @@ func TestOrdersThatAreRefused(t *testing.T) {
 	}
 }
 
-// What a fenced instance holds may be all that is left of a cluster, and others decide by it.
-func TestAFencedInstanceTellsItsSet(t *testing.T) {
+// A fenced instance may hold the last copy of the data, and the operator decides by its reported set.
+func TestFencedInstanceReportsGTIDSet(t *testing.T) {
 	w := newWorld(t, 1)
 	w.bootstrap()
 	w.openAll()
@@ -60,7 +60,7 @@ func TestAFencedInstanceTellsItsSet(t *testing.T) {
 	w.cas(func(*ha) {})
 	_, err := w.pool.SetRole(t.Context(), w.instances["db-0"].key(), &wire.RoleOrder{Order: w.header(), Role: wire.Role_ROLE_FENCED})
 	w.must(err)
-	w.await("db-0", "it is fenced and tells all it has", func(s *wire.Snapshot) bool {
+	w.await("db-0", "it is fenced and reports all it has", func(s *wire.Snapshot) bool {
 		return s.GetState() == wire.State_STATE_FENCED && s.GetOffline() && held(s).Contains(set(has))
 	})
 }

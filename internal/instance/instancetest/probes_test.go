@@ -14,8 +14,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// holdMysqld puts a program before mysqld that keeps every server from getting anywhere while a file is there: to its
-// manager it is one that recovers for hours.
+// holdMysqld wraps mysqld in a script that blocks every start while a file exists. To the manager, that looks like a
+// long crash recovery.
 func (n *node) holdMysqld() (hold, release func()) {
 	n.w.t.Helper()
 	file, program := filepath.Join(n.w.dir, n.name+".hold"), filepath.Join(n.w.dir, n.name+".mysqld")
@@ -26,9 +26,9 @@ func (n *node) holdMysqld() (hold, release func()) {
 	return func() { n.w.must(os.WriteFile(file, nil, 0o600)) }, func() { n.w.must(os.Remove(file)) }
 }
 
-// lives checks that the kubelet would let the instance be, for as long as this lasts: what the probes ask is whether the
-// manager's loop goes round, so it must be seen to do so, again and again.
-func (w *world) lives(name, what string, state wire.State) {
+// staysAlive checks that the probes succeed in this state. They test the manager's loop, so it must be seen to make
+// several passes.
+func (w *world) staysAlive(name, what string, state wire.State) {
 	w.t.Helper()
 	w.await(name, what, inState(state))
 	port := w.instances[name].setup.Ports.Probes
@@ -42,13 +42,13 @@ func (w *world) lives(name, what string, state wire.State) {
 	for range 4 {
 		alive(naming.ProbeStartup)
 		last := alive(naming.ProbeLiveness)
-		w.eventually(name+"'s loop goes round while "+what, func() bool { return alive(naming.ProbeLiveness) != last })
+		w.eventually(name+"'s loop runs while "+what, func() bool { return alive(naming.ProbeLiveness) != last })
 	}
 	w.await(name, what, inState(state))
 }
 
 // Probes never kill a mysqld that recovers, clones (either side), or waits for an absent primary (I8).
-func TestProbesLetItBe(t *testing.T) {
+func TestProbesSucceedDuringLongOperations(t *testing.T) {
 	w := newWorld(t, 2)
 	hold0, release0 := w.instances["db-0"].holdMysqld()
 	hold1, release1 := w.instances["db-1"].holdMysqld()
@@ -58,10 +58,10 @@ func TestProbesLetItBe(t *testing.T) {
 
 	hold1()
 	w.instances["db-1"].start()
-	w.lives("db-1", "it waits to be told what to become", wire.State_STATE_EMPTY)
+	w.staysAlive("db-1", "it waits for its first order", wire.State_STATE_EMPTY)
 	_, err := w.pool.Clone(t.Context(), w.instances["db-1"].key(), w.cloneOrder("db-0", ""))
 	w.must(err)
-	w.lives("db-1", "it receives a clone", wire.State_STATE_CLONING)
+	w.staysAlive("db-1", "it receives a clone", wire.State_STATE_CLONING)
 	release1()
 	w.learn("db-1")
 	w.grow("db-1")
@@ -71,9 +71,9 @@ func TestProbesLetItBe(t *testing.T) {
 	w.must(err)
 	_, err = stream.Recv()
 	w.must(err)
-	w.lives("db-1", "it gives a clone", wire.State_STATE_RUNNING)
+	w.staysAlive("db-1", "it is a clone donor", wire.State_STATE_RUNNING)
 	if !w.snapshot("db-1").GetLending() {
-		t.Error("it does not lend any more")
+		t.Error("it is no longer a donor")
 	}
 
 	w.instances["db-0"].kill()
@@ -81,14 +81,14 @@ func TestProbesLetItBe(t *testing.T) {
 	w.await("db-1", "it misses its primary", func(s *wire.Snapshot) bool {
 		return strings.Contains(s.GetWhy(), "db-0 is not responding")
 	})
-	w.lives("db-1", "its primary is absent", wire.State_STATE_RUNNING)
+	w.staysAlive("db-1", "its primary is absent", wire.State_STATE_RUNNING)
 
 	w.instances["db-1"].kill()
 	w.instances["db-0"].start()
-	w.lives("db-0", "nobody confirms its role", wire.State_STATE_OFFLINE)
+	w.staysAlive("db-0", "its role is unconfirmed", wire.State_STATE_OFFLINE)
 	hold0()
 	w.sendPrimary()
-	w.lives("db-0", "it recovers", wire.State_STATE_STARTING)
+	w.staysAlive("db-0", "it recovers", wire.State_STATE_STARTING)
 	release0()
-	w.lives("db-0", "it waits for its members", wire.State_STATE_RUNNING)
+	w.staysAlive("db-0", "it waits for its members", wire.State_STATE_RUNNING)
 }

@@ -26,7 +26,7 @@ import (
 // envSetup makes this test binary run one manager instead of tests.
 const envSetup = "KEELSON_TEST_INSTANCE"
 
-// setup is what the process of one manager is told.
+// setup is the configuration of one manager process.
 type setup struct {
 	Namespace, Cluster, Instance string
 	Paths                        layout.Paths
@@ -35,18 +35,18 @@ type setup struct {
 	Managers map[string]int
 	BootID   string
 	Options  []string
-	Patience instance.Timeouts
-	// Sealed makes everything read-only for the process but its own three volumes, as the pod does.
+	Timeouts instance.Timeouts
+	// Sealed makes everything but the three volumes read-only for the process, as in the pod.
 	Sealed bool
 }
 
 type ports struct{ Manager, Probes, Metrics, MySQL, Admin int }
 
 func TestMain(m *testing.M) {
-	if file := os.Getenv(envSetup); file != "" { //nolint:forbidigo // how the harness tells its child what to be
+	if file := os.Getenv(envSetup); file != "" { //nolint:forbidigo // the harness configures its child this way
 		if err := runManager(file); err != nil {
 			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1) //nolint:forbidigo // the main function of the child
+			os.Exit(1) //nolint:forbidigo // child process
 		}
 		return
 	}
@@ -72,10 +72,10 @@ func runManager(file string) error {
 	cfg.ManagerAddress, cfg.ProbesAddress, cfg.MetricsAddress = local(s.Ports.Manager), local(s.Ports.Probes), local(s.Ports.Metrics)
 	cfg.BindAddress, cfg.Port, cfg.AdminPort = "127.0.0.1", s.Ports.MySQL, s.Ports.Admin
 	cfg.PeerAddress = func(peer string) string { return local(s.Managers[peer]) }
-	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Patience
+	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Timeouts
 	cfg.Components = component.Set{binloghold.New(cfg.Paths)}
 	cfg.Log = logr.FromSlogHandler(slog.NewJSONHandler(os.Stdout, &slog.HandlerOptions{Level: slog.Level(-2)}))
-	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM) //nolint:forbidigo // the main function of the child
+	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM) //nolint:forbidigo // child process
 	defer cancel()
 	m, err := instance.New(ctx, cfg, supervisor.New())
 	if err != nil {

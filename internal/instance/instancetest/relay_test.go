@@ -9,9 +9,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// receiveWhatIsCut makes a cluster of two. db-1 has acknowledged what it has not applied, and mysqld 9.7 will cut its relay log when it starts: it does so where an XA
-// identifier is committed a second time, which is legal.
-func (w *world) receiveWhatIsCut() {
+// prepareRelayLogTruncation creates a cluster of two in which db-1 has acknowledged transactions that it has not
+// applied. mysqld 9.7 will truncate that relay log at startup, because it commits the same XA identifier twice, which
+// is legal.
+func (w *world) prepareRelayLogTruncation() {
 	w.t.Helper()
 	w.build(2)
 	w.connect("db-0").exec("CREATE TABLE ledger (id INT PRIMARY KEY)")
@@ -27,28 +28,29 @@ func (w *world) receiveWhatIsCut() {
 	}
 }
 
-// A replica was elected for what its files held, and led without what mysqld cut.
-func TestAnInstanceThatLostWhatItWasElectedForDoesNotLead(t *testing.T) {
+// A replica that was elected for the content of its relay logs must not open if mysqld then truncates them.
+func TestWinnerWithTruncatedRelayLogStaysClosed(t *testing.T) {
 	w := newWorld(t, 2)
-	w.receiveWhatIsCut()
+	w.prepareRelayLogTruncation()
 	w.instances["db-0"].kill()
-	w.standStill("db-1")
+	w.stopReceivers("db-1")
 	w.instances["db-1"].killMysqld()
-	all := held(w.await("db-1", "it tells what its files hold", func(s *wire.Snapshot) bool { return s.GetOffline() }))
+	all := held(w.await("db-1", "it reports what its files hold", func(s *wire.Snapshot) bool { return s.GetOffline() }))
 	w.cas(func(h *ha) { h.epoch, h.primary, h.list, h.waitFor = h.epoch+1, "db-1", []string{"db-1"}, 0 })
 	w.sendPrimary()
 	w.await("db-1", "it leads, or says that it may lack something", func(s *wire.Snapshot) bool {
 		return s.GetServer() != nil && (s.GetServer().GetOpen() || !s.GetIntact())
 	})
-	w.steady("db-1", "it is closed unless it has all that it was elected for", func(s *wire.Snapshot) bool {
+	w.consistently("db-1", "it is closed unless it has all that it was elected for", func(s *wire.Snapshot) bool {
 		return !s.GetServer().GetOpen() || held(s).Contains(all)
 	})
 }
 
-// The mysqld of a replica crashed, was started at once, and cut what it had acknowledged. The primary was lost in that moment, and the replica elected as one that has all.
-func TestAReplicaThatLostWhatItAcknowledgedSaysSo(t *testing.T) {
+// If a replica's mysqld crashes and truncates acknowledged transactions at startup, it must not report itself intact:
+// the primary may be lost at that moment.
+func TestReplicaWithTruncatedRelayLogIsNotIntact(t *testing.T) {
 	w := newWorld(t, 2)
-	w.receiveWhatIsCut()
+	w.prepareRelayLogTruncation()
 	all := set(w.admin("db-0").query("SELECT @@GLOBAL.gtid_executed"))
 	w.instances["db-0"].kill()
 	w.crash("db-1")()
@@ -56,6 +58,6 @@ func TestAReplicaThatLostWhatItAcknowledgedSaysSo(t *testing.T) {
 		t.Errorf("it acknowledged %s, has %s, and says that it has all", all, held(s))
 	}
 	w.instances["db-0"].start()
-	w.await("db-1", "it has heard its source out", func(s *wire.Snapshot) bool { return s.GetIntact() && held(s).Contains(all) })
+	w.await("db-1", "it has caught up with its source", func(s *wire.Snapshot) bool { return s.GetIntact() && held(s).Contains(all) })
 	w.equal()
 }

@@ -22,8 +22,8 @@ func (w *world) serial(name string) string {
 	return serial
 }
 
-// Passwords that were lost and made anew, and a renewed certificate, reach a server that runs: until the next start
-// nobody could join or clone, since an instance that is made now knows only the new ones.
+// Regenerated passwords and a renewed certificate must reach a running server. A new instance knows only the new ones,
+// and otherwise could not clone or join until the next restart.
 func TestSecretsAndCertificatesChangeWhileItRuns(t *testing.T) {
 	w := newWorld(t, 2)
 	w.bootstrap()
@@ -45,6 +45,6 @@ func TestSecretsAndCertificatesChangeWhileItRuns(t *testing.T) {
 	w.grow("db-1")
 	w.equal()
 	if got := w.snapshot("db-0").GetServer().GetStartId(); got != start {
-		t.Error("mysqld was started again")
+		t.Error("mysqld was restarted")
 	}
 }

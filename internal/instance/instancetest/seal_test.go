@@ -17,12 +17,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// capabilities are what a sealed process begins with: to reach programs below a folder of root's, and to mount. It goes
-// on with the first alone.
+// capabilities are those that a sealed process starts with: to reach programs under root's directories, and to mount.
+// It keeps only the first.
 var capabilities = []uintptr{unix.CAP_DAC_READ_SEARCH, unix.CAP_SYS_ADMIN}
 
-// seal makes the file systems read-only in this process's own mount namespace, and begins it anew without the
-// privilege to undo that. The second time it only checks.
+// seal makes the file systems read-only in this process's mount namespace, and re-executes the process without the
+// capability to undo that. The second call only checks.
 func seal(p layout.Paths) error {
 	outside := filepath.Join(filepath.Dir(p.Data), "outside")
 	err := os.WriteFile(outside, nil, 0o600)
@@ -32,7 +32,7 @@ func seal(p layout.Paths) error {
 	if err := errors.Join(err, os.Remove(outside)); err != nil {
 		return err
 	}
-	// The three that are volumes which the pod may write to; everything else is an image, a ConfigMap or a Secret.
+	// These are the pod's writable volumes. Everything else is an image, a ConfigMap or a Secret.
 	own := []string{p.Data, p.Run, p.Tmp}
 	for _, dir := range own {
 		if err := unix.Mount(dir, dir, "", unix.MS_BIND, ""); err != nil {
@@ -47,9 +47,9 @@ func seal(p layout.Paths) error {
 			return fmt.Errorf("make %s writable: %w", dir, err)
 		}
 	}
-	runtime.LockOSThread() // capabilities are a thread's, and it is this one that becomes the new program
+	runtime.LockOSThread() // capabilities are per thread, and this thread calls exec
 	if err := unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_LOWER, unix.CAP_SYS_ADMIN, 0, 0); err != nil {
-		return fmt.Errorf("give up the right to mount: %w", err)
+		return fmt.Errorf("drop CAP_SYS_ADMIN: %w", err)
 	}
 	self, err := os.Executable()
 	if err != nil {
@@ -58,9 +58,8 @@ func seal(p layout.Paths) error {
 	return syscall.Exec(self, os.Args, os.Environ())
 }
 
-// TestAnyUserOnAReadOnlyRoot is what the pod promises: OpenShift runs each instance as a user that nobody has heard of,
-// and only the volumes can be written to.
-func TestAnyUserOnAReadOnlyRoot(t *testing.T) {
+// OpenShift runs each instance as an arbitrary UID, and only the volumes are writable.
+func TestInstanceRunsAsAnyUserOnReadOnlyRoot(t *testing.T) {
 	w := newWorld(t, 2)
 	w.instances["db-0"].runAs(t, 1234567)
 	w.instances["db-1"].runAs(t, 7654321)

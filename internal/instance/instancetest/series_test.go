@@ -11,9 +11,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// TestAnImageOfAnotherSeriesDoesNotTouchTheData: a tag such as latest may hold any MySQL. The newer one converted the
-// datadir when it started, and there was no way back.
-func TestAnImageOfAnotherSeriesDoesNotTouchTheData(t *testing.T) {
+// A tag such as latest may hold any MySQL series. A newer one would upgrade the data directory irreversibly at
+// startup.
+func TestImageOfAnotherSeriesLeavesDataUnchanged(t *testing.T) {
 	w := newWorld(t, 1)
 	w.bootstrap()
 	w.openAll()
@@ -37,7 +37,7 @@ func TestAnImageOfAnotherSeriesDoesNotTouchTheData(t *testing.T) {
 	s := w.await("db-0", "it refuses", inState(wire.State_STATE_QUARANTINED))
 	if !strings.Contains(s.GetWhy(), "the data belongs to MySQL "+series) || s.GetMarker().GetSeries() != series ||
 		strings.HasPrefix(s.GetMysqlVersion(), series) || s.GetMysqlVersion() == "" {
-		t.Errorf("it says %q, data of %q and mysqld %q", s.GetWhy(), s.GetMarker().GetSeries(), s.GetMysqlVersion())
+		t.Errorf("it reports %q, data of %q and mysqld %q", s.GetWhy(), s.GetMarker().GetSeries(), s.GetMysqlVersion())
 	}
 	n.terminate()
 	n.awaitExit()

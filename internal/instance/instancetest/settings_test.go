@@ -26,7 +26,7 @@ func (w *world) configure(config map[string]string) {
 	}
 }
 
-// changePrimary makes the other one of two members the primary as planned, and the old one follow it in sync.
+// changePrimary switches over to the other of two members, and adds the old primary to the in-sync set again.
 func (w *world) changePrimary() {
 	w.t.Helper()
 	old, next := w.ha.primary, w.others()[0]
@@ -38,9 +38,9 @@ func (w *world) changePrimary() {
 	w.grow(old)
 }
 
-// Settings that the API takes must not keep an instance from becoming primary, or a replica from coming back: the manager's own
-// accounts and sessions are under them as well.
-func TestSettingsThatPeopleBring(t *testing.T) {
+// The user's settings also apply to the manager's accounts and sessions. No setting that the API accepts may keep an
+// instance from becoming the primary or a replica from rejoining.
+func TestUserSettingsDoNotBreakSwitchover(t *testing.T) {
 	for name, config := range map[string]map[string]string{
 		"another collation": {"character_set_server": "latin1", "collation_server": "latin1_german2_ci", "max_allowed_packet": "1M"},
 		"limits of sessions": {
@@ -70,7 +70,7 @@ func TestSettingsThatPeopleBring(t *testing.T) {
 			w.changePrimary()
 			w.equal()
 			for _, n := range w.instances {
-				if n.logged("MY-000061") { // what the server says of a statement in its init file that failed
+				if n.logged("MY-000061") { // a statement in the init file failed
 					t.Errorf("%s did not execute all of its init file", n.name)
 				}
 			}
@@ -78,8 +78,8 @@ func TestSettingsThatPeopleBring(t *testing.T) {
 	}
 }
 
-// Backups belong on replicas, and one that reads for hours under a lock must not keep its replica from becoming the primary.
-func TestABackupOnTheNextPrimaryIsEnded(t *testing.T) {
+// A backup that holds a lock on a replica for hours must not keep that replica from becoming the primary.
+func TestPromotionKillsLockHolder(t *testing.T) {
 	w := newWorld(t, 2)
 	w.build(2)
 	w.connect("db-0").exec("CREATE TABLE ledger (id INT PRIMARY KEY)")
@@ -93,38 +93,39 @@ func TestABackupOnTheNextPrimaryIsEnded(t *testing.T) {
 	w.equal()
 }
 
-// A dump that was made with GTIDs makes transactions known that nobody else can get: a person is told at once.
-func TestRewrittenGTIDsAreTold(t *testing.T) {
+// Importing a dump with GTIDs adds transactions that no replica can receive. The instance must report that at once.
+func TestRewrittenGTIDsAreReported(t *testing.T) {
 	w := newWorld(t, 1)
 	w.build(1)
 	admin := w.admin("db-0")
 	admin.exec("SET GLOBAL GTID_PURGED = '+99999999-0000-0000-0000-000000000001:1-5'")
-	w.await("db-0", "it tells of the dump", func(s *wire.Snapshot) bool {
+	w.await("db-0", "it reports the dump", func(s *wire.Snapshot) bool {
 		return strings.Contains(s.GetWhy(), "no replica will receive 99999999-0000-0000-0000-000000000001:1-5")
 	})
 	admin.exec("RESET BINARY LOGS AND GTIDS")
-	w.await("db-0", "it tells of the reset", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "RESET BINARY LOGS AND GTIDS") })
+	w.await("db-0", "it reports the reset", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "RESET BINARY LOGS AND GTIDS") })
 }
 
-// Somebody froze the primary for a migration. It was open again after a moment without a word, and what was written from then on stayed behind.
-func TestWhoClosesThePrimaryIsTold(t *testing.T) {
+// If a user makes the primary read-only for a migration, the manager reopens it and must report that. Otherwise the
+// migration would silently miss later writes.
+func TestManualReadOnlyIsRevertedAndReported(t *testing.T) {
 	w := newWorld(t, 1)
 	w.build(1)
 	admin := w.admin("db-0")
-	for _, c := range []struct{ statement, told string }{
+	for _, c := range []struct{ statement, reported string }{
 		{"SET GLOBAL super_read_only = ON", "a user set super_read_only"},
 		{"SET GLOBAL offline_mode = ON", "a user set offline_mode"},
 		{"SET GLOBAL read_only = ON", "a user set read_only"},
 		{"CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'old.example'", "a user made the primary replicate from old.example"},
 	} {
 		admin.exec(c.statement)
-		w.await("db-0", "it is open, and tells of "+c.statement, func(s *wire.Snapshot) bool {
-			return s.GetServer().GetOpen() && strings.Contains(s.GetWhy(), c.told)
+		w.await("db-0", "it is open, and reports "+c.statement, func(s *wire.Snapshot) bool {
+			return s.GetServer().GetOpen() && strings.Contains(s.GetWhy(), c.reported)
 		})
 	}
 }
 
-// The runbook "Stop writes, for a migration" promises that a lock stays, whoever leads.
+// The manual's procedure for stopping writes relies on an account lock surviving a primary change.
 func TestLockedAccountsStayLocked(t *testing.T) {
 	w := newWorld(t, 2)
 	w.build(2)
@@ -148,26 +149,26 @@ func TestLockedAccountsStayLocked(t *testing.T) {
 	w.connect(w.ha.primary).exec("INSERT INTO ledger VALUES (9000002)")
 }
 
-// droppedAccountsComeBack: somebody cleans up accounts that nobody seems to use, or loads a dump of another server with its accounts.
+// droppedAccountsComeBack: a user drops accounts that look unused, or imports another server's accounts.
 func droppedAccountsComeBack(w *world) {
 	const own = "keelson@localhost, keelson_clone, keelson_catchup, keelson_repl_1, keelson_repl_2"
 	w.admin("db-0").exec("DROP USER " + own)
 	w.eventually("the manager may do everything again", func() bool { return w.admin("db-0").try("CREATE USER IF NOT EXISTS afterwards@'%'") == nil })
-	for _, name := range w.others() { // it comes there after the DROP
+	for _, name := range w.others() { // replicated after the DROP
 		w.eventually(name+" lets its manager in", func() bool { return w.admin(name).try("SHOW CREATE USER afterwards@'%'") == nil })
 	}
-	w.endDumps()
-	w.connect("db-0").exec("INSERT INTO ledger VALUES (5000001)") // acknowledged by members that have logged in anew
+	w.killDumpThreads()
+	w.connect("db-0").exec("INSERT INTO ledger VALUES (5000001)") // acknowledged by members that logged in again
 	w.shrink("db-2")
-	w.grow("db-2") // it catches up with an account of its own
+	w.grow("db-2") // uses the catch-up account
 	w.equal()
 }
 
-// accountsOnThePrimaryOnly: 0.2.0 made the accounts of members on the primary only, and a statement that names one stopped the others.
-// The one notices while it runs, the other when it starts.
+// accountsOnThePrimaryOnly: release 0.2.0 created the members' accounts only on the primary, so a statement that names
+// one stops the replicas. One replica repairs that while running, the other at startup.
 func accountsOnThePrimaryOnly(w *world) {
 	for _, name := range []string{"db-1", "db-2"} {
-		w.behind(name, "DROP USER IF EXISTS keelson_repl_0, keelson_repl_1, keelson_repl_2")
+		w.execUnlogged(name, "DROP USER IF EXISTS keelson_repl_0, keelson_repl_1, keelson_repl_2")
 	}
 	w.admin("db-0").exec("ALTER USER keelson_repl_1, keelson_repl_2 COMMENT 'whose is this?'")
 	w.crash("db-2")()
@@ -179,27 +180,27 @@ func accountsOnThePrimaryOnly(w *world) {
 	}
 }
 
-// endDumps ends the connections of the primary's replicas, which log in again.
-func (w *world) endDumps() {
+// killDumpThreads kills the primary's binlog dump threads. The replicas log in again.
+func (w *world) killDumpThreads() {
 	w.t.Helper()
 	server := w.admin(w.ha.primary)
 	for id := range strings.SplitSeq(server.query("SELECT ID FROM performance_schema.processlist WHERE COMMAND LIKE 'Binlog Dump%'"), "\n") {
-		w.eventually("KILL "+id, func() bool { // an application may have taken the place by which this came
+		w.eventually("KILL "+id, func() bool { // an application may have taken the last connection
 			err := server.try("KILL " + id)
 			return err == nil || strings.Contains(err.Error(), "Unknown thread")
 		})
 	}
 }
 
-// fullOfClients: an application takes every connection that it gets, and keeps them while its commits wait. The server keeps one place,
-// and two members have to log in.
+// fullOfClients: an application takes every connection it can and keeps them while its commits wait. The server
+// reserves only one connection, but two members have to log in.
 func fullOfClients(w *world) {
 	app := w.crowd("db-0")
 	full := func() bool { return app.refused() != 0 }
-	w.eventually("nobody else is let in", full)
-	w.endDumps()
-	w.eventually("nobody else is let in", full)
-	ctx, cancel := context.WithTimeout(w.t.Context(), patience)
+	w.eventually("the connection limit is reached", full)
+	w.killDumpThreads()
+	w.eventually("the connection limit is reached", full)
+	ctx, cancel := context.WithTimeout(w.t.Context(), waitTimeout)
 	defer cancel()
 	if _, err := app.all[0].ExecContext(ctx, "INSERT INTO ledger VALUES (7000001)"); err != nil {
 		w.t.Errorf("a commit is not acknowledged: %v", err)
@@ -208,8 +209,8 @@ func fullOfClients(w *world) {
 	w.equal()
 }
 
-// variablesAreGuarded: one that is told to wait for a moment only acknowledges what nobody else has, and one that does not wait for
-// the disk loses it with its node.
+// variablesAreGuarded: a short semi-sync timeout would acknowledge writes that no replica has, and without syncs a
+// node reset would lose them.
 func variablesAreGuarded(w *world) {
 	server := w.admin("db-0")
 	resume := w.instances["db-1"].pause()
@@ -220,7 +221,8 @@ func variablesAreGuarded(w *world) {
 		return server.query("SELECT @@GLOBAL.sync_binlog, @@GLOBAL.innodb_flush_log_at_trx_commit, @@GLOBAL.rpl_semi_sync_source_timeout") ==
 			"1\t1\t18446744073709551615"
 	})
-	// The first commit may end the waiting for all, until the manager notices: a snapshot from before that says that they wait.
+	// The first commit may time out and disable semi-sync until the manager notices, so an earlier snapshot proves
+	// nothing.
 	w.eventually("commits wait again", func() bool {
 		settled := len(first) == 1 ||
 			server.query("SELECT COUNT(*) FROM performance_schema.processlist WHERE STATE LIKE 'Waiting for semi-sync ACK%' AND TIME > 0") != "0"
@@ -230,17 +232,17 @@ func variablesAreGuarded(w *world) {
 	second := w.waiting("INSERT INTO ledger VALUES (6000002)")
 	resume()
 	w.must(errors.Join(<-first, <-second))
-	w.await("db-0", "it says what that may cost", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "may be on fewer instances") })
-	server.exec("ALTER INSTANCE DISABLE INNODB REDO_LOG") // as one does to load data sooner
+	w.await("db-0", "it reports what that may cost", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "may be on fewer instances") })
+	server.exec("ALTER INSTANCE DISABLE INNODB REDO_LOG") // as users do to load data faster
 	w.eventually("the redo log is written", func() bool {
 		return server.query("SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Innodb_redo_log_enabled'") == "ON"
 	})
 	w.equal()
 }
 
-// rolledBackNumber: somebody replays a binlog, and is cut off in the middle of a transaction while a replica is dropped. No member
-// will ever have what was begun, and every commit would wait for that.
-func rolledBackNumber(w *world) {
+// rolledBackGTID: a session that replays a binlog disconnects in the middle of a transaction while a replica is
+// removed. No member will ever have that GTID, so commits must not wait for it.
+func rolledBackGTID(w *world) {
 	conn, err := w.admin("db-0").db.Conn(w.t.Context())
 	w.must(err)
 	_, err = conn.ExecContext(w.t.Context(), "SET gtid_next = '00000000-0000-0000-0000-000000000001:7'")
@@ -253,22 +255,23 @@ func rolledBackNumber(w *world) {
 		return w.applied(s) && strings.Contains(s.GetServer().GetBarrier(), ":7")
 	})
 	w.must(conn.Close())
-	w.await("db-0", "nobody has to have it any more", func(s *wire.Snapshot) bool {
+	w.await("db-0", "the barrier no longer requires it", func(s *wire.Snapshot) bool {
 		return s.GetServer().GetBarrier() != "" && held(w.snapshot("db-1")).Contains(set(s.GetServer().GetBarrier()))
 	})
 	w.ha.waitFor = len(w.ha.list) - 1
-	w.tellAll()
+	w.sendRoles()
 	w.grow("db-2")
 	w.equal()
 }
 
-// strangerAcknowledges: another cluster follows this one, with its semi-sync plugin on. What it acknowledges is on no member.
-func strangerAcknowledges(w *world) {
+// nonMemberAcknowledges: another cluster replicates from this one with semi-sync on. Its acknowledgements must not
+// count.
+func nonMemberAcknowledges(w *world) {
 	w.admin("db-0").exec("CREATE USER dr@'%' IDENTIFIED BY 'dr'")
 	w.admin("db-0").exec("GRANT REPLICATION SLAVE ON *.* TO dr@'%'")
-	w.followAsStranger("dr")
-	// Its session stays for a while after it was killed, and is looked at again and again.
-	w.await("db-0", "only members acknowledge, and it tells why", func(s *wire.Snapshot) bool {
+	w.startNonMember("dr")
+	// Its session stays visible for a while after it is killed, and is seen repeatedly.
+	w.await("db-0", "only members acknowledge, and it reports why", func(s *wire.Snapshot) bool {
 		return int(s.GetServer().GetClients()) == len(w.others()) && strings.Contains(s.GetWhy(), "its account dr lost the REPLICATION SLAVE privilege")
 	})
 	if locked := w.admin("db-0").query("SELECT account_locked FROM mysql.user WHERE User = 'dr'"); locked != "N" {
@@ -281,52 +284,54 @@ func strangerAcknowledges(w *world) {
 	w.equal()
 }
 
-// strangerWithRole: its account may replicate by a role. What was revoked from the account did not take that, and it was back after each kill.
-func strangerWithRole(w *world) {
+// nonMemberWithRole: its account has REPLICATION SLAVE through a role. A REVOKE on the account has no effect, and it
+// would reconnect after each kill.
+func nonMemberWithRole(w *world) {
 	w.admin("db-0").exec("CREATE ROLE replicator")
 	w.admin("db-0").exec("GRANT REPLICATION SLAVE ON *.* TO replicator")
 	w.admin("db-0").exec("CREATE USER dr_role@'%' IDENTIFIED BY 'dr' DEFAULT ROLE replicator")
-	stranger := w.followAsStranger("dr_role")
-	w.await("db-0", "it tells of the other replica", func(s *wire.Snapshot) bool {
+	nonMember := w.startNonMember("dr_role")
+	w.await("db-0", "it reports the other replica", func(s *wire.Snapshot) bool {
 		return strings.Contains(s.GetWhy(), "its account dr_role was locked on this instance")
 	})
 	w.eventually("it is not let in any more", func() bool {
 		const erAccountHasBeenLocked = "3118"
-		return stranger.Query(w.t, "SELECT LAST_ERROR_NUMBER FROM performance_schema.replication_connection_status") == erAccountHasBeenLocked
+		return nonMember.Query(w.t, "SELECT LAST_ERROR_NUMBER FROM performance_schema.replication_connection_status") == erAccountHasBeenLocked
 	})
 	w.equal()
 }
 
-// followAsStranger starts a server that is no member and follows the primary with its semi-sync plugin on. It ends with the test.
-func (w *world) followAsStranger(account string) *mysqld.Server {
+// startNonMember starts a server that is not a member and replicates from the primary with semi-sync on. It stops with
+// the test.
+func (w *world) startNonMember(account string) *mysqld.Server {
 	w.t.Helper()
-	stranger := mysqld.StartBare(w.t, "--server-id=77", "--gtid-mode=ON", "--enforce-gtid-consistency=ON")
+	nonMember := mysqld.StartBare(w.t, "--server-id=77", "--gtid-mode=ON", "--enforce-gtid-consistency=ON")
 	for _, statement := range []string{
 		"INSTALL PLUGIN rpl_semi_sync_replica SONAME 'semisync_replica.so'", "SET GLOBAL rpl_semi_sync_replica_enabled = 1",
 		fmt.Sprintf("CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = %d, SOURCE_USER = '%s', SOURCE_PASSWORD = 'dr', "+
 			"SOURCE_SSL = 1, SOURCE_AUTO_POSITION = 1, SOURCE_CONNECT_RETRY = 1", w.instances["db-0"].setup.Ports.MySQL, account),
 		"START REPLICA IO_THREAD",
 	} {
-		stranger.Query(w.t, statement)
+		nonMember.Query(w.t, statement)
 	}
-	return stranger
+	return nonMember
 }
 
-func TestWhatPeopleDoOverSQL(t *testing.T) {
+func TestUserSQLDoesNotBreakDurability(t *testing.T) {
 	w := newWorld(t, 3)
 	w.configure(map[string]string{"max_connections": "30"})
 	w.build(3)
 	w.connect("db-0").exec("CREATE TABLE ledger (id INT PRIMARY KEY)")
-	w.live([]scenario{
-		{"a transaction that is rolled back while the list shrinks", rolledBackNumber},
-		{"variables that acknowledged writes rest on", variablesAreGuarded},
+	w.runScenarios([]scenario{
+		{"a transaction that is rolled back while the list shrinks", rolledBackGTID},
+		{"durability variables are reverted", variablesAreGuarded},
 		{"accounts of the operator are dropped", droppedAccountsComeBack},
 		{"accounts of members are on the primary only", accountsOnThePrimaryOnly},
-		{"a replica that is no member acknowledges", strangerAcknowledges},
-		{"its account may replicate by a role", strangerWithRole},
-		{"a receiver has logged in when its member is left out", loginBeforeTheLock},
-		{"a receiver is logging in when its member is left out", loginUnderWay},
-		{"a member acknowledges and is lost before the other does", bankedAcknowledgement},
+		{"a replica that is no member acknowledges", nonMemberAcknowledges},
+		{"its account may replicate by a role", nonMemberWithRole},
+		{"a receiver has logged in when its member is removed", loginBeforeTheLock},
+		{"a receiver is logging in when its member is removed", pendingLoginIsRefused},
+		{"a member acknowledges and is lost before the other does", ackOfLostMemberStillCounts},
 		{"an application takes every connection", fullOfClients},
 	})
 }

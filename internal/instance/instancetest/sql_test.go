@@ -38,7 +38,7 @@ func (w *world) open(name string, l login) *sql.DB {
 	cfg := mysql.NewConfig()
 	cfg.Net, cfg.Addr, cfg.User, cfg.Passwd, cfg.DBName = "tcp", local(w.instances[name].setup.Ports.MySQL), l.user, l.password, database
 	if strings.HasPrefix(l.user, naming.AccountPrefix) {
-		cfg.DBName = "" // the operator's accounts may use none
+		cfg.DBName = "" // the operator's accounts have no access to it
 	}
 	cfg.TLS, cfg.Timeout, cfg.Logger, cfg.AllowNativePasswords = l.tls, 5*time.Second, &mysql.NopLogger{}, true
 	connector, err := mysql.NewConnector(cfg)
@@ -61,7 +61,7 @@ func (s *session) exec(statement string) {
 }
 
 func (s *session) try(statement string) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.w.t.Context()), patience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.w.t.Context()), waitTimeout)
 	defer cancel()
 	_, err := s.db.ExecContext(ctx, statement)
 	return err
@@ -76,7 +76,7 @@ type crowd struct {
 
 func (w *world) crowd(name string) *crowd { return &crowd{w: w, db: w.open(name, w.owner())} }
 
-// refused takes one more connection. Where it gets none it returns the server's error number, else 0.
+// refused opens one more connection. It returns the server's error number, or 0 on success.
 func (c *crowd) refused() uint16 {
 	conn, err := c.db.Conn(c.w.t.Context())
 	if err == nil {
@@ -102,7 +102,7 @@ func (w *world) inOneSession(name string, statements ...string) error {
 	w.t.Helper()
 	conn, err := w.admin(name).db.Conn(w.t.Context())
 	w.must(err)
-	defer func() { _ = conn.Close() }() // it was only for this
+	defer func() { _ = conn.Close() }() // only used here
 	for _, one := range statements {
 		if _, err := conn.ExecContext(w.t.Context(), one); err != nil {
 			return err
@@ -111,16 +111,16 @@ func (w *world) inOneSession(name string, statements ...string) error {
 	return nil
 }
 
-// query returns rows as lines, columns parted by tabs.
+// query returns one line per row, with tab-separated columns.
 func (s *session) query(statement string) string {
 	s.w.t.Helper()
-	ctx, cancel := context.WithTimeout(s.w.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(s.w.t.Context(), waitTimeout)
 	defer cancel()
 	rows, err := s.db.QueryContext(ctx, statement)
 	if err != nil {
 		s.w.t.Fatalf("%s: %v", statement, err)
 	}
-	defer func() { _ = rows.Close() }() // Err below tells
+	defer func() { _ = rows.Close() }() // rows.Err reports any failure
 	columns, err := rows.Columns()
 	s.w.must(err)
 	var lines []string
@@ -150,7 +150,7 @@ func (w *world) admin(name string) *session {
 	connector, err := mysql.NewConnector(cfg)
 	w.must(err)
 	db := sql.OpenDB(connector)
-	db.SetMaxIdleConns(0) // it is made anew for each statement: servers end often here
+	db.SetMaxIdleConns(0) // reconnect for each statement, because servers restart often
 	w.t.Cleanup(func() { _ = db.Close() })
 	return &session{w: w, db: db}
 }

@@ -27,7 +27,7 @@ func (n *node) stored() marker.Record {
 
 func (n *node) awaitExit() {
 	n.w.t.Helper()
-	n.w.eventually(n.name+"'s manager has ended", func() bool {
+	n.w.eventually(n.name+"'s manager has exited", func() bool {
 		select {
 		case <-n.exited:
 			return true
@@ -37,8 +37,8 @@ func (n *node) awaitExit() {
 	})
 }
 
-// said returns what the instance has logged since the scenario began.
-func (n *node) said() string {
+// logText returns what the instance has logged since the scenario began.
+func (n *node) logText() string {
 	n.w.t.Helper()
 	raw, err := os.ReadFile(n.log)
 	n.w.must(err)
@@ -47,23 +47,24 @@ func (n *node) said() string {
 
 func (n *node) logged(text string) bool {
 	n.w.t.Helper()
-	return strings.Contains(n.said(), text)
+	return strings.Contains(n.logText(), text)
 }
 
-// release tells an instance that must stop that it is needed no more, and waits until it has ended. It may have before it heard that.
+// release tells a terminating instance that it is no longer needed, and waits until it exits. It may exit before it
+// gets the order.
 func (w *world) release(name string) {
 	w.t.Helper()
 	_, _ = w.pool.SetRole(w.t.Context(), w.instances[name].key(), w.replicaOrder())
 	w.instances[name].awaitExit()
 }
 
-// replicaLeavesFirst: a replica that must stop waits until no commit can wait for it.
+// replicaLeavesFirst: a terminating replica keeps running until no commit can wait for it.
 func replicaLeavesFirst(w *world) {
 	l := w.write()
 	l.progress(5)
 	n := w.instances["db-2"]
 	n.terminate()
-	w.await("db-2", "it says that it must stop, and goes on acknowledging", func(s *wire.Snapshot) bool {
+	w.await("db-2", "it reports that it must stop, and goes on acknowledging", func(s *wire.Snapshot) bool {
 		return s.GetStopRequested() && s.GetState() == wire.State_STATE_STOPPING && s.GetServer().GetReplicaStatus()
 	})
 	w.shrink("db-2")
@@ -84,10 +85,10 @@ func replicaLeavesFirst(w *world) {
 	l.verify("db-2")
 }
 
-// replicaStopsInATransaction: it must stop while it receives a large one.
+// replicaStopsInATransaction: it is terminated while it receives a large transaction.
 func replicaStopsInATransaction(w *world) {
 	n := w.instances["db-2"]
-	result := w.sendMuch("db-2")
+	result := w.sendLarge("db-2")
 	n.terminate()
 	w.shrink("db-2")
 	w.release("db-2")
@@ -102,7 +103,7 @@ func replicaStopsInATransaction(w *world) {
 	w.equal()
 }
 
-// primaryStopsCleanly: nothing waits, so the server is shut down, and comes back without a scan.
+// primaryStopsCleanly: no commit waits, so the server shuts down cleanly and restarts without a scan.
 func primaryStopsCleanly(w *world) {
 	n := w.instances["db-0"]
 	uuid := w.snapshot("db-0").GetServer().GetServerUuid()
@@ -118,25 +119,26 @@ func primaryStopsCleanly(w *world) {
 	}
 }
 
-// primaryStopsWhileItLetsAMemberIn: it keeps accounts from being changed then, and waited for that itself when it sent its replicas away.
-func primaryStopsWhileItLetsAMemberIn(w *world) {
+// primaryStopsWhileAdmittingMember: it blocks account changes at that time, and must not wait for its own lock when it
+// disconnects its replicas.
+func primaryStopsWhileAdmittingMember(w *world) {
 	w.shrink("db-1")
-	w.letIn("db-1")
+	w.admit("db-1")
 	n := w.instances["db-0"]
 	n.terminate()
 	n.awaitExit()
 	if r := n.stored(); !r.Clean {
-		w.t.Errorf("it did not send its replicas away, and was killed: %+v", r)
+		w.t.Errorf("it did not disconnect its replicas and was killed: %+v", r)
 	}
 	w.sendMember("db-1")
 	n.start()
 	w.await("db-0", "it is open again", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
 	w.cas(func(h *ha) { h.inSync = append(slices.Clone(h.inSync), "db-1") })
-	w.tellAll()
+	w.sendRoles()
 	w.equal()
 }
 
-// primaryIsKilledWhileACommitWaits: a shutdown would commit what no replica has (ha-rules B6).
+// primaryIsKilledWhileACommitWaits: a shutdown would commit what no replica has (HA rule B6).
 func primaryIsKilledWhileACommitWaits(w *world) {
 	n := w.instances["db-0"]
 	resume := w.instances["db-2"].pause()
@@ -144,7 +146,7 @@ func primaryIsKilledWhileACommitWaits(w *world) {
 	n.terminate()
 	n.awaitExit()
 	if err := <-result; err == nil {
-		w.t.Error("a commit without an acknowledgement was reported as done")
+		w.t.Error("a commit returned success without an acknowledgement")
 	}
 	if r := n.stored(); r.Clean || !n.logged("Killing mysqld: a commit waits") || n.logged("Forced shutdown") {
 		w.t.Errorf("mysqld was not killed: clean %v", r.Clean)
@@ -155,22 +157,22 @@ func primaryIsKilledWhileACommitWaits(w *world) {
 	w.equal()
 }
 
-// primaryThatHangsIsKilled: what a server waits for that does not answer cannot be told, and SIGTERM would acknowledge it.
-func primaryThatHangsIsKilled(w *world) {
+// hungPrimaryIsKilled: an unresponsive server may have waiting commits, which SIGTERM would commit.
+func hungPrimaryIsKilled(w *world) {
 	n := w.instances["db-0"]
 	n.pause()
 	w.await("db-0", "it does not answer", func(s *wire.Snapshot) bool { return s.GetServer() == nil })
 	n.terminate()
 	n.awaitExit()
 	if r := n.stored(); r.Clean {
-		w.t.Error("the end is noted as a clean stop")
+		w.t.Error("the exit is recorded as a clean stop")
 	}
 	n.start()
 	w.await("db-0", "it is open again", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
 	w.equal()
 }
 
-func TestAnUnusableImageIsTold(t *testing.T) {
+func TestUnusableImageIsReported(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.instances["db-0"]
 	n.setup.Paths.Mysqld = "/bin/false"
@@ -183,9 +185,8 @@ func TestAnUnusableImageIsTold(t *testing.T) {
 	n.awaitExit()
 }
 
-// A fork without memory, a binary that is being replaced: one failure at the start must not bar an instance until
-// somebody deletes its pod.
-func TestAnImageThatBecomesUsableHeals(t *testing.T) {
+// A transient failure at startup, such as a failed fork, must not quarantine an instance until its pod is deleted.
+func TestQuarantineEndsWhenImageWorks(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.instances["db-0"]
 	usable, program := n.setup.Paths.Mysqld, filepath.Join(t.TempDir(), "mysqld")
@@ -207,11 +208,11 @@ func TestAnImageThatBecomesUsableHeals(t *testing.T) {
 	n.awaitExit()
 }
 
-// Nobody can replace the only instance, so it must help itself: it hung until somebody deleted its pod.
-func TestAServerThatHangsForGoodIsStartedAgain(t *testing.T) {
+// A single instance cannot fail over, so its manager must restart a hung mysqld.
+func TestHungSingleInstanceIsRestarted(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.instances["db-0"]
-	n.setup.Patience.Hang = time.Second
+	n.setup.Timeouts.Hang = time.Second
 	w.build(1)
 	start := w.snapshot("db-0").GetServer().GetStartId()
 	n.pause()
@@ -220,14 +221,14 @@ func TestAServerThatHangsForGoodIsStartedAgain(t *testing.T) {
 	})
 }
 
-// openPrimaryIsClosedByOrder although a commit waits: only the end of the process ends the wait unacknowledged.
+// openPrimaryIsClosedByOrder: a commit is waiting, and only killing mysqld ends that wait without acknowledging it.
 func openPrimaryIsClosedByOrder(w *world) {
 	resume := w.instances["db-2"].pause()
 	result := w.waiting("INSERT INTO ledger VALUES (1000002)")
 	w.cas(func(h *ha) { h.open = false })
 	w.sendPrimary()
 	if err := <-result; err == nil {
-		w.t.Error("a commit without an acknowledgement was reported as done")
+		w.t.Error("a commit returned success without an acknowledgement")
 	}
 	w.await("db-0", "it is closed", func(s *wire.Snapshot) bool {
 		return w.applied(s) && s.GetServer().GetSuperReadOnly() && s.GetServer().GetOfflineMode() && !s.GetReady()
@@ -237,8 +238,8 @@ func openPrimaryIsClosedByOrder(w *world) {
 	w.equal()
 }
 
-// primaryIsClosedBeforeItStopsWaiting: one order closes it and lets no commit wait any more. Obeyed in the other order,
-// the commit that waits would be reported as done without a copy.
+// primaryIsClosedBeforeItStopsWaiting: one order both closes the primary and disables semi-sync. In the wrong
+// sequence, the waiting commit would be acknowledged without a copy.
 func primaryIsClosedBeforeItStopsWaiting(w *world) {
 	resume := w.instances["db-2"].pause()
 	result := w.waiting("INSERT INTO ledger VALUES (1000003)")
@@ -246,9 +247,9 @@ func primaryIsClosedBeforeItStopsWaiting(w *world) {
 	w.cas(func(h *ha) { h.open, h.list, h.waitFor = false, []string{"db-0"}, 0 })
 	w.sendPrimary()
 	if err := <-result; err == nil {
-		w.t.Error("a commit without an acknowledgement was reported as done")
+		w.t.Error("a commit returned success without an acknowledgement")
 	}
-	w.await("db-0", "it is closed and waits for nobody", func(s *wire.Snapshot) bool {
+	w.await("db-0", "it is closed with semi-sync off", func(s *wire.Snapshot) bool {
 		return w.applied(s) && s.GetServer().GetSuperReadOnly() && !s.GetServer().GetSourceEnabled()
 	})
 	resume()

@@ -7,60 +7,60 @@ import (
 	"testing"
 )
 
-// TestThreeInstances makes one cluster of three and lets it live through everything, one thing after the other.
+// TestThreeInstances runs many scenarios in sequence on one cluster of three.
 func TestThreeInstances(t *testing.T) {
 	w := newWorld(t, 3)
 	w.build(3)
 	w.connect("db-0").exec("CREATE TABLE ledger (id INT PRIMARY KEY)")
-	w.live([]scenario{
+	w.runScenarios([]scenario{
 		{"writes are on all members and sets are equal", writesAreOnAll},
 		{"network accounts need TLS", networkAccountsNeedTLS},
 		{"callers are checked", callersAreChecked},
 		{"probes and metrics", probesAndMetrics},
-		{"secrets are not left lying", secretsAreNotLeftLying},
-		{"a FLUSH on a replica costs it nothing", flushedReplicas},
-		{"a replica that crashes comes back by itself", replicaCrashes},
+		{"secrets are not in files", secretsAreNotInFiles},
+		{"a FLUSH on a replica needs no re-clone", flushedReplicas},
+		{"a crashed replica restarts automatically", replicaCrashes},
 		{"a replica that cannot apply acknowledges after a crash too", brokenReplicaCrashes},
 		{"a primary that crashes opens only when members hold its set", primaryCrashes},
-		{"a forgotten GTID is never given out again", forgottenGTID},
-		{"a replica that was passed over says so", holeInAReplica},
+		{"a forgotten GTID is never generated again", forgottenGTID},
+		{"a replica that missed a transaction reports it", holeInAReplica},
 		{"blocked logins are freed", blockedLogins},
-		{"blocked logins are told", blockedLoginsAreTold},
-		{"a frozen server is silent since the first question", frozenServerIsSilentSinceTheFirstQuestion},
-		{"a stalled disk is told", stalledDiskIsTold},
-		{"a storage engine that stands still is told", standingEngineIsTold},
+		{"blocked logins are reported", blockedLoginsAreReported},
+		{"a hang starts at the first unanswered query", hangStartsAtFirstUnansweredQuery},
+		{"a stalled disk is reported", stalledDiskIsReported},
+		{"a stalled storage engine is reported", stalledEngineIsReported},
 		{"too many connections are no hang", tooManyConnectionsAreNoHang},
 		{"blocked logins of an absent member", blockedLoginsOfAnAbsentMember},
-		{"a shrink behind a statement about accounts", shrinkBehindAnAccountStatement},
-		{"a shrink while nobody can log in", shrinkWhileNobodyCanLogIn},
+		{"a shrink behind an account-management statement", shrinkBehindAnAccountStatement},
+		{"a shrink while logins are blocked", shrinkWhileLoginsBlocked},
 		{"accounts change while a member joins", accountsChangeWhileAMemberJoins},
 		{"members change during a backup", membersChangeDuringABackup},
-		{"a backup begins too late", aBackupBeginsTooLate},
+		{"a lock waits for a blocked commit", lockWaitsForBlockedCommit},
 		{"grant tables are written", grantTablesAreWritten},
 		{"grant tables are locked", grantTablesAreLocked},
 		{"an applier waits for grant tables", anApplierWaitsForGrantTables},
 		{"a replica that stops leaves first", replicaLeavesFirst},
 		{"a replica stops in the middle of a transaction", replicaStopsInATransaction},
 		{"a primary stops cleanly", primaryStopsCleanly},
-		{"a primary stops while it lets a member in", primaryStopsWhileItLetsAMemberIn},
+		{"a primary stops while it admits a member", primaryStopsWhileAdmittingMember},
 		{"a primary is killed while a commit waits", primaryIsKilledWhileACommitWaits},
-		{"a primary that hangs is killed", primaryThatHangsIsKilled},
+		{"a primary that hangs is killed", hungPrimaryIsKilled},
 		{"an open primary is closed by order", openPrimaryIsClosedByOrder},
 		{"a primary is closed before it stops waiting", primaryIsClosedBeforeItStopsWaiting},
 		{"complete binlogs are not read again", logsAreMarked},
 		{"a primary resumes when all peers confirm", primaryResumes},
-		{"it lets nobody in whose account was not set", memberIsNotAdmittedByHalf},
+		{"a member with an outdated account is not admitted", memberIsNotPartlyAdmitted},
 	})
 }
 
-// scenario is one thing that happens to a cluster.
+// scenario is one test case on a shared cluster.
 type scenario struct {
 	name string
 	run  func(*world)
 }
 
-// live lets one thing happen after the other.
-func (w *world) live(scenarios []scenario) {
+// runScenarios runs scenarios in sequence.
+func (w *world) runScenarios(scenarios []scenario) {
 	t := w.t
 	t.Helper()
 	for _, scenario := range scenarios {
@@ -71,12 +71,12 @@ func (w *world) live(scenarios []scenario) {
 		})
 		w.t = t
 		if !ok {
-			t.Fatal("what follows would build on a cluster in an unknown state")
+			t.Fatal("the remaining scenarios would start from an unknown state")
 		}
 	}
 }
 
-// skipLogs keeps what was logged until now from being taken for the work of the next scenario.
+// skipLogs hides the existing log lines from the next scenario.
 func (w *world) skipLogs() {
 	for _, n := range w.instances {
 		if info, err := os.Stat(n.log); err == nil { // there is none before the first start
@@ -85,14 +85,14 @@ func (w *world) skipLogs() {
 	}
 }
 
-// underAnOperator plays scenarios on three instances, to which an operator listens, and decides.
-func underAnOperator(t *testing.T, all []scenario) {
+// runWithOperator runs scenarios on three instances that wait for the operator's orders.
+func runWithOperator(t *testing.T, all []scenario) {
 	t.Helper()
 	w := newWorld(t, 3)
 	for _, n := range w.instances {
-		n.setup.Patience.Operator, n.setup.Patience.Switchover = patience, patience
+		n.setup.Timeouts.Operator, n.setup.Timeouts.Switchover = waitTimeout, waitTimeout
 	}
 	w.build(3)
 	w.connect("db-0").exec("CREATE TABLE ledger (id INT PRIMARY KEY)")
-	w.live(all)
+	w.runScenarios(all)
 }

@@ -12,25 +12,26 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// applicationMayDoEverything: its account was made by GRANT ALL, so that neither offline nor read-only mode binds it, and it comes back at once to a
-// primary that is changed as planned. There it was told of writes that nobody else has.
-func applicationMayDoEverything(w *world) {
+// privilegedWriterDuringSwitchover: its account has GRANT ALL, so neither offline_mode nor read_only restricts it, and
+// it reconnects to the old primary at once. No write may be acknowledged there that the new primary lacks.
+func privilegedWriterDuringSwitchover(w *world) {
 	old := w.ha.primary
-	w.insisting(func() {
+	w.withPrivilegedWriters(func() {
 		w.sendReplica(old)
-		s := w.await(old, "it follows, and lets clients in", func(s *wire.Snapshot) bool { return w.applied(s) && s.GetReady() || s.GetErrant() != "" })
+		s := w.await(old, "it replicates, and lets clients in", func(s *wire.Snapshot) bool { return w.applied(s) && s.GetReady() || s.GetErrant() != "" })
 		if s.GetErrant() != "" {
-			w.t.Errorf("the old primary took %s, which the new one lacks", s.GetErrant())
+			w.t.Errorf("the old primary accepted %s, which the new one lacks", s.GetErrant())
 		}
 	})
 	w.grow(old)
 	w.equal()
 }
 
-// fencedWhileItInsists: the same where the former primary is not to follow, but to end. Its server took such writes while it dismissed its replicas.
-func fencedWhileItInsists(w *world) {
+// privilegedWriterDuringFence: the same, but the former primary is fenced. It must accept no write while it
+// disconnects its replicas.
+func privilegedWriterDuringFence(w *world) {
 	old := w.ha.primary
-	w.insisting(func() {
+	w.withPrivilegedWriters(func() {
 		w.order(old, &wire.RoleOrder{Order: w.header(), Role: wire.Role_ROLE_FENCED})
 		w.await(old, "it is fenced", func(s *wire.Snapshot) bool { return s.GetState() == wire.State_STATE_FENCED && w.applied(s) })
 	})
@@ -39,9 +40,9 @@ func fencedWhileItInsists(w *world) {
 	w.equal()
 }
 
-// insisting changes the primary as planned while an application that may do everything writes to the old one, until that has left. Nothing that it was told
-// may be missing on the new one.
-func (w *world) insisting(leave func()) {
+// withPrivilegedWriters switches over while a privileged application writes to the old primary until leave returns.
+// The new primary must have every acknowledged write.
+func (w *world) withPrivilegedWriters(leave func()) {
 	w.t.Helper()
 	old, others := w.ha.primary, w.others()
 	db := w.open(old, w.administrator(old))
@@ -75,14 +76,14 @@ func (w *world) insisting(leave func()) {
 	})
 }
 
-// committedInTwoPhases: XA COMMIT heeds no read-only mode. A transaction manager was told by the former primary that all is done, and on the new one the
-// transaction stayed prepared, with its locks.
+// committedInTwoPhases: XA COMMIT ignores read-only mode. If it succeeded on the former primary, the transaction would
+// stay prepared, with its locks, on the new one.
 func committedInTwoPhases(w *world) {
 	old, others := w.ha.primary, w.others()
 	w.must(w.inOneSession(old, "XA START 'x'", "INSERT INTO app.ledger VALUES (8000001)", "XA END 'x'", "XA PREPARE 'x'"))
 	session, err := w.connect(old).db.Conn(w.t.Context())
 	w.must(err)
-	defer func() { _ = session.Close() }() // the server has ended it
+	defer func() { _ = session.Close() }() // the server has killed it
 	w.closeGently()
 	w.promote(others[0], others[1])
 	if _, err := session.ExecContext(w.t.Context(), "XA COMMIT 'x'"); err == nil {
@@ -94,7 +95,8 @@ func committedInTwoPhases(w *world) {
 	w.equal()
 }
 
-// shutDownByHand: writes hang, and somebody ends mysqld for that. It told those who waited that all is well, and had nobody who keeps it.
+// shutDownByHand: writes hang, and a user shuts mysqld down. The waiting commits must not be acknowledged, because no
+// replica has them.
 func shutDownByHand(w *world) {
 	before := w.snapshot(w.ha.primary).GetServer().GetStartId()
 	var resume []func()
@@ -102,7 +104,7 @@ func shutDownByHand(w *world) {
 		resume = append(resume, w.instances[name].pause())
 	}
 	result := w.waiting("INSERT INTO ledger VALUES (8000002)")
-	_ = w.admin(w.ha.primary).try("SHUTDOWN") // it may be gone before it answers
+	_ = w.admin(w.ha.primary).try("SHUTDOWN") // it may exit before it responds
 	if err := <-result; err == nil {
 		w.t.Error("the commit was acknowledged")
 	}
@@ -110,7 +112,7 @@ func shutDownByHand(w *world) {
 		end()
 	}
 	w.await(w.ha.primary, "it asks whether it still is the primary", inState(wire.State_STATE_OFFLINE))
-	w.tellAll()
+	w.sendRoles()
 	w.await(w.ha.primary, "it is open again", func(s *wire.Snapshot) bool {
 		return s.GetServer().GetOpen() && s.GetServer().GetStartId() != before
 	})
