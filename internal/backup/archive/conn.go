@@ -229,7 +229,7 @@ func (c *conn) command(payload []byte) error {
 func (c *conn) writePacket(payload []byte) error {
 	for {
 		size := min(len(payload), maxPayload)
-		header := binary.LittleEndian.AppendUint32(nil, uint32(size)|uint32(c.sequence)<<24) //nolint:gosec // 24 bits
+		header := binary.LittleEndian.AppendUint32(nil, uint32(size)|uint32(c.sequence)<<24)
 		c.sequence++
 		if _, err := c.transport.Write(append(header, payload[:size]...)); err != nil || size < maxPayload {
 			return err

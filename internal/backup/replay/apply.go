@@ -41,6 +41,8 @@ func ServerFlags() []string {
 		"--replica-preserve-commit-order=OFF",
 		"--replica-checkpoint-group=8192",
 		"--innodb-flush-log-at-trx-commit=0",
+		// With few workers, dedicated redo log threads only add context switches.
+		"--innodb-log-writer-threads=OFF",
 	}
 }
 
