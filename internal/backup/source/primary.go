@@ -17,7 +17,7 @@ import (
 const (
 	loginTimeout = 3 * time.Second
 	// readTimeout bounds a statement that mysqld answers from memory.
-	readTimeout = 2 * time.Second
+	readTimeout = 1500 * time.Millisecond
 )
 
 // ErrSessionLost means that the SQL session of a Session has ended.
