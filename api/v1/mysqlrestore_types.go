@@ -205,9 +205,17 @@ type ClusterRestoreStatus struct {
 	// +optional
 	Progress *Progress `json:"progress,omitempty"`
 
-	// attempts is the number of Jobs that were started.
+	// attempts is the number of Jobs that have failed.
 	// +optional
 	Attempts int32 `json:"attempts,omitempty"`
+
+	// nextAttemptTime is when the next Job starts, after one has failed.
+	// +optional
+	NextAttemptTime *metav1.Time `json:"nextAttemptTime,omitempty"`
+
+	// from is the storage path and the target, with backupRef resolved.
+	// +optional
+	From *RecoverySpec `json:"from,omitempty"`
 
 	// source is the address of the server that offers the verified data, while there is one.
 	// +kubebuilder:validation:MaxLength=256
@@ -217,7 +225,7 @@ type ClusterRestoreStatus struct {
 	// closedGTIDSet is the final set of the primary, once it has been closed to writes.
 	// +kubebuilder:validation:MaxLength=65536
 	// +optional
-	ClosedGTIDSet string `json:"closedGTIDSet,omitempty"`
+	ClosedGTIDSet *string `json:"closedGTIDSet,omitempty"`
 
 	// point is the verified result of the step Preparing.
 	// +optional

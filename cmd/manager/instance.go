@@ -19,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -41,6 +42,9 @@ func runInstance(args []string) error {
 	sup := supervisor.New()
 	if os.Getpid() == 1 {
 		go sup.ReapOrphans(context.WithoutCancel(ctx))
+	}
+	if err := restore.SetAside(ctx, cfg.Paths, os.Getenv(naming.EnvRestoreReplaces), cfg.Log); err != nil {
+		return err
 	}
 	m, err := instance.New(ctx, cfg, sup)
 	if err != nil {

@@ -20,6 +20,22 @@ type donorLease struct {
 	replica   bool // the donor is a replica, whose applier is stopped during the clone
 	source    string
 	cancel    context.CancelFunc
+	ended     chan struct{}
+}
+
+// preemptBackup ends a backup's lease for a recipient that is an instance: restoring redundancy comes first.
+func preemptBackup(ctx context.Context, in *inbox, recipient string) {
+	in.mu.Lock()
+	lease := in.lease
+	in.mu.Unlock()
+	if lease == nil || lease.recipient != naming.IdentityBackup || recipient == naming.IdentityBackup {
+		return
+	}
+	lease.cancel()
+	select {
+	case <-lease.ended:
+	case <-ctx.Done():
+	}
 }
 
 // evictTimeout bounds killing the clone session of a recipient that has disconnected.
@@ -55,6 +71,7 @@ func (m *Manager) isDonor() bool {
 func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(settings map[string]string) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	preemptBackup(ctx, &m.inbox, recipient)
 	s, err := m.grantLease(recipient, cancel)
 	if err != nil {
 		return err
@@ -93,7 +110,10 @@ func (m *Manager) grantLease(recipient string, cancel context.CancelFunc) (*mysq
 	case m.inbox.db == nil || m.inbox.job != nil || !rec.Initialized:
 		return nil, refuse("the donor's mysqld is not responding, or its data is incomplete")
 	}
-	m.inbox.lease = &donorLease{recipient: recipient, replica: rec.Order.Role != wire.Role_ROLE_PRIMARY, source: rec.Order.Source, cancel: cancel}
+	m.inbox.lease = &donorLease{
+		recipient: recipient, replica: rec.Order.Role != wire.Role_ROLE_PRIMARY, source: rec.Order.Source, cancel: cancel,
+		ended: make(chan struct{}),
+	}
 	return m.inbox.db, nil
 }
 
@@ -108,11 +128,16 @@ func (m *Manager) stopApplier(ctx context.Context, s *mysqld.Server) error {
 func (m *Manager) endLease(ctx context.Context, s *mysqld.Server, recipient string) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), evictTimeout)
 	defer cancel()
+	account := naming.AccountClone
+	if recipient == naming.IdentityBackup {
+		account = naming.AccountBackup
+	}
 	// Closing the recipient's sockets is not enough: the session waits five minutes for a reconnect.
-	if err := s.DB.KillSessions(ctx, naming.AccountClone); err != nil && s.Running() {
+	if err := s.DB.KillSessions(ctx, account); err != nil && s.Running() {
 		m.log.Error(err, "Failed to kill clone sessions", "recipient", recipient)
 	}
 	m.inbox.mu.Lock()
+	close(m.inbox.lease.ended)
 	m.inbox.lease = nil
 	m.inbox.mu.Unlock()
 	m.log.Info("No longer acting as clone donor", "recipient", recipient)

@@ -13,6 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/bootstrap"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -109,8 +110,14 @@ func (m *Manager) finishJob(j *job) {
 
 // initialize creates the initial datadir. Its base set is empty, because it is created without a binlog (invariant I9).
 func (m *Manager) initialize(order *wire.InitializeOrder) work {
+	if order.GetRestore() != nil {
+		return restoreWork(m, order.GetRestore())
+	}
 	return func(ctx context.Context, j *job) (*mysqld.Server, error) {
 		j.prepared.drop()
+		if err := restore.CheckNoPrevious(m.cfg.Paths); err != nil {
+			return nil, err
+		}
 		if err := m.removeData(); err != nil {
 			return nil, err
 		}
@@ -133,6 +140,10 @@ func (m *Manager) markInitialized(base string) error {
 // clone receives the donor's data and starts mysqld on it, closed and with this instance's identity.
 func (m *Manager) clone(order *wire.CloneOrder, id mysqld.Identity) work {
 	return func(ctx context.Context, j *job) (*mysqld.Server, error) {
+		// A donor exists, so the restore that set this data aside has succeeded.
+		if err := restore.DiscardPrevious(m.cfg.Paths); err != nil {
+			return nil, err
+		}
 		scratch, err := m.startScratch(ctx, j)
 		if err != nil {
 			return nil, err

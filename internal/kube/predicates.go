@@ -30,6 +30,7 @@ func ClusterChanged() predicate.Predicate {
 			before.Generation != after.Generation ||
 			!before.DeletionTimestamp.Equal(after.DeletionTimestamp) ||
 			!equality.Semantic.DeepEqual(before.Annotations, after.Annotations) ||
+			!equality.Semantic.DeepEqual(before.Status.Restore, after.Status.Restore) ||
 			!equality.Semantic.DeepEqual(before.Status.HA, after.Status.HA)
 	}}
 }

@@ -101,6 +101,9 @@ func (s *Server) HasAccounts(ctx context.Context, a Accounts) (all bool, err err
 	for _, user := range append([]string{a.CloneUser, a.CatchupUser}, a.Members...) {
 		own = append(own, `(`+quote(user)+`, '%')`)
 	}
+	if a.BackupUser != "" {
+		own = append(own, `(`+quote(a.BackupUser)+`, '%')`)
+	}
 	err = s.db.QueryRowContext(ctx, `SELECT COUNT(*) = ? FROM mysql.user WHERE (User, Host) IN (`+strings.Join(own, `, `)+`)`, len(own)).Scan(&all)
 	return all, classify("check accounts", err)
 }

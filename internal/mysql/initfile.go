@@ -15,6 +15,7 @@ type Accounts struct {
 	ManagerUser, ManagerPassword string
 	CloneUser, ClonePassword     string
 	CatchupUser, CatchupPassword string
+	BackupUser, BackupPassword   string // may be empty
 	// Members are the replication accounts of the members. Only a primary unlocks them, but they exist on every server: a
 	// statement that names one is replicated and would stop a replica that lacks it.
 	Members              []string
@@ -56,6 +57,7 @@ func (a Accounts) own() []string {
 		is := one.account + ` ` + identified(one.password) + one.require + unrestricted
 		out = append(out, `CREATE USER IF NOT EXISTS `+is+one.first, `ALTER USER `+is, fmt.Sprintf(one.privileges, one.account))
 	}
+	out = append(out, a.backupAccount()...)
 	if len(a.Members) > 0 {
 		out = append(out, memberAccounts(a.Members)...)
 	}
@@ -79,7 +81,7 @@ func memberAccounts(names []string) []string {
 func (f InitialData) application() []string {
 	var out []string
 	if f.Database != "" {
-		out = append(out, fmt.Sprintf(`CREATE DATABASE %s`, quoteName(f.Database)))
+		out = append(out, fmt.Sprintf(`CREATE DATABASE IF NOT EXISTS %s`, quoteName(f.Database)))
 	}
 	if f.Owner == "" {
 		return out

@@ -53,6 +53,9 @@ const (
 // sets it aside when it starts.
 const EnvRestoreReplaces = "KEELSON_RESTORE_REPLACES"
 
+// DirBeforeRestore, below the data volume, holds the replaced data until the instance has the restored data.
+const DirBeforeRestore = "before-restore"
+
 // OwnerRestore is the field owner of status.restore and status.origin.
 const OwnerRestore = "mysql-operator/restore"
 

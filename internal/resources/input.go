@@ -65,11 +65,15 @@ func MinInSync(cluster *mysqlv1.MySQLCluster) int32 {
 	return min(Replicas(cluster), 2)
 }
 
-// InitDB returns the application's first database and its owner, with the CRD's defaults.
+// InitDB returns the application's first database and its owner, with the CRD's defaults. Restored data brings
+// its own.
 func InitDB(cluster *mysqlv1.MySQLCluster) mysqlv1.InitDBSpec {
 	spec := mysqlv1.InitDBSpec{}
 	if b := cluster.Spec.Bootstrap; b != nil && b.InitDB != nil {
 		spec = *b.InitDB
+	}
+	if origin := cluster.Status.Origin; origin != nil {
+		spec = mysqlv1.InitDBSpec{Database: origin.Database, Owner: origin.Owner}
 	}
 	const byDefault = "app" // the CRD's default
 	if spec.Database == "" {

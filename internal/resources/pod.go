@@ -124,13 +124,17 @@ func environment(cluster *mysqlv1.MySQLCluster) []*corev1ac.EnvVarApplyConfigura
 				WithResource(from).
 				WithDivisor(resource.MustParse("1"))))
 	}
-	return []*corev1ac.EnvVarApplyConfiguration{
+	env := []*corev1ac.EnvVarApplyConfiguration{
 		fieldEnv(naming.EnvNamespace, "metadata.namespace"),
 		fieldEnv(naming.EnvInstance, "metadata.name"),
 		fieldEnv(naming.EnvPodUID, "metadata.uid"),
 		corev1ac.EnvVar().WithName(naming.EnvCluster).WithValue(cluster.Name),
 		memory,
 	}
+	if origin := cluster.Status.Origin; origin != nil && origin.ReplacedClusterUID != "" {
+		env = append(env, corev1ac.EnvVar().WithName(naming.EnvRestoreReplaces).WithValue(origin.ReplacedClusterUID))
+	}
+	return env
 }
 
 func memorySource(resources corev1.ResourceRequirements) string {

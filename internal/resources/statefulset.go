@@ -45,7 +45,7 @@ func StatefulSet(in Input, live *appsv1.StatefulSet) (*appsv1ac.StatefulSetApply
 		WithLabels(Labels(in.Cluster)).
 		WithOwnerReferences(Owner(in.Cluster)).
 		WithSpec(appsv1ac.StatefulSetSpec().
-			WithReplicas(Replicas(in.Cluster)).
+			WithReplicas(podCount(in.Cluster)).
 			WithServiceName(naming.Headless(in.Cluster.Name)).
 			WithPodManagementPolicy(appsv1.ParallelPodManagement).
 			WithUpdateStrategy(appsv1ac.StatefulSetUpdateStrategy().WithType(appsv1.OnDeleteStatefulSetStrategyType)).
@@ -55,6 +55,14 @@ func StatefulSet(in Input, live *appsv1.StatefulSet) (*appsv1ac.StatefulSetApply
 				WithWhenScaled(appsv1.RetainPersistentVolumeClaimRetentionPolicyType)).
 			WithTemplate(template).
 			WithVolumeClaimTemplates(claims...)), nil
+}
+
+// podCount is the number of instances, or zero while an in-place restore stops them all.
+func podCount(cluster *mysqlv1.MySQLCluster) int32 {
+	if restore := cluster.Status.Restore; restore != nil && restore.Step == mysqlv1.RestoreStopping {
+		return 0
+	}
+	return Replicas(cluster)
 }
 
 // claimTemplates returns the volumeClaimTemplates. They are immutable, so those of an existing StatefulSet are copied.

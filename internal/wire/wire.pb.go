@@ -494,10 +494,12 @@ func (x *Member) GetPassword() string {
 }
 
 type InitializeOrder struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Order         *Order                 `protobuf:"bytes,1,opt,name=order,proto3" json:"order,omitempty"`
-	Database      string                 `protobuf:"bytes,2,opt,name=database,proto3" json:"database,omitempty"` // created if not empty
-	Owner         string                 `protobuf:"bytes,3,opt,name=owner,proto3" json:"owner,omitempty"`       // account with all privileges on database; password from the mounted Secret
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Order    *Order                 `protobuf:"bytes,1,opt,name=order,proto3" json:"order,omitempty"`
+	Database string                 `protobuf:"bytes,2,opt,name=database,proto3" json:"database,omitempty"` // created if not empty
+	Owner    string                 `protobuf:"bytes,3,opt,name=owner,proto3" json:"owner,omitempty"`       // account with all privileges on database; password from the mounted Secret
+	// restore, if set, makes the instance clone restored data instead; database and owner are then ignored.
+	Restore       *RestoreSource `protobuf:"bytes,4,opt,name=restore,proto3" json:"restore,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -553,6 +555,82 @@ func (x *InitializeOrder) GetOwner() string {
 	return ""
 }
 
+func (x *InitializeOrder) GetRestore() *RestoreSource {
+	if x != nil {
+		return x.Restore
+	}
+	return nil
+}
+
+// RestoreSource is the server of a restore Job. It admits the backup account.
+type RestoreSource struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Host          string                 `protobuf:"bytes,1,opt,name=host,proto3" json:"host,omitempty"`
+	Port          int32                  `protobuf:"varint,2,opt,name=port,proto3" json:"port,omitempty"`
+	GtidSet       string                 `protobuf:"bytes,3,opt,name=gtid_set,json=gtidSet,proto3" json:"gtid_set,omitempty"` // what gtid_executed must be after the clone
+	DataBytes     int64                  `protobuf:"varint,4,opt,name=data_bytes,json=dataBytes,proto3" json:"data_bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RestoreSource) Reset() {
+	*x = RestoreSource{}
+	mi := &file_wire_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RestoreSource) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RestoreSource) ProtoMessage() {}
+
+func (x *RestoreSource) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RestoreSource.ProtoReflect.Descriptor instead.
+func (*RestoreSource) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *RestoreSource) GetHost() string {
+	if x != nil {
+		return x.Host
+	}
+	return ""
+}
+
+func (x *RestoreSource) GetPort() int32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+func (x *RestoreSource) GetGtidSet() string {
+	if x != nil {
+		return x.GtidSet
+	}
+	return ""
+}
+
+func (x *RestoreSource) GetDataBytes() int64 {
+	if x != nil {
+		return x.DataBytes
+	}
+	return 0
+}
+
 type CloneOrder struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Order     *Order                 `protobuf:"bytes,1,opt,name=order,proto3" json:"order,omitempty"`
@@ -570,7 +648,7 @@ type CloneOrder struct {
 
 func (x *CloneOrder) Reset() {
 	*x = CloneOrder{}
-	mi := &file_wire_proto_msgTypes[5]
+	mi := &file_wire_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -582,7 +660,7 @@ func (x *CloneOrder) String() string {
 func (*CloneOrder) ProtoMessage() {}
 
 func (x *CloneOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[5]
+	mi := &file_wire_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -595,7 +673,7 @@ func (x *CloneOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloneOrder.ProtoReflect.Descriptor instead.
 func (*CloneOrder) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{5}
+	return file_wire_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *CloneOrder) GetOrder() *Order {
@@ -679,7 +757,7 @@ type RoleOrder struct {
 
 func (x *RoleOrder) Reset() {
 	*x = RoleOrder{}
-	mi := &file_wire_proto_msgTypes[6]
+	mi := &file_wire_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -691,7 +769,7 @@ func (x *RoleOrder) String() string {
 func (*RoleOrder) ProtoMessage() {}
 
 func (x *RoleOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[6]
+	mi := &file_wire_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -704,7 +782,7 @@ func (x *RoleOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoleOrder.ProtoReflect.Descriptor instead.
 func (*RoleOrder) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{6}
+	return file_wire_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RoleOrder) GetOrder() *Order {
@@ -823,7 +901,7 @@ type RewindOrder struct {
 
 func (x *RewindOrder) Reset() {
 	*x = RewindOrder{}
-	mi := &file_wire_proto_msgTypes[7]
+	mi := &file_wire_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -835,7 +913,7 @@ func (x *RewindOrder) String() string {
 func (*RewindOrder) ProtoMessage() {}
 
 func (x *RewindOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[7]
+	mi := &file_wire_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -848,7 +926,7 @@ func (x *RewindOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RewindOrder.ProtoReflect.Descriptor instead.
 func (*RewindOrder) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{7}
+	return file_wire_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RewindOrder) GetOrder() *Order {
@@ -914,7 +992,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_wire_proto_msgTypes[8]
+	mi := &file_wire_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -926,7 +1004,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[8]
+	mi := &file_wire_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -939,7 +1017,7 @@ func (x *Snapshot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Snapshot.ProtoReflect.Descriptor instead.
 func (*Snapshot) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{8}
+	return file_wire_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Snapshot) GetInstance() string {
@@ -1129,7 +1207,7 @@ type Volume struct {
 
 func (x *Volume) Reset() {
 	*x = Volume{}
-	mi := &file_wire_proto_msgTypes[9]
+	mi := &file_wire_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1141,7 +1219,7 @@ func (x *Volume) String() string {
 func (*Volume) ProtoMessage() {}
 
 func (x *Volume) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[9]
+	mi := &file_wire_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1154,7 +1232,7 @@ func (x *Volume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Volume.ProtoReflect.Descriptor instead.
 func (*Volume) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{9}
+	return file_wire_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Volume) GetSizeBytes() int64 {
@@ -1191,7 +1269,7 @@ type Hang struct {
 
 func (x *Hang) Reset() {
 	*x = Hang{}
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1203,7 +1281,7 @@ func (x *Hang) String() string {
 func (*Hang) ProtoMessage() {}
 
 func (x *Hang) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1216,7 +1294,7 @@ func (x *Hang) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hang.ProtoReflect.Descriptor instead.
 func (*Hang) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{10}
+	return file_wire_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Hang) GetKind() HangKind {
@@ -1279,7 +1357,7 @@ type Marker struct {
 
 func (x *Marker) Reset() {
 	*x = Marker{}
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1291,7 +1369,7 @@ func (x *Marker) String() string {
 func (*Marker) ProtoMessage() {}
 
 func (x *Marker) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1304,7 +1382,7 @@ func (x *Marker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marker.ProtoReflect.Descriptor instead.
 func (*Marker) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{11}
+	return file_wire_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Marker) GetClusterUid() string {
@@ -1445,7 +1523,7 @@ type GTIDs struct {
 
 func (x *GTIDs) Reset() {
 	*x = GTIDs{}
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1457,7 +1535,7 @@ func (x *GTIDs) String() string {
 func (*GTIDs) ProtoMessage() {}
 
 func (x *GTIDs) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1470,7 +1548,7 @@ func (x *GTIDs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GTIDs.ProtoReflect.Descriptor instead.
 func (*GTIDs) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{12}
+	return file_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *GTIDs) GetExecuted() string {
@@ -1546,7 +1624,7 @@ type Server struct {
 
 func (x *Server) Reset() {
 	*x = Server{}
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1558,7 +1636,7 @@ func (x *Server) String() string {
 func (*Server) ProtoMessage() {}
 
 func (x *Server) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1571,7 +1649,7 @@ func (x *Server) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Server.ProtoReflect.Descriptor instead.
 func (*Server) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{13}
+	return file_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Server) GetStartId() string {
@@ -1782,7 +1860,7 @@ type Hearsay struct {
 
 func (x *Hearsay) Reset() {
 	*x = Hearsay{}
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1794,7 +1872,7 @@ func (x *Hearsay) String() string {
 func (*Hearsay) ProtoMessage() {}
 
 func (x *Hearsay) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1807,7 +1885,7 @@ func (x *Hearsay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hearsay.ProtoReflect.Descriptor instead.
 func (*Hearsay) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{14}
+	return file_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Hearsay) GetLacking() []string {
@@ -1836,7 +1914,7 @@ type CloneProgress struct {
 
 func (x *CloneProgress) Reset() {
 	*x = CloneProgress{}
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1848,7 +1926,7 @@ func (x *CloneProgress) String() string {
 func (*CloneProgress) ProtoMessage() {}
 
 func (x *CloneProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1861,7 +1939,7 @@ func (x *CloneProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloneProgress.ProtoReflect.Descriptor instead.
 func (*CloneProgress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{15}
+	return file_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *CloneProgress) GetDonor() string {
@@ -1901,7 +1979,7 @@ type AskRequest struct {
 
 func (x *AskRequest) Reset() {
 	*x = AskRequest{}
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1913,7 +1991,7 @@ func (x *AskRequest) String() string {
 func (*AskRequest) ProtoMessage() {}
 
 func (x *AskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1926,7 +2004,7 @@ func (x *AskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRequest.ProtoReflect.Descriptor instead.
 func (*AskRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{16}
+	return file_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *AskRequest) GetInstance() string {
@@ -1951,7 +2029,7 @@ type AskReply struct {
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1963,7 +2041,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1976,7 +2054,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{17}
+	return file_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *AskReply) GetInstance() string {
@@ -2023,7 +2101,7 @@ type LendCloneRequest struct {
 
 func (x *LendCloneRequest) Reset() {
 	*x = LendCloneRequest{}
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2035,7 +2113,7 @@ func (x *LendCloneRequest) String() string {
 func (*LendCloneRequest) ProtoMessage() {}
 
 func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2048,7 +2126,7 @@ func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneRequest.ProtoReflect.Descriptor instead.
 func (*LendCloneRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{18}
+	return file_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *LendCloneRequest) GetRecipient() string {
@@ -2069,7 +2147,7 @@ type LendCloneReply struct {
 
 func (x *LendCloneReply) Reset() {
 	*x = LendCloneReply{}
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2081,7 +2159,7 @@ func (x *LendCloneReply) String() string {
 func (*LendCloneReply) ProtoMessage() {}
 
 func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2094,7 +2172,7 @@ func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneReply.ProtoReflect.Descriptor instead.
 func (*LendCloneReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{19}
+	return file_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *LendCloneReply) GetReady() bool {
@@ -2121,7 +2199,7 @@ type CommitEmptyRequest struct {
 
 func (x *CommitEmptyRequest) Reset() {
 	*x = CommitEmptyRequest{}
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2133,7 +2211,7 @@ func (x *CommitEmptyRequest) String() string {
 func (*CommitEmptyRequest) ProtoMessage() {}
 
 func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2146,7 +2224,7 @@ func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyRequest.ProtoReflect.Descriptor instead.
 func (*CommitEmptyRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20}
+	return file_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CommitEmptyRequest) GetClusterUid() string {
@@ -2171,7 +2249,7 @@ type CommitEmptyReply struct {
 
 func (x *CommitEmptyReply) Reset() {
 	*x = CommitEmptyReply{}
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2183,7 +2261,7 @@ func (x *CommitEmptyReply) String() string {
 func (*CommitEmptyReply) ProtoMessage() {}
 
 func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2196,7 +2274,7 @@ func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyReply.ProtoReflect.Descriptor instead.
 func (*CommitEmptyReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{21}
+	return file_wire_proto_rawDescGZIP(), []int{22}
 }
 
 var File_wire_proto protoreflect.FileDescriptor
@@ -2223,11 +2301,18 @@ const file_wire_proto_rawDesc = "" +
 	"\x06Member\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\tR\vincarnation\x12\x1a\n" +
-	"\bpassword\x18\x03 \x01(\tR\bpassword\"q\n" +
+	"\bpassword\x18\x03 \x01(\tR\bpassword\"\xab\x01\n" +
 	"\x0fInitializeOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x1a\n" +
 	"\bdatabase\x18\x02 \x01(\tR\bdatabase\x12\x14\n" +
-	"\x05owner\x18\x03 \x01(\tR\x05owner\"\xce\x01\n" +
+	"\x05owner\x18\x03 \x01(\tR\x05owner\x128\n" +
+	"\arestore\x18\x04 \x01(\v2\x1e.keelson.wire.v1.RestoreSourceR\arestore\"q\n" +
+	"\rRestoreSource\x12\x12\n" +
+	"\x04host\x18\x01 \x01(\tR\x04host\x12\x12\n" +
+	"\x04port\x18\x02 \x01(\x05R\x04port\x12\x19\n" +
+	"\bgtid_set\x18\x03 \x01(\tR\agtidSet\x12\x1d\n" +
+	"\n" +
+	"data_bytes\x18\x04 \x01(\x03R\tdataBytes\"\xce\x01\n" +
 	"\n" +
 	"CloneOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x14\n" +
@@ -2444,7 +2529,7 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_wire_proto_goTypes = []any{
 	(Role)(0),                  // 0: keelson.wire.v1.Role
 	(State)(0),                 // 1: keelson.wire.v1.State
@@ -2455,74 +2540,76 @@ var file_wire_proto_goTypes = []any{
 	(*OrderReply)(nil),         // 6: keelson.wire.v1.OrderReply
 	(*Member)(nil),             // 7: keelson.wire.v1.Member
 	(*InitializeOrder)(nil),    // 8: keelson.wire.v1.InitializeOrder
-	(*CloneOrder)(nil),         // 9: keelson.wire.v1.CloneOrder
-	(*RoleOrder)(nil),          // 10: keelson.wire.v1.RoleOrder
-	(*RewindOrder)(nil),        // 11: keelson.wire.v1.RewindOrder
-	(*Snapshot)(nil),           // 12: keelson.wire.v1.Snapshot
-	(*Volume)(nil),             // 13: keelson.wire.v1.Volume
-	(*Hang)(nil),               // 14: keelson.wire.v1.Hang
-	(*Marker)(nil),             // 15: keelson.wire.v1.Marker
-	(*GTIDs)(nil),              // 16: keelson.wire.v1.GTIDs
-	(*Server)(nil),             // 17: keelson.wire.v1.Server
-	(*Hearsay)(nil),            // 18: keelson.wire.v1.Hearsay
-	(*CloneProgress)(nil),      // 19: keelson.wire.v1.CloneProgress
-	(*AskRequest)(nil),         // 20: keelson.wire.v1.AskRequest
-	(*AskReply)(nil),           // 21: keelson.wire.v1.AskReply
-	(*LendCloneRequest)(nil),   // 22: keelson.wire.v1.LendCloneRequest
-	(*LendCloneReply)(nil),     // 23: keelson.wire.v1.LendCloneReply
-	(*CommitEmptyRequest)(nil), // 24: keelson.wire.v1.CommitEmptyRequest
-	(*CommitEmptyReply)(nil),   // 25: keelson.wire.v1.CommitEmptyReply
-	nil,                        // 26: keelson.wire.v1.Order.AddressesEntry
-	nil,                        // 27: keelson.wire.v1.LendCloneReply.SettingsEntry
+	(*RestoreSource)(nil),      // 9: keelson.wire.v1.RestoreSource
+	(*CloneOrder)(nil),         // 10: keelson.wire.v1.CloneOrder
+	(*RoleOrder)(nil),          // 11: keelson.wire.v1.RoleOrder
+	(*RewindOrder)(nil),        // 12: keelson.wire.v1.RewindOrder
+	(*Snapshot)(nil),           // 13: keelson.wire.v1.Snapshot
+	(*Volume)(nil),             // 14: keelson.wire.v1.Volume
+	(*Hang)(nil),               // 15: keelson.wire.v1.Hang
+	(*Marker)(nil),             // 16: keelson.wire.v1.Marker
+	(*GTIDs)(nil),              // 17: keelson.wire.v1.GTIDs
+	(*Server)(nil),             // 18: keelson.wire.v1.Server
+	(*Hearsay)(nil),            // 19: keelson.wire.v1.Hearsay
+	(*CloneProgress)(nil),      // 20: keelson.wire.v1.CloneProgress
+	(*AskRequest)(nil),         // 21: keelson.wire.v1.AskRequest
+	(*AskReply)(nil),           // 22: keelson.wire.v1.AskReply
+	(*LendCloneRequest)(nil),   // 23: keelson.wire.v1.LendCloneRequest
+	(*LendCloneReply)(nil),     // 24: keelson.wire.v1.LendCloneReply
+	(*CommitEmptyRequest)(nil), // 25: keelson.wire.v1.CommitEmptyRequest
+	(*CommitEmptyReply)(nil),   // 26: keelson.wire.v1.CommitEmptyReply
+	nil,                        // 27: keelson.wire.v1.Order.AddressesEntry
+	nil,                        // 28: keelson.wire.v1.LendCloneReply.SettingsEntry
 }
 var file_wire_proto_depIdxs = []int32{
-	26, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
-	12, // 1: keelson.wire.v1.OrderReply.snapshot:type_name -> keelson.wire.v1.Snapshot
+	27, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
+	13, // 1: keelson.wire.v1.OrderReply.snapshot:type_name -> keelson.wire.v1.Snapshot
 	5,  // 2: keelson.wire.v1.InitializeOrder.order:type_name -> keelson.wire.v1.Order
-	5,  // 3: keelson.wire.v1.CloneOrder.order:type_name -> keelson.wire.v1.Order
-	5,  // 4: keelson.wire.v1.RoleOrder.order:type_name -> keelson.wire.v1.Order
-	0,  // 5: keelson.wire.v1.RoleOrder.role:type_name -> keelson.wire.v1.Role
-	7,  // 6: keelson.wire.v1.RoleOrder.in_sync:type_name -> keelson.wire.v1.Member
-	7,  // 7: keelson.wire.v1.RoleOrder.members:type_name -> keelson.wire.v1.Member
-	7,  // 8: keelson.wire.v1.RoleOrder.replaces:type_name -> keelson.wire.v1.Member
-	5,  // 9: keelson.wire.v1.RewindOrder.order:type_name -> keelson.wire.v1.Order
-	1,  // 10: keelson.wire.v1.Snapshot.state:type_name -> keelson.wire.v1.State
-	15, // 11: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
-	16, // 12: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
-	17, // 13: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
-	19, // 14: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
-	14, // 15: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
-	13, // 16: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
-	2,  // 17: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
-	0,  // 18: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
-	7,  // 19: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
-	7,  // 20: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
-	18, // 21: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
-	3,  // 22: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
-	15, // 23: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
-	16, // 24: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
-	27, // 25: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
-	4,  // 26: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
-	8,  // 27: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
-	9,  // 28: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
-	10, // 29: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
-	11, // 30: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
-	20, // 31: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
-	22, // 32: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
-	24, // 33: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
-	12, // 34: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
-	6,  // 35: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
-	6,  // 36: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
-	6,  // 37: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
-	6,  // 38: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
-	21, // 39: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
-	23, // 40: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
-	25, // 41: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
-	34, // [34:42] is the sub-list for method output_type
-	26, // [26:34] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	9,  // 3: keelson.wire.v1.InitializeOrder.restore:type_name -> keelson.wire.v1.RestoreSource
+	5,  // 4: keelson.wire.v1.CloneOrder.order:type_name -> keelson.wire.v1.Order
+	5,  // 5: keelson.wire.v1.RoleOrder.order:type_name -> keelson.wire.v1.Order
+	0,  // 6: keelson.wire.v1.RoleOrder.role:type_name -> keelson.wire.v1.Role
+	7,  // 7: keelson.wire.v1.RoleOrder.in_sync:type_name -> keelson.wire.v1.Member
+	7,  // 8: keelson.wire.v1.RoleOrder.members:type_name -> keelson.wire.v1.Member
+	7,  // 9: keelson.wire.v1.RoleOrder.replaces:type_name -> keelson.wire.v1.Member
+	5,  // 10: keelson.wire.v1.RewindOrder.order:type_name -> keelson.wire.v1.Order
+	1,  // 11: keelson.wire.v1.Snapshot.state:type_name -> keelson.wire.v1.State
+	16, // 12: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
+	17, // 13: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
+	18, // 14: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
+	20, // 15: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
+	15, // 16: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
+	14, // 17: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
+	2,  // 18: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
+	0,  // 19: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
+	7,  // 20: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
+	7,  // 21: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
+	19, // 22: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
+	3,  // 23: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
+	16, // 24: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
+	17, // 25: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
+	28, // 26: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
+	4,  // 27: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
+	8,  // 28: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
+	10, // 29: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
+	11, // 30: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
+	12, // 31: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
+	21, // 32: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
+	23, // 33: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
+	25, // 34: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
+	13, // 35: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
+	6,  // 36: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
+	6,  // 37: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
+	6,  // 38: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
+	6,  // 39: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
+	22, // 40: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
+	24, // 41: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
+	26, // 42: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
+	35, // [35:43] is the sub-list for method output_type
+	27, // [27:35] is the sub-list for method input_type
+	27, // [27:27] is the sub-list for extension type_name
+	27, // [27:27] is the sub-list for extension extendee
+	0,  // [0:27] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -2530,14 +2617,14 @@ func file_wire_proto_init() {
 	if File_wire_proto != nil {
 		return
 	}
-	file_wire_proto_msgTypes[8].OneofWrappers = []any{}
+	file_wire_proto_msgTypes[9].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   24,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

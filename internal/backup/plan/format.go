@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package plan defines the stored backup format and decides, without I/O, what a restore needs and what retention may
-// delete.
 package plan
 
 import (
@@ -116,6 +114,7 @@ type Segment struct {
 	Sequence int64
 	// Last is the latest commit time in the segment.
 	Last time.Time
+	Size int64
 }
 
 // SegmentHeader is stored at the start of a segment.

@@ -93,8 +93,8 @@ func (p Retention) unexpired(h History) map[string]bool {
 // after it cannot be restored without it.
 func (h History) keepFirstAfterGaps(base Manifest, keep map[string]bool) {
 	stored := h.stored()
-	for _, backup := range h.usableFullBackups() {
-		if backup.Time.After(base.Time) && !stored.Contains(backup.GTIDSet.Subtract(base.GTIDSet)) {
+	for _, backup := range h.Backups {
+		if backup.Time.After(base.Time) && h.survives(backup) && !stored.Contains(backup.GTIDSet.Subtract(base.GTIDSet)) {
 			keep[backup.ID], base = true, backup
 		}
 	}
@@ -130,17 +130,18 @@ func (h History) allBut(keep map[string]bool) []string {
 func (e Expired) withArchiveBefore(store Store, h History, base Manifest) (Expired, error) {
 	for i, run := range h.Runs {
 		beyond := func(after gtid.Set) bool { return !base.GTIDSet.Contains(h.Committed(after, run.Epoch)) }
-		s := search{store: store, timeline: h.Timeline.ID, run: run}
-		count, _, err := s.first(beyond)
+		segments, rest, err := (&search{store: store, timeline: h.Timeline.ID, run: run}).before(base, beyond)
 		if err != nil {
 			return Expired{}, err
 		}
-		if i == len(h.Runs)-1 {
-			count = min(count, max(0, len(s.run.Segments)-1)) // the archiver resumes from the last segment
+		last := i == len(h.Runs)-1
+		if last && rest == 0 {
+			segments = segments[:max(0, len(segments)-1)] // the archiver resumes from the last segment
 		}
-		e.Segments = append(e.Segments, s.run.Segments[:count]...)
+		e.Segments = append(e.Segments, segments...)
+		emptied := !last && rest == 0 && !beyond(run.End)
 		// A run's record also says what earlier epochs lost, so it stays as long as anything of those does.
-		if i < len(h.Runs)-1 && len(e.Runs) == i && !beyond(run.End) && !h.hasBackupBefore(run.Epoch, e.Backups) {
+		if emptied && len(e.Runs) == i && !h.hasBackupBefore(run.Epoch, e.Backups) {
 			e.Runs = append(e.Runs, run.Run)
 		}
 	}
@@ -149,4 +150,14 @@ func (e Expired) withArchiveBefore(store Store, h History, base Manifest) (Expir
 
 func (h History) hasBackupBefore(epoch int64, deleted []string) bool {
 	return slices.ContainsFunc(h.Backups, func(b Manifest) bool { return b.Epoch < epoch && !slices.Contains(deleted, b.ID) })
+}
+
+// before returns the leading segments that a backup makes unnecessary, and the number of the others.
+func (s *search) before(base Manifest, beyond func(gtid.Set) bool) (segments []Segment, rest int, err error) {
+	count, _, err := s.first(beyond)
+	// A later segment of discarded transactions still shows that nothing else was committed before it.
+	for count > 0 && s.run.Segments[count-1].Last.After(base.Time) {
+		count--
+	}
+	return s.run.Segments[:count], len(s.run.Segments) - count, err
 }

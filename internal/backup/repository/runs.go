@@ -31,6 +31,7 @@ func (r *Repository) Runs(ctx context.Context, timeline string) ([]plan.Archived
 	for _, object := range objects {
 		if segment, _, ok := parseSegment(strings.TrimPrefix(object.Key, r.key(timeline)+"/")); ok {
 			run := path.Base(path.Dir(segment.Key))
+			segment.Size = object.Size
 			segments[run] = append(segments[run], segment)
 		}
 	}

@@ -4,6 +4,8 @@ package repository
 
 import (
 	"bufio"
+	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -19,6 +21,7 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 )
@@ -124,6 +127,10 @@ func (r *Repository) ReadSegment(
 		return plan.SegmentHeader{}, missing(key, err)
 	}
 	defer func() { _ = body.Close() }() // the checksum proves that all was read
+	return r.readSegment(key, body, consume)
+}
+
+func (r *Repository) readSegment(key string, body io.Reader, consume func(io.Reader) error) (plan.SegmentHeader, error) {
 	digest := sha256.New()
 	stored := bufio.NewReader(io.TeeReader(body, digest))
 	header, decodeErr := r.decodeSegment(key, stored, consume)
@@ -170,4 +177,39 @@ func readHeader(key string, plain io.Reader) (plan.SegmentHeader, error) {
 	}
 	err := decode(key, text, &header)
 	return header, err
+}
+
+// ReadSegments passes the binlog files of consecutive segments to consume, in order. Small segments are downloaded
+// ahead, because a day of archive can have tens of thousands of them.
+func (r *Repository) ReadSegments(ctx context.Context, binlogs plan.Binlogs, consume func(binlog io.Reader) error) error {
+	const aheadLimit = 4 << 20
+	group, groupCtx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelReads)
+	previous := make(chan struct{})
+	close(previous)
+	for _, segment := range binlogs.Segments {
+		turn, done := previous, make(chan struct{})
+		previous = done
+		if groupCtx.Err() != nil {
+			break
+		}
+		group.Go(func() error {
+			key := r.key(binlogs.Timeline, segment.Key)
+			var ahead bytes.Buffer
+			if segment.Size <= aheadLimit {
+				if err := r.get(groupCtx, key, &ahead); err != nil {
+					return missing(key, err)
+				}
+			}
+			return inTurn(groupCtx, turn, done, func() (err error) {
+				if segment.Size <= aheadLimit {
+					_, err = r.readSegment(key, &ahead, consume)
+				} else {
+					_, err = r.ReadSegment(groupCtx, binlogs.Timeline, segment, consume)
+				}
+				return err
+			})
+		})
+	}
+	return cmp.Or(group.Wait(), ctx.Err())
 }

@@ -4,6 +4,7 @@ package repository
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -86,7 +87,7 @@ func (u *Upload) Write(ctx context.Context, stream io.Reader) ([]plan.Part, int6
 		})
 	}
 	interrupted := context.Cause(ctx)
-	if err := firstError(group.Wait(), err, interrupted); err != nil {
+	if err := cmp.Or(group.Wait(), err, interrupted); err != nil {
 		return nil, 0, err
 	}
 	parts := make([]plan.Part, len(pending))
@@ -94,15 +95,6 @@ func (u *Upload) Write(ctx context.Context, stream io.Reader) ([]plan.Part, int6
 		parts[i] = *part
 	}
 	return parts, size, nil
-}
-
-func firstError(errs ...error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // fill reads the next part. It does not use io.ReadFull, which reports a short last part and a source that failed
@@ -171,19 +163,23 @@ func (r *Repository) Read(ctx context.Context, backup plan.Manifest, to io.Write
 			if err := r.getPart(groupCtx, decoder, b, backup.Timeline, part); err != nil {
 				return err
 			}
-			return writeInTurn(groupCtx, to, b.plain, turn, done)
+			return inTurn(groupCtx, turn, done, func() error {
+				_, err := to.Write(b.plain)
+				return err
+			})
 		})
 	}
-	return firstError(group.Wait(), ctx.Err())
+	return cmp.Or(group.Wait(), ctx.Err())
 }
 
-func writeInTurn(ctx context.Context, to io.Writer, content []byte, turn <-chan struct{}, done chan<- struct{}) error {
+// inTurn runs an action once turn is closed, and closes done if it succeeds.
+func inTurn(ctx context.Context, turn <-chan struct{}, done chan<- struct{}, action func() error) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-turn:
 	}
-	if _, err := to.Write(content); err != nil {
+	if err := action(); err != nil {
 		return err
 	}
 	close(done)

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package task is the contract between the operator and its backup pods. A pod has no access to the Kubernetes API: it
-// receives a Task in its environment, serves its Status over HTTP, and leaves the final Status as its termination
-// message.
 package task
 
 import (
@@ -83,8 +80,8 @@ type Store struct {
 
 // Cluster tells how to reach the instances of a MySQLCluster.
 type Cluster struct {
-	Namespace string `json:"namespace"`
-	Name      string `json:"name"`
+	Namespace string     `json:"namespace"`
+	Name      string     `json:"name"`
 	Instances []Instance `json:"instances,omitempty"`
 	// CredentialsDir is where the Secret naming.SecretBackup is mounted.
 	CredentialsDir string `json:"credentialsDir"`

@@ -219,7 +219,7 @@ func buildOrder(s *scope, o planner.Order) (any, error) {
 	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.addresses()}
 	switch o.Kind {
 	case planner.OrderInitialize:
-		return &wire.InitializeOrder{Order: header, Database: o.Database, Owner: o.Owner}, nil
+		return initializeOrder(s.cluster, header, o)
 	case planner.OrderClone:
 		return &wire.CloneOrder{
 			Order: header, Donor: o.Donor, DonorHost: s.host(o.Donor), DonorPort: naming.PortMySQL, Reprovision: o.Reprovision,

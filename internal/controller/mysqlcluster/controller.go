@@ -146,6 +146,9 @@ func (r *Reconciler) reconcileHA(ctx context.Context, s *scope) kube.Outcome {
 		s.found.connecting = true
 		return kube.Wait(kube.SoonInterval, mysqlv1.ReasonPrimaryUnreachable)
 	}
+	if out, held := r.holdForRestore(ctx, s); held {
+		return out
+	}
 	out := r.planAndApply(ctx, s)
 	if !s.paused && s.onFastPath() {
 		s.found.fastPath = true
@@ -193,7 +196,7 @@ func (r *Reconciler) decide(ctx context.Context, s *scope) error {
 		s.view = buildView(s)
 		decision = r.Plan(s.view)
 	}
-	s.found.decision, s.found.planned = decision, true
+	s.found.decision, s.found.planned = awaitRestoredData(s.cluster, decision), true
 	return nil
 }
 

@@ -47,8 +47,12 @@ func (r *Reconciler) ensureAppSecret(ctx context.Context, s *scope) error {
 	if !s.secrets.clusterCA.isKnown() {
 		return nil // the certificates step reports this; continuing would remove ca.crt from the Secret
 	}
+	in, err := r.withRestoredApplication(ctx, s)
+	if err != nil {
+		return err
+	}
 	data, err := r.ensureSecret(ctx, s, naming.SecretApp(s.cluster.Name), []string{naming.KeyAppPassword}, func(kept map[string][]byte) *corev1ac.SecretApplyConfiguration {
-		data := resources.AppData(s.in, kept[naming.KeyAppPassword], s.secrets.clusterCA.bundle)
+		data := resources.AppData(in, kept[naming.KeyAppPassword], s.secrets.clusterCA.bundle)
 		return resources.RetainedSecret(s.in, naming.SecretApp(s.cluster.Name), data)
 	})
 	if n := len(data[naming.KeyAppPassword]); n > naming.MaxPassword {

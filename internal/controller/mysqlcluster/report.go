@@ -56,6 +56,7 @@ func needsUserAction(reason mysqlv1.Reason) bool {
 	return slices.Contains([]mysqlv1.Reason{
 		mysqlv1.ReasonImagePullFailed, mysqlv1.ReasonPodUnschedulable, mysqlv1.ReasonContainerFailing, mysqlv1.ReasonInvalidSpec,
 		mysqlv1.ReasonApplyFailed, mysqlv1.ReasonStorageGrowRefused, mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonExpiring, mysqlv1.ReasonCertificateInvalid,
+		mysqlv1.ReasonRestoreFailed,
 	}, reason)
 }
 

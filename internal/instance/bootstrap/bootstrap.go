@@ -76,6 +76,8 @@ type Source struct {
 	Host     string
 	Port     int
 	Settings map[string]string // donor variables that must match on the recipient
+	// RestoreJob is true if the donor is a restore Job, which admits the backup account only.
+	RestoreJob bool
 }
 
 // Prepare creates the datadir of the scratch server that receives a clone. This needs no donor and takes half the time
@@ -106,6 +108,9 @@ func Clone(ctx context.Context, l *mysqld.Launcher, scratch *mysqld.Server, s So
 		return err
 	}
 	donor := mysql.Donor{Host: s.Host, Port: s.Port, User: naming.AccountClone, Password: credentials.Clone, Settings: s.Settings}
+	if s.RestoreJob {
+		donor.User, donor.Password = naming.AccountBackup, naming.BackupPassword(credentials.Clone)
+	}
 	done := make(chan error, 1)
 	go func() { done <- scratch.DB.Clone(ctx, donor, l.Paths.Incoming()) }()
 	if err := watch(ctx, scratch, done, progress); err != nil {

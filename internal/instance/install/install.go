@@ -25,10 +25,15 @@ func Run(binary, into string, p layout.Paths) error {
 		return err
 	}
 	return errors.Join(
-		copyFile(binary, filepath.Join(into, naming.BinaryName), 0o755),
+		Binary(binary, into),
 		copyFile(original, p.Settings(), 0o644),
 		copyFile(naming.PathHosts, p.Hosts(), 0o644),
 	)
+}
+
+// Binary copies the manager binary into a directory, from which a container of the MySQL image runs it.
+func Binary(binary, into string) error {
+	return copyFile(binary, filepath.Join(into, naming.BinaryName), 0o755)
 }
 
 // copyOnce copies a file unless the target exists. The target must be complete or absent after a power failure: an

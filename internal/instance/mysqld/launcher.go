@@ -129,6 +129,7 @@ func Accounts(c layout.Credentials) mysql.Accounts {
 		ManagerUser: naming.AccountManager, ManagerPassword: c.Manager,
 		CloneUser: naming.AccountClone, ClonePassword: c.Clone,
 		CatchupUser: naming.AccountCatchup, CatchupPassword: c.Catchup,
+		BackupUser: naming.AccountBackup, BackupPassword: naming.BackupPassword(c.Clone),
 		Owner: c.Owner, OwnerPassword: c.OwnerPassword, SecretUser: naming.AccountSecret,
 	}
 }

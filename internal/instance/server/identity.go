@@ -27,8 +27,8 @@ func callers() map[string][]string {
 		wire.Instance_Clone_FullMethodName:       operator,
 		wire.Instance_SetRole_FullMethodName:     operator,
 		wire.Instance_Rewind_FullMethodName:      operator,
-		wire.Instance_Ask_FullMethodName:         {naming.IdentityInstance, naming.IdentityOperator},
-		wire.Instance_LendClone_FullMethodName:   instance,
+		wire.Instance_Ask_FullMethodName:         {naming.IdentityInstance, naming.IdentityOperator, naming.IdentityBackup},
+		wire.Instance_LendClone_FullMethodName:   {naming.IdentityInstance, naming.IdentityBackup},
 		wire.Instance_CommitEmpty_FullMethodName: instance,
 	}
 }

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/backup/source"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+const (
+	// primaryTimeout covers a failover.
+	primaryTimeout = time.Minute
+	primaryPoll    = 250 * time.Millisecond
+	// catchUpTimeout is how long a donor may take to apply what was committed before the backup began.
+	catchUpTimeout = 2 * time.Minute
+)
+
+// clusterBackup is one attempt to back up a MySQLCluster.
+type clusterBackup struct {
+	Runner
+	client *source.Client
+	upload *repository.Upload
+}
+
+// primaryWith waits for an open primary that has committed a set. A replica receives transactions before they are
+// acknowledged, so only this proves that a failover cannot discard what a backup holds.
+func (b clusterBackup) primaryWith(ctx context.Context, set gtid.Set) (source.Primary, error) {
+	ctx, cancel := context.WithTimeout(ctx, primaryTimeout)
+	defer cancel()
+	tick := time.NewTicker(primaryPoll)
+	defer tick.Stop()
+	var last error
+	for {
+		primary, err := b.client.OpenPrimary(ctx)
+		if lacking := set.Subtract(primary.Executed); err == nil && !lacking.IsEmpty() {
+			err = fmt.Errorf("the copy has transactions that the primary %s has not committed (%s), so it must be "+
+				"taken again", primary.Instance.Name, lacking)
+		}
+		if err == nil || task.IsPermanent(err) {
+			return primary, err
+		}
+		if last == nil || ctx.Err() == nil {
+			last = err
+		}
+		select {
+		case <-ctx.Done():
+			return primary, last
+		case <-tick.C:
+		}
+	}
+}
+
+// donor is an instance that is leased for a backup. Its applier is stopped until the lease ends.
+type donor struct {
+	task.Instance
+	db    *sql.DB
+	lease source.Lease
+}
+
+// withDonor leases the first donor that is available and holds everything committed so far. The context of use ends if
+// the donor takes the lease back.
+func (b clusterBackup) withDonor(ctx context.Context, use func(context.Context, donor) error) error {
+	primary, err := b.primaryWith(ctx, gtid.Set{})
+	if err != nil {
+		return err
+	}
+	var refusals []string
+	for _, name := range b.Task.Backup.Donors {
+		d, err := b.leaseDonor(ctx, name, primary.Executed)
+		if err == nil {
+			b.Log.Info("Leased donor", naming.LogInstance, name)
+			return d.use(ctx, use)
+		}
+		if task.IsPermanent(err) {
+			return err
+		}
+		refusals = append(refusals, name+": "+err.Error())
+	}
+	return fmt.Errorf("no instance can serve the backup: %s", strings.Join(refusals, "; "))
+}
+
+func (b clusterBackup) leaseDonor(ctx context.Context, name string, committed gtid.Set) (donor, error) {
+	i := slices.IndexFunc(b.Task.Cluster.Instances, func(one task.Instance) bool { return one.Name == name })
+	if i < 0 {
+		return donor{}, errors.New("it is not an instance of the cluster")
+	}
+	d := donor{Instance: b.Task.Cluster.Instances[i]}
+	var err error
+	if d.db, err = b.client.DB(d.Instance, naming.AccountBackup); err != nil {
+		return donor{}, err
+	}
+	if err = d.catchUp(ctx, committed); err == nil {
+		d.lease, err = b.client.Lease(ctx, d.Instance)
+	}
+	if err != nil {
+		return donor{}, errors.Join(err, d.db.Close())
+	}
+	return d, nil
+}
+
+// catchUp polls instead of waiting in the server, so that no statement outlasts the connection's read timeout.
+func (d donor) catchUp(ctx context.Context, committed gtid.Set) error {
+	for deadline := time.Now().Add(catchUpTimeout); time.Now().Before(deadline); {
+		var timedOut bool
+		err := d.db.QueryRowContext(ctx, `SELECT WAIT_FOR_EXECUTED_GTID_SET(?, 1)`, committed.String()).Scan(&timedOut)
+		if err != nil || !timedOut {
+			return err
+		}
+	}
+	return fmt.Errorf("its replication lag is more than %s", catchUpTimeout)
+}
+
+func (d donor) use(ctx context.Context, use func(context.Context, donor) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer d.lease.Release()
+	defer func() { _ = d.db.Close() }() // the lease's end kills its sessions anyway
+	go func() {
+		select {
+		case <-d.lease.Lost:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	err := use(ctx, d)
+	select {
+	case <-d.lease.Lost:
+		if err != nil {
+			return fmt.Errorf("donor %s stopped, or was needed for a failover or to rebuild a replica: %w", d.Name, err)
+		}
+	default:
+	}
+	return err
+}
+
+// describe records what a restore must know about the server, and returns an estimate of the size of its data.
+func (d donor) describe(ctx context.Context, manifest *plan.Manifest) (size int64, err error) {
+	var lowerCase, pageSize string
+	err = d.db.QueryRowContext(ctx, `SELECT SUBSTRING_INDEX(@@version, '-', 1), @@lower_case_table_names,
+		@@innodb_page_size, (`+dataSizeQuery+`)`).Scan(&manifest.MySQLVersion, &lowerCase, &pageSize, &size)
+	if err != nil {
+		return 0, fmt.Errorf("read the settings of donor %s: %w", d.Name, err)
+	}
+	manifest.Settings = map[string]string{"lower_case_table_names": lowerCase, "innodb_page_size": pageSize}
+	return size, nil
+}
+
+const (
+	userSchemas   = `NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`
+	dataSizeQuery = `SELECT COALESCE(SUM(DATA_LENGTH), 0) FROM information_schema.TABLES WHERE TABLE_SCHEMA ` + userSchemas
+)
+
+// settingFlags returns the recorded settings as mysqld options. Only known names are used, because the manifest comes
+// from outside the pod.
+func settingFlags(manifest plan.Manifest) []string {
+	var flags []string
+	for _, name := range []string{"lower_case_table_names", "innodb_page_size"} {
+		if value := manifest.Settings[name]; value != "" {
+			flags = append(flags, "--"+name+"="+value)
+		}
+	}
+	return flags
+}

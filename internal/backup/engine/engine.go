@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/go-logr/logr"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/archive"
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+)
+
+// Runner runs one task.
+type Runner struct {
+	Task     task.Task
+	Programs tempserver.Programs
+	Report   *task.Reporter
+	Log      logr.Logger
+}
+
+// Run runs the task and records its outcome in the report.
+func (r Runner) Run(ctx context.Context) error {
+	r.begin(task.StageStarting, 0)
+	err := r.dispatch(ctx)
+	if err != nil {
+		_, refused := errors.AsType[plan.RefusalError](err)
+		permanent := refused || task.IsPermanent(err) || errors.Is(err, objectstore.ErrConfiguration)
+		r.Report.Update(func(s *task.Status) { s.Error, s.Permanent = err.Error(), permanent })
+	}
+	return err
+}
+
+func (r Runner) dispatch(ctx context.Context) (err error) {
+	copies, err := r.open(ctx)
+	if err != nil {
+		return err
+	}
+	if r.Task.WorkDir, err = os.MkdirTemp(r.Task.WorkDir, "task"); err != nil {
+		return fmt.Errorf("create work directory: %w", err)
+	}
+	defer func() { _ = os.RemoveAll(r.Task.WorkDir) }() // the volume is deleted with the pod anyway
+	switch r.Task.Kind {
+	case task.KindBackup:
+		return r.backup(ctx, copies)
+	case task.KindDelete:
+		return r.delete(ctx, copies)
+	case task.KindArchive:
+		return archive.Run(ctx, r.Task, copies[0], r.Report, r.Log)
+	case task.KindRestore, task.KindDrill:
+		return r.restore(ctx, copies[0])
+	}
+	return task.Permanent(fmt.Errorf("unknown task kind %q", r.Task.Kind))
+}
+
+func (r Runner) begin(stage string, total int64) {
+	r.Log.Info("Stage started", "stage", stage)
+	r.Report.Begin(stage, total)
+}
+
+// open returns the repository in each store.
+func (r Runner) open(ctx context.Context) ([]*repository.Repository, error) {
+	if len(r.Task.Stores) == 0 {
+		return nil, task.Permanent(errors.New("the task has no storage path"))
+	}
+	keys, err := repository.LoadKeys(r.Task.IdentityFile)
+	if err != nil {
+		return nil, err
+	}
+	var copies []*repository.Repository
+	for _, s := range r.Task.Stores {
+		store, err := objectstore.Open(objectstore.Config(s))
+		if err != nil {
+			return nil, task.Permanent(err)
+		}
+		namespace := r.Task.Namespace
+		if r.Task.Restore != nil && r.Task.Restore.AnyNamespace {
+			if namespace, err = findNamespace(ctx, store, namespace, r.Task.Source); err != nil {
+				return nil, err
+			}
+		}
+		copies = append(copies, repository.New(store, namespace, r.Task.Source, keys))
+	}
+	return copies, nil
+}
+
+// findNamespace returns the preferred namespace if it has backups of the source, or else the only one that has.
+func findNamespace(ctx context.Context, store objectstore.Store, preferred, source string) (string, error) {
+	if own, err := store.Directories(ctx, preferred); err != nil || slices.Contains(own, source) {
+		return preferred, err
+	}
+	namespaces, err := store.Directories(ctx, "")
+	if err != nil {
+		return "", err
+	}
+	var matching, all []string
+	for _, namespace := range namespaces {
+		sources, err := store.Directories(ctx, namespace)
+		if err != nil {
+			return "", err
+		}
+		if slices.Contains(sources, source) {
+			matching = append(matching, namespace)
+		}
+		for _, name := range sources {
+			all = append(all, namespace+"/"+name)
+		}
+	}
+	if len(matching) != 1 {
+		const shown = 20
+		return "", task.Permanent(fmt.Errorf("%s has %d clusters named %s; check storagePath, or set sourceCluster to "+
+			"one of those that it has: %q", store, len(matching), source, all[:min(len(all), shown)]))
+	}
+	return matching[0], nil
+}

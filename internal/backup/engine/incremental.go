@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/archive"
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+)
+
+// incremental stores the transactions that the primary has committed since the newest backup.
+func (b clusterBackup) incremental(ctx context.Context, copies []*repository.Repository, manifest *plan.Manifest) error {
+	parent, err := b.parent(ctx, copies)
+	if err != nil {
+		return err
+	}
+	primary, err := b.primaryWith(ctx, gtid.Set{})
+	if err != nil {
+		return err
+	}
+	manifest.Parent, manifest.MySQLVersion, manifest.Settings = parent.ID, parent.MySQLVersion, parent.Settings
+	manifest.GTIDSet, manifest.Epoch, manifest.Time = primary.Executed, primary.Epoch, time.Now()
+	b.begin(task.StageUploading, 0)
+	return b.uploadStream(ctx, b.upload, manifest, func(ctx context.Context, to io.Writer) error {
+		return archive.Capture(ctx, b.client, primary, parent.GTIDSet, to)
+	})
+}
+
+// parent returns the newest backup that exists in every copy.
+func (b clusterBackup) parent(ctx context.Context, copies []*repository.Repository) (plan.Manifest, error) {
+	var common []plan.Manifest
+	for i, repo := range copies {
+		backups, err := repo.Backups(ctx, b.Task.Timeline.ID)
+		if err != nil {
+			return plan.Manifest{}, err
+		}
+		if i == 0 {
+			common = backups
+		}
+		common = slices.DeleteFunc(slices.Clone(common), func(m plan.Manifest) bool {
+			return !slices.ContainsFunc(backups, func(other plan.Manifest) bool { return other.ID == m.ID })
+		})
+		if len(common) == 0 {
+			return plan.Manifest{}, task.Permanent(fmt.Errorf("%s has no backup of the cluster's current data for an "+
+				"incremental backup to build on; take a full backup to the same paths first", repo))
+		}
+	}
+	return common[len(common)-1], nil
+}

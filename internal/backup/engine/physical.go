@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/datadir"
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/source"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+const (
+	cloneProgressInterval = 500 * time.Millisecond
+	// cloneStallTimeout is how long a clone may make no progress. The donor's applier is stopped meanwhile.
+	cloneStallTimeout = 10 * time.Minute
+)
+
+// physical clones a donor, starts the copy to check it and read its GTID set, and uploads the stopped copy.
+func (b clusterBackup) physical(ctx context.Context, manifest *plan.Manifest) error {
+	directory := filepath.Join(b.Task.WorkDir, "data")
+	if err := b.clone(ctx, directory, manifest); err != nil {
+		return err
+	}
+	b.begin(task.StageChecking, 0)
+	if err := b.checkCopy(ctx, directory, manifest); err != nil {
+		return err
+	}
+	size, err := datadir.Size(directory)
+	if err != nil {
+		return err
+	}
+	b.begin(task.StageUploading, size)
+	return b.uploadStream(ctx, b.upload, manifest, func(_ context.Context, to io.Writer) error {
+		return datadir.Pack(directory, to)
+	})
+}
+
+// clone starts the recipient before it leases the donor, so that the donor's applier is stopped only for the copy.
+func (b clusterBackup) clone(ctx context.Context, directory string, manifest *plan.Manifest) error {
+	credentials, err := source.ReadCredentials(b.Task.Cluster.CredentialsDir)
+	if err != nil {
+		return err
+	}
+	scratch := filepath.Join(b.Task.WorkDir, "recipient")
+	if err := b.Programs.Initialize(ctx, scratch, "--innodb-redo-log-capacity=8M"); err != nil {
+		return err
+	}
+	// A recipient must have every plugin that is active on the donor.
+	recipient, err := b.Programs.Start(ctx, scratch, "--innodb-redo-log-capacity=8M",
+		"--plugin-load-add=mysql_clone.so;semisync_source.so;semisync_replica.so",
+		"--clone-ssl-ca="+credentials.CAFile, "--clone-ssl-cert="+credentials.CertFile, "--clone-ssl-key="+credentials.KeyFile)
+	if err != nil {
+		return err
+	}
+	err = b.withDonor(ctx, func(ctx context.Context, d donor) error {
+		if _, err := d.describe(ctx, manifest); err != nil {
+			return err
+		}
+		b.begin(task.StageCloning, 0)
+		return b.receive(ctx, recipient, directory, mysql.Donor{
+			Host: d.Host, Port: d.MySQLPort, User: naming.AccountBackup, Password: credentials.BackupPassword,
+			Settings: d.lease.Settings,
+		})
+	})
+	manifest.Time = time.Now()
+	recipient.Kill()
+	return errors.Join(err, os.RemoveAll(scratch))
+}
+
+func (b clusterBackup) receive(ctx context.Context, recipient *tempserver.Server, directory string, from mysql.Donor) error {
+	db, err := mysql.Open(mysql.Config{Socket: recipient.Socket, User: naming.AccountManager, Password: recipient.Password})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }() // the server is killed next
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	done := make(chan error, 1)
+	go func() { done <- db.Clone(ctx, from, directory) }()
+	tick := time.NewTicker(cloneProgressInterval)
+	defer tick.Stop()
+	var last mysql.CloneProgress
+	for advanced := time.Now(); time.Since(advanced) < cloneStallTimeout; {
+		select {
+		case err := <-done:
+			return err
+		case <-tick.C:
+		}
+		if progress, err := db.CloneProgress(ctx); err == nil && progress != last {
+			last, advanced = progress, time.Now()
+			b.Report.Update(func(s *task.Status) { s.Bytes, s.Total = progress.Bytes, progress.Estimate })
+		}
+	}
+	return fmt.Errorf("the clone made no progress for %s", cloneStallTimeout)
+}
+
+// checkCopy recovers the clone, removes the donor's replication settings, and shuts it down cleanly.
+func (b clusterBackup) checkCopy(ctx context.Context, directory string, manifest *plan.Manifest) error {
+	server, err := b.Programs.Start(ctx, directory, settingFlags(*manifest)...)
+	if err != nil {
+		return err
+	}
+	defer server.Kill()
+	if _, err := server.DB.ExecContext(ctx, `RESET REPLICA ALL`); err != nil {
+		return fmt.Errorf("reset replication in the copy: %w", err)
+	}
+	if manifest.GTIDSet, err = server.Executed(ctx); err != nil {
+		return err
+	}
+	empty, err := queryStrings(ctx, server.DB, `SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) FROM information_schema.TABLES
+		WHERE TABLE_TYPE = 'BASE TABLE' AND ENGINE <> 'InnoDB' AND TABLE_SCHEMA `+userSchemas+` ORDER BY 1`)
+	if err != nil {
+		return err
+	}
+	if len(empty) > 0 {
+		manifest.Warnings = append(manifest.Warnings, "a physical backup holds InnoDB data only, so these tables are "+
+			"empty in it (convert them to InnoDB, or use the method Logical): "+strings.Join(empty, ", "))
+	}
+	primary, err := b.primaryWith(ctx, manifest.GTIDSet)
+	if err != nil {
+		return err
+	}
+	manifest.Epoch = primary.Epoch
+	return server.Stop(ctx)
+}

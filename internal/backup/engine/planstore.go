@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"io"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/replay"
+	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+)
+
+// repositoryStore lets the pure decisions of package plan read a repository.
+type repositoryStore struct {
+	ctx  context.Context //nolint:containedctx // it lives for one decision, whose package cannot take a context
+	repo *repository.Repository
+}
+
+func planStore(ctx context.Context, repo *repository.Repository) plan.Store {
+	return repositoryStore{ctx: ctx, repo: repo}
+}
+
+func (s repositoryStore) History(timeline plan.Timeline) (plan.History, error) {
+	return s.repo.History(s.ctx, timeline)
+}
+
+func (s repositoryStore) Header(timeline string, segment plan.Segment) (plan.SegmentHeader, error) {
+	return s.repo.ReadSegment(s.ctx, timeline, segment, nil)
+}
+
+func (s repositoryStore) Transactions(timeline string, segment plan.Segment) (plan.SegmentHeader, []plan.Transaction, error) {
+	var transactions []plan.Transaction
+	header, err := s.repo.ReadSegment(s.ctx, timeline, segment, func(binlog io.Reader) (err error) {
+		transactions, err = replay.Scan(binlog)
+		return err
+	})
+	return header, transactions, err
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/datadir"
+	"github.com/keelson-dev/mysql-operator/internal/backup/source"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+// donorFlags let the cluster's instances clone the restored server. Offline mode keeps the restored accounts out.
+func (w restoration) donorFlags() ([]string, error) {
+	if w.Task.Kind != task.KindRestore {
+		return nil, nil
+	}
+	credentials, err := source.ReadCredentials(w.Task.Cluster.CredentialsDir)
+	return []string{
+		"--skip-networking=OFF", "--port=" + strconv.Itoa(w.Task.Restore.Port), "--require-secure-transport=ON",
+		"--offline-mode=ON", "--plugin-load-add=mysql_clone.so",
+		"--ssl-ca=" + credentials.CAFile, "--ssl-cert=" + credentials.CertFile, "--ssl-key=" + credentials.KeyFile,
+	}, err
+}
+
+func (w restoration) result() (*task.RestoreResult, error) {
+	base := w.plan.Backups[0]
+	size, err := datadir.Size(w.directory)
+	return &task.RestoreResult{
+		Timeline: w.plan.Timeline, SnapshotID: base.ID, GTIDSet: w.plan.Set.String(), DataBytes: size,
+		Database: base.Database, Owner: base.Owner,
+	}, err
+}
+
+// serve sets the passwords of the target cluster and offers the data until the pod is deleted.
+func (w restoration) serve(ctx context.Context, server *tempserver.Server) error {
+	result, err := w.result()
+	if err != nil {
+		return err
+	}
+	result.Database = cmp.Or(result.Database, w.Task.Cluster.Database)
+	result.Owner = cmp.Or(result.Owner, w.Task.Cluster.Owner)
+	credentials, err := source.ReadCredentials(w.Task.Cluster.CredentialsDir)
+	if err != nil {
+		return err
+	}
+	password, err := os.ReadFile(w.Task.Restore.OwnerPasswordFile)
+	if err != nil {
+		return fmt.Errorf("read the application's password: %w", err)
+	}
+	err = mysql.SetRestoredAccounts(ctx, server.DB, result.Database, mysql.Accounts{
+		BackupUser: naming.AccountBackup, BackupPassword: credentials.BackupPassword,
+		Owner: result.Owner, OwnerPassword: strings.TrimSpace(string(password)), SecretUser: naming.AccountSecret,
+	})
+	if err != nil {
+		return err
+	}
+	w.Report.Update(func(s *task.Status) { s.Restore = result })
+	w.begin(task.StageServing, 0)
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-server.Exited():
+		if ctx.Err() != nil {
+			return nil //nolint:nilerr // the end of the context killed the server
+		}
+		return server.ExitError()
+	}
+}
+
+// drill checks every table of the restored data.
+func (w restoration) drill(ctx context.Context, server *tempserver.Server) error {
+	result, err := w.result()
+	if err != nil {
+		return err
+	}
+	w.begin(task.StageChecking, 0)
+	tables, err := queryStrings(ctx, server.DB, `SELECT CONCAT(sys.quote_identifier(TABLE_SCHEMA), '.',
+		sys.quote_identifier(TABLE_NAME)) FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' AND ENGINE = 'InnoDB'`)
+	if err != nil {
+		return err
+	}
+	for _, table := range tables {
+		if err := checkTable(ctx, server.DB, table); err != nil {
+			return fmt.Errorf("check table %s: %w", table, err)
+		}
+	}
+	result.Tables = len(tables)
+	w.Report.Update(func(s *task.Status) { s.Restore = result })
+	return nil
+}
+
+func checkTable(ctx context.Context, db *sql.DB, quotedName string) error {
+	rows, err := db.QueryContext(ctx, "CHECK TABLE "+quotedName) //nolint:gosec // quoted by the server
+	if err != nil {
+		return err
+	}
+	defer func() { _ = rows.Close() }() // Err reports a failure
+	for rows.Next() {
+		var table, operation, kind, text string
+		if err := rows.Scan(&table, &operation, &kind, &text); err != nil {
+			return err
+		}
+		if kind == "error" || kind == "Error" || kind == "status" && text != "OK" {
+			return task.Permanent(errors.New(text))
+		}
+	}
+	return rows.Err()
+}
+
+func queryStrings(ctx context.Context, db *sql.DB, query string) ([]string, error) {
+	rows, err := db.QueryContext(ctx, query)
+	if err != nil {
+		return nil, fmt.Errorf("list tables: %w", err)
+	}
+	defer func() { _ = rows.Close() }() // Err reports a failure
+	var values []string
+	for rows.Next() {
+		var value string
+		if err := rows.Scan(&value); err != nil {
+			return nil, fmt.Errorf("list tables: %w", err)
+		}
+		values = append(values, value)
+	}
+	return values, rows.Err()
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/go-logr/logr"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+)
+
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlrestores,verbs=get;list;watch
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlrestores/status,verbs=update
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlbackups,verbs=get
+
+// Reconciler reconciles the restores of one cluster at a time. A request names the cluster.
+type Reconciler struct {
+	Tasks    taskpod.Runner
+	Platform resources.Platform
+	Events   *events.Recorder
+	Clock    clock.PassiveClock
+}
+
+// SetupWithManager registers the reconciler.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+	const concurrency = 4
+	toCluster := handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []ctrl.Request {
+		restore, ok := o.(*mysqlv1.MySQLRestore)
+		if !ok {
+			return nil
+		}
+		key := client.ObjectKey{Namespace: restore.Namespace, Name: restore.Spec.MySQLClusterRef.Name}
+		return []ctrl.Request{{NamespacedName: key}}
+	})
+	err := ctrl.NewControllerManagedBy(mgr).Named("restore").
+		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged())).
+		Watches(&mysqlv1.MySQLRestore{}, toCluster, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		WithOptions(controller.Options{
+			MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout, SkipNameValidation: new(true),
+		}).Complete(r)
+	if err != nil {
+		return fmt.Errorf("build controller restore: %w", err)
+	}
+	return nil
+}
+
+// state is a cluster, which is nil if it does not exist, and its unfinished MySQLRestores, oldest first.
+type state struct {
+	cluster  *mysqlv1.MySQLCluster
+	restores []*mysqlv1.MySQLRestore
+	// progress is that of the Job, if it was observed.
+	progress *mysqlv1.Progress
+}
+
+func (s *state) hasWork() bool {
+	return len(s.restores) > 0 || s.cluster != nil && (active(s.cluster.Status.Restore) || needsRecovery(s.cluster))
+}
+
+// Reconcile advances the restore of a cluster. Every decision is made from uncached objects, because a stale
+// MySQLRestore must never be run a second time; the cache only shows whether there is anything to do.
+func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	s, err := load(ctx, r.Tasks.Client, request.NamespacedName)
+	if err == nil && s.hasWork() {
+		if s, err = load(ctx, r.Tasks.Uncached, request.NamespacedName); err == nil {
+			err = r.work(ctx, s)
+		}
+	}
+	switch {
+	case apierrors.IsConflict(err):
+		return ctrl.Result{RequeueAfter: kube.SoonInterval}, nil
+	case err != nil:
+		return ctrl.Result{}, err
+	case s.hasWork():
+		return ctrl.Result{RequeueAfter: taskpod.PollInterval}, nil
+	}
+	return ctrl.Result{}, r.deleteOldJobs(ctx, s.cluster)
+}
+
+func (r *Reconciler) work(ctx context.Context, s *state) error {
+	if s.cluster != nil {
+		if err := r.beginRecovery(ctx, s); err != nil {
+			return err
+		}
+		if active(s.cluster.Status.Restore) {
+			if err := r.advance(ctx, s); err != nil {
+				return err
+			}
+		}
+	}
+	return errors.Join(r.reconcileRestores(ctx, s), r.deleteOldJobs(ctx, s.cluster))
+}
+
+func (r *Reconciler) advance(ctx context.Context, s *state) error {
+	f, err := r.observe(ctx, s)
+	if err != nil {
+		return err
+	}
+	s.progress = taskpod.Progress(f.job.Status.Progress)
+	return r.store(ctx, s, advance(s.cluster.Status, f))
+}
+
+// store writes the cluster's status by compare-and-swap on the resource version that was read.
+func (r *Reconciler) store(ctx context.Context, s *state, status mysqlv1.MySQLClusterStatus) error {
+	before := s.cluster.Status.Restore
+	if equality.Semantic.DeepEqual(s.cluster.Status, status) {
+		return nil
+	}
+	cluster := s.cluster.DeepCopy()
+	cluster.Status = status
+	if err := r.Tasks.Client.Status().Update(ctx, cluster, client.FieldOwner(naming.OwnerRestore)); err != nil {
+		return fmt.Errorf("store status.restore of MySQLCluster %s: %w", cluster.Name, err)
+	}
+	s.cluster = cluster
+	if now := status.Restore; before == nil || before.ID != now.ID || before.Step != now.Step {
+		logr.FromContextOrDiscard(ctx).Info("Restore step began", "step", now.Step, "message", now.Message)
+		r.Events.Publish(cluster, []events.Event{stepEvent(now)})
+	}
+	return nil
+}
+
+func stepEvent(r *mysqlv1.ClusterRestoreStatus) events.Event {
+	if r.Step == mysqlv1.RestoreFailed {
+		return events.RestoreFailed(r.Message)
+	}
+	if r.Step == mysqlv1.RestoreDone {
+		return events.RestoreCompleted()
+	}
+	return events.Restoring(string(r.Step), r.Message)
+}
+
+// deleteOldJobs deletes every restore Job but that of the current attempt. A Job serves its data until it is deleted.
+func (r *Reconciler) deleteOldJobs(ctx context.Context, cluster *mysqlv1.MySQLCluster) error {
+	if cluster == nil || cluster.Status.Restore == nil {
+		return nil
+	}
+	keep := ""
+	if active(cluster.Status.Restore) {
+		keep = jobName(cluster)
+	}
+	return r.Tasks.DeleteJobs(ctx, cluster.Namespace, backuppod.OwnerSelector(cluster, task.KindRestore), keep)
+}

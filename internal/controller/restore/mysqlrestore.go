@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package restore
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+// report is the state of a MySQLRestore.
+type report struct {
+	phase   mysqlv1.OperationPhase
+	reason  mysqlv1.Reason
+	message string
+}
+
+func failure(format string, args ...any) report {
+	return report{mysqlv1.OperationFailed, mysqlv1.ReasonRestoreFailed, fmt.Sprintf(format, args...)}
+}
+
+// reconcileRestores starts, refuses or reports each unfinished MySQLRestore.
+func (r *Reconciler) reconcileRestores(ctx context.Context, s *state) error {
+	for _, restore := range s.restores {
+		result, decided := reportOf(restore, s.cluster)
+		if !decided {
+			var err error
+			if result, err = r.begin(ctx, s, restore); err != nil {
+				return err
+			}
+		}
+		updated := restore.DeepCopy()
+		apply(updated, result, s, r.Clock.Now())
+		if equality.Semantic.DeepEqual(restore.Status, updated.Status) {
+			continue
+		}
+		if err := r.Tasks.Client.Status().Update(ctx, updated, client.FieldOwner(naming.OwnerRestore)); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("write status of MySQLRestore %s: %w", restore.Name, err)
+		}
+	}
+	return nil
+}
+
+// reportOf returns the state of a MySQLRestore; decided is false if it may start. A restore that cannot start now
+// fails instead of waiting, so that it cannot replace data at some later, unexpected time.
+func reportOf(restore *mysqlv1.MySQLRestore, cluster *mysqlv1.MySQLCluster) (result report, decided bool) {
+	name := restore.Spec.MySQLClusterRef.Name
+	switch namespace := restore.Spec.MySQLClusterRef.Namespace; {
+	case namespace != "" && namespace != restore.Namespace:
+		return failure("a MySQLRestore must be in the namespace of its cluster, %s", namespace), true
+	case cluster == nil:
+		return failure("MySQLCluster %s does not exist; to restore into a new cluster, use spec.bootstrap.recovery", name), true
+	case cluster.Status.Restore != nil && cluster.Status.Restore.ID == string(restore.UID):
+		return progressOf(cluster.Status), true
+	case restore.Status.Phase == mysqlv1.OperationRunning:
+		return failure("the cluster's status no longer has this restore; check the cluster before you try again"), true
+	}
+	return refusal(cluster)
+}
+
+func refusal(cluster *mysqlv1.MySQLCluster) (result report, refused bool) {
+	switch status := cluster.Status; {
+	case active(status.Restore):
+		return failure("another restore of %s is in progress; wait for it and try again", cluster.Name), true
+	case status.HA == nil || !status.HA.Bootstrapped:
+		return failure("%s has no data to replace; to restore into a new cluster, use spec.bootstrap.recovery", cluster.Name), true
+	case cluster.Annotations[naming.AnnotationPaused] == "true":
+		return failure("%s is paused; remove the annotation %s and try again", cluster.Name, naming.AnnotationPaused), true
+	}
+	return report{}, false
+}
+
+func progressOf(status mysqlv1.MySQLClusterStatus) report {
+	running := report{mysqlv1.OperationRunning, mysqlv1.ReasonRestoring, status.Restore.Message}
+	switch {
+	case status.Restore.Step == mysqlv1.RestoreFailed:
+		return failure("%s", status.Restore.Message)
+	case status.Restore.Step != mysqlv1.RestoreDone:
+		return running
+	case !meta.IsStatusConditionTrue(status.Conditions, string(mysqlv1.ConditionAvailable)):
+		running.message = "the data has been restored; waiting for replicas to clone it, so that the primary can open"
+		return running
+	}
+	return report{mysqlv1.OperationCompleted, mysqlv1.ReasonRestoreCompleted, "the cluster accepts writes on the restored data"}
+}
+
+// begin stores a new restore in the cluster's status.
+func (r *Reconciler) begin(ctx context.Context, s *state, restore *mysqlv1.MySQLRestore) (report, error) {
+	found := resolved{from: fromCluster(s.cluster)}
+	if ref := restore.Spec.BackupRef; ref != nil {
+		var err error
+		if found, err = r.resolveBackup(ctx, restore.Namespace, ref.Name, mysqlv1.StorageAccess{}); err != nil {
+			return report{}, err
+		}
+	}
+	switch {
+	case found.unfinished():
+		return report{mysqlv1.OperationPending, mysqlv1.ReasonWaitingForBackup, found.problem.Error()}, nil
+	case found.problem != nil:
+		return failure("%v", found.problem), nil
+	}
+	found.from.Target = restore.Spec.Target
+	status := s.cluster.Status.DeepCopy()
+	status.Restore = &mysqlv1.ClusterRestoreStatus{
+		Name: restore.Name, ID: string(restore.UID), From: found.from,
+		Step: mysqlv1.RestorePreparing, StepTime: metav1.NewTime(r.Clock.Now()), Message: "starting the restore Job",
+	}
+	return progressOf(*status), r.store(ctx, s, *status)
+}
+
+func apply(restore *mysqlv1.MySQLRestore, result report, s *state, now time.Time) {
+	status := &restore.Status
+	status.Phase, status.Progress = result.phase, nil
+	complete := metav1.Condition{
+		Type: string(mysqlv1.ConditionComplete), Status: metav1.ConditionFalse, ObservedGeneration: restore.Generation,
+		Reason: string(result.reason), Message: result.message, LastTransitionTime: metav1.NewTime(now),
+	}
+	switch result.phase {
+	case mysqlv1.OperationRunning:
+		if status.StartTime == nil {
+			status.StartTime = new(metav1.NewTime(now))
+		}
+		if status.Progress = s.progress; s.cluster.Status.Restore.Step != mysqlv1.RestorePreparing {
+			status.Progress = &mysqlv1.Progress{Stage: string(s.cluster.Status.Restore.Step)}
+		}
+	case mysqlv1.OperationCompleted:
+		complete.Status, status.GTIDSet = metav1.ConditionTrue, s.cluster.Status.Restore.Point.GTIDSet
+		status.CompletionTime = new(metav1.NewTime(now))
+	case mysqlv1.OperationFailed:
+		status.CompletionTime = new(metav1.NewTime(now))
+	case mysqlv1.OperationPending:
+	}
+	meta.SetStatusCondition(&status.Conditions, complete)
+}

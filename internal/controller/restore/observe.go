@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package restore
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+)
+
+// load reads a cluster and its unfinished restores. A cluster that is being deleted counts as missing.
+func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*state, error) {
+	s := &state{cluster: &mysqlv1.MySQLCluster{}}
+	err := reader.Get(ctx, key, s.cluster)
+	if client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("get MySQLCluster: %w", err)
+	}
+	if err != nil || s.cluster.DeletionTimestamp != nil {
+		s.cluster = nil
+	}
+	var list mysqlv1.MySQLRestoreList
+	if err := reader.List(ctx, &list, client.InNamespace(key.Namespace)); err != nil {
+		return nil, fmt.Errorf("list MySQLRestores: %w", err)
+	}
+	for i := range list.Items {
+		if r := &list.Items[i]; r.Spec.MySQLClusterRef.Name == key.Name && !r.Status.Phase.Finished() && r.DeletionTimestamp == nil {
+			s.restores = append(s.restores, r)
+		}
+	}
+	slices.SortFunc(s.restores, func(a, b *mysqlv1.MySQLRestore) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	return s, nil
+}
+
+func (r *Reconciler) observe(ctx context.Context, s *state) (f facts, err error) {
+	cluster := s.cluster
+	restore, storage := cluster.Status.Restore, cluster.Spec.Storage
+	f = facts{
+		now:         r.Clock.Now(),
+		canceled:    !slices.ContainsFunc(s.restores, func(one *mysqlv1.MySQLRestore) bool { return string(one.UID) == restore.ID }),
+		writable:    meta.IsStatusConditionTrue(cluster.Status.Conditions, string(mysqlv1.ConditionAvailable)),
+		volumeBytes: cmp.Or(storage.MaxSize, &storage.Size).Value(),
+	}
+	if waiting(restore, f.now) {
+		return f, nil
+	}
+	if f.job, err = r.runJob(ctx, cluster); err != nil || restore.Name == "" {
+		return f, err
+	}
+	if f.archive, err = r.observeArchiver(ctx, cluster); err != nil || restore.Step != mysqlv1.RestoreStopping {
+		return f, err
+	}
+	f.pods, err = r.instancePods(ctx, cluster)
+	return f, err
+}
+
+// runJob observes the Job of the current attempt, and creates it if it does not exist.
+func (r *Reconciler) runJob(ctx context.Context, cluster *mysqlv1.MySQLCluster) (taskpod.Observation, error) {
+	restore := cluster.Status.Restore
+	key := client.ObjectKey{Namespace: cluster.Namespace, Name: jobName(cluster)}
+	err := r.Tasks.Client.Find(ctx, key, &batchv1.Job{})
+	if !apierrors.IsNotFound(err) || restore.Source != "" {
+		return r.Tasks.Poll(ctx, key, r.Clock.Now())
+	}
+	if restore.From == nil {
+		return taskpod.Failed("%s", restore.Message), nil
+	}
+	pod, invalid := jobPod(resources.Input{Cluster: cluster, Platform: r.Platform})
+	if invalid != nil {
+		failed := taskpod.Failed("%v", invalid)
+		failed.Status.Permanent = true
+		return failed, nil //nolint:nilerr // the observation carries the error
+	}
+	return r.Tasks.StartPod(ctx, pod)
+}
+
+// observeArchiver returns nil if the cluster has no binlog archive.
+func (r *Reconciler) observeArchiver(ctx context.Context, cluster *mysqlv1.MySQLCluster) (*task.ArchiveStatus, error) {
+	if settings, enabled := spec.ForCluster(cluster); !enabled || settings.BinlogArchive == mysqlv1.BinlogArchiveDisabled {
+		return nil, nil
+	}
+	unknown := &task.ArchiveStatus{Error: "the archiver is not running"}
+	if cluster.Status.Restore.Step != mysqlv1.RestoreClosing {
+		return unknown, nil
+	}
+	pod, err := taskpod.NewestPod(ctx, r.Tasks.Uncached, cluster.Namespace, backuppod.ArchiverSelector(cluster.Name))
+	if err != nil || pod == nil {
+		return unknown, err
+	}
+	o, err := taskpod.ObservePod(ctx, r.Tasks.Uncached, r.Tasks.Fetcher, pod)
+	return cmp.Or(o.Status.Archive, unknown), err
+}
+
+// instancePods returns the pods of the cluster, and the StatefulSet while it may still create one.
+func (r *Reconciler) instancePods(ctx context.Context, cluster *mysqlv1.MySQLCluster) ([]string, error) {
+	var names []string
+	set := &appsv1.StatefulSet{}
+	err := r.Tasks.Uncached.Get(ctx, client.ObjectKey{Namespace: cluster.Namespace, Name: naming.StatefulSet(cluster.Name)}, set)
+	if err != nil && !apierrors.IsNotFound(err) {
+		return nil, fmt.Errorf("get StatefulSet: %w", err)
+	}
+	if ptr.Deref(set.Spec.Replicas, 1) != 0 || set.Status.ObservedGeneration < set.Generation {
+		names = append(names, "statefulset/"+naming.StatefulSet(cluster.Name))
+	}
+	var pods corev1.PodList
+	err = r.Tasks.Uncached.List(ctx, &pods, client.InNamespace(cluster.Namespace), client.MatchingLabels(resources.Selector(cluster)))
+	if err != nil {
+		return nil, fmt.Errorf("list pods: %w", err)
+	}
+	for _, pod := range pods.Items {
+		names = append(names, "pod/"+pod.Name)
+	}
+	return names, nil
+}

@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package restore
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"strconv"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+const (
+	// closingTimeout and stoppingTimeout bound the time without writes before a restore is aborted. The latter exceeds
+	// the grace period of an instance pod.
+	closingTimeout  = 90 * time.Second
+	stoppingTimeout = 6 * time.Minute
+	// maxRetries applies to an in-place restore until it has replaced data.
+	maxRetries  = 3
+	firstRetry  = 5 * time.Second
+	slowRetry   = time.Minute
+	longestWait = 10 * time.Minute
+	maxMessage  = 2048
+)
+
+// facts are what a step is decided from.
+type facts struct {
+	now time.Time
+	// canceled is true if the MySQLRestore no longer exists.
+	canceled bool
+	job      taskpod.Observation
+	// writable is true if the primary accepts writes.
+	writable bool
+	// archive is nil if binlog archiving is disabled.
+	archive *task.ArchiveStatus
+	// volumeBytes is the size that the data volumes have or may grow to.
+	volumeBytes int64
+	// pods are the instance pods that exist or may still be created.
+	pods []string
+}
+
+// active reports whether a restore has work to do. bootstrap.recovery is retried for ever, because its spec is
+// immutable and the cause, such as a missing Secret, is fixed elsewhere.
+func active(r *mysqlv1.ClusterRestoreStatus) bool {
+	return r != nil && r.Step != mysqlv1.RestoreDone && (r.Step != mysqlv1.RestoreFailed || r.Name == "")
+}
+
+// waiting reports whether a restore is waiting for its next attempt.
+func waiting(r *mysqlv1.ClusterRestoreStatus, now time.Time) bool {
+	return r.NextAttemptTime != nil && now.Before(r.NextAttemptTime.Time)
+}
+
+// transition changes a copy of a cluster's status.
+type transition struct {
+	facts
+	status  *mysqlv1.MySQLClusterStatus
+	restore *mysqlv1.ClusterRestoreStatus
+}
+
+// advance returns the status that follows from the facts. It is stored in one write, so that the HA state is reset
+// together with the step that requires it.
+func advance(before mysqlv1.MySQLClusterStatus, f facts) mysqlv1.MySQLClusterStatus {
+	status := before.DeepCopy()
+	t := transition{facts: f, status: status, restore: status.Restore}
+	inPlace, loading := t.restore.Name != "", t.restore.Step == mysqlv1.RestoreLoading
+	switch {
+	case (loading || !inPlace) && status.HA != nil && status.HA.Bootstrapped:
+		t.enter(mysqlv1.RestoreDone, "the data has been restored")
+	case inPlace && !loading && f.canceled:
+		t.abort("the MySQLRestore was deleted")
+	case waiting(t.restore, f.now):
+	case f.job.Finished:
+		t.jobFailed()
+	default:
+		t.step()
+	}
+	return *status
+}
+
+func (t transition) enter(step mysqlv1.RestoreStep, message string) {
+	t.restore.Step, t.restore.StepTime, t.restore.Progress = step, metav1.NewTime(t.now), nil
+	t.say(message)
+	if step == mysqlv1.RestoreDone || step == mysqlv1.RestoreFailed {
+		t.restore.Source, t.restore.ClosedGTIDSet = "", nil
+	}
+}
+
+func (t transition) say(message string) { t.restore.Message = kube.Truncate(message, maxMessage) }
+
+// abort ends a restore that has replaced nothing. If instances were told to close or stop, a new revision makes them
+// refuse those commands should they arrive late.
+func (t transition) abort(cause string) {
+	if step := t.restore.Step; (step == mysqlv1.RestoreClosing || step == mysqlv1.RestoreStopping) && t.status.HA != nil {
+		t.status.HA.Revision++
+	}
+	t.enter(mysqlv1.RestoreFailed, cause+"; the cluster's data was not changed")
+}
+
+func (t transition) jobFailed() {
+	r := t.restore
+	cause := cmp.Or(t.job.Status.Error, "the restore Job ended unexpectedly")
+	r.Attempts++
+	r.Source, r.Progress = "", nil
+	delay := min(firstRetry<<min(r.Attempts-1, 10), longestWait)
+	hopeless := t.job.Status.Permanent || r.Attempts > maxRetries
+	switch {
+	case r.Step == mysqlv1.RestoreLoading:
+		t.say("retrying after: " + cause)
+	case r.Name == "" && hopeless:
+		t.enter(mysqlv1.RestoreFailed, cause)
+		delay = max(delay, slowRetry)
+	case r.Name != "" && (hopeless || r.Step != mysqlv1.RestorePreparing):
+		t.abort(cause)
+		return
+	default:
+		t.say("retrying after: " + cause)
+	}
+	r.NextAttemptTime = new(metav1.NewTime(t.now.Add(delay)))
+}
+
+func (t transition) step() {
+	switch t.restore.Step {
+	case mysqlv1.RestorePreparing, mysqlv1.RestoreFailed:
+		t.prepare()
+	case mysqlv1.RestoreClosing:
+		t.close()
+	case mysqlv1.RestoreStopping:
+		t.stop()
+	case mysqlv1.RestoreLoading:
+		t.load()
+	case mysqlv1.RestoreDone:
+	}
+}
+
+// served records the Job's address once it offers verified data.
+func (t transition) served() bool {
+	if t.job.Status.Stage != task.StageServing || t.job.Status.Restore == nil {
+		return false
+	}
+	t.restore.Source = net.JoinHostPort(t.job.PodIP, strconv.Itoa(naming.PortMySQL))
+	return true
+}
+
+func (t transition) prepare() {
+	r := t.restore
+	if !t.served() {
+		// A failure stays visible until a later attempt gets past the checks.
+		if r.Step == mysqlv1.RestoreFailed && cmp.Or(t.job.Status.Stage, task.StageStarting) == task.StageStarting {
+			return
+		}
+		r.Step = mysqlv1.RestorePreparing
+		t.say(describeJob(t.job))
+		if r.Name == "" { // in place, these writes would compete with a failover's, and the MySQLRestore has them
+			r.Progress = taskpod.Progress(t.job.Status.Progress)
+		}
+		return
+	}
+	result := t.job.Status.Restore
+	r.Point = &mysqlv1.RestorePoint{
+		Timeline: result.Timeline, GTIDSet: result.GTIDSet, Database: result.Database, Owner: result.Owner,
+		DataBytes: result.DataBytes,
+	}
+	switch {
+	case r.Name == "":
+		t.beginLoading()
+	case result.DataBytes > t.volumeBytes:
+		t.abort(fmt.Sprintf("the restored data has %d MiB, more than spec.storage.size; increase it and create the "+
+			"MySQLRestore again", result.DataBytes>>20))
+	case t.writable && t.archive != nil:
+		t.enter(mysqlv1.RestoreClosing, "closing the primary to writes and archiving its last binlogs")
+	default: // a cluster without a writable primary may never get one, and a restore may be the way out
+		t.enter(mysqlv1.RestoreStopping, stoppingMessage)
+	}
+}
+
+func describeJob(job taskpod.Observation) string {
+	switch {
+	case job.Waiting != "":
+		return "waiting for the restore Job: " + job.Waiting
+	case job.Unreachable != "":
+		return "the operator cannot reach the restore Job: " + job.Unreachable
+	}
+	return "restoring into a temporary volume"
+}
+
+// close waits until the archive has the last acknowledged write, so that the restore can be undone.
+func (t transition) close() {
+	r := t.restore
+	problem := "the primary did not close"
+	if r.ClosedGTIDSet != nil {
+		problem = archiveLacks(t.archive, *r.ClosedGTIDSet)
+	}
+	switch {
+	case problem == "" || t.archive == nil:
+		t.enter(mysqlv1.RestoreStopping, stoppingMessage)
+	case t.now.Sub(r.StepTime.Time) > closingTimeout:
+		t.abort(fmt.Sprintf("%s within %s, so the restore could not have been undone; fix that, or set "+
+			"spec.backup.binlogArchive to Disabled, and create the MySQLRestore again", problem, closingTimeout))
+	}
+}
+
+func archiveLacks(archive *task.ArchiveStatus, final string) string {
+	if archive == nil {
+		return ""
+	}
+	closed, invalid := gtid.Parse(final)
+	archived, err := gtid.Parse(archive.GTIDSet)
+	switch {
+	case err == nil && invalid == nil && archive.Timeline != "" && archived.Contains(closed):
+		return ""
+	case archive.Error != "":
+		return "the last binlogs were not archived (" + archive.Error + ")"
+	}
+	return "the last binlogs were not archived"
+}
+
+// stop resets the HA state once no instance runs. With the old state, the restored data would be taken for a stale
+// copy, or an unrestored replica would be elected.
+func (t transition) stop() {
+	switch {
+	case len(t.pods) == 0:
+		old := cmp.Or(t.status.HA, &mysqlv1.HAStatus{})
+		t.status.HA = &mysqlv1.HAStatus{Revision: old.Revision + 1, Answered: old.Answered}
+		t.beginLoading()
+		t.status.Origin.ReplacedClusterUID = old.ClusterUID
+	case t.now.Sub(t.restore.StepTime.Time) > stoppingTimeout:
+		t.abort(fmt.Sprintf("%v did not stop within %s; check their nodes and create the MySQLRestore again",
+			t.pods, stoppingTimeout))
+	}
+}
+
+func (t transition) beginLoading() {
+	t.status.Origin = &mysqlv1.OriginStatus{RestorePoint: *t.restore.Point, Time: metav1.NewTime(t.now)}
+	t.enter(mysqlv1.RestoreLoading, loadingMessage)
+}
+
+const (
+	stoppingMessage = "stopping all instances"
+	loadingMessage  = "the first instance is cloning the restored data"
+)
+
+// load follows a Job that is replaced while the first instance needs it.
+func (t transition) load() {
+	switch {
+	case t.served():
+		t.say(loadingMessage)
+	case t.job.Unreachable == "":
+		t.restore.Source = ""
+	}
+}

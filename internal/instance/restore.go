@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package instance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/instance/bootstrap"
+	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// restoreWork creates the cluster's first datadir by cloning the verified data of a restore Job.
+func restoreWork(m *Manager, from *wire.RestoreSource) work {
+	return func(ctx context.Context, j *job) (*mysqld.Server, error) {
+		if err := restore.MakeRoom(m.cfg.Paths, from.GetDataBytes()); err != nil {
+			return nil, err
+		}
+		scratch, err := m.startScratch(ctx, j)
+		if err != nil {
+			return nil, err
+		}
+		source := bootstrap.Source{Host: from.GetHost(), Port: int(from.GetPort()), RestoreJob: true}
+		if err := bootstrap.Clone(ctx, m.launcher, scratch, source, func(mysql.CloneProgress) {}); err != nil {
+			return nil, errors.Join(fmt.Errorf("clone the restored data: %w", err), bootstrap.Discard(scratch))
+		}
+		record, _ := m.store.Get()
+		s, err := m.launcher.Start(mysqld.Identity{Incarnation: record.Incarnation})
+		if err != nil {
+			return nil, err
+		}
+		if err = checkRestored(ctx, s, from.GetGtidSet()); err == nil {
+			err = m.finishClone(ctx, s)
+		}
+		if err != nil {
+			return nil, errors.Join(err, s.Kill(), s.DB.Close())
+		}
+		if err := restore.DiscardPrevious(m.cfg.Paths); err != nil {
+			m.log.Error(err, "Failed to free the space of the replaced data")
+		}
+		return s, nil
+	}
+}
+
+func checkRestored(ctx context.Context, s *mysqld.Server, want string) error {
+	set, err := gtid.Parse(want)
+	if err != nil {
+		return err
+	}
+	if err := s.Await(ctx); err != nil {
+		return fmt.Errorf("start the restored datadir: %w", err)
+	}
+	status, err := s.DB.Status(ctx)
+	if err == nil && !status.Executed.Equal(set) {
+		return fmt.Errorf("the restored datadir has the GTID set %q instead of %q", status.Executed, set)
+	}
+	return err
+}
