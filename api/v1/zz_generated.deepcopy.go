@@ -122,6 +122,20 @@ func (in *ClusterRestoreStatus) DeepCopyInto(out *ClusterRestoreStatus) {
 		*out = new(Progress)
 		**out = **in
 	}
+	if in.NextAttemptTime != nil {
+		in, out := &in.NextAttemptTime, &out.NextAttemptTime
+		*out = (*in).DeepCopy()
+	}
+	if in.From != nil {
+		in, out := &in.From, &out.From
+		*out = new(RecoverySpec)
+		(*in).DeepCopyInto(*out)
+	}
+	if in.ClosedGTIDSet != nil {
+		in, out := &in.ClosedGTIDSet, &out.ClosedGTIDSet
+		*out = new(string)
+		**out = **in
+	}
 	if in.Point != nil {
 		in, out := &in.Point, &out.Point
 		*out = new(RestorePoint)

@@ -2573,7 +2573,7 @@ spec:
                 description: restore is the progress of the most recent restore.
                 properties:
                   attempts:
-                    description: attempts is the number of Jobs that were started.
+                    description: attempts is the number of Jobs that have failed.
                     format: int32
                     type: integer
                   closedGTIDSet:
@@ -2581,6 +2581,125 @@ spec:
                       it has been closed to writes.
                     maxLength: 65536
                     type: string
+                  from:
+                    description: from is the storage path and the target, with backupRef
+                      resolved.
+                    properties:
+                      backupRef:
+                        description: backupRef names a completed MySQLBackup to start
+                          from.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      encryptionSecretRef:
+                        description: |-
+                          encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+                          with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      s3SecretRef:
+                        description: |-
+                          s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
+                          optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      serviceAccountName:
+                        description: |-
+                          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
+                          credentials from its web identity token. The S3 Secret is then optional.
+                        maxLength: 253
+                        type: string
+                      snapshotID:
+                        description: snapshotID selects a backup in storagePath to
+                          start from, as backupRef does.
+                        maxLength: 128
+                        pattern: ^[a-zA-Z0-9][-a-zA-Z0-9]*$
+                        type: string
+                      sourceCluster:
+                        description: |-
+                          sourceCluster is the cluster to restore from storagePath, as NAME or NAMESPACE/NAME. The default is the name of
+                          this cluster. For the dumps of a MySQLBackupSchedule of an external server it is SCHEDULE.external.
+                        maxLength: 330
+                        pattern: ^([a-z0-9][-a-z0-9]*/)?[a-z0-9][-a-z0-9.]*$
+                        type: string
+                      storagePath:
+                        description: storagePath is the location that the source cluster
+                          was backed up to.
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                      target:
+                        description: target is the point to restore. The default is
+                          the end of backupRef, or the latest point of storagePath.
+                        properties:
+                          beforeGTID:
+                            description: beforeGTID restores up to, but not including,
+                              this transaction.
+                            maxLength: 96
+                            type: string
+                            x-kubernetes-validations:
+                            - message: beforeGTID must be one transaction, written
+                                as UUID:NUMBER, not a set or a range
+                              rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,17}$')
+                          gtid:
+                            description: gtid restores up to and including this transaction,
+                              written as UUID:NUMBER or UUID:TAG:NUMBER.
+                            maxLength: 96
+                            type: string
+                            x-kubernetes-validations:
+                            - message: gtid must be one transaction, written as UUID:NUMBER,
+                                not a set or a range
+                              rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,17}$')
+                          time:
+                            description: |-
+                              time restores every transaction committed at or before this time, in RFC 3339 format with optional fractional
+                              seconds, for example 2026-12-01T10:15:00Z.
+                            format: date-time
+                            maxLength: 40
+                            type: string
+                        type: object
+                        x-kubernetes-validations:
+                        - message: set only one of time, gtid and beforeGTID
+                          rule: '(has(self.time) ? 1 : 0) + (has(self.gtid) ? 1 :
+                            0) + (has(self.beforeGTID) ? 1 : 0) <= 1'
+                      timeline:
+                        description: |-
+                          timeline selects one history of the source cluster. Each creation and each restore of a cluster starts a
+                          timeline. The default is the one that was current at the target.
+                        maxLength: 64
+                        pattern: ^[a-zA-Z0-9][-a-zA-Z0-9]*$
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set either backupRef (a MySQLBackup) or storagePath
+                      rule: has(self.backupRef) != has(self.storagePath)
+                    - message: sourceCluster, timeline and snapshotID apply to storagePath
+                        only; backupRef determines them
+                      rule: '!has(self.backupRef) || !(has(self.sourceCluster) ||
+                        has(self.timeline) || has(self.snapshotID))'
                   id:
                     description: id distinguishes this restore from others.
                     maxLength: 64
@@ -2593,6 +2712,11 @@ spec:
                   name:
                     description: name of the MySQLRestore. It is empty for bootstrap.recovery.
                     maxLength: 253
+                    type: string
+                  nextAttemptTime:
+                    description: nextAttemptTime is when the next Job starts, after
+                      one has failed.
+                    format: date-time
                     type: string
                   point:
                     description: point is the verified result of the step Preparing.

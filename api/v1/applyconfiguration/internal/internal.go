@@ -121,6 +121,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: closedGTIDSet
       type:
         scalar: string
+    - name: from
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RecoverySpec
     - name: id
       type:
         scalar: string
@@ -130,6 +133,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+    - name: nextAttemptTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: point
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.RestorePoint

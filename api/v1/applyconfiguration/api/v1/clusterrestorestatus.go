@@ -26,8 +26,12 @@ type ClusterRestoreStatusApplyConfiguration struct {
 	Message *string `json:"message,omitempty"`
 	// progress of the step.
 	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
-	// attempts is the number of Jobs that were started.
+	// attempts is the number of Jobs that have failed.
 	Attempts *int32 `json:"attempts,omitempty"`
+	// nextAttemptTime is when the next Job starts, after one has failed.
+	NextAttemptTime *metav1.Time `json:"nextAttemptTime,omitempty"`
+	// from is the storage path and the target, with backupRef resolved.
+	From *RecoverySpecApplyConfiguration `json:"from,omitempty"`
 	// source is the address of the server that offers the verified data, while there is one.
 	Source *string `json:"source,omitempty"`
 	// closedGTIDSet is the final set of the primary, once it has been closed to writes.
@@ -95,6 +99,22 @@ func (b *ClusterRestoreStatusApplyConfiguration) WithProgress(value *ProgressApp
 // If called multiple times, the Attempts field is set to the value of the last call.
 func (b *ClusterRestoreStatusApplyConfiguration) WithAttempts(value int32) *ClusterRestoreStatusApplyConfiguration {
 	b.Attempts = &value
+	return b
+}
+
+// WithNextAttemptTime sets the NextAttemptTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the NextAttemptTime field is set to the value of the last call.
+func (b *ClusterRestoreStatusApplyConfiguration) WithNextAttemptTime(value metav1.Time) *ClusterRestoreStatusApplyConfiguration {
+	b.NextAttemptTime = &value
+	return b
+}
+
+// WithFrom sets the From field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the From field is set to the value of the last call.
+func (b *ClusterRestoreStatusApplyConfiguration) WithFrom(value *RecoverySpecApplyConfiguration) *ClusterRestoreStatusApplyConfiguration {
+	b.From = value
 	return b
 }
 
