@@ -12,12 +12,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/backupschedule"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterbackup"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
+	"github.com/keelson-dev/mysql-operator/internal/controller/restore"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 )
 
-// addBackupControllers adds the controllers of spec.backup, MySQLBackup and MySQLBackupSchedule. They share the
-// dependencies of the cluster controller.
+// addBackupControllers adds the controllers of spec.backup, MySQLBackup, MySQLBackupSchedule and restores. They share
+// the dependencies of the cluster controller.
 func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, holder clusterbackup.BinlogHolder) error {
 	backupMetrics, err := metrics.NewBackups(controllermetrics.Registry)
 	if err != nil {
@@ -32,6 +33,8 @@ func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, hol
 	schedules := &backupschedule.Reconciler{
 		Runner: runner, Platform: shared.Platform, Events: shared.Events, Metrics: backupMetrics, Clock: shared.Clock,
 	}
+	restores := &restore.Reconciler{Tasks: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
 
-	return errors.Join(backups.SetupWithManager(mgr), clusters.SetupWithManager(mgr), schedules.SetupWithManager(mgr))
+	return errors.Join(backups.SetupWithManager(mgr), clusters.SetupWithManager(mgr), schedules.SetupWithManager(mgr),
+		restores.SetupWithManager(mgr))
 }

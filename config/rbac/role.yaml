@@ -139,12 +139,14 @@ rules:
   - mysqlbackups/status
   - mysqlbackupschedules/status
   - mysqlclusters/finalizers
+  - mysqlrestores/status
   verbs:
   - update
 - apiGroups:
   - mysql.keelson.dev
   resources:
   - mysqlbackupschedules
+  - mysqlrestores
   verbs:
   - get
   - list

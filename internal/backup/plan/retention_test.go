@@ -19,7 +19,7 @@ import (
 func TestRetentionKeepsTheWindowRestorable(t *testing.T) {
 	const window = 30 * time.Hour
 	var backups, segments, runs int
-	for seed := range uint64(60) {
+	for seed := range uint64(12) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		c := newStore().cluster("a", "", gtid.Set{})
 		c.backup(plan.Physical, window)

@@ -40,7 +40,7 @@ const (
 // ExternalTimeline is the timeline of the dumps of an external server.
 const ExternalTimeline = "external"
 
-// ExternalSource returns the source name of a schedule's dumps. It cannot collide with a cluster name, which has no dot.
+// ExternalSource returns the source name of a schedule's dumps. No cluster has that name, because it contains a dot.
 func ExternalSource(schedule string) string { return schedule + ".external" }
 
 // Task is the work of one pod. It holds no secrets, only the paths at which they are mounted.
