@@ -54,7 +54,10 @@ spec:
       and rejoins when it has caught up.
     * **Automatic failover and switchover.** A failed primary is replaced automatically. When the primary's node is drained or
       cordoned, the operator switches over before the server stops.
-    * **Backup and restore.** Physical and logical backups to S3 or a PVC, on demand or on a schedule, and restore from them.
+    * **Backup and restore.** Physical, logical and incremental backups to S3 or a PVC, on demand or on a schedule, with retention,
+      encryption and scheduled restore drills.
+    * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
+      cluster, with nothing but the bucket.
     * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
     * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
     * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
