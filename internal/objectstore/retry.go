@@ -18,15 +18,16 @@ type limits struct {
 	retryFor, firstDelay, maxDelay time.Duration
 	// stall is how long a request may make no progress.
 	stall time.Duration
-	// abort bounds the cleanup of a failed upload. It is shorter than a pod's default termination grace period.
-	abort time.Duration
+	// drain bounds the wait for the parts in flight of a failed upload, and abort its cleanup. Together they are
+	// shorter than a pod's default termination grace period.
+	drain, abort time.Duration
 }
 
 func defaultLimits() limits {
 	return limits{
 		singlePut: 64 << 20, part: 32 << 20,
 		retryFor: 2 * time.Minute, firstDelay: 200 * time.Millisecond, maxDelay: 10 * time.Second,
-		stall: 30 * time.Second, abort: 20 * time.Second,
+		stall: 30 * time.Second, drain: 5 * time.Second, abort: 20 * time.Second,
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"sync"
+	"time"
 
 	"github.com/minio/minio-go/v7"
 	"golang.org/x/sync/errgroup"
@@ -88,6 +89,10 @@ func (b *bucket) putParts(
 	parts := make([]minio.CompletePart, (content.Size()+partSize-1)/partSize)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelParts)
+	// A part that the server stores after the abort would keep the upload open, so requests in flight may finish first.
+	inFlight, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	context.AfterFunc(ctx, func() { time.AfterFunc(b.limits.drain, cancel) })
 	for i := range parts {
 		offset := int64(i) * partSize
 		size := min(partSize, content.Size()-offset)
@@ -95,7 +100,7 @@ func (b *bucket) putParts(
 			return b.do(ctx, fmt.Sprintf("write part %d of %s", i+1, key), func(client *minio.Core) error {
 				return send(io.NewSectionReader(content, offset, size), func(body io.Reader) error {
 					options := minio.PutObjectPartOptions{DisableContentSha256: true}
-					part, err := client.PutObjectPart(ctx, b.name, b.prefix+key, upload, i+1, body, size, options)
+					part, err := client.PutObjectPart(inFlight, b.name, b.prefix+key, upload, i+1, body, size, options)
 					parts[i] = minio.CompletePart{PartNumber: i + 1, ETag: part.ETag}
 					return err
 				})

@@ -50,6 +50,7 @@ func openBucket(t *testing.T, name, credentialsDir string) *bucket {
 	t.Helper()
 	store := open(t, Config{Path: "s3://" + name, CredentialsDir: credentialsDir}).(*bucket)
 	store.limits.firstDelay, store.limits.maxDelay = time.Millisecond, 5*time.Millisecond
+	store.limits.drain = time.Minute
 	return store
 }
 
