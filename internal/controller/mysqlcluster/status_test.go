@@ -20,8 +20,8 @@ import (
 )
 
 func TestConditionEventMessages(t *testing.T) {
-	condition := func(status metav1.ConditionStatus, reason mysqlv1.Reason, message string) metav1.Condition {
-		return metav1.Condition{Type: string(mysqlv1.ConditionAvailable), Status: status, Reason: string(reason), Message: message}
+	condition := func(value metav1.ConditionStatus, reason mysqlv1.Reason, message string) metav1.Condition {
+		return metav1.Condition{Type: string(mysqlv1.ConditionAvailable), Status: value, Reason: string(reason), Message: message}
 	}
 	open := condition(metav1.ConditionTrue, mysqlv1.ReasonPrimaryOpen, "c-0 accepts writes")
 	silent := condition(metav1.ConditionUnknown, mysqlv1.ReasonPrimaryUnreachable, "c-0 does not answer")
