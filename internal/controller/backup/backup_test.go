@@ -15,6 +15,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 )
 
 func TestBackupsRunInOrderAndReportTheirResult(t *testing.T) {
@@ -130,6 +132,23 @@ func TestBackupRetriesIfItsJobIsDeleted(t *testing.T) {
 	e.after(5 * time.Second)
 	e.succeed()
 	e.wantBackup("b", mysqlv1.OperationCompleted, mysqlv1.ReasonBackupCompleted, "")
+}
+
+func TestWorkVolumeFollowsExpandedInstancePVCs(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t)
+	e.newCluster(nil)
+	pvc := backuppod.DefaultPVC(e.cluster()) // twice storage.size
+	pvc.Name, pvc.Labels = "data-shop-1", resources.Selector(e.cluster())
+	e.create(pvc)
+	e.newBackup("b", mysqlv1.MySQLBackupSpec{})
+	e.round()
+	job, _ := e.job()
+	volumes := job.Spec.Template.Spec.Volumes
+	work := volumes[slices.IndexFunc(volumes, func(v corev1.Volume) bool { return v.Ephemeral != nil })]
+	if got := work.Ephemeral.VolumeClaimTemplate.Spec.Resources.Requests.Storage().String(); got != "2Gi" {
+		t.Errorf("the work volume has %s, want 2Gi", got)
+	}
 }
 
 // completedWithPolicyDelete returns completed backups with deletionPolicy Delete.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -47,6 +48,9 @@ func (r Runner) Start(ctx context.Context, job *batchv1.Job) (Observation, error
 
 // StartPod builds a Job and starts it. Invalid settings and missing Secrets result in a failed observation.
 func (r Runner) StartPod(ctx context.Context, pod backuppod.Pod) (Observation, error) {
+	if err := r.SizeWorkVolume(ctx, &pod); err != nil {
+		return Observation{}, err
+	}
 	job, invalid := backuppod.Job(pod)
 	if invalid != nil {
 		return Failed("%v", invalid), nil
@@ -56,6 +60,24 @@ func (r Runner) StartPod(ctx context.Context, pod backuppod.Pod) (Observation, e
 		return Failed("%s", missing), err
 	}
 	return r.Start(ctx, job)
+}
+
+// SizeWorkVolume sets the InstanceSize of a pod from the PVCs of its cluster.
+func (r Runner) SizeWorkVolume(ctx context.Context, pod *backuppod.Pod) error {
+	if pod.Cluster == nil {
+		return nil
+	}
+	var list corev1.PersistentVolumeClaimList
+	instances := client.MatchingLabels{naming.LabelCluster: pod.Cluster.Name}
+	if err := r.Client.List(ctx, &list, client.InNamespace(pod.Namespace), instances); err != nil {
+		return fmt.Errorf("list instance PVCs: %w", err)
+	}
+	for _, pvc := range list.Items {
+		if size := pvc.Spec.Resources.Requests.Storage(); size.Cmp(pod.InstanceSize) > 0 {
+			pod.InstanceSize = *size
+		}
+	}
+	return nil
 }
 
 // Poll observes a Job that was started. A Job that no longer exists has failed. A Job whose pod has not started within

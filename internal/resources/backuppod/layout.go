@@ -215,9 +215,12 @@ func (p Pod) workSize() resource.Quantity {
 		return p.WorkSize
 	}
 	size := p.Cluster.Spec.Storage.Size.DeepCopy()
+	if p.InstanceSize.Cmp(size) > 0 {
+		size = p.InstanceSize.DeepCopy()
+	}
 	switch t := p.Task; {
 	case t.Kind == task.KindRestore || t.Kind == task.KindDrill:
-		size.Add(p.Cluster.Spec.Storage.Size)
+		size.Add(size.DeepCopy())
 		return size
 	case t.Kind == task.KindBackup && t.Backup != nil && t.Backup.Method == plan.Physical:
 		return size

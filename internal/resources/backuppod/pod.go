@@ -38,6 +38,8 @@ type Pod struct {
 	// External and Restore. Namespace and Source default to the pod's namespace and the cluster's name.
 	Task task.Task
 
+	// InstanceSize is the size of the largest instance PVC, which automatic expansion may have grown beyond storage.size.
+	InstanceSize resource.Quantity
 	// WorkSize replaces the default size of the work volume unless it is zero.
 	WorkSize resource.Quantity
 	// Deadline replaces the default deadline of a Job unless it is zero.
