@@ -6,6 +6,34 @@ metadata:
       [
         {
           "apiVersion": "mysql.keelson.dev/v1",
+          "kind": "MySQLBackup",
+          "metadata": {
+            "name": "my-backup"
+          },
+          "spec": {
+            "mysqlClusterRef": {
+              "name": "my-cluster"
+            },
+            "retentionDays": 7
+          }
+        },
+        {
+          "apiVersion": "mysql.keelson.dev/v1",
+          "kind": "MySQLBackupSchedule",
+          "metadata": {
+            "name": "my-cluster-nightly"
+          },
+          "spec": {
+            "mysqlClusterRef": {
+              "name": "my-cluster"
+            },
+            "retention": 7,
+            "schedule": "0 2 * * *",
+            "timeZone": "Etc/UTC"
+          }
+        },
+        {
+          "apiVersion": "mysql.keelson.dev/v1",
           "kind": "MySQLCluster",
           "metadata": {
             "name": "my-cluster"
@@ -25,6 +53,21 @@ metadata:
               "size": "10Gi"
             },
             "version": "9.7.4"
+          }
+        },
+        {
+          "apiVersion": "mysql.keelson.dev/v1",
+          "kind": "MySQLRestore",
+          "metadata": {
+            "name": "my-restore"
+          },
+          "spec": {
+            "backupRef": {
+              "name": "my-backup"
+            },
+            "mysqlClusterRef": {
+              "name": "cluster-to-overwrite"
+            }
           }
         },
         {
@@ -48,8 +91,8 @@ metadata:
     capabilities: Basic Install
     categories: Database
     certified: "false"
-    containerImage: ghcr.io/keelson-dev/mysql-operator:v0.2.0
-    createdAt: "2026-12-17T00:00:00Z"
+    containerImage: ghcr.io/keelson-dev/mysql-operator:v0.3.0
+    createdAt: "2026-12-26T00:00:00Z"
     description: Replicated MySQL on Kubernetes that loses no acknowledged write when
       the primary is lost.
     features.operators.openshift.io/cnf: "false"
@@ -62,11 +105,11 @@ metadata:
     features.operators.openshift.io/token-auth-aws: "false"
     features.operators.openshift.io/token-auth-azure: "false"
     features.operators.openshift.io/token-auth-gcp: "false"
-    operator.openshift.io/uninstall-message: 'Your databases stay: MySQLClusters,
-      their pods, volumes and Secrets are not removed with the operator, and they
-      go on serving, for 30 days at least: then certificates end. Without an operator
-      no lost primary is replaced, and a MySQLCluster that you delete keeps waiting
-      for one. Delete the MySQLClusters first if you do not need them any more.'
+    operator.openshift.io/uninstall-message: Uninstalling does not remove MySQLClusters,
+      their pods, PVCs, Secrets or backups. The databases keep serving until their
+      certificates expire, which takes at least 30 days. Without the operator there
+      is no failover and no scheduled backup, and the deletion of a MySQLCluster does
+      not complete. If you no longer need the MySQLClusters, delete them first.
     operatorframework.io/initialization-resource: '{"apiVersion":"mysql.keelson.dev/v1","kind":"MySQLCluster","metadata":{"name":"my-cluster"},"spec":{"replicas":3,"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}},"storage":{"size":"10Gi"},"version":"9.7.4"}}'
     operatorframework.io/suggested-namespace: mysql-operator-system
     operators.operatorframework.io/builder: operator-sdk-v1.42.2
@@ -78,14 +121,198 @@ metadata:
     operatorframework.io/arch.amd64: supported
     operatorframework.io/arch.arm64: supported
     operatorframework.io/os.linux: supported
-  name: keelson-mysql-operator.v0.2.0
+  name: keelson-mysql-operator.v0.3.0
 spec:
   apiservicedefinitions: {}
   customresourcedefinitions:
     owned:
+    - description: MySQLBackup is one backup of a MySQLCluster. By default, deleting
+        the object does not delete the stored data.
+      displayName: MySQL Backup
+      kind: MySQLBackup
+      name: mysqlbackups.mysql.keelson.dev
+      resources:
+      - kind: Event
+        name: ""
+        version: v1
+      - kind: Job
+        name: ""
+        version: v1
+      - kind: Pod
+        name: ""
+        version: v1
+      specDescriptors:
+      - description: mysqlClusterRef names the cluster to back up. It is immutable.
+        displayName: Cluster
+        path: mysqlClusterRef
+      - description: backupType is full, or incremental for the binlogs since the
+          newest backup in the same path.
+        displayName: Type
+        path: backupType
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:select:full
+        - urn:alm:descriptor:com.tectonic.ui:select:incremental
+      - description: method of a full backup.
+        displayName: Method
+        path: method
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:select:Physical
+        - urn:alm:descriptor:com.tectonic.ui:select:Logical
+      - description: |-
+          retentionDays is how long the backup is kept. It is kept longer while it is the last full backup, or while
+          an incremental backup or the recoverable range depends on it.
+        displayName: Retention in days
+        path: retentionDays
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:number
+      - description: 'backupPath is where the backup is stored: s3://BUCKET/PREFIX,
+          local://PVC/PATH or nfs://SERVER/PATH.'
+        displayName: Path
+        path: backupPath
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: |-
+          replicas is the number of copies: the first in backupPath, the others in additionalPaths, in order. The default
+          is one copy for each path.
+        displayName: Copies
+        path: replicas
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:number
+      - description: additionalPaths are the locations of further copies. All s3://
+          paths use the same S3 Secret.
+        displayName: Additional paths
+        path: additionalPaths
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: retries is how often a failed attempt is repeated, after 5 s,
+          10 s, 20 s and so on.
+        displayName: Retries
+        path: retries
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:number
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          deletionPolicy Delete deletes the stored data with this object. It is ignored while the namespace or the CRD is
+          being deleted, for the last full backup, and for the parent of an incremental backup.
+        displayName: Deletion policy
+        path: deletionPolicy
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:select:Retain
+        - urn:alm:descriptor:com.tectonic.ui:select:Delete
+      statusDescriptors:
+      - description: phase is Pending, Running, Completed or Failed.
+        displayName: Phase
+        path: phase
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.phase
+      - description: completionTime is when the backup completed or failed.
+        displayName: Completed
+        path: completionTime
+        x-descriptors:
+        - urn:alm:descriptor:timestamp
+      - description: backupPath is the storage path of the first copy.
+        displayName: Path
+        path: backupPath
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: size is the stored size of one copy, for example 312Mi.
+        displayName: Size
+        path: size
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: conditions are Complete, and Expired once retention has deleted
+          the data.
+        displayName: Conditions
+        path: conditions
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.conditions
+      version: v1
+    - description: MySQLBackupSchedule takes full backups of a MySQLCluster, or dumps
+        of an external MySQL server, on a schedule.
+      displayName: MySQL Backup Schedule
+      kind: MySQLBackupSchedule
+      name: mysqlbackupschedules.mysql.keelson.dev
+      resources:
+      - kind: Event
+        name: ""
+        version: v1
+      - kind: Job
+        name: ""
+        version: v1
+      - kind: MySQLBackup
+        name: ""
+        version: v1
+      specDescriptors:
+      - description: schedule in cron format, for example "0 2 * * *". Runs never
+          overlap. After missed runs, one run is made up.
+        displayName: Schedule
+        path: schedule
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: timeZone of the schedule, for example Europe/Berlin. The default
+          is UTC.
+        displayName: Time zone
+        path: timeZone
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: suspend stops new runs. A run in progress continues.
+        displayName: Suspend
+        path: suspend
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:booleanSwitch
+      - description: |-
+          retention is the number of successful backups to keep. If it is not set, backups are kept for the cluster's
+          retentionDays, or for 7 days.
+        displayName: Backups to keep
+        path: retention
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:number
+      - description: mysqlClusterRef names the cluster to back up. It is immutable.
+        displayName: Cluster
+        path: mysqlClusterRef
+      - description: databaseHost is the host name or IP address of an external server.
+        displayName: External host
+        path: databaseHost
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: s3Bucket is the bucket for the backups. With s3Prefix it is another
+          way to write an s3:// backupPath.
+        displayName: S3 bucket
+        path: s3Bucket
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: backupPath is where the backups are stored. For a cluster, the
+          default is its storagePath.
+        displayName: Path
+        path: backupPath
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      statusDescriptors:
+      - description: lastBackupTime is when the most recent successful backup completed.
+        displayName: Last backup
+        path: lastBackupTime
+        x-descriptors:
+        - urn:alm:descriptor:timestamp
+      - description: lastBackupStatus is the phase of the most recent run.
+        displayName: Last status
+        path: lastBackupStatus
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.phase
+      - description: nextBackupTime is when the next run starts. It is absent while
+          the schedule is suspended.
+        displayName: Next backup
+        path: nextBackupTime
+        x-descriptors:
+        - urn:alm:descriptor:timestamp
+      - description: conditions are Scheduled and BackedUp.
+        displayName: Conditions
+        path: conditions
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.conditions
+      version: v1
     - description: |-
-        MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and replicas that acknowledge each
-        of them before the client hears OK.
+        MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that
+        receive each write before it is acknowledged to the client.
       displayName: MySQL Cluster
       kind: MySQLCluster
       name: mysqlclusters.mysql.keelson.dev
@@ -122,81 +349,87 @@ spec:
         version: v1
       specDescriptors:
       - description: |-
-          replicas is the number of instances, the primary included.
-          Three instances survive the loss of any two with nothing lost.
-          It can grow; removing instances is refused until a later release brings safe removal.
+          replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
+          decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+          loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
+          guarantees and their exceptions.
         displayName: Instances
         path: replicas
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:podCount
       - description: |-
-          version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It means the image
-          docker.io/library/mysql:<version> unless the operator was started with another repository.
-          A living cluster stays within its series.
+          version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+          docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
+          image is required. The series of an existing cluster cannot be changed.
         displayName: MySQL version
         path: version
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
-      - description: storage is the volume of each instance.
+      - description: storage configures the data volume of each instance.
         displayName: Storage
         path: storage
       - description: |-
-          maxSize lets each volume grow by itself: by half once it is 80 % full, up to this size. The StorageClass must allow expansion.
-          Volumes do not shrink again. Absent: a volume grows only when size is raised.
-        displayName: Size up to which each volume grows by itself
+          maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
+          must be between size and 1Pi, and the StorageClass must allow expansion. Volumes never shrink. If it is unset, a
+          volume grows only when size is increased.
+        displayName: Maximum size for automatic expansion
         path: storage.maxSize
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
-          size is the requested size. It can grow where the StorageClass allows expansion; it cannot shrink (a later
-          release replaces this rule by moving instances to smaller volumes).
+          size is the requested size of each volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
+          StorageClass allows expansion, but not decreased.
         displayName: Size of each volume
         path: storage.size
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
-          storageClassName is the StorageClass; the default one of the Kubernetes cluster when absent.
-          It cannot change on a living cluster (a later release replaces the rule of storage that says so by moving
-          instances to new volumes, one after the other).
+          storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. It cannot be
+          changed later.
         displayName: Storage class
         path: storage.storageClassName
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:StorageClass
       - description: |-
-          resources are the compute resources of the mysql container. The memory limit decides
-          innodb_buffer_pool_size and what hangs on it.
+          resources are the compute resources of the mysql container. The operator derives innodb_buffer_pool_size and related
+          settings from the memory limit, which must be at least 512Mi.
         displayName: Resources
         path: resources
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:resourceRequirements
-      - description: mysql holds settings of the server.
+      - description: mysql configures the MySQL server.
         displayName: MySQL settings
         path: mysql
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
-      - description: bootstrap is how the first instance gets its data.
-        displayName: First database
+      - description: backup configures scheduled backups and the binlog archive for
+          point-in-time recovery.
+        displayName: Backup
+        path: backup
+      - description: bootstrap configures the initial data of a new cluster. It cannot
+          be changed later.
+        displayName: Bootstrap
         path: bootstrap
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
-      - description: replication is how writes are made durable.
+      - description: replication configures write durability and replica lag.
         displayName: Replication
         path: replication
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
-      - description: failover is how a primary that is lost is replaced.
+      - description: failover configures how a failed primary is replaced.
         displayName: Failover
         path: failover
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          switchover is how the primary is changed as planned: because a person asks, its node is cordoned, or its pod is deleted
-          or evicted.
-        displayName: Planned change of the primary
+          switchover configures planned primary changes, which happen on request, when the primary's node is cordoned, or when
+          its pod is deleted or evicted.
+        displayName: Switchover
         path: switchover
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
-      - description: placement is where the instances run.
+      - description: placement configures pod scheduling.
         displayName: Placement
         path: placement
         x-descriptors:
@@ -207,36 +440,38 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          image is a container image to use instead of the one that version names. It must have mysqld, mysql and
-          mysqldump on PATH and run as any non-root user.
+          image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
+          on PATH and be able to run as any non-root user.
         displayName: Image
         path: image
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
         - urn:alm:descriptor:com.tectonic.ui:advanced
-      - description: imagePullSecrets are names of Secrets in the same namespace used
-          to pull the image.
+      - description: imagePullSecrets lists up to 8 Secrets in the same namespace
+          for pulling the image.
         displayName: Image pull secrets
         path: imagePullSecrets
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          deletionPolicy is what happens to the volumes and to the Secrets <name>-internal and <name>-app when the
-          MySQLCluster is deleted. Retain keeps them, and a MySQLCluster of the same name takes them over again.
-        displayName: When the cluster is deleted
+          deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
+          MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
+          Delete deletes them. BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
+        displayName: Deletion policy
         path: deletionPolicy
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:select:Retain
         - urn:alm:descriptor:com.tectonic.ui:select:Delete
+        - urn:alm:descriptor:com.tectonic.ui:select:BackupThenDelete
       statusDescriptors:
       - description: |-
-          phase is a summary of the conditions for people: Pending, Initializing, Running, Degraded, Unavailable or
-          Deleting. Nothing decides from it.
+          phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
+          the conditions for automation.
         displayName: Phase
         path: phase
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.phase
-      - description: primary is a copy of ha.primary for people.
+      - description: primary is the name of the primary instance, copied from ha.primary.
         displayName: Primary
         path: primary
         x-descriptors:
@@ -251,18 +486,19 @@ spec:
         path: replicas
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
-      - description: conditions of the cluster; their contracts are the comments of
-          the ConditionType constants.
+      - description: |-
+          conditions are the cluster's conditions: Ready, Available, Durable, Progressing, UpToDate and others. See
+          docs/reference/conditions.md.
         displayName: Conditions
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
       version: v1
     - description: |-
-        MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and replicas that acknowledge each
-        of them before the client hears OK. Version v1 of the same object has every setting.
+        MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that
+        receive each write before it is acknowledged to the client. Version v1 of the same object has all settings.
 
-        The rule on status keeps a client that writes the status from taking away what failover rests on.
+        A validation rule prevents clients from removing status.v1, on which failover depends.
       displayName: MySQL Cluster (flat)
       kind: MySQLCluster
       name: mysqlclusters.mysql.keelson.dev
@@ -299,33 +535,33 @@ spec:
         version: v1
       specDescriptors:
       - description: |-
-          replicas is the number of instances, the primary included.
-          Three instances survive the loss of any two with nothing lost.
-          It can grow; removing instances is refused until a later release brings safe removal.
+          replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
+          decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+          loses two, writes stop until a second instance is in sync again.
         displayName: Instances
         path: replicas
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:podCount
       - description: |-
-          version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It means the image
-          docker.io/library/mysql:<version> unless the operator was started with another repository.
-          A living cluster stays within its series. It is absent only where version v1 of the object names an image instead; setting it
-          takes the place of that image.
+          version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+          docker.io/library/mysql:<version>, unless the operator is configured with another repository. The series of an
+          existing cluster cannot be changed. The field is unset only if the v1 object has an image instead; setting it
+          replaces that image.
         displayName: MySQL version
         path: version
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
-          storageSize is the size of each instance's volume, for example 10Gi. It can grow where the StorageClass allows expansion; it
-          cannot shrink.
+          storageSize is the size of each instance's volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
+          StorageClass allows expansion, but not decreased.
         displayName: Size of each volume
         path: storageSize
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
-          backup is when the cluster is to be backed up, and where to. It is kept with the cluster and not acted on yet: backups come
-          with a later release.
-        displayName: Backup (not acted on yet)
+          backup enables backups and the binlog archive for point-in-time recovery. Version v1 has more settings, such as
+          the S3 Secret and encryption. They are kept when this field is changed, and removed with it.
+        displayName: Backup
         path: backup
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
@@ -336,8 +572,7 @@ spec:
         path: phase
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.phase
-      - description: 'masterNode is the instance that is the primary: the name of
-          its pod.'
+      - description: masterNode is the name of the primary's pod.
         displayName: Primary
         path: masterNode
         x-descriptors:
@@ -347,41 +582,90 @@ spec:
         path: readyReplicas
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
-      - description: conditions of the cluster, as in version v1.
+      - description: conditions are the cluster's conditions, as in v1.
         displayName: Conditions
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
       version: v1alpha1
+    - description: |-
+        MySQLRestore replaces the data of an existing MySQLCluster with an earlier state. The cluster keeps running until
+        the restored data has been verified in a temporary volume. Deleting the object before then cancels the restore.
+      displayName: MySQL Restore
+      kind: MySQLRestore
+      name: mysqlrestores.mysql.keelson.dev
+      resources:
+      - kind: Event
+        name: ""
+        version: v1
+      - kind: Job
+        name: ""
+        version: v1
+      - kind: Pod
+        name: ""
+        version: v1
+      specDescriptors:
+      - description: mysqlClusterRef names the cluster whose data is replaced.
+        displayName: Cluster
+        path: mysqlClusterRef
+      - description: |-
+          backupRef names a completed MySQLBackup to start from. By default, the newest backup in the cluster's storage
+          path that fits the target is used.
+        displayName: Backup
+        path: backupRef
+      - description: target is the point to restore. The default is the end of backupRef,
+          or the latest point of the storage path.
+        displayName: Target
+        path: target
+      statusDescriptors:
+      - description: phase is Pending, Running, Completed or Failed.
+        displayName: Phase
+        path: phase
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.phase
+      - description: gtidSet is the set of transactions in the restored data.
+        displayName: GTID set
+        path: gtidSet
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: conditions has the condition Complete.
+        displayName: Conditions
+        path: conditions
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.conditions
+      version: v1
   description: |
     ## About
 
-    The operator runs replicated MySQL: one primary that accepts writes, and replicas that hold each write before the client
-    hears that it is committed. When the primary is lost another instance takes over, and no acknowledged write is lost.
+    The operator runs replicated MySQL: one primary that accepts writes, and replicas that receive each write before it is
+    acknowledged to the client. If the primary fails, a replica is promoted and no acknowledged write is lost.
 
-    ## What it does today
+    ## Features
 
-    * **Replication without loss.** A commit waits for every instance of the in-sync set. One that dies leaves the set, and
-      returns when it has caught up.
-    * **Failover and planned changes.** A lost primary is replaced by itself. A drained or cordoned node gives its primary up before
-      that server stops.
-    * **Repair.** A former primary comes back as a replica, without a copy of all its data where that can be avoided.
-    * **Adoption.** Deleting a MySQLCluster keeps its volumes by default. One of the same name takes them over again.
-    * **Reasons.** Conditions, events and `kubectl mysql why` say what the operator waits for, and what you can do.
+    * **Lossless replication.** A commit waits for every instance in the in-sync set. A failed replica is removed from the set,
+      and rejoins when it has caught up.
+    * **Automatic failover and switchover.** A failed primary is replaced automatically. When the primary's node is drained or
+      cordoned, the operator switches over before the server stops.
+    * **Backup and restore.** Physical, logical and incremental backups to S3 or a PVC, on demand or on a schedule, with retention,
+      encryption and scheduled restore drills.
+    * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
+      cluster, with nothing but the bucket.
+    * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
+    * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
+    * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
 
-    ## What it does not do yet
+    ## Limitations
 
-    * **No backups.** What is said of them in the API is stored, and nothing is made: take your own.
-    * **No rolling restarts.** A setting that needs one waits until you restart the instances one by one.
-    * Removal of instances and upgrades between MySQL series are refused, with a sentence that says so.
+    * **No rolling restarts.** A setting that needs a restart takes effect when you restart the instances one at a time.
+    * Scale-in and upgrades between MySQL series are rejected.
 
-    It was developed and run on MySQL 9.7.4 as built by Debian, and tried on 8.4.2 as built by conda-forge; the official image was not run.
-    This is an alpha release: try it with data that you have elsewhere, too.
+    The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
+    cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.
 
     ## Prerequisites
 
-    * Kubernetes 1.30 or newer, and a StorageClass. One that can expand volumes lets them grow.
-    * Three nodes, if the loss of any of them should leave two copies of your data.
+    * Kubernetes 1.30 or newer, and a StorageClass. Volume expansion needs a StorageClass that allows it.
+    * Three nodes, so that two copies of the data remain if one node is lost.
 
     ## Getting started
 
@@ -397,19 +681,21 @@ spec:
         size: 10Gi
     ```
 
-    Applications find host, port, user, password and CA in the Secret `my-cluster-app`. The Service `my-cluster-rw` leads to the
-    primary, `my-cluster-ro` to replicas that follow it.
+    The Secret `my-cluster-app` contains the host, port, user, password and CA for applications. The Service `my-cluster-rw` routes
+    to the primary, and `my-cluster-ro` to the replicas.
 
     ## Upgrades
 
-    An operator that is replaced restarts no database: instances keep the manager they were started with until their next pod is made.
+    Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
+    Use manual approval, and restart the instances before the next upgrade.
 
     ## Links
 
-    * [How failover works](https://github.com/keelson-dev/mysql-operator/blob/main/docs/failover.md), and
-      [what was tried](https://github.com/keelson-dev/mysql-operator/blob/main/docs/evidence/failover.md)
-    * [When something is wrong](https://github.com/keelson-dev/mysql-operator/blob/main/docs/runbooks.md)
-    * [Installing, upgrading and uninstalling with OLM](https://github.com/keelson-dev/mysql-operator/blob/main/docs/olm.md)
+    * [How failover works](https://github.com/keelson-dev/mysql-operator/blob/main/docs/high-availability.md), and
+      [benchmarks](https://github.com/keelson-dev/mysql-operator/blob/main/docs/benchmarks.md)
+    * [Troubleshooting](https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md)
+    * [Installation](https://github.com/keelson-dev/mysql-operator/blob/main/docs/installation.md) and
+      [upgrades](https://github.com/keelson-dev/mysql-operator/blob/main/docs/upgrades.md)
   displayName: Keelson MySQL Operator
   icon:
   - base64data: PHN2ZyB4bWxucz0iaHR0cDovL3d3dy53My5vcmcvMjAwMC9zdmciIHdpZHRoPSI4MCIgaGVpZ2h0PSI0MCIgdmlld0JveD0iMCAwIDgwIDQwIj4KICA8dGl0bGU+S2VlbHNvbjwvdGl0bGU+CiAgPHBhdGggZD0iTTI1IDV2MTZoMjJWNXoiIGZpbGw9IiNlOTdiMDAiLz4KICA8ZWxsaXBzZSBjeD0iMzYiIGN5PSI1IiByeD0iMTEiIHJ5PSIzIiBmaWxsPSIjZmZiNDVjIi8+CiAgPHBhdGggZD0iTTI1IDkuNWMwIDEuNyA0LjkgMyAxMSAzczExLTEuMyAxMS0zTTI1IDE0LjVjMCAxLjcgNC45IDMgMTEgM3MxMS0xLjMgMTEtMyIgZmlsbD0ibm9uZSIgc3Ryb2tlPSIjZmZmIiBzdHJva2Utd2lkdGg9IjEuMiIvPgogIDxwYXRoIGQ9Ik05IDIwaDQ4YzcgMCAxMi0yIDE3LTYtMiAxMC05IDE4LTIxIDE4SDIxYy03IDAtMTEtNS0xMi0xMnoiIGZpbGw9IiMwMDU0NmIiLz4KICA8cGF0aCBkPSJNMTMgMjVoNTIiIHN0cm9rZT0iI2ZmZiIgc3Ryb2tlLXdpZHRoPSIxIi8+CiAgPHBhdGggZD0iTTI2IDMyaDI0bC01IDZIMzF6IiBmaWxsPSIjMDAzMDNkIi8+Cjwvc3ZnPgo=
@@ -430,6 +716,12 @@ spec:
           - list
           - patch
           - watch
+        - apiGroups:
+          - ""
+          resources:
+          - events
+          verbs:
+          - list
         - apiGroups:
           - ""
           resources:
@@ -462,6 +754,14 @@ spec:
         - apiGroups:
           - apiextensions.k8s.io
           resourceNames:
+          - mysqlbackups.mysql.keelson.dev
+          resources:
+          - customresourcedefinitions
+          verbs:
+          - get
+        - apiGroups:
+          - apiextensions.k8s.io
+          resourceNames:
           - mysqlclusters.mysql.keelson.dev
           resources:
           - customresourcedefinitions
@@ -478,6 +778,7 @@ spec:
         - apiGroups:
           - apps
           resources:
+          - deployments
           - statefulsets
           verbs:
           - create
@@ -485,6 +786,16 @@ spec:
           - get
           - list
           - patch
+          - watch
+        - apiGroups:
+          - batch
+          resources:
+          - jobs
+          verbs:
+          - create
+          - delete
+          - get
+          - list
           - watch
         - apiGroups:
           - events.k8s.io
@@ -514,8 +825,10 @@ spec:
         - apiGroups:
           - mysql.keelson.dev
           resources:
-          - mysqlclusters
+          - mysqlbackups
           verbs:
+          - create
+          - delete
           - get
           - list
           - patch
@@ -523,9 +836,30 @@ spec:
         - apiGroups:
           - mysql.keelson.dev
           resources:
+          - mysqlbackups/status
+          - mysqlbackupschedules/status
           - mysqlclusters/finalizers
+          - mysqlrestores/status
           verbs:
           - update
+        - apiGroups:
+          - mysql.keelson.dev
+          resources:
+          - mysqlbackupschedules
+          - mysqlrestores
+          verbs:
+          - get
+          - list
+          - watch
+        - apiGroups:
+          - mysql.keelson.dev
+          resources:
+          - mysqlclusters
+          verbs:
+          - get
+          - list
+          - patch
+          - watch
         - apiGroups:
           - mysql.keelson.dev
           resources:
@@ -641,7 +975,7 @@ spec:
                   valueFrom:
                     fieldRef:
                       fieldPath: metadata.namespace
-                image: ghcr.io/keelson-dev/mysql-operator:v0.2.0
+                image: ghcr.io/keelson-dev/mysql-operator:v0.3.0
                 livenessProbe:
                   httpGet:
                     path: /healthz
@@ -743,11 +1077,11 @@ spec:
     name: Keelson
     url: https://github.com/keelson-dev
   relatedImages:
-  - image: ghcr.io/keelson-dev/mysql-operator:v0.2.0
+  - image: ghcr.io/keelson-dev/mysql-operator:v0.3.0
     name: manager
   - image: docker.io/library/mysql:9.7.4
     name: mysql-9-7-4
-  version: 0.2.0
+  version: 0.3.0
   webhookdefinitions:
   - admissionReviewVersions:
     - v1
@@ -787,6 +1121,50 @@ spec:
     containerPort: 443
     deploymentName: mysql-operator-controller-manager
     failurePolicy: Ignore
+    generateName: validate.mysqlbackups.mysql.keelson.dev
+    matchPolicy: Equivalent
+    rules:
+    - apiGroups:
+      - mysql.keelson.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - mysqlbackups
+    sideEffects: None
+    targetPort: 9443
+    timeoutSeconds: 3
+    type: ValidatingAdmissionWebhook
+    webhookPath: /validate-mysql-keelson-dev-v1-mysqlbackup
+  - admissionReviewVersions:
+    - v1
+    containerPort: 443
+    deploymentName: mysql-operator-controller-manager
+    failurePolicy: Ignore
+    generateName: validate.mysqlbackupschedules.mysql.keelson.dev
+    matchPolicy: Equivalent
+    rules:
+    - apiGroups:
+      - mysql.keelson.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - mysqlbackupschedules
+    sideEffects: None
+    targetPort: 9443
+    timeoutSeconds: 3
+    type: ValidatingAdmissionWebhook
+    webhookPath: /validate-mysql-keelson-dev-v1-mysqlbackupschedule
+  - admissionReviewVersions:
+    - v1
+    containerPort: 443
+    deploymentName: mysql-operator-controller-manager
+    failurePolicy: Ignore
     generateName: validate.mysqlclusters.mysql.keelson.dev
     matchPolicy: Equivalent
     rules:
@@ -804,3 +1182,24 @@ spec:
     timeoutSeconds: 3
     type: ValidatingAdmissionWebhook
     webhookPath: /validate-mysql-keelson-dev-v1-mysqlcluster
+  - admissionReviewVersions:
+    - v1
+    containerPort: 443
+    deploymentName: mysql-operator-controller-manager
+    failurePolicy: Ignore
+    generateName: validate.mysqlrestores.mysql.keelson.dev
+    matchPolicy: Equivalent
+    rules:
+    - apiGroups:
+      - mysql.keelson.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - mysqlrestores
+    sideEffects: None
+    targetPort: 9443
+    timeoutSeconds: 3
+    type: ValidatingAdmissionWebhook
+    webhookPath: /validate-mysql-keelson-dev-v1-mysqlrestore

@@ -5,7 +5,7 @@ annotations:
   operators.operatorframework.io.bundle.metadata.v1: metadata/
   operators.operatorframework.io.bundle.package.v1: keelson-mysql-operator
   operators.operatorframework.io.bundle.channels.v1: candidate-v0,fast-v0,stable-v0
-  operators.operatorframework.io.bundle.channel.default.v1: candidate-v0
+  operators.operatorframework.io.bundle.channel.default.v1: stable-v0
   operators.operatorframework.io.metrics.builder: operator-sdk-v1.42.2
   operators.operatorframework.io.metrics.mediatype.v1: metrics+v1
   operators.operatorframework.io.metrics.project_layout: go.kubebuilder.io/v4
