@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package restore
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+)
+
+const uuid = "11111111-1111-1111-1111-111111111111"
+
+var began = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+
+func serving() facts {
+	job := taskpod.Observation{PodIP: "127.0.0.1"}
+	job.Status.Stage, job.Status.Restore = task.StageServing, &task.RestoreResult{Timeline: "old", GTIDSet: uuid + ":1-5", DataBytes: 10}
+	return facts{
+		now: began, job: job, writable: true, volumeBytes: 100, pods: []string{"pod/db-0"},
+		archive: &task.ArchiveStatus{Timeline: "old", GTIDSet: uuid + ":1-8"},
+	}
+}
+
+func inPlace(step mysqlv1.RestoreStep) mysqlv1.MySQLClusterStatus {
+	return mysqlv1.MySQLClusterStatus{
+		HA: &mysqlv1.HAStatus{ClusterUID: "old", Bootstrapped: step != mysqlv1.RestoreLoading, Epoch: 3, Revision: 20, Primary: "db-0"},
+		Restore: &mysqlv1.ClusterRestoreStatus{
+			Name: "undo", Step: step, StepTime: metav1.NewTime(began), Point: &mysqlv1.RestorePoint{Timeline: "old"},
+		},
+	}
+}
+
+func TestInPlaceRestoreSteps(t *testing.T) {
+	const preparing, closing, stopping = mysqlv1.RestorePreparing, mysqlv1.RestoreClosing, mysqlv1.RestoreStopping
+	const loading, failed = mysqlv1.RestoreLoading, mysqlv1.RestoreFailed
+	permanent := taskpod.Failed("wrong key")
+	permanent.Status.Permanent = true
+	for name, test := range map[string]struct {
+		from, want mysqlv1.RestoreStep
+		closed     string
+		change     func(*facts)
+		message    string
+	}{
+		"verified data closes the primary":  {preparing, closing, "", func(*facts) {}, ""},
+		"no primary is not waited for":      {preparing, stopping, "", func(f *facts) { f.writable = false }, ""},
+		"data larger than the volume":       {preparing, failed, "", func(f *facts) { f.volumeBytes = 5 }, "spec.storage.size"},
+		"a transient failure is retried":    {preparing, preparing, "", func(f *facts) { f.job = taskpod.Failed("reset") }, "retrying"},
+		"a permanent failure is not":        {preparing, failed, "", func(f *facts) { f.job = permanent }, "wrong key"},
+		"an open primary is waited for":     {closing, closing, "", func(*facts) {}, ""},
+		"the archive is behind":             {closing, closing, ":1-9", func(*facts) {}, ""},
+		"the archive has everything":        {closing, stopping, ":1-8", func(*facts) {}, ""},
+		"the archive never catches up":      {closing, failed, ":1-9", func(f *facts) { f.now = began.Add(time.Hour) }, "not archived"},
+		"a pod is waited for":               {stopping, stopping, "", func(*facts) {}, ""},
+		"a pod never stops":                 {stopping, failed, "", func(f *facts) { f.now = began.Add(time.Hour) }, "pod/db-0"},
+		"the Job is lost before the switch": {stopping, failed, "", func(f *facts) { f.job, f.pods = taskpod.Failed("evicted"), nil }, "not changed"},
+		"canceled before the switch":        {stopping, failed, "", func(f *facts) { f.canceled, f.pods = true, nil }, "not changed"},
+		"canceled after the switch":         {loading, loading, "", func(f *facts) { f.canceled = true }, ""},
+		"the Job is lost after the switch":  {loading, loading, "", func(f *facts) { f.job = permanent }, "retrying"},
+	} {
+		before, f := inPlace(test.from), serving()
+		if test.closed != "" {
+			before.Restore.ClosedGTIDSet = new(uuid + test.closed)
+		}
+		test.change(&f)
+		got := advance(before, f)
+		if got.Restore.Step != test.want || !strings.Contains(got.Restore.Message, test.message) {
+			t.Errorf("%s: step %s, %q; want %s, %q", name, got.Restore.Step, got.Restore.Message, test.want, test.message)
+		}
+		if got.HA.ClusterUID != "old" || got.Origin != nil {
+			t.Errorf("%s: the HA state was reset", name)
+		}
+	}
+}
+
+func TestInPlaceRestoreResetsHAOnceNoPodIsLeft(t *testing.T) {
+	f := serving()
+	f.pods = nil
+	got := advance(inPlace(mysqlv1.RestoreStopping), f)
+	if diff := cmp.Diff(&mysqlv1.HAStatus{Revision: 21}, got.HA); diff != "" {
+		t.Errorf("status.ha (-want +got):\n%s", diff)
+	}
+	if got.Restore.Step != mysqlv1.RestoreLoading || got.Origin.ReplacedClusterUID != "old" || got.Origin.Timeline != "old" {
+		t.Errorf("restore = %+v, origin = %+v", got.Restore, got.Origin)
+	}
+	got.HA.Bootstrapped = true
+	if got = advance(got, f); got.Restore.Step != mysqlv1.RestoreDone || active(got.Restore) {
+		t.Errorf("after the bootstrap: %+v", got.Restore)
+	}
+}
+
+func TestRecoveryIsRetriedAfterAPermanentFailure(t *testing.T) {
+	status := mysqlv1.MySQLClusterStatus{Restore: &mysqlv1.ClusterRestoreStatus{Step: mysqlv1.RestorePreparing}}
+	f := serving()
+	f.job = taskpod.Failed("no such bucket")
+	f.job.Status.Permanent = true
+	status = advance(status, f)
+	if status.Restore.Step != mysqlv1.RestoreFailed || !active(status.Restore) || !waiting(status.Restore, began) {
+		t.Fatalf("after the failure: %+v", status.Restore)
+	}
+	f = serving()
+	f.now = began.Add(slowRetry)
+	if status = advance(status, f); status.Restore.Step != mysqlv1.RestoreLoading || status.Restore.Source != "127.0.0.1:3306" {
+		t.Errorf("after the next attempt: %+v", status.Restore)
+	}
+}
+
+func TestMySQLRestoreThatCannotStartFails(t *testing.T) {
+	restore := &mysqlv1.MySQLRestore{ObjectMeta: metav1.ObjectMeta{UID: "new"}}
+	for want, cluster := range map[string]*mysqlv1.MySQLCluster{
+		"does not exist":         nil,
+		"has no data to replace": {},
+		"another restore":        {Status: inPlace(mysqlv1.RestoreClosing)},
+	} {
+		if got, _ := reportOf(restore, cluster); got.phase != mysqlv1.OperationFailed || !strings.Contains(got.message, want) {
+			t.Errorf("got %+v; want a failure with %q", got, want)
+		}
+	}
+	// A restore that has run must never run again, even if the cluster's status no longer has it.
+	restore.Status.Phase = mysqlv1.OperationRunning
+	if got, _ := reportOf(restore, &mysqlv1.MySQLCluster{Status: inPlace(mysqlv1.RestoreDone)}); got.phase != mysqlv1.OperationFailed {
+		t.Errorf("got %+v; want a failure", got)
+	}
+}
