@@ -15,7 +15,7 @@ const (
 	// DefaultBackupRetries is the default of spec.retries of a MySQLBackup.
 	DefaultBackupRetries int32 = 3
 	// DefaultS3Secret is the Secret that is used for an s3:// path when s3SecretRef is not set.
-	DefaultS3Secret = "s3-credentials" //nolint:gosec // an object name, not a credential
+	DefaultS3Secret = "s3-credentials"
 )
 
 // StoragePath is a backup location: s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.

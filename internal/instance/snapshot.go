@@ -4,6 +4,7 @@ package instance
 
 import (
 	"fmt"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"reflect"
 	"slices"
 	"sync"
@@ -219,6 +220,7 @@ func (m *Manager) fillInbox(s *wire.Snapshot) {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
 	s.StopRequested, s.Lending = m.inbox.stop, m.inbox.lease != nil
+	s.BackupLease = s.GetLending() && m.inbox.lease.recipient == naming.IdentityBackup
 	j := m.inbox.job
 	if j == nil {
 		return

@@ -634,6 +634,15 @@ func TestDonorMustNotLag(t *testing.T) {
 	}.check(t)
 }
 
+// A backup can take hours, and restoring redundancy must not wait for it.
+func TestCloneDoesNotWaitForABackup(t *testing.T) {
+	waits := func(backup bool) bool {
+		c := convergence{v: sample(report(1, func(r *Report) { r.Donating, r.BackupLease = true, backup }))}
+		return c.cloneOrdered()
+	}
+	cases{"a donor of a clone": {waits(false), true}, "a donor of a backup": {waits(true), false}}.check(t)
+}
+
 // If a cordoned primary runs a statement for hours, a switchover attempt every minute would block writes each time.
 func TestSwitchoverCooldownDependsOnCause(t *testing.T) {
 	rests := func(edits ...func(*View)) time.Duration {

@@ -232,7 +232,7 @@ func (c *convergence) reclone(i Instance) {
 func (c *convergence) cloneOrdered() bool {
 	under := slices.ContainsFunc(c.v.Instances, func(i Instance) bool {
 		r, live := i.live()
-		return live && (r.State == StateCloning || r.Donating)
+		return live && (r.State == StateCloning || r.Donating && !r.BackupLease)
 	})
 	return under || slices.ContainsFunc(c.orders, func(o Order) bool { return o.Kind == OrderClone })
 }

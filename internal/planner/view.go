@@ -235,6 +235,8 @@ type Report struct {
 	// AppliedEpoch and AppliedRevision identify the stored order once it is fully in effect, and are 0 until then.
 	AppliedEpoch, AppliedRevision  int64
 	Ready, StopRequested, Donating bool
+	// BackupLease is true if the instance is Donating to a backup, which a clone pre-empts.
+	BackupLease bool
 
 	// Errant is what the instance holds and its source lacks. It is unknown until the instance has compared the sets. It
 	// does so before it attaches, and periodically afterwards, to detect direct writes to a replica. It reads its own

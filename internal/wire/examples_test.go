@@ -112,7 +112,7 @@ func markerOfReplica() *wire.Marker {
 func snapshotOfPrimary() *wire.Snapshot {
 	return &wire.Snapshot{
 		Instance: "db-0", State: wire.State_STATE_RUNNING, ManagerId: "m-0", BootId: "b-0", ManagerVersion: "0.1.0", MysqlVersion: "9.7.4",
-		Marker: markerOfPrimary(), Intact: true, AppliedEpoch: 2, AppliedRevision: 8, Ready: true, Lending: true, Sequence: 42,
+		Marker: markerOfPrimary(), Intact: true, AppliedEpoch: 2, AppliedRevision: 8, Ready: true, Lending: true, BackupLease: true, Sequence: 42,
 		Gtid: &wire.GTIDs{Executed: uuid0 + ":1-7", Owned: uuid0 + ":8", Purged: uuid0 + ":1-2"},
 		Server: &wire.Server{
 			StartId: "s-0", ServerUuid: uuid0, ServerId: 10, SourceEnabled: true, SourceStatus: true, WaitFor: 1, Clients: 1,

@@ -985,7 +985,8 @@ type Snapshot struct {
 	// out_of_memory_at is when the kernel last OOM-killed mysqld, in Unix seconds; 0 if not since the manager started. If
 	// the whole container is killed, the pod's status reports it instead.
 	OutOfMemoryAt int64   `protobuf:"varint,26,opt,name=out_of_memory_at,json=outOfMemoryAt,proto3" json:"out_of_memory_at,omitempty"`
-	Volume        *Volume `protobuf:"bytes,27,opt,name=volume,proto3" json:"volume,omitempty"` // absent until first measured
+	Volume        *Volume `protobuf:"bytes,27,opt,name=volume,proto3" json:"volume,omitempty"`                               // absent until first measured
+	BackupLease   bool    `protobuf:"varint,28,opt,name=backup_lease,json=backupLease,proto3" json:"backup_lease,omitempty"` // with lending: the recipient is a backup, which an instance that needs a clone pre-empts
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1193,6 +1194,13 @@ func (x *Snapshot) GetVolume() *Volume {
 		return x.Volume
 	}
 	return nil
+}
+
+func (x *Snapshot) GetBackupLease() bool {
+	if x != nil {
+		return x.BackupLease
+	}
+	return false
 }
 
 // Volume describes the file system of the data volume.
@@ -2344,7 +2352,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x05drain\x18\x0f \x01(\bR\x05drain\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xa4\a\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xc7\a\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -2372,7 +2380,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x11down_milliseconds\x18\x18 \x01(\x03R\x10downMilliseconds\x12)\n" +
 	"\x04hang\x18\x19 \x01(\v2\x15.keelson.wire.v1.HangR\x04hang\x12'\n" +
 	"\x10out_of_memory_at\x18\x1a \x01(\x03R\routOfMemoryAt\x12/\n" +
-	"\x06volume\x18\x1b \x01(\v2\x17.keelson.wire.v1.VolumeR\x06volumeB\t\n" +
+	"\x06volume\x18\x1b \x01(\v2\x17.keelson.wire.v1.VolumeR\x06volume\x12!\n" +
+	"\fbackup_lease\x18\x1c \x01(\bR\vbackupLeaseB\t\n" +
 	"\a_errant\"Z\n" +
 	"\x06Volume\x12\x1d\n" +
 	"\n" +

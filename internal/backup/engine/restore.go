@@ -5,6 +5,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -171,10 +172,27 @@ func (w restoration) loadDump(ctx context.Context, backup plan.Manifest) error {
 		}
 		return nil
 	})
+	if err == nil {
+		err = convertToInnoDB(ctx, server.DB)
+	}
 	if err != nil {
 		return err
 	}
 	return server.Stop(ctx)
+}
+
+// convertToInnoDB converts the tables of other storage engines. An instance receives the data by cloning, which would
+// leave them empty.
+func convertToInnoDB(ctx context.Context, db *sql.DB) error {
+	tables, err := queryStrings(ctx, db, listTables+` AND ENGINE <> 'InnoDB' AND TABLE_SCHEMA `+userSchemas)
+	for _, table := range tables {
+		//nolint:gosec // quoted by the server
+		if _, err := db.ExecContext(ctx, `ALTER TABLE `+table+` ENGINE = InnoDB, ROW_FORMAT = DEFAULT`); err != nil {
+			return task.Permanent(fmt.Errorf("table %s cannot be converted to InnoDB, the only engine of a cluster; "+
+				"convert it on the source and take another backup: %w", table, err))
+		}
+	}
+	return err
 }
 
 // downloadBinlogs writes the transactions after the base backup as relay logs. It returns nil if there are none.

@@ -49,7 +49,7 @@ func (r Runner) prune(ctx context.Context, repo *repository.Repository) ([]strin
 			deleted, err = append(deleted, more...), errors.Join(err, failure)
 		}
 	}
-	return deleted, new(current.Range()), err
+	return deleted, new(current.Range()), errors.Join(err, current.Damaged)
 }
 
 func pruneSuperseded(

@@ -78,6 +78,10 @@ func (w restoration) serve(ctx context.Context, server *tempserver.Server) error
 	}
 }
 
+// listTables selects quoted table names. A condition can be appended.
+const listTables = `SELECT CONCAT(sys.quote_identifier(TABLE_SCHEMA), '.', sys.quote_identifier(TABLE_NAME))
+	FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE'`
+
 // drill checks every table of the restored data.
 func (w restoration) drill(ctx context.Context, server *tempserver.Server) error {
 	result, err := w.result()
@@ -85,8 +89,7 @@ func (w restoration) drill(ctx context.Context, server *tempserver.Server) error
 		return err
 	}
 	w.begin(task.StageChecking, 0)
-	tables, err := queryStrings(ctx, server.DB, `SELECT CONCAT(sys.quote_identifier(TABLE_SCHEMA), '.',
-		sys.quote_identifier(TABLE_NAME)) FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' AND ENGINE = 'InnoDB'`)
+	tables, err := queryStrings(ctx, server.DB, listTables+` AND ENGINE = 'InnoDB'`)
 	if err != nil {
 		return err
 	}

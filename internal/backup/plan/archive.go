@@ -78,9 +78,14 @@ func (h History) Range() Range {
 	if !archived {
 		return Range{From: newest.Time, To: newest.Time}
 	}
+	// A backup extends the range only if the archive reaches it. Otherwise the times before it cannot be restored.
+	to := h.lastCommit()
+	if end.Contains(newest.GTIDSet) {
+		to = later(to, newest.Time)
+	}
 	for _, backup := range backups {
 		if stored.Contains(end.Subtract(backup.GTIDSet)) {
-			return Range{From: backup.Time, To: later(h.lastCommit(), newest.Time)}
+			return Range{From: backup.Time, To: later(to, backup.Time)}
 		}
 	}
 	return Range{From: newest.Time, To: newest.Time, Gap: true}
@@ -127,8 +132,11 @@ func (h History) describeRange() string {
 	return "the recoverable range of timeline " + h.Timeline.ID + " is " + stamp(r.From) + " to " + stamp(r.To)
 }
 
-// explain adds to a refusal why a part of the archive could not be read, which is the likely cause.
+// explain adds to a refusal why a manifest or a part of the archive could not be read, which is the likely cause.
 func (h History) explain(refusal error) error {
+	if h.Damaged != nil {
+		return fmt.Errorf("%w; %w", refusal, h.Damaged)
+	}
 	for _, run := range h.Runs {
 		if run.Unreadable != nil {
 			return fmt.Errorf("%w; %w", refusal, run.Unreadable)

@@ -156,6 +156,8 @@ type History struct {
 	Timeline Timeline
 	Backups  []Manifest
 	Runs     []ArchivedRun
+	// Damaged is the error of a corrupt manifest, which is left out of Backups. It is nil if there is none.
+	Damaged error
 }
 
 // Range is the span of time that can be restored. It is zero if there is no full backup.

@@ -68,8 +68,8 @@ func ForRestore(store Store, timelines Timelines, request Request) (Restore, err
 		return Restore{}, err
 	}
 	if _, found := h.backup(request.SnapshotID); request.SnapshotID != "" && !found {
-		return Restore{}, refuse("backup %s does not exist in timeline %s; retention may have deleted it",
-			request.SnapshotID, h.Timeline.ID)
+		return Restore{}, h.explain(refuse("backup %s does not exist in timeline %s; retention may have deleted it",
+			request.SnapshotID, h.Timeline.ID))
 	}
 	set, err := p.targetSet(h)
 	if err != nil {
@@ -118,7 +118,7 @@ func (p planner) base(h History, set gtid.Set) []Manifest {
 func (p planner) noBase(h History) error {
 	backup, named := h.backup(p.request.SnapshotID)
 	if !named {
-		return refuse("no full backup precedes the target; %s", h.describeRange())
+		return h.explain(refuse("no full backup precedes the target; %s", h.describeRange()))
 	}
 	if _, err := h.chain(backup); err != nil {
 		return err

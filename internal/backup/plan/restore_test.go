@@ -142,3 +142,26 @@ func TestRestoreDoesNotChooseBetweenUnrelatedClusters(t *testing.T) {
 	old.expect(t, plan.Request{Timeline: "old"}, old.executed)
 	old.expect(t, plan.Request{Current: "recreated"}, gtid.Set{})
 }
+
+func TestRangeEndsWhereAStoppedArchiveEnds(t *testing.T) {
+	c := newStore().cluster("a", "", gtid.Set{})
+	first := c.backup(plan.Physical, week)
+	last := c.write(1)[0]
+	c.commit()
+	c.backup(plan.Physical, week)
+	if got, want := c.history.Range(), (plan.Range{From: first.Time, To: last.Committed}); got != want {
+		t.Errorf("range = %+v; want %+v", got, want)
+	}
+}
+
+func TestRestoreIgnoresACorruptManifestThatItDoesNotNeed(t *testing.T) {
+	c := newStore().cluster("a", "", gtid.Set{})
+	intact := c.backup(plan.Physical, week)
+	c.write(1)
+	c.history.Damaged = plan.ErrDamaged
+	c.expect(t, plan.Request{}, c.executed)
+	// Without an archive, the corrupt manifest may be the latest point.
+	c.history.Runs = nil
+	c.expectRefusal(t, plan.Request{}, "damaged")
+	c.expect(t, plan.Request{SnapshotID: intact.ID}, intact.GTIDSet)
+}

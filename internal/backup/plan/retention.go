@@ -139,7 +139,7 @@ func (e Expired) withArchiveBefore(store Store, h History, base Manifest) (Expir
 			segments = segments[:max(0, len(segments)-1)] // the archiver resumes from the last segment
 		}
 		e.Segments = append(e.Segments, segments...)
-		emptied := !last && rest == 0 && !beyond(run.End)
+		emptied := !last && run.Unreadable == nil && rest == 0 && !beyond(run.End)
 		// A run's record also says what earlier epochs lost, so it stays as long as anything of those does.
 		if emptied && len(e.Runs) == i && !h.hasBackupBefore(run.Epoch, e.Backups) {
 			e.Runs = append(e.Runs, run.Run)

@@ -3,6 +3,7 @@
 package plan_test
 
 import (
+	"errors"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -133,5 +134,15 @@ func TestRetentionDropsASupersededTimelineAfterTheWindow(t *testing.T) {
 	got, err = plan.ForSupersededTimeline(a, *a.history, *b.history, plan.Retention{Now: b.now.Add(week), Window: week})
 	if err != nil || !slices.Equal(got.Backups, []string{short.ID}) || len(got.Segments) != 1 {
 		t.Errorf("after the window: deleted %+v, %v; want all but %s", got, err, long.ID)
+	}
+}
+
+func TestRetentionKeepsARunThatItCannotRead(t *testing.T) {
+	c := newStore().cluster("a", "", gtid.Set{})
+	c.backup(plan.Physical, week)
+	c.history.Runs[0].Unreadable = errors.New("wrong encryption key")
+	c.beginRun()
+	if got, err := plan.ForRetention(c, *c.history, plan.Retention{Now: c.now, Window: week}); err != nil || len(got.Runs) > 0 {
+		t.Errorf("deleted %+v, %v", got, err)
 	}
 }

@@ -32,7 +32,10 @@ func (h History) latest() (gtid.Set, error) {
 	if n := len(h.Runs); n > 0 && h.Runs[n-1].Unreadable != nil {
 		return gtid.Set{}, h.Runs[n-1].Unreadable
 	}
-	set, _ := h.Archived()
+	set, archived := h.Archived()
+	if h.Damaged != nil && !archived {
+		return gtid.Set{}, h.Damaged // it may be the newest backup
+	}
 	for _, backup := range slices.Backward(h.Backups) {
 		// Only the newest counts: without an archive, nothing else says whether an older one was discarded since.
 		if h.survives(backup) {

@@ -4,6 +4,7 @@ package repository
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -78,21 +79,31 @@ func (r *Repository) BackupKeys(ctx context.Context, timeline string) ([]objects
 	return r.store.List(ctx, r.key(timeline, dirBackups))
 }
 
-// Backups returns the manifests of a timeline, oldest first.
+// Backups returns the manifests of a timeline, oldest first. Corrupt ones are left out, so that they do not block the
+// others; History reports them.
 func (r *Repository) Backups(ctx context.Context, timeline string) ([]plan.Manifest, error) {
-	backups, err := readAll[plan.Manifest](ctx, r, r.key(timeline, dirBackups))
-	slices.SortStableFunc(backups, func(a, b plan.Manifest) int { return a.Time.Compare(b.Time) })
-	return backups, err
+	h, err := r.manifests(ctx, timeline)
+	return h.Backups, err
+}
+
+func (r *Repository) manifests(ctx context.Context, timeline string) (h plan.History, err error) {
+	h.Backups, err = readAll[plan.Manifest](ctx, r, r.key(timeline, dirBackups))
+	if errors.Is(err, plan.ErrDamaged) {
+		h.Damaged, err = err, nil
+	}
+	slices.SortStableFunc(h.Backups, func(a, b plan.Manifest) int { return a.Time.Compare(b.Time) })
+	return h, err
 }
 
 // History reads everything that is stored for a timeline.
 func (r *Repository) History(ctx context.Context, timeline plan.Timeline) (plan.History, error) {
-	backups, err := r.Backups(ctx, timeline.ID)
+	h, err := r.manifests(ctx, timeline.ID)
 	if err != nil {
 		return plan.History{}, err
 	}
-	runs, err := r.Runs(ctx, timeline.ID)
-	return plan.History{Timeline: timeline, Backups: backups, Runs: runs}, err
+	h.Timeline = timeline
+	h.Runs, err = r.Runs(ctx, timeline.ID)
+	return h, err
 }
 
 func (r *Repository) write(ctx context.Context, key string, record any) error {
@@ -150,13 +161,14 @@ func decode(key string, text []byte, record any) error {
 	return nil
 }
 
-// readAll reads the records in a directory, in key order. A record that is deleted meanwhile is omitted.
+// readAll reads the records in a directory, in key order. A record that is deleted meanwhile is omitted. If some are
+// corrupt, it returns the others together with an error that wraps plan.ErrDamaged.
 func readAll[T any](ctx context.Context, r *Repository, directory string) ([]T, error) {
 	objects, err := r.store.List(ctx, directory)
 	if err != nil {
 		return nil, err
 	}
-	records := make([]*T, len(objects))
+	records, damage := make([]*T, len(objects)), make([]error, len(objects))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelReads)
 	for i, object := range objects {
@@ -165,11 +177,15 @@ func readAll[T any](ctx context.Context, r *Repository, directory string) ([]T, 
 		}
 		group.Go(func() error {
 			record, err := read[T](ctx, r, object.Key)
-			if errors.Is(err, objectstore.ErrNotFound) {
-				return nil
+			switch {
+			case err == nil:
+				records[i] = &record
+			case errors.Is(err, plan.ErrDamaged):
+				damage[i] = err
+			case !errors.Is(err, objectstore.ErrNotFound):
+				return err
 			}
-			records[i] = &record
-			return err
+			return nil
 		})
 	}
 	if err := group.Wait(); err != nil {
@@ -181,7 +197,7 @@ func readAll[T any](ctx context.Context, r *Repository, directory string) ([]T, 
 			found = append(found, *record)
 		}
 	}
-	return found, nil
+	return found, cmp.Or(damage...)
 }
 
 func corrupt(key string, cause error) error {

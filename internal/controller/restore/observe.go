@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -13,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -52,17 +54,20 @@ func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*sta
 
 func (r *Reconciler) observe(ctx context.Context, s *state) (f facts, err error) {
 	cluster := s.cluster
-	restore, storage := cluster.Status.Restore, cluster.Spec.Storage
+	restore := cluster.Status.Restore
+	available := cmp.Or(meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionAvailable)), &metav1.Condition{})
 	f = facts{
 		now:         r.Clock.Now(),
 		canceled:    !slices.ContainsFunc(s.restores, func(one *mysqlv1.MySQLRestore) bool { return string(one.UID) == restore.ID }),
-		writable:    meta.IsStatusConditionTrue(cluster.Status.Conditions, string(mysqlv1.ConditionAvailable)),
-		volumeBytes: cmp.Or(storage.MaxSize, &storage.Size).Value(),
+		primaryLost: available.Status != metav1.ConditionTrue && available.Reason != string(mysqlv1.ReasonRestoring),
 	}
 	if waiting(restore, f.now) {
 		return f, nil
 	}
 	if f.job, err = r.runJob(ctx, cluster); err != nil || restore.Name == "" {
+		return f, err
+	}
+	if f.volumeBytes, err = r.smallestVolume(ctx, cluster); err != nil {
 		return f, err
 	}
 	if f.archive, err = r.observeArchiver(ctx, cluster); err != nil || restore.Step != mysqlv1.RestoreStopping {
@@ -89,7 +94,24 @@ func (r *Reconciler) runJob(ctx context.Context, cluster *mysqlv1.MySQLCluster) 
 		failed.Status.Permanent = true
 		return failed, nil //nolint:nilerr // the observation carries the error
 	}
+	if err := r.Tasks.SizeWorkVolume(ctx, &pod); err != nil {
+		return taskpod.Observation{}, err
+	}
 	return r.Tasks.StartPod(ctx, pod)
+}
+
+// smallestVolume returns the capacity of the smallest instance PVC. One that is not bound will have storage.size.
+func (r *Reconciler) smallestVolume(ctx context.Context, cluster *mysqlv1.MySQLCluster) (int64, error) {
+	smallest := int64(math.MaxInt64)
+	for ordinal := range int(resources.Replicas(cluster)) {
+		pvc := &corev1.PersistentVolumeClaim{}
+		key := client.ObjectKey{Namespace: cluster.Namespace, Name: naming.PVC(naming.Instance(cluster.Name, ordinal))}
+		if err := r.Tasks.Client.Get(ctx, key, pvc); client.IgnoreNotFound(err) != nil {
+			return 0, fmt.Errorf("get PVC %s: %w", key.Name, err)
+		}
+		smallest = min(smallest, cmp.Or(pvc.Status.Capacity.Storage().Value(), cluster.Spec.Storage.Size.Value()))
+	}
+	return smallest, nil
 }
 
 // observeArchiver returns nil if the cluster has no binlog archive.

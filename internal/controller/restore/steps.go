@@ -30,6 +30,8 @@ const (
 	slowRetry   = time.Minute
 	longestWait = 10 * time.Minute
 	maxMessage  = 2048
+	// cloneOverhead is the room that an instance needs beside the data while it clones.
+	cloneOverhead = 256 << 20
 )
 
 // facts are what a step is decided from.
@@ -38,11 +40,11 @@ type facts struct {
 	// canceled is true if the MySQLRestore no longer exists.
 	canceled bool
 	job      taskpod.Observation
-	// writable is true if the primary accepts writes.
-	writable bool
+	// primaryLost is true if the cluster does not accept writes for a reason other than this restore.
+	primaryLost bool
 	// archive is nil if binlog archiving is disabled.
 	archive *task.ArchiveStatus
-	// volumeBytes is the size that the data volumes have or may grow to.
+	// volumeBytes is the size of the smallest data volume.
 	volumeBytes int64
 	// pods are the instance pods that exist or may still be created.
 	pods []string
@@ -172,12 +174,12 @@ func (t transition) prepare() {
 	switch {
 	case r.Name == "":
 		t.beginLoading()
-	case result.DataBytes > t.volumeBytes:
-		t.abort(fmt.Sprintf("the restored data has %d MiB, more than spec.storage.size; increase it and create the "+
-			"MySQLRestore again", result.DataBytes>>20))
-	case t.writable && t.archive != nil:
+	case result.DataBytes+cloneOverhead > t.volumeBytes:
+		t.abort(fmt.Sprintf("the restored data needs volumes of %d MiB; increase spec.storage.size and create the "+
+			"MySQLRestore again", (result.DataBytes+cloneOverhead)>>20))
+	case t.archive != nil:
 		t.enter(mysqlv1.RestoreClosing, "closing the primary to writes and archiving its last binlogs")
-	default: // a cluster without a writable primary may never get one, and a restore may be the way out
+	default:
 		t.enter(mysqlv1.RestoreStopping, stoppingMessage)
 	}
 }
@@ -202,7 +204,11 @@ func (t transition) close() {
 	switch {
 	case problem == "" || t.archive == nil:
 		t.enter(mysqlv1.RestoreStopping, stoppingMessage)
-	case t.now.Sub(r.StepTime.Time) > closingTimeout:
+	case t.now.Sub(r.StepTime.Time) <= closingTimeout:
+	case t.primaryLost && r.ClosedGTIDSet == nil:
+		// The cluster may never get a primary, and a restore may be the way out.
+		t.enter(mysqlv1.RestoreStopping, stoppingMessage+"; there is no primary, so writes that were not archived are lost")
+	default:
 		t.abort(fmt.Sprintf("%s within %s, so the restore could not have been undone; fix that, or set "+
 			"spec.backup.binlogArchive to Disabled, and create the MySQLRestore again", problem, closingTimeout))
 	}

@@ -23,7 +23,7 @@ func serving() facts {
 	job := taskpod.Observation{PodIP: "127.0.0.1"}
 	job.Status.Stage, job.Status.Restore = task.StageServing, &task.RestoreResult{Timeline: "old", GTIDSet: uuid + ":1-5", DataBytes: 10}
 	return facts{
-		now: began, job: job, writable: true, volumeBytes: 100, pods: []string{"pod/db-0"},
+		now: began, job: job, volumeBytes: 1 << 30, pods: []string{"pod/db-0"},
 		archive: &task.ArchiveStatus{Timeline: "old", GTIDSet: uuid + ":1-8"},
 	}
 }
@@ -49,8 +49,9 @@ func TestInPlaceRestoreSteps(t *testing.T) {
 		message    string
 	}{
 		"verified data closes the primary":  {preparing, closing, "", func(*facts) {}, ""},
-		"no primary is not waited for":      {preparing, stopping, "", func(f *facts) { f.writable = false }, ""},
-		"data larger than the volume":       {preparing, failed, "", func(f *facts) { f.volumeBytes = 5 }, "spec.storage.size"},
+		"a failover is waited for":          {closing, closing, "", func(f *facts) { f.primaryLost = true }, ""},
+		"a lost primary is not":             {closing, stopping, "", func(f *facts) { f.primaryLost, f.now = true, began.Add(time.Hour) }, "are lost"},
+		"data larger than the volume":       {preparing, failed, "", func(f *facts) { f.volumeBytes = cloneOverhead }, "spec.storage.size"},
 		"a transient failure is retried":    {preparing, preparing, "", func(f *facts) { f.job = taskpod.Failed("reset") }, "retrying"},
 		"a permanent failure is not":        {preparing, failed, "", func(f *facts) { f.job = permanent }, "wrong key"},
 		"an open primary is waited for":     {closing, closing, "", func(*facts) {}, ""},

@@ -6,6 +6,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -201,7 +202,9 @@ func (k tasks) expectRefusals() {
 	expect("set encryptionSecretRef", func(d *task.Task) { d.IdentityFile = "" })
 	expect("not an age identity", func(d *task.Task) { d.IdentityFile = k.w.file("secret") })
 	expect("the recoverable range", func(d *task.Task) { d.Restore = &task.Restore{Time: time.Now().Add(-time.Hour)} })
-	expect("absent", func(d *task.Task) { d.Stores = []task.Store{{Path: "s3://absent", CredentialsDir: k.s3.CredentialsDir}} })
+	expect("absent", func(d *task.Task) {
+		d.Stores = []task.Store{{Path: "s3://absent", CredentialsDir: k.s3.CredentialsDir}}
+	})
 	expect(`"test/db"`, func(d *task.Task) { d.Source, d.Restore.AnyNamespace = "other", true })
 
 	timeline := filepath.Join(k.s3.BucketDir, "prefix", namespace, cluster, k.base.Timeline.ID)
@@ -216,6 +219,7 @@ func (k tasks) expectRefusals() {
 		k.w.must(os.WriteFile(files[0], original, 0o600))
 	}
 	damage("is corrupt", "data/physical/*/00000000.*", func(b []byte) []byte { b[len(b)/2] ^= 1; return b })
+	damage("physical.json is corrupt", "backups/physical.json", func(b []byte) []byte { return b[:len(b)/2] })
 	damage("upgrade the operator", "backups/physical.json", func(b []byte) []byte {
 		return []byte(strings.Replace(string(b), `"format": 1`, `"format": 2`, 1))
 	})
@@ -243,23 +247,21 @@ func TestBackupLeaseYieldsToAReplicaRebuild(t *testing.T) {
 	}
 }
 
-func TestBackupOfAnExternalServerKeepsNamesAsText(t *testing.T) {
+func TestBackupOfAnExternalServerKeepsNamesAndMyISAMRows(t *testing.T) {
 	w := newWorld(t, 1)
 	w.build(1)
 	const name, password = "--shop; $(touch x) 'é", `p"a s's\$(id)#`
-	admin := w.admin("db-0")
-	admin.exec("CREATE DATABASE `" + name + "`")
-	admin.exec("CREATE TABLE `" + name + "`.t (id INT PRIMARY KEY)")
-	admin.exec("INSERT INTO `" + name + "`.t VALUES (7)")
-	admin.exec(`CREATE USER dump IDENTIFIED BY 'p"a s''s\\$(id)#'`)
-	admin.exec("GRANT SELECT, SHOW VIEW, TRIGGER, EVENT, SHOW_ROUTINE ON *.* TO dump")
+	port := mysqld.FreePort(t)
+	external := mysqld.StartBare(t, "--skip-networking=OFF", "--bind-address=127.0.0.1", "--port="+strconv.Itoa(port))
+	external.Query(t, "SET NAMES utf8mb4; CREATE DATABASE `"+name+"`; CREATE TABLE `"+name+"`.t ENGINE = MyISAM SELECT 7 AS id;"+
+		`CREATE USER dump IDENTIFIED BY 'p"a s''s\\$(id)#'; GRANT SELECT, SHOW VIEW, TRIGGER, EVENT, SHOW_ROUTINE ON *.* TO dump`)
 
 	k := w.tasks()
 	k.base.Source, k.base.Timeline.ID = task.ExternalSource("legacy"), task.ExternalTimeline
 	dump := k.base
 	dump.Kind, dump.Cluster = task.KindBackup, nil
 	dump.External = &task.External{
-		Host: "127.0.0.1", Port: w.instances["db-0"].setup.Ports.MySQL, User: "dump", Database: name,
+		Host: "127.0.0.1", Port: port, User: "dump", Database: name,
 		PasswordFile: w.file(password), SSLMode: "REQUIRED",
 	}
 	dump.Stores = append(dump.Stores, task.Store{Path: "local://pvc/second", Mount: t.TempDir()})

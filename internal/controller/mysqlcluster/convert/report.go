@@ -25,6 +25,7 @@ func Report(s *wire.Snapshot) planner.Report {
 		Ready:           s.GetReady(),
 		StopRequested:   s.GetStopRequested(),
 		Donating:        s.GetLending(),
+		BackupLease:     s.GetBackupLease(),
 		CannotRewind:    s.GetCannotRewind(),
 		DownFor:         milliseconds(s.GetDownMilliseconds()),
 		Hang:            toHang(s.GetHang()),
