@@ -64,7 +64,7 @@ func BackupVolumeFailed(pvc, cause string) Event {
 
 // FinalBackupFailed is recorded when deletionPolicy BackupThenDelete fell back to Retain.
 func FinalBackupFailed(cause string) Event {
-	return warning(ReasonFinalBackupFailed, "Delete", "No final backup was taken, so the PVCs are retained: %s", cause)
+	return warning(ReasonFinalBackupFailed, "Delete", "The final backup is missing or insufficient, so the PVCs are retained: %s", cause)
 }
 
 // DrillStarted is recorded when a restore drill began.

@@ -105,6 +105,10 @@ const (
 // Retain. Its value is the cause.
 const AnnotationFinalBackupFailed = Group + "/final-backup-failed"
 
+// AnnotationFinalBackupAccepted is set on a deleted MySQLCluster whose deletionPolicy BackupThenDelete has decided to
+// delete the PVCs. Its value is the UID of the final MySQLBackup, so it has no effect in a copied manifest.
+const AnnotationFinalBackupAccepted = Group + "/final-backup-accepted"
+
 // BackupFinalizer is set on a MySQLBackup with deletionPolicy Delete.
 const BackupFinalizer = Group + "/delete-data"
 

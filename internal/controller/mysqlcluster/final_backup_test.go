@@ -24,12 +24,17 @@ func (e *env) finalBackups() []mysqlv1.MySQLBackup {
 	return list.Items
 }
 
+func (e *env) primaryExecuted() string {
+	return e.sim.Observe(e.r.key(&scope{cluster: e.get()}, "c-0")).Snapshot.GetGtid().GetExecuted()
+}
+
 func TestBackupThenDeleteDeletesDataOnlyAfterTheBackup(t *testing.T) {
 	t.Parallel()
 	finish := func(phase mysqlv1.OperationPhase) func(*env) {
 		return func(e *env) {
 			backup := &e.finalBackups()[0]
 			backup.Status.Phase = phase
+			backup.Status.GTIDSet = e.primaryExecuted()
 			e.must(e.api.Status().Update(e.t.Context(), backup))
 		}
 	}
@@ -70,6 +75,49 @@ func TestBackupThenDeleteDeletesDataOnlyAfterTheBackup(t *testing.T) {
 			retain := test.fallback != ""
 			if slices.Contains(e.kept(), "data-c-0") != retain || reported != retain || len(e.finalBackups()) != test.backups {
 				t.Errorf("kept %v, fallback reported: %t, %d MySQLBackups", e.kept(), reported, len(e.finalBackups()))
+			}
+		})
+	}
+}
+
+func TestBackupThenDeleteRetainsWritesAfterTheBackup(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct{ laterWrite, archived, retain bool }{
+		"no later write":           {},
+		"later write":              {laterWrite: true, retain: true},
+		"later write with archive": {laterWrite: true, archived: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			e := readyCluster(t, 1)
+			e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.DeletionPolicy = mysqlv1.DeletionBackupThenDelete })
+			if test.archived {
+				c := e.get()
+				meta.SetStatusCondition(&c.Status.Conditions, metav1.Condition{
+					Type: string(mysqlv1.ConditionBinlogsArchived), Status: metav1.ConditionTrue, Reason: string(mysqlv1.ReasonArchiving),
+				})
+				e.must(e.api.Status().Update(t.Context(), c, client.FieldOwner(naming.OwnerBackup)))
+			}
+			e.must(e.api.Delete(t.Context(), e.get()))
+			e.clock.SetTime(e.get().DeletionTimestamp.Time)
+			e.mustSettle()
+			backup := &e.finalBackups()[0]
+			backup.Status.Phase, backup.Status.GTIDSet = mysqlv1.OperationCompleted, e.primaryExecuted()
+			e.must(e.api.Status().Update(t.Context(), backup))
+			if test.laterWrite {
+				e.commit()
+			}
+
+			restartOperator := func() { e.restart(0); e.sim.Forget("", "", nil) }
+			restartOperator()
+			e.must(e.reconcile()) // connects to the primary
+			e.must(e.reconcile()) // decides
+			reported := strings.Contains(strings.Join(drainEvents(e), "\n"), "the primary has transactions that are not in")
+			e.kubernetes() // removes the pod
+			restartOperator()
+			e.deleteCluster()
+			if slices.Contains(e.kept(), "data-c-0") != test.retain || reported != test.retain {
+				t.Errorf("kept %v, fallback reported: %t", e.kept(), reported)
 			}
 		})
 	}
