@@ -2,6 +2,8 @@
 
 package v1
 
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 // PromoteRequest requests a new primary. `kubectl mysql promote` writes it as JSON to the annotation
 // mysql.keelson.dev/promote. status.ha.answered is set to its ID once it has been executed or refused.
 //
@@ -48,4 +50,8 @@ type RestartRequest struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Pod string `json:"pod,omitempty"`
+	// time is when the request was made. The request is refused if this is missing or differs from the operator's clock
+	// by more than five minutes.
+	// +required
+	Time metav1.Time `json:"time,omitzero"`
 }

@@ -194,10 +194,12 @@ func TestAReasonOfTwoMeaningsIsExplainedByItsCondition(t *testing.T) {
 func TestWhyDoesNotSuggestDataLossForASeriesMismatch(t *testing.T) {
 	const suggestion = "$ kubectl mysql promote -n shop orders INSTANCE --accept-data-loss"
 	mustContain(t, renderWhy(lost(), nil, now), suggestion)
-	byInstance, byCondition := lost(), lost()
+	byInstance, byCondition, invalid, failed := lost(), lost(), lost(), lost()
 	byInstance.Status.Instances[0].Reasons = []string{"SeriesRefused"}
 	set(byCondition, mysqlv1.ConditionUpToDate, metav1.ConditionFalse, "SeriesRefused", "any text")
-	for _, c := range []*mysqlv1.MySQLCluster{byInstance, byCondition} {
+	set(invalid, mysqlv1.ConditionUpToDate, metav1.ConditionFalse, "InvalidSpec", "any text")
+	set(failed, mysqlv1.ConditionUpToDate, metav1.ConditionFalse, "ApplyFailed", "any text")
+	for _, c := range []*mysqlv1.MySQLCluster{byInstance, byCondition, invalid, failed} {
 		if text := renderWhy(c, nil, now); strings.Contains(text, suggestion) {
 			t.Errorf("why suggests accepting data loss:\n%s", text)
 		}

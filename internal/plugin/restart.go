@@ -54,7 +54,7 @@ func (s session) restart(ctx context.Context, c *mysqlv1.MySQLCluster, instance 
 	if err != nil {
 		return err
 	}
-	if err := checkRestart(c, pods, instance); err != nil {
+	if err := checkRestart(c, pods, instance, s.Clock.Now()); err != nil {
 		return err
 	}
 	if watched, known := s.metric(ctx, c.Namespace, haStatus(c).Primary, watchedMetric); known && watched == 0 {
@@ -64,6 +64,7 @@ func (s session) restart(ctx context.Context, c *mysqlv1.MySQLCluster, instance 
 	s.progress(consequence(c, instance))
 	request := mysqlv1.RestartRequest{
 		ID: string(uuid.NewUUID()), Object: string(c.UID), Instance: instance, Pod: string(pods[instance].UID),
+		Time: metav1.NewTime(s.Clock.Now()),
 	}
 	if err := s.sendRequest(ctx, c, naming.AnnotationRestart, request); err != nil {
 		return err
@@ -76,7 +77,7 @@ func (s session) restart(ctx context.Context, c *mysqlv1.MySQLCluster, instance 
 }
 
 // checkRestart returns an error, with advice, if the operator would refuse the restart. The operator checks again.
-func checkRestart(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, instance string) error {
+func checkRestart(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, instance string, now time.Time) error {
 	if err := checkRequestable(c, instance); err != nil {
 		return err
 	}
@@ -84,7 +85,7 @@ func checkRestart(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, instance 
 		return errors.New(step.Message + refusalAdvice(c, step))
 	}
 	// There is only one annotation, so a new request would cancel the pending one.
-	r := restartRequestOf(c)
+	r := pendingRestart(c, now)
 	if pod, found := pods[r.Instance]; found && r.Instance != instance && string(pod.UID) == r.Pod {
 		return fmt.Errorf("a restart of %s is pending, and two instances are never restarted at once. To withdraw it: %s",
 			r.Instance, withdrawRestart(c))
@@ -164,6 +165,15 @@ func consequence(c *mysqlv1.MySQLCluster, instance string) string {
 func restartRequestOf(c *mysqlv1.MySQLCluster) mysqlv1.RestartRequest {
 	var r mysqlv1.RestartRequest
 	if err := json.Unmarshal([]byte(c.Annotations[naming.AnnotationRestart]), &r); err != nil || r.Object != string(c.UID) {
+		return mysqlv1.RestartRequest{}
+	}
+	return r
+}
+
+// pendingRestart returns the restart request in the annotation, unless it has expired.
+func pendingRestart(c *mysqlv1.MySQLCluster, now time.Time) mysqlv1.RestartRequest {
+	r := restartRequestOf(c)
+	if (rollout.Request{Age: now.Sub(r.Time.Time)}).Expired() {
 		return mysqlv1.RestartRequest{}
 	}
 	return r

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -95,6 +96,21 @@ func TestRestartWithoutTimeoutLeavesTheRequest(t *testing.T) {
 	mustContain(t, renderWhy(c, nil, now), "Pending request: restart orders-2.")
 }
 
+func restartOfOrders1(at time.Time) string {
+	return `{"id":"r","object":"uid-1","instance":"orders-1","pod":"old-orders-1","time":"` + at.Format(time.RFC3339) + `"}`
+}
+
+func TestRestartIgnoresAnExpiredRequest(t *testing.T) {
+	c := healthy()
+	c.Annotations = map[string]string{naming.AnnotationRestart: restartOfOrders1(now.Add(-time.Hour))}
+	if text := renderWhy(c, nil, now); strings.Contains(text, "Pending request") {
+		t.Errorf("why shows an expired request:\n%s", text)
+	}
+	if r := run(t, interceptor.Funcs{}, pods(c), "", "restart", "orders", "orders-2", "--timeout=0"); r.err != nil {
+		t.Error(r.err)
+	}
+}
+
 func TestRestartIsRefusedBeforeARequestIsSent(t *testing.T) {
 	const twoAtOnce, unfence = "two instances are never restarted at once", "kubectl mysql unfence -n shop orders orders-1"
 	inSync := func(n int) *mysqlv1.MySQLCluster { // in the order orders-0, orders-2, orders-1
@@ -106,7 +122,7 @@ func TestRestartIsRefusedBeforeARequestIsSent(t *testing.T) {
 	notReady[2] = newPod("orders-1", "x", corev1.ConditionFalse)
 	fenced, pending := inSync(2), healthy()
 	fenced.Annotations = map[string]string{naming.AnnotationFence("orders-1"): string(fenced.UID)}
-	pending.Annotations = map[string]string{naming.AnnotationRestart: `{"id":"r","object":"uid-1","instance":"orders-1","pod":"old-orders-1"}`}
+	pending.Annotations = map[string]string{naming.AnnotationRestart: restartOfOrders1(now)}
 	for name, test := range map[string]struct {
 		objects        []client.Object
 		instance, want string
@@ -136,7 +152,7 @@ func TestRestartIsRefusedBeforeARequestIsSent(t *testing.T) {
 func TestRestartDoesNotSuggestDeletingTheLastFailoverCandidate(t *testing.T) {
 	c := healthy()
 	set(c, mysqlv1.ConditionAvailable, metav1.ConditionFalse, "PrimaryLost", "orders-0 is unreachable")
-	if err := checkRestart(c, nil, "orders-2"); err == nil || strings.Contains(err.Error(), "kubectl delete") {
+	if err := checkRestart(c, nil, "orders-2", now); err == nil || strings.Contains(err.Error(), "kubectl delete") {
 		t.Errorf("checkRestart() = %v", err)
 	}
 }
@@ -156,7 +172,7 @@ func TestRestartDoesNotSuggestDeletingAPodWithATerminatingPVC(t *testing.T) {
 		for _, n := range test.affected {
 			c.Status.Instances[n].Reasons = []string{"VolumeClaimDeleted"}
 		}
-		if err := checkRestart(c, nil, "orders-0"); err == nil || strings.Contains(err.Error(), "kubectl delete") != test.suggests {
+		if err := checkRestart(c, nil, "orders-0", now); err == nil || strings.Contains(err.Error(), "kubectl delete") != test.suggests {
 			t.Errorf("%s: checkRestart() = %v", name, err)
 		}
 	}
@@ -168,6 +184,7 @@ func TestRestartIsRefusedWithoutAnOperator(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := session{api: fake.NewClientBuilder().WithScheme(scheme).WithObjects(pods(healthy())...).Build(), Tool: Tool{
+		Clock: stillClock{},
 		ReadMetrics: func(context.Context, genericclioptions.RESTClientGetter, types.NamespacedName) ([]byte, error) {
 			return []byte(watchedMetric + " 0\n"), nil
 		},

@@ -109,7 +109,7 @@ func pendingChanges(c *mysqlv1.MySQLCluster, now time.Time) []string {
 	if r := requestOf(c); r.ID != "" && r.ID != ha.Answered {
 		out = append(out, "Pending request: promote "+r.Instance+".")
 	}
-	if r := restartRequestOf(c); r.ID != "" {
+	if r := pendingRestart(c, now); r.ID != "" {
 		out = append(out, "Pending request: restart "+r.Instance+".")
 	}
 	if ha.Reprovision != nil {
@@ -151,17 +151,19 @@ func explain(c *mysqlv1.MySQLCluster, one metav1.Condition, now time.Time) strin
 	if text := meaning(mysqlv1.ConditionType(one.Type), one.Reason); text != "" {
 		lines = append(lines, "  "+text)
 	}
-	if command := remedies()[mysqlv1.Reason(one.Reason)]; command != "" && (command != acceptLossCommand || !hasSeriesMismatch(c)) {
+	if command := remedies()[mysqlv1.Reason(one.Reason)]; command != "" && (command != acceptLossCommand || !mayHaveSeriesMismatch(c)) {
 		lines = append(lines, "  $ "+strings.NewReplacer("NAMESPACE", c.Namespace, "NAME", c.Name).Replace(command))
 	}
 	return strings.Join(lines, "\n")
 }
 
-// hasSeriesMismatch reports whether an instance or the spec has another MySQL series than the data. The data is intact
-// then, so `why` must not suggest accepting its loss. Operator 0.2.0 reports this only in the UpToDate condition.
-func hasSeriesMismatch(c *mysqlv1.MySQLCluster) bool {
+// mayHaveSeriesMismatch reports whether an instance or the spec may have another MySQL series than the data. The data
+// is intact then, so `why` must not suggest accepting its loss. Operator 0.2.0 reports a mismatch only in the UpToDate
+// condition, where InvalidSpec and ApplyFailed take precedence and hide it.
+func mayHaveSeriesMismatch(c *mysqlv1.MySQLCluster) bool {
+	reasons := []mysqlv1.Reason{mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonInvalidSpec, mysqlv1.ReasonApplyFailed}
 	return len(instancesWith(c, mysqlv1.ReasonSeriesRefused)) > 0 ||
-		condition(c, mysqlv1.ConditionUpToDate).Reason == string(mysqlv1.ReasonSeriesRefused)
+		slices.Contains(reasons, mysqlv1.Reason(condition(c, mysqlv1.ConditionUpToDate).Reason))
 }
 
 const acceptLossCommand = "kubectl mysql promote -n NAMESPACE NAME INSTANCE --accept-data-loss"

@@ -49,6 +49,9 @@ func checkRestart(v View, step Step) error {
 	if r := v.Request; r.ID == "" || r.Instance != step.Instance || r.PodUID != v.instance(step.Instance).Pod.UID {
 		return fmt.Errorf("the restart of this pod of %s was not requested", step.Instance)
 	}
+	if v.Request.Expired() {
+		return errors.New("the request has expired")
+	}
 	if step.Instance == v.Primary && len(v.Instances) == 1 {
 		return errors.New("the primary has no replica")
 	}

@@ -35,6 +35,8 @@ const (
 const (
 	// ReasonInvalidRequest means that the request names an unknown instance or no pod UID.
 	ReasonInvalidRequest Reason = "InvalidRequest"
+	// ReasonExpired means that the request has no time, or that its time is not within RequestLifetime.
+	ReasonExpired Reason = "Expired"
 	// ReasonFenced means that the instance is fenced, and would stay fenced in a new pod.
 	ReasonFenced Reason = "Fenced"
 	// ReasonNoReplicaInSync means that the instance is the primary and no replica could take over.

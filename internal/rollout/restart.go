@@ -2,7 +2,20 @@
 
 package rollout
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
+
+// RequestLifetime is how long a restart request is valid. Without a limit, a request that was left behind during an
+// operator outage or a pause would restart a pod much later.
+const RequestLifetime = 5 * time.Minute
+
+const messageExpired = "the request is more than five minutes old or has no valid time; check the client's clock and send it again"
+
+// Expired reports whether the request is too old. A time far in the future counts too, because it would extend the
+// request's lifetime.
+func (r Request) Expired() bool { return r.Age.Abs() > RequestLifetime }
 
 // nextRequested answers the pending request. A request that is not safe now is refused rather than queued, so that it
 // cannot take effect at a time when the user no longer expects it.
@@ -16,6 +29,8 @@ func nextRequested(v View) Step {
 		return refuse(r.Instance, ReasonInvalidRequest, r.Instance, "the request does not contain the UID of the pod")
 	case i.Pod.UID != r.PodUID || i.Pod.Terminating:
 		return Step{Action: ActionComplete, Instance: r.Instance}
+	case r.Expired():
+		return refuse(r.Instance, ReasonExpired, r.Instance, messageExpired)
 	}
 	if step, refused := Refusal(v, r.Instance); refused {
 		return step

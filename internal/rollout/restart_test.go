@@ -2,7 +2,10 @@
 
 package rollout
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 // request returns a request for the pod that healthy gives an instance.
 func request(instance string) Request { return Request{ID: "r", Instance: instance, PodUID: instance} }
@@ -27,6 +30,9 @@ func TestNextAnswersRestartRequest(t *testing.T) {
 		"pod replaced":      {"c-1", func(v *View) { v.Instances[1].Pod.UID = "new" }, ActionComplete, "", ""},
 		"unknown instance":  {"c-7", func(*View) {}, ActionRefuse, ReasonInvalidRequest, "c-7"},
 		"no pod UID":        {"c-1", func(v *View) { v.Request.PodUID = "" }, ActionRefuse, ReasonInvalidRequest, "c-1"},
+		"almost expired":    {"c-1", func(v *View) { v.Request.Age = 5 * time.Minute }, ActionRestart, ReasonRequested, ""},
+		"expired":           {"c-1", func(v *View) { v.Request.Age = 5*time.Minute + time.Second }, ActionRefuse, ReasonExpired, "c-1"},
+		"from the future":   {"c-1", func(v *View) { v.Request.Age = -time.Hour }, ActionRefuse, ReasonExpired, "c-1"},
 		"fenced":            {"c-1", func(v *View) { fence(&v.Instances[1]) }, ActionRefuse, ReasonFenced, "c-1"},
 		"single instance":   {"c-0", func(v *View) { v.Instances = v.Instances[:1] }, ActionRefuse, ReasonNoReplicaInSync, "c-0"},
 		"other fenced":      {"c-1", func(v *View) { fence(&v.Instances[2]) }, ActionRefuse, ReasonOtherFenced, "c-2"},
@@ -48,6 +54,7 @@ func TestCheckRejectsUnsafeRestart(t *testing.T) {
 	for name, change := range map[string]func(*View){
 		"no request":        func(v *View) { v.Request = Request{} },
 		"another instance":  func(v *View) { v.Request = request("c-1") },
+		"expired":           func(v *View) { v.Request.Age = time.Hour },
 		"another pod":       func(v *View) { v.Instances[0].Pod.UID = "new" },
 		"paused":            func(v *View) { v.Paused = true },
 		"single instance":   func(v *View) { v.Instances = v.Instances[:1] },

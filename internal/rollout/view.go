@@ -26,6 +26,9 @@ type Request struct {
 	Instance string
 	// PodUID is the pod to delete. Naming it makes the request idempotent without any stored progress.
 	PodUID string
+	// Age is the time since the request was made. It is negative if the client's clock is ahead, and the maximum
+	// duration if the request has no time.
+	Age time.Duration
 }
 
 // Instance is the state of one instance.

@@ -68,7 +68,7 @@ func rolloutView(s *scope) rollout.View {
 	ha := s.ha()
 	view := rollout.View{
 		Paused: s.paused, SpecInvalid: s.invalid != nil, Bootstrapped: ha.Bootstrapped, Primary: ha.Primary,
-		Request: readRestartRequest(s.cluster),
+		Request: readRestartRequest(s.cluster, s.now),
 	}
 	working := []wire.State{
 		wire.State_STATE_INITIALIZING, wire.State_STATE_CLONING, wire.State_STATE_STARTING, wire.State_STATE_RUNNING,

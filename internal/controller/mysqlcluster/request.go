@@ -5,6 +5,7 @@ package mysqlcluster
 import (
 	"context"
 	"encoding/json"
+	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/events"
@@ -51,13 +52,13 @@ func (r *Reconciler) clearAnsweredRequest(ctx context.Context, s *scope) kube.Ou
 }
 
 // readRestartRequest returns the pending restart request. It ignores one that cannot be parsed or names another object.
-func readRestartRequest(cluster *mysqlv1.MySQLCluster) rollout.Request {
+func readRestartRequest(cluster *mysqlv1.MySQLCluster, now time.Time) rollout.Request {
 	var r mysqlv1.RestartRequest
 	err := json.Unmarshal([]byte(cluster.Annotations[naming.AnnotationRestart]), &r)
 	if err != nil || r.Object != string(cluster.UID) {
 		return rollout.Request{}
 	}
-	return rollout.Request{ID: r.ID, Instance: r.Instance, PodUID: r.Pod}
+	return rollout.Request{ID: r.ID, Instance: r.Instance, PodUID: r.Pod, Age: now.Sub(r.Time.Time)}
 }
 
 // removeRestartRequest removes the restart annotation. The events are recorded only if that succeeds, because a request

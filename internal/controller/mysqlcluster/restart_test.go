@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -27,7 +28,10 @@ func (e *env) requestRestart(r mysqlv1.RestartRequest) {
 // restartRequest returns a valid request for the current pod of an instance.
 func (e *env) restartRequest(id, instance string) mysqlv1.RestartRequest {
 	e.t.Helper()
-	return mysqlv1.RestartRequest{ID: id, Object: string(e.get().UID), Instance: instance, Pod: string(e.podUIDs()[instance])}
+	return mysqlv1.RestartRequest{
+		ID: id, Object: string(e.get().UID), Instance: instance, Pod: string(e.podUIDs()[instance]),
+		Time: metav1.NewTime(e.clock.Now()),
+	}
 }
 
 // checkRestart sends a request and checks which pods are replaced and which events mention the request.
@@ -64,6 +68,17 @@ func TestRestartRequestDeletesItsPodOnce(t *testing.T) {
 
 	e.checkRestart(e.restartRequest("r3", "c-0"), []string{"c-0"}, []string{"Normal PodRestarted Request r3: restarting c-0"})
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
+}
+
+func TestRestartRequestIsRefusedIfOldOrWithoutTime(t *testing.T) {
+	t.Parallel()
+	e := readyCluster(t, 3)
+	for id, at := range map[string]time.Time{"old": e.clock.Now().Add(-6 * time.Minute), "undated": {}} {
+		r := e.restartRequest(id, "c-1")
+		r.Time = metav1.NewTime(at)
+		e.checkRestart(r, nil, []string{"Warning RequestRefused Request " + id + ": c-1 was not restarted: the request is " +
+			"more than five minutes old or has no valid time; check the client's clock and send it again"})
+	}
 }
 
 func TestRestartRequestIsRefusedWhileAnotherInstanceIsDown(t *testing.T) {
