@@ -70,6 +70,21 @@ bench-commit: ## Measure commit latency and throughput, against other replicatio
 bench-rejoin: ## Measure how long an old primary takes to rejoin, against a clone, at two data sizes (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestRejoin$$" ./test/bench)
 
+# BACKUP_MIB lists the sizes of sysbench data that bench-backup measures. BACKUP_SECONDS is the length of each latency
+# run; the load for the replay runs three times as long.
+BACKUP_MIB ?= 205 2048
+BACKUP_SECONDS ?= 20
+
+.PHONY: bench-backup
+bench-backup: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
+bench-backup: $(TOOL_versitygw) ## Measure backup, restore and replay against mysqldump and mysqlbinlog, without Kubernetes (BACKUP_MIB=…).
+	@command -v sysbench >/dev/null && command -v zstd >/dev/null || \
+		{ echo 'bench-backup needs sysbench and zstd; on Debian, run: apt-get install sysbench zstd' >&2; exit 1; }
+	$(GO_BUILD) -o bin/ ./cmd/manager
+	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
+	go test -tags bench -count=1 -timeout 0 -v -run '^TestBackupBenchmark$$' ./internal/instance/instancetest \
+		-backup.manager '$(CURDIR)/bin/manager' -backup.mib '$(BACKUP_MIB)' -backup.seconds '$(BACKUP_SECONDS)'
+
 .PHONY: cluster-kubeconfig
 cluster-kubeconfig:
 	@$(DEVCLUSTER) --name '$(DEVCLUSTER_NAME)' kubeconfig
