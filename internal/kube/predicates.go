@@ -30,9 +30,19 @@ func ClusterChanged() predicate.Predicate {
 			before.Generation != after.Generation ||
 			!before.DeletionTimestamp.Equal(after.DeletionTimestamp) ||
 			!equality.Semantic.DeepEqual(before.Annotations, after.Annotations) ||
-			!equality.Semantic.DeepEqual(before.Status.Restore, after.Status.Restore) ||
+			!equality.Semantic.DeepEqual(restoreState(before), restoreState(after)) ||
 			!equality.Semantic.DeepEqual(before.Status.HA, after.Status.HA)
 	}}
+}
+
+// restoreState omits the progress. It differs each time it is read, so reacting to it would make the restore controller
+// loop on its own writes.
+func restoreState(cluster *mysqlv1.MySQLCluster) *mysqlv1.ClusterRestoreStatus {
+	restore := cluster.Status.Restore.DeepCopy()
+	if restore != nil {
+		restore.Progress = nil
+	}
+	return restore
 }
 
 // isResync reports whether the event is a periodic resync.

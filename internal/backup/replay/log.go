@@ -34,6 +34,7 @@ var errLogClosed = errors.New("the relay log is closed")
 type Log struct {
 	datadir       string
 	wanted, added *binlog.GTIDs
+	remaining     int64 // wanted transactions that have not been added
 	clock         renumbering
 	event         []byte
 
@@ -50,7 +51,7 @@ type Log struct {
 // NewLog begins an empty log for the wanted transactions, and deletes the files of an earlier attempt.
 func NewLog(datadir string, wanted gtid.Set) (*Log, error) {
 	l := &Log{
-		datadir: datadir, wanted: binlog.NewGTIDs(wanted), added: &binlog.GTIDs{},
+		datadir: datadir, wanted: binlog.NewGTIDs(wanted), added: &binlog.GTIDs{}, remaining: wanted.Count(),
 		out: bufio.NewWriterSize(nil, writeBuffer), maxFileSize: maxFileSize,
 	}
 	if err := l.removeFiles(); err != nil {
@@ -78,7 +79,10 @@ func (l *Log) addTransaction(stream *binlog.Stream, tx *binlog.Transaction) erro
 	if !l.wanted.Contains(tx.GTID) || l.added.Contains(tx.GTID) {
 		return nil
 	}
-	if l.file == nil || l.fileSize >= l.maxFileSize || !l.format.Compatible(stream.Format()) {
+	// MySQL scans the last relay log as for crash recovery, and silently truncates it at a repeated XID. XIDs do repeat
+	// across primaries and restarts, so the last transaction gets a file of its own.
+	l.remaining--
+	if l.file == nil || l.remaining == 0 || l.fileSize >= l.maxFileSize || !l.format.Compatible(stream.Format()) {
 		if err := l.beginFile(stream.Format()); err != nil {
 			return err
 		}

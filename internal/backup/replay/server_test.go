@@ -217,3 +217,29 @@ func checkDamage(t *testing.T, file []byte, all gtid.Set) {
 		}
 	}
 }
+
+// A server numbers its XIDs from the start after each restart, and so does each new primary.
+func TestReplayAppliesTransactionsWithRepeatedXIDs(t *testing.T) {
+	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket has at most 107 characters
+	must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	sourceDir, targetDir := filepath.Join(dir, "source"), filepath.Join(dir, "target")
+	mysqld.Initialize(t, "--no-defaults", "--initialize-insecure", "--datadir="+sourceDir, "--skip-log-bin")
+	must(t, os.CopyFS(targetDir, os.DirFS(sourceDir)))
+	var wanted gtid.Set
+	for range 2 {
+		source, _ := start(t, sourceDir, "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=0")
+		wanted = gtid.MustParse(source.Query(t, `CREATE DATABASE IF NOT EXISTS d; USE d;
+			CREATE TABLE IF NOT EXISTS t (id SERIAL PRIMARY KEY);`+strings.Repeat(`INSERT INTO t () VALUES ();`, 100)+
+			`SELECT @@gtid_executed`))
+		source.Stop(t)
+	}
+
+	log := writeLog(t, targetDir, wanted, readBinlogs(t, sourceDir))
+	target, db := start(t, targetDir, append(ServerFlags(), "--skip-log-bin")...)
+	defer func() { must(t, db.Close()); target.Kill(t) }()
+	must(t, log.Apply(t.Context(), db, nil))
+	if got := target.Query(t, `SELECT COUNT(*) FROM d.t`); got != "200" {
+		t.Errorf("%s rows; want 200", got)
+	}
+}

@@ -136,7 +136,7 @@ func (r *Reconciler) run(ctx context.Context, s *state) error {
 	s.backups = spec.BackupsOf(&list, s.cluster.Name)
 	if s.cluster.DeletionTimestamp != nil {
 		// The final backup of deletionPolicy BackupThenDelete may be the first to need the PVC.
-		return r.reconcilePVC(ctx, s)
+		return errors.Join(r.reconcilePVC(ctx, s), r.reportDuringFinalBackup(ctx, s))
 	}
 	err := r.reconcileSecret(ctx, s)
 	if wait := haQuietTime(s.cluster, s.now); wait > 0 {
@@ -155,6 +155,17 @@ func (r *Reconciler) run(ctx context.Context, s *state) error {
 		r.holdBinlogs(ctx, s)
 	}
 	return errors.Join(err, r.report(ctx, s))
+}
+
+// reportDuringFinalBackup keeps BinlogsArchived current, because BackupThenDelete relies on it.
+func (r *Reconciler) reportDuringFinalBackup(ctx context.Context, s *state) error {
+	if s.cluster.Spec.DeletionPolicy != mysqlv1.DeletionBackupThenDelete {
+		return nil
+	}
+	if err := r.observe(ctx, s); err != nil {
+		return err
+	}
+	return r.report(ctx, s)
 }
 
 // haQuietTime returns how long to leave a cluster alone after an HA decision. A write to the cluster's status would
