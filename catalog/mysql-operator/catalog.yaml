@@ -1,5 +1,5 @@
 ---
-defaultChannel: candidate-v0
+defaultChannel: stable-v0
 description: Replicated MySQL on Kubernetes that loses no acknowledged write when
   the primary is lost.
 icon:
@@ -13,18 +13,27 @@ entries:
 - name: keelson-mysql-operator.v0.2.0
   replaces: keelson-mysql-operator.v0.1.0
   skipRange: '>=0.1.0 <0.2.0'
+- name: keelson-mysql-operator.v0.3.0
+  replaces: keelson-mysql-operator.v0.2.0
+  skipRange: '>=0.2.0 <0.3.0'
 name: candidate-v0
 package: keelson-mysql-operator
 schema: olm.channel
 ---
 entries:
 - name: keelson-mysql-operator.v0.1.0
+- name: keelson-mysql-operator.v0.2.0
+  replaces: keelson-mysql-operator.v0.1.0
+  skipRange: '>=0.1.0 <0.2.0'
 name: fast-v0
 package: keelson-mysql-operator
 schema: olm.channel
 ---
 entries:
 - name: keelson-mysql-operator.v0.1.0
+- name: keelson-mysql-operator.v0.2.0
+  replaces: keelson-mysql-operator.v0.1.0
+  skipRange: '>=0.1.0 <0.2.0'
 name: stable-v0
 package: keelson-mysql-operator
 schema: olm.channel
@@ -706,10 +715,780 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d0128969580196a0e5cd162aa78e8d2292c945a6e84cdfc01a5e45624188fff4
+name: keelson-mysql-operator.v0.3.0
+package: keelson-mysql-operator
+properties:
+- type: olm.gvk
+  value:
+    group: mysql.keelson.dev
+    kind: MySQLBackup
+    version: v1
+- type: olm.gvk
+  value:
+    group: mysql.keelson.dev
+    kind: MySQLBackupSchedule
+    version: v1
+- type: olm.gvk
+  value:
+    group: mysql.keelson.dev
+    kind: MySQLCluster
+    version: v1
+- type: olm.gvk
+  value:
+    group: mysql.keelson.dev
+    kind: MySQLCluster
+    version: v1alpha1
+- type: olm.gvk
+  value:
+    group: mysql.keelson.dev
+    kind: MySQLRestore
+    version: v1
+- type: olm.package
+  value:
+    packageName: keelson-mysql-operator
+    version: 0.3.0
+- type: olm.csv.metadata
+  value:
+    annotations:
+      alm-examples: |-
+        [
+          {
+            "apiVersion": "mysql.keelson.dev/v1",
+            "kind": "MySQLBackup",
+            "metadata": {
+              "name": "my-backup"
+            },
+            "spec": {
+              "mysqlClusterRef": {
+                "name": "my-cluster"
+              },
+              "retentionDays": 7
+            }
+          },
+          {
+            "apiVersion": "mysql.keelson.dev/v1",
+            "kind": "MySQLBackupSchedule",
+            "metadata": {
+              "name": "my-cluster-nightly"
+            },
+            "spec": {
+              "mysqlClusterRef": {
+                "name": "my-cluster"
+              },
+              "retention": 7,
+              "schedule": "0 2 * * *",
+              "timeZone": "Etc/UTC"
+            }
+          },
+          {
+            "apiVersion": "mysql.keelson.dev/v1",
+            "kind": "MySQLCluster",
+            "metadata": {
+              "name": "my-cluster"
+            },
+            "spec": {
+              "replicas": 3,
+              "resources": {
+                "limits": {
+                  "memory": "2Gi"
+                },
+                "requests": {
+                  "cpu": "1",
+                  "memory": "2Gi"
+                }
+              },
+              "storage": {
+                "size": "10Gi"
+              },
+              "version": "9.7.4"
+            }
+          },
+          {
+            "apiVersion": "mysql.keelson.dev/v1",
+            "kind": "MySQLRestore",
+            "metadata": {
+              "name": "my-restore"
+            },
+            "spec": {
+              "backupRef": {
+                "name": "my-backup"
+              },
+              "mysqlClusterRef": {
+                "name": "cluster-to-overwrite"
+              }
+            }
+          },
+          {
+            "apiVersion": "mysql.keelson.dev/v1alpha1",
+            "kind": "MySQLCluster",
+            "metadata": {
+              "name": "my-flat-cluster"
+            },
+            "spec": {
+              "backup": {
+                "retentionDays": 7,
+                "schedule": "0 2 * * *",
+                "storagePath": "s3://my-bucket/my-flat-cluster"
+              },
+              "replicas": 3,
+              "storageSize": "10Gi",
+              "version": "9.7.4"
+            }
+          }
+        ]
+      capabilities: Basic Install
+      categories: Database
+      certified: "false"
+      containerImage: ghcr.io/keelson-dev/mysql-operator:v0.3.0
+      createdAt: "2026-12-26T00:00:00Z"
+      description: Replicated MySQL on Kubernetes that loses no acknowledged write
+        when the primary is lost.
+      features.operators.openshift.io/cnf: "false"
+      features.operators.openshift.io/cni: "false"
+      features.operators.openshift.io/csi: "false"
+      features.operators.openshift.io/disconnected: "false"
+      features.operators.openshift.io/fips-compliant: "false"
+      features.operators.openshift.io/proxy-aware: "false"
+      features.operators.openshift.io/tls-profiles: "false"
+      features.operators.openshift.io/token-auth-aws: "false"
+      features.operators.openshift.io/token-auth-azure: "false"
+      features.operators.openshift.io/token-auth-gcp: "false"
+      operator.openshift.io/uninstall-message: Uninstalling does not remove MySQLClusters,
+        their pods, PVCs, Secrets or backups. The databases keep serving until their
+        certificates expire, which takes at least 30 days. Without the operator there
+        is no failover and no scheduled backup, and the deletion of a MySQLCluster
+        does not complete. If you no longer need the MySQLClusters, delete them first.
+      operatorframework.io/initialization-resource: '{"apiVersion":"mysql.keelson.dev/v1","kind":"MySQLCluster","metadata":{"name":"my-cluster"},"spec":{"replicas":3,"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}},"storage":{"size":"10Gi"},"version":"9.7.4"}}'
+      operatorframework.io/suggested-namespace: mysql-operator-system
+      operators.operatorframework.io/builder: operator-sdk-v1.42.2
+      operators.operatorframework.io/operator-type: standalone
+      operators.operatorframework.io/project_layout: go.kubebuilder.io/v4
+      repository: https://github.com/keelson-dev/mysql-operator
+      support: Keelson community
+    apiServiceDefinitions: {}
+    crdDescriptions:
+      owned:
+      - description: MySQLBackup is one backup of a MySQLCluster. By default, deleting
+          the object does not delete the stored data.
+        displayName: MySQL Backup
+        kind: MySQLBackup
+        name: mysqlbackups.mysql.keelson.dev
+        resources:
+        - kind: Event
+          name: ""
+          version: v1
+        - kind: Job
+          name: ""
+          version: v1
+        - kind: Pod
+          name: ""
+          version: v1
+        specDescriptors:
+        - description: mysqlClusterRef names the cluster to back up. It is immutable.
+          displayName: Cluster
+          path: mysqlClusterRef
+        - description: backupType is full, or incremental for the binlogs since the
+            newest backup in the same path.
+          displayName: Type
+          path: backupType
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:select:full
+          - urn:alm:descriptor:com.tectonic.ui:select:incremental
+        - description: method of a full backup.
+          displayName: Method
+          path: method
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:select:Physical
+          - urn:alm:descriptor:com.tectonic.ui:select:Logical
+        - description: |-
+            retentionDays is how long the backup is kept. It is kept longer while it is the last full backup, or while
+            an incremental backup or the recoverable range depends on it.
+          displayName: Retention in days
+          path: retentionDays
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:number
+        - description: 'backupPath is where the backup is stored: s3://BUCKET/PREFIX,
+            local://PVC/PATH or nfs://SERVER/PATH.'
+          displayName: Path
+          path: backupPath
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: |-
+            replicas is the number of copies: the first in backupPath, the others in additionalPaths, in order. The default
+            is one copy for each path.
+          displayName: Copies
+          path: replicas
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:number
+        - description: additionalPaths are the locations of further copies. All s3://
+            paths use the same S3 Secret.
+          displayName: Additional paths
+          path: additionalPaths
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: retries is how often a failed attempt is repeated, after 5
+            s, 10 s, 20 s and so on.
+          displayName: Retries
+          path: retries
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:number
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: |-
+            deletionPolicy Delete deletes the stored data with this object. It is ignored while the namespace or the CRD is
+            being deleted, for the last full backup, and for the parent of an incremental backup.
+          displayName: Deletion policy
+          path: deletionPolicy
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:select:Retain
+          - urn:alm:descriptor:com.tectonic.ui:select:Delete
+        statusDescriptors:
+        - description: phase is Pending, Running, Completed or Failed.
+          displayName: Phase
+          path: phase
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.phase
+        - description: completionTime is when the backup completed or failed.
+          displayName: Completed
+          path: completionTime
+          x-descriptors:
+          - urn:alm:descriptor:timestamp
+        - description: backupPath is the storage path of the first copy.
+          displayName: Path
+          path: backupPath
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: size is the stored size of one copy, for example 312Mi.
+          displayName: Size
+          path: size
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: conditions are Complete, and Expired once retention has deleted
+            the data.
+          displayName: Conditions
+          path: conditions
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.conditions
+        version: v1
+      - description: MySQLBackupSchedule takes full backups of a MySQLCluster, or
+          dumps of an external MySQL server, on a schedule.
+        displayName: MySQL Backup Schedule
+        kind: MySQLBackupSchedule
+        name: mysqlbackupschedules.mysql.keelson.dev
+        resources:
+        - kind: Event
+          name: ""
+          version: v1
+        - kind: Job
+          name: ""
+          version: v1
+        - kind: MySQLBackup
+          name: ""
+          version: v1
+        specDescriptors:
+        - description: schedule in cron format, for example "0 2 * * *". Runs never
+            overlap. After missed runs, one run is made up.
+          displayName: Schedule
+          path: schedule
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: timeZone of the schedule, for example Europe/Berlin. The default
+            is UTC.
+          displayName: Time zone
+          path: timeZone
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: suspend stops new runs. A run in progress continues.
+          displayName: Suspend
+          path: suspend
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:booleanSwitch
+        - description: |-
+            retention is the number of successful backups to keep. If it is not set, backups are kept for the cluster's
+            retentionDays, or for 7 days.
+          displayName: Backups to keep
+          path: retention
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:number
+        - description: mysqlClusterRef names the cluster to back up. It is immutable.
+          displayName: Cluster
+          path: mysqlClusterRef
+        - description: databaseHost is the host name or IP address of an external
+            server.
+          displayName: External host
+          path: databaseHost
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: s3Bucket is the bucket for the backups. With s3Prefix it is
+            another way to write an s3:// backupPath.
+          displayName: S3 bucket
+          path: s3Bucket
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: backupPath is where the backups are stored. For a cluster,
+            the default is its storagePath.
+          displayName: Path
+          path: backupPath
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        statusDescriptors:
+        - description: lastBackupTime is when the most recent successful backup completed.
+          displayName: Last backup
+          path: lastBackupTime
+          x-descriptors:
+          - urn:alm:descriptor:timestamp
+        - description: lastBackupStatus is the phase of the most recent run.
+          displayName: Last status
+          path: lastBackupStatus
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.phase
+        - description: nextBackupTime is when the next run starts. It is absent while
+            the schedule is suspended.
+          displayName: Next backup
+          path: nextBackupTime
+          x-descriptors:
+          - urn:alm:descriptor:timestamp
+        - description: conditions are Scheduled and BackedUp.
+          displayName: Conditions
+          path: conditions
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.conditions
+        version: v1
+      - description: |-
+          MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that
+          receive each write before it is acknowledged to the client.
+        displayName: MySQL Cluster
+        kind: MySQLCluster
+        name: mysqlclusters.mysql.keelson.dev
+        resources:
+        - kind: ConfigMap
+          name: ""
+          version: v1
+        - kind: Event
+          name: ""
+          version: v1
+        - kind: NetworkPolicy
+          name: ""
+          version: v1
+        - kind: PersistentVolumeClaim
+          name: ""
+          version: v1
+        - kind: Pod
+          name: ""
+          version: v1
+        - kind: PodDisruptionBudget
+          name: ""
+          version: v1
+        - kind: Secret
+          name: ""
+          version: v1
+        - kind: Service
+          name: ""
+          version: v1
+        - kind: ServiceAccount
+          name: ""
+          version: v1
+        - kind: StatefulSet
+          name: ""
+          version: v1
+        specDescriptors:
+        - description: |-
+            replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
+            decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+            loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
+            guarantees and their exceptions.
+          displayName: Instances
+          path: replicas
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:podCount
+        - description: |-
+            version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+            docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
+            image is required. The series of an existing cluster cannot be changed.
+          displayName: MySQL version
+          path: version
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: storage configures the data volume of each instance.
+          displayName: Storage
+          path: storage
+        - description: |-
+            maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
+            must be between size and 1Pi, and the StorageClass must allow expansion. Volumes never shrink. If it is unset, a
+            volume grows only when size is increased.
+          displayName: Maximum size for automatic expansion
+          path: storage.maxSize
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: |-
+            size is the requested size of each volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
+            StorageClass allows expansion, but not decreased.
+          displayName: Size of each volume
+          path: storage.size
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: |-
+            storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. It cannot be
+            changed later.
+          displayName: Storage class
+          path: storage.storageClassName
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:StorageClass
+        - description: |-
+            resources are the compute resources of the mysql container. The operator derives innodb_buffer_pool_size and related
+            settings from the memory limit, which must be at least 512Mi.
+          displayName: Resources
+          path: resources
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:resourceRequirements
+        - description: mysql configures the MySQL server.
+          displayName: MySQL settings
+          path: mysql
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: backup configures scheduled backups and the binlog archive
+            for point-in-time recovery.
+          displayName: Backup
+          path: backup
+        - description: bootstrap configures the initial data of a new cluster. It
+            cannot be changed later.
+          displayName: Bootstrap
+          path: bootstrap
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: replication configures write durability and replica lag.
+          displayName: Replication
+          path: replication
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: failover configures how a failed primary is replaced.
+          displayName: Failover
+          path: failover
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: |-
+            switchover configures planned primary changes, which happen on request, when the primary's node is cordoned, or when
+            its pod is deleted or evicted.
+          displayName: Switchover
+          path: switchover
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: placement configures pod scheduling.
+          displayName: Placement
+          path: placement
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: podTemplate overrides parts of the instances' pods.
+          displayName: Pod template
+          path: podTemplate
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: |-
+            image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
+            on PATH and be able to run as any non-root user.
+          displayName: Image
+          path: image
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: imagePullSecrets lists up to 8 Secrets in the same namespace
+            for pulling the image.
+          displayName: Image pull secrets
+          path: imagePullSecrets
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: |-
+            deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
+            MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
+            Delete deletes them. BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
+          displayName: Deletion policy
+          path: deletionPolicy
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:select:Retain
+          - urn:alm:descriptor:com.tectonic.ui:select:Delete
+          - urn:alm:descriptor:com.tectonic.ui:select:BackupThenDelete
+        statusDescriptors:
+        - description: |-
+            phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
+            the conditions for automation.
+          displayName: Phase
+          path: phase
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.phase
+        - description: primary is the name of the primary instance, copied from ha.primary.
+          displayName: Primary
+          path: primary
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: readyReplicas is the number of instances that are Ready.
+          displayName: Ready instances
+          path: readyReplicas
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: replicas is the number of instances that exist (for /scale).
+          displayName: Instances
+          path: replicas
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: |-
+            conditions are the cluster's conditions: Ready, Available, Durable, Progressing, UpToDate and others. See
+            docs/reference/conditions.md.
+          displayName: Conditions
+          path: conditions
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.conditions
+        version: v1
+      - description: |-
+          MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that
+          receive each write before it is acknowledged to the client. Version v1 of the same object has all settings.
+
+          A validation rule prevents clients from removing status.v1, on which failover depends.
+        displayName: MySQL Cluster (flat)
+        kind: MySQLCluster
+        name: mysqlclusters.mysql.keelson.dev
+        resources:
+        - kind: ConfigMap
+          name: ""
+          version: v1
+        - kind: Event
+          name: ""
+          version: v1
+        - kind: NetworkPolicy
+          name: ""
+          version: v1
+        - kind: PersistentVolumeClaim
+          name: ""
+          version: v1
+        - kind: Pod
+          name: ""
+          version: v1
+        - kind: PodDisruptionBudget
+          name: ""
+          version: v1
+        - kind: Secret
+          name: ""
+          version: v1
+        - kind: Service
+          name: ""
+          version: v1
+        - kind: ServiceAccount
+          name: ""
+          version: v1
+        - kind: StatefulSet
+          name: ""
+          version: v1
+        specDescriptors:
+        - description: |-
+            replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
+            decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+            loses two, writes stop until a second instance is in sync again.
+          displayName: Instances
+          path: replicas
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:podCount
+        - description: |-
+            version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+            docker.io/library/mysql:<version>, unless the operator is configured with another repository. The series of an
+            existing cluster cannot be changed. The field is unset only if the v1 object has an image instead; setting it
+            replaces that image.
+          displayName: MySQL version
+          path: version
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: |-
+            storageSize is the size of each instance's volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
+            StorageClass allows expansion, but not decreased.
+          displayName: Size of each volume
+          path: storageSize
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: |-
+            backup enables backups and the binlog archive for point-in-time recovery. Version v1 has more settings, such as
+            the S3 Secret and encryption. They are kept when this field is changed, and removed with it.
+          displayName: Backup
+          path: backup
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        statusDescriptors:
+        - description: 'phase is a summary of the conditions: Pending, Initializing,
+            Running or Failed.'
+          displayName: Phase
+          path: phase
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.phase
+        - description: masterNode is the name of the primary's pod.
+          displayName: Primary
+          path: masterNode
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: readyReplicas is the number of instances that are Ready.
+          displayName: Ready instances
+          path: readyReplicas
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: conditions are the cluster's conditions, as in v1.
+          displayName: Conditions
+          path: conditions
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.conditions
+        version: v1alpha1
+      - description: |-
+          MySQLRestore replaces the data of an existing MySQLCluster with an earlier state. The cluster keeps running until
+          the restored data has been verified in a temporary volume. Deleting the object before then cancels the restore.
+        displayName: MySQL Restore
+        kind: MySQLRestore
+        name: mysqlrestores.mysql.keelson.dev
+        resources:
+        - kind: Event
+          name: ""
+          version: v1
+        - kind: Job
+          name: ""
+          version: v1
+        - kind: Pod
+          name: ""
+          version: v1
+        specDescriptors:
+        - description: mysqlClusterRef names the cluster whose data is replaced.
+          displayName: Cluster
+          path: mysqlClusterRef
+        - description: |-
+            backupRef names a completed MySQLBackup to start from. By default, the newest backup in the cluster's storage
+            path that fits the target is used.
+          displayName: Backup
+          path: backupRef
+        - description: target is the point to restore. The default is the end of backupRef,
+            or the latest point of the storage path.
+          displayName: Target
+          path: target
+        statusDescriptors:
+        - description: phase is Pending, Running, Completed or Failed.
+          displayName: Phase
+          path: phase
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.phase
+        - description: gtidSet is the set of transactions in the restored data.
+          displayName: GTID set
+          path: gtidSet
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: conditions has the condition Complete.
+          displayName: Conditions
+          path: conditions
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.conditions
+        version: v1
+    description: |
+      ## About
+
+      The operator runs replicated MySQL: one primary that accepts writes, and replicas that receive each write before it is
+      acknowledged to the client. If the primary fails, a replica is promoted and no acknowledged write is lost.
+
+      ## Features
+
+      * **Lossless replication.** A commit waits for every instance in the in-sync set. A failed replica is removed from the set,
+        and rejoins when it has caught up.
+      * **Automatic failover and switchover.** A failed primary is replaced automatically. When the primary's node is drained or
+        cordoned, the operator switches over before the server stops.
+      * **Backup and restore.** Physical, logical and incremental backups to S3 or a PVC, on demand or on a schedule, with retention,
+        encryption and scheduled restore drills.
+      * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
+        cluster, with nothing but the bucket.
+      * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
+      * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
+      * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
+
+      ## Limitations
+
+      * **No rolling restarts.** A setting that needs a restart takes effect when you restart the instances one at a time.
+      * Scale-in and upgrades between MySQL series are rejected.
+
+      The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
+      cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.
+
+      ## Prerequisites
+
+      * Kubernetes 1.30 or newer, and a StorageClass. Volume expansion needs a StorageClass that allows it.
+      * Three nodes, so that two copies of the data remain if one node is lost.
+
+      ## Getting started
+
+      ```yaml
+      apiVersion: mysql.keelson.dev/v1
+      kind: MySQLCluster
+      metadata:
+        name: my-cluster
+      spec:
+        replicas: 3
+        version: 9.7.4
+        storage:
+          size: 10Gi
+      ```
+
+      The Secret `my-cluster-app` contains the host, port, user, password and CA for applications. The Service `my-cluster-rw` routes
+      to the primary, and `my-cluster-ro` to the replicas.
+
+      ## Upgrades
+
+      Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
+      Use manual approval, and restart the instances before the next upgrade.
+
+      ## Links
+
+      * [How failover works](https://github.com/keelson-dev/mysql-operator/blob/main/docs/high-availability.md), and
+        [benchmarks](https://github.com/keelson-dev/mysql-operator/blob/main/docs/benchmarks.md)
+      * [Troubleshooting](https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md)
+      * [Installation](https://github.com/keelson-dev/mysql-operator/blob/main/docs/installation.md) and
+        [upgrades](https://github.com/keelson-dev/mysql-operator/blob/main/docs/upgrades.md)
+    displayName: Keelson MySQL Operator
+    installModes:
+    - supported: false
+      type: OwnNamespace
+    - supported: false
+      type: SingleNamespace
+    - supported: false
+      type: MultiNamespace
+    - supported: true
+      type: AllNamespaces
+    keywords:
+    - mysql
+    - database
+    - sql
+    - replication
+    - failover
+    - high availability
+    labels:
+      operatorframework.io/arch.amd64: supported
+      operatorframework.io/arch.arm64: supported
+      operatorframework.io/os.linux: supported
+    links:
+    - name: Source code
+      url: https://github.com/keelson-dev/mysql-operator
+    - name: Documentation
+      url: https://github.com/keelson-dev/mysql-operator/tree/main/docs
+    - name: API reference
+      url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/reference/api.md
+    maintainers:
+    - email: maintainers@keelson.dev
+      name: Keelson maintainers
+    maturity: alpha
+    minKubeVersion: 1.30.0
+    provider:
+      name: Keelson
+      url: https://github.com/keelson-dev
+relatedImages:
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d0128969580196a0e5cd162aa78e8d2292c945a6e84cdfc01a5e45624188fff4
+  name: ""
+- image: docker.io/library/mysql:9.7.4
+  name: mysql-9-7-4
+- image: ghcr.io/keelson-dev/mysql-operator:v0.3.0
+  name: manager
+schema: olm.bundle
+---
 entries:
-- message: A cluster that is made again over its volumes may come up without writes
-    that were acknowledged, and Argo CD may delete the volumes of a cluster that it
-    manages. Follow the channel candidate-v0 to a newer release.
+- message: This release can lose data. A cluster that is recreated over its PVCs may
+    start without acknowledged writes, and Argo CD may delete the PVCs of a cluster
+    that it manages. Upgrade to 0.2.0, which is available in every channel.
   reference:
     name: keelson-mysql-operator.v0.1.0
     schema: olm.bundle

@@ -1,6 +1,6 @@
 {{/*
-Names do not hang on the name of the release: the operator finds its webhooks by them, and the network policies of the clusters
-let in what has its labels. There can be one operator in a Kubernetes cluster, since there is one definition of a MySQLCluster.
+Names do not depend on the release name: the operator finds its webhooks by name, and each cluster's NetworkPolicy selects
+the operator by label. A Kubernetes cluster has one MySQLCluster CRD and therefore one operator.
 */}}
 {{- define "mysql-operator.name" -}}
 mysql-operator

@@ -65,8 +65,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and replicas that acknowledge each
-          of them before the client hears OK.
+          MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that
+          receive each write before it is acknowledged to the client.
         properties:
           apiVersion:
             description: |-
@@ -86,60 +86,348 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec is what the cluster should be.
+            description: spec is the desired state of the cluster.
             properties:
+              backup:
+                description: backup configures scheduled backups and the binlog archive
+                  for point-in-time recovery.
+                properties:
+                  binlogArchive:
+                    description: |-
+                      binlogArchive controls continuous binlog archiving, which point-in-time recovery requires. The default is
+                      Enabled.
+                    enum:
+                    - Enabled
+                    - Disabled
+                    type: string
+                  encryptionSecretRef:
+                    description: |-
+                      encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+                      with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+                    properties:
+                      name:
+                        description: name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  method:
+                    description: method of full backups. The default is Physical.
+                    enum:
+                    - Physical
+                    - Logical
+                    type: string
+                  resources:
+                    description: resources are the compute resources of backup, restore
+                      and drill Jobs, which run a temporary mysqld.
+                    properties:
+                      claims:
+                        description: |-
+                          Claims lists the names of resources, defined in spec.resourceClaims,
+                          that are used by this container.
+
+                          This field depends on the
+                          DynamicResourceAllocation feature gate.
+
+                          This field is immutable. It can only be set for containers.
+                        items:
+                          description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                          properties:
+                            name:
+                              description: |-
+                                Name must match the name of one entry in pod.spec.resourceClaims of
+                                the Pod where this field is used. It makes that resource available
+                                inside a container.
+                              type: string
+                            request:
+                              description: |-
+                                Request is the name chosen for a request in the referenced claim.
+                                If empty, everything from the claim is made available, otherwise
+                                only the result of this request.
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Limits describes the maximum amount of compute resources allowed.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Requests describes the minimum amount of compute resources required.
+                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                    type: object
+                  retentionDays:
+                    description: |-
+                      retentionDays is how far back the cluster can be restored. The default is 7. The last full backup is never
+                      deleted.
+                    format: int32
+                    maximum: 365
+                    minimum: 1
+                    type: integer
+                  s3SecretRef:
+                    description: |-
+                      s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
+                      optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                    properties:
+                      name:
+                        description: name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  schedule:
+                    description: |-
+                      schedule of full backups in cron format, for example "0 2 * * *". A first backup is taken immediately, with or
+                      without a schedule.
+                    maxLength: 128
+                    type: string
+                  serviceAccountName:
+                    description: |-
+                      serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
+                      credentials from its web identity token. The S3 Secret is then optional.
+                    maxLength: 253
+                    type: string
+                  storagePath:
+                    description: |-
+                      storagePath is where backups and binlogs are stored: s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.
+                      The default is the PVC <name>-backups, which the operator creates and never deletes. That PVC is lost with the
+                      namespace.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  timeZone:
+                    description: timeZone of schedule and verifySchedule, for example
+                      Europe/Berlin. The default is UTC.
+                    maxLength: 64
+                    type: string
+                  verifySchedule:
+                    description: |-
+                      verifySchedule is the schedule of restore drills in cron format, for example "0 4 * * 0". A drill restores the
+                      latest point from the storage path into a temporary volume and checks every table.
+                    maxLength: 128
+                    type: string
+                  volumeSize:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: volumeSize is the size of the default PVC. It can
+                      be increased. The default is twice storage.size.
+                    pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: volumeSize must be between 512Mi and 1Pi, for example
+                        20Gi
+                      rule: '!string(self).matches(''[eE][+-]?[0-9]{3}'') && quantity(string(self)).compareTo(quantity(''512Mi''))
+                        >= 0 && quantity(string(self)).compareTo(quantity(''1Pi''))
+                        <= 0'
+                    - message: volumeSize cannot be decreased, because a PVC cannot
+                        shrink; set storagePath to a smaller PVC instead
+                      rule: string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf)))
+                        >= 0
+                type: object
               bootstrap:
                 default:
                   initdb: {}
-                description: bootstrap is how the first instance gets its data.
+                description: bootstrap configures the initial data of a new cluster.
+                  It cannot be changed later.
                 properties:
                   initdb:
                     default: {}
-                    description: initdb begins with an empty server, and a database
-                      with an owner.
+                    description: initdb initializes an empty server with one database
+                      and its owner. This is the default.
                     properties:
                       database:
                         default: app
-                        description: database is created, and named in the Secret
-                          <name>-app.
+                        description: database is the name of the database to create.
+                          The default is app. It is also stored in the Secret <name>-app.
                         maxLength: 64
                         pattern: ^[a-zA-Z][a-zA-Z0-9_]*$
                         type: string
                         x-kubernetes-validations:
-                        - message: database may not be one of MySQL's own schemas
+                        - message: database may not be a MySQL system schema
                           rule: '!(self in [''mysql'', ''sys'', ''information_schema'',
                             ''performance_schema''])'
                       owner:
                         default: app
                         description: |-
-                          owner is the account with all rights on the database. Its password is taken from the Secret <name>-app
-                          (key password) if that exists, else generated there.
+                          owner is the account that gets all privileges on the database. The default is app. Its password is read from the key
+                          password of the Secret <name>-app, or generated and stored there.
                         maxLength: 32
                         pattern: ^[a-zA-Z][a-zA-Z0-9_]*$
                         type: string
                         x-kubernetes-validations:
-                        - message: 'owner may not be root nor begin with ''keelson''
+                        - message: 'owner may not be root or begin with ''keelson''
                             or ''mysql'': those accounts are reserved'
                           rule: '!self.startsWith(''keelson'') && !self.startsWith(''mysql'')
                             && self != ''root'''
                     type: object
+                  recovery:
+                    description: |-
+                      recovery restores the data from backups, and takes precedence over initdb. It has no effect if the PVCs already
+                      hold data.
+                    properties:
+                      backupRef:
+                        description: backupRef names a completed MySQLBackup to start
+                          from.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      encryptionSecretRef:
+                        description: |-
+                          encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+                          with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      s3SecretRef:
+                        description: |-
+                          s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
+                          optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      serviceAccountName:
+                        description: |-
+                          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
+                          credentials from its web identity token. The S3 Secret is then optional.
+                        maxLength: 253
+                        type: string
+                      snapshotID:
+                        description: snapshotID selects a backup in storagePath to
+                          start from, as backupRef does.
+                        maxLength: 128
+                        pattern: ^[a-zA-Z0-9][-a-zA-Z0-9]*$
+                        type: string
+                      sourceCluster:
+                        description: |-
+                          sourceCluster is the cluster to restore from storagePath, as NAME or NAMESPACE/NAME. The default is the name of
+                          this cluster. For the dumps of a MySQLBackupSchedule of an external server it is SCHEDULE.external.
+                        maxLength: 330
+                        pattern: ^([a-z0-9][-a-z0-9]*/)?[a-z0-9][-a-z0-9.]*$
+                        type: string
+                      storagePath:
+                        description: storagePath is the location that the source cluster
+                          was backed up to.
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                      target:
+                        description: target is the point to restore. The default is
+                          the end of backupRef, or the latest point of storagePath.
+                        properties:
+                          beforeGTID:
+                            description: beforeGTID restores up to, but not including,
+                              this transaction.
+                            maxLength: 96
+                            type: string
+                            x-kubernetes-validations:
+                            - message: beforeGTID must be one transaction, written
+                                as UUID:NUMBER, not a set or a range
+                              rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,17}$')
+                          gtid:
+                            description: gtid restores up to and including this transaction,
+                              written as UUID:NUMBER or UUID:TAG:NUMBER.
+                            maxLength: 96
+                            type: string
+                            x-kubernetes-validations:
+                            - message: gtid must be one transaction, written as UUID:NUMBER,
+                                not a set or a range
+                              rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,17}$')
+                          time:
+                            description: |-
+                              time restores every transaction committed at or before this time, in RFC 3339 format with optional fractional
+                              seconds, for example 2026-12-01T10:15:00Z.
+                            format: date-time
+                            maxLength: 40
+                            type: string
+                        type: object
+                        x-kubernetes-validations:
+                        - message: set only one of time, gtid and beforeGTID
+                          rule: '(has(self.time) ? 1 : 0) + (has(self.gtid) ? 1 :
+                            0) + (has(self.beforeGTID) ? 1 : 0) <= 1'
+                      timeline:
+                        description: |-
+                          timeline selects one history of the source cluster. Each creation and each restore of a cluster starts a
+                          timeline. The default is the one that was current at the target.
+                        maxLength: 64
+                        pattern: ^[a-zA-Z0-9][-a-zA-Z0-9]*$
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set either backupRef (a MySQLBackup) or storagePath
+                      rule: has(self.backupRef) != has(self.storagePath)
+                    - message: sourceCluster, timeline and snapshotID apply to storagePath
+                        only; backupRef determines them
+                      rule: '!has(self.backupRef) || !(has(self.sourceCluster) ||
+                        has(self.timeline) || has(self.snapshotID))'
                 type: object
               deletionPolicy:
                 default: Retain
                 description: |-
-                  deletionPolicy is what happens to the volumes and to the Secrets <name>-internal and <name>-app when the
-                  MySQLCluster is deleted. Retain keeps them, and a MySQLCluster of the same name takes them over again.
+                  deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
+                  MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
+                  Delete deletes them. BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
                 enum:
                 - Retain
                 - Delete
+                - BackupThenDelete
                 type: string
               failover:
-                description: failover is how a primary that is lost is replaced.
+                description: failover configures how a failed primary is replaced.
                 properties:
                   delay:
                     description: |-
-                      delay is how long a primary may be down before another instance takes over, for example 10s. The default 0s is best
-                      for most: the old primary comes back as a replica by itself. One whose pod is deleted is not waited for.
+                      delay is how long a primary may be down before a failover starts, from 0s to 1h, for example 10s. The default, 0s,
+                      suits most clusters, because the old primary rejoins automatically as a replica. The delay does not apply if the
+                      primary's pod is deleted.
                     type: string
                     x-kubernetes-validations:
                     - message: delay must be between 0s and 1h, for example 10s
@@ -148,8 +436,8 @@ spec:
                 type: object
               image:
                 description: |-
-                  image is a container image to use instead of the one that version names. It must have mysqld, mysql and
-                  mysqldump on PATH and run as any non-root user.
+                  image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
+                  on PATH and be able to run as any non-root user.
                 maxLength: 512
                 minLength: 1
                 type: string
@@ -158,8 +446,8 @@ spec:
                     an image of series 8.4 or 9.7'
                   rule: '!self.matches(''^(.*/)?mysql:8[.]0([.][0-9]+)?([^0-9].*)?$'')'
               imagePullSecrets:
-                description: imagePullSecrets are names of Secrets in the same namespace
-                  used to pull the image.
+                description: imagePullSecrets lists up to 8 Secrets in the same namespace
+                  for pulling the image.
                 items:
                   description: |-
                     LocalObjectReference contains enough information to let you locate the
@@ -180,37 +468,36 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               mysql:
-                description: mysql holds settings of the server.
+                description: mysql configures the MySQL server.
                 properties:
                   config:
                     additionalProperties:
                       type: string
                     description: |-
-                      config are system variables for my.cnf, for example max_connections: "500". Variables that the operator
-                      owns are refused, because the safety of the data rests on them. A change takes effect when an instance is
-                      restarted (condition UpToDate, reason RestartPending, says which are waiting); a later release restarts
-                      them in order by itself.
+                      config sets up to 128 system variables in my.cnf, for example max_connections: "500". Variables that the operator
+                      owns are rejected, because data safety depends on them; see docs/reference/config.md. A change takes effect when an
+                      instance is restarted. Until then the UpToDate condition has the reason RestartPending and names the instances.
                     maxProperties: 128
                     type: object
                     x-kubernetes-validations:
-                    - message: a key of mysql.config is the name of a MySQL system
-                        variable in lower case with underscores, at most 80 characters
-                      messageExpression: '''%s: a key of mysql.config is the name
-                        of a MySQL system variable in lower case with underscores,
+                    - message: each key of mysql.config must be a MySQL system variable
+                        name in lower case with underscores, at most 80 characters
+                      messageExpression: '''%s: each key of mysql.config must be a
+                        MySQL system variable name in lower case with underscores,
                         at most 80 characters''.format([self.filter(k, !k.matches(''^[a-z][a-z0-9_.]*$'')
                         || size(k) > 80)])'
                       rule: self.all(k, k.matches('^[a-z][a-z0-9_.]*$') && size(k)
                         <= 80)
                     - message: 'mysql.config has a key that the operator owns (such
                         as server_id, gtid_mode, log_bin, read_only, datadir, port,
-                        ssl_*, plugin_load, rpl_semi_sync_*): remove it; the safety
-                        of the data rests on it, and docs/reference/config.md lists
-                        them all'
+                        ssl_*, plugin_load, rpl_semi_sync_*): remove it, because data
+                        safety depends on it; docs/reference/config.md lists all such
+                        keys'
                       messageExpression: '''%s: mysql.config has a key that the operator
                         owns (such as server_id, gtid_mode, log_bin, read_only, datadir,
-                        port, ssl_*, plugin_load, rpl_semi_sync_*): remove it; the
-                        safety of the data rests on it, and docs/reference/config.md
-                        lists them all''.format([[''server_id'', ''server_id_bits'',
+                        port, ssl_*, plugin_load, rpl_semi_sync_*): remove it, because
+                        data safety depends on it; docs/reference/config.md lists
+                        all such keys''.format([[''server_id'', ''server_id_bits'',
                         ''server_uuid'', ''gtid_mode'', ''enforce_gtid_consistency'',
                         ''gtid_next'', ''gtid_purged'', ''log_replica_updates'', ''log_slave_updates'',
                         ''sql_log_bin'', ''binlog_format'', ''binlog_gtid_simple_recovery'',
@@ -298,14 +585,14 @@ spec:
                         k in self)'
                     - message: 'mysql.config has a key that the operator owns (such
                         as server_id, gtid_mode, log_bin, read_only, datadir, port,
-                        ssl_*, plugin_load, rpl_semi_sync_*): remove it; the safety
-                        of the data rests on it, and docs/reference/config.md lists
-                        them all'
+                        ssl_*, plugin_load, rpl_semi_sync_*): remove it, because data
+                        safety depends on it; docs/reference/config.md lists all such
+                        keys'
                       messageExpression: '''%s: mysql.config has a key that the operator
                         owns (such as server_id, gtid_mode, log_bin, read_only, datadir,
-                        port, ssl_*, plugin_load, rpl_semi_sync_*): remove it; the
-                        safety of the data rests on it, and docs/reference/config.md
-                        lists them all''.format([self.filter(k, [''replicate_'', ''rpl_semi_sync_'',
+                        port, ssl_*, plugin_load, rpl_semi_sync_*): remove it, because
+                        data safety depends on it; docs/reference/config.md lists
+                        all such keys''.format([self.filter(k, [''replicate_'', ''rpl_semi_sync_'',
                         ''plugin_'', ''clone_ssl_'', ''group_replication_'', ''admin_'',
                         ''mysqlx_'', ''report_'', ''loose_'', ''skip_'', ''enable_'',
                         ''disable_'', ''maximum_''].exists(p, k.startsWith(p)))])'
@@ -313,19 +600,19 @@ spec:
                         'clone_ssl_', 'group_replication_', 'admin_', 'mysqlx_', 'report_',
                         'loose_', 'skip_', 'enable_', 'disable_', 'maximum_'].exists(p,
                         k.startsWith(p)))
-                    - message: a value of mysql.config is one line of at most 1024
-                        characters
-                      messageExpression: '''%s: a value of mysql.config is one line
-                        of at most 1024 characters''.format([self.filter(k, size(self[k])
-                        > 1024)])'
+                    - message: each value of mysql.config must be one line of at most
+                        1024 characters
+                      messageExpression: '''%s: each value of mysql.config must be
+                        one line of at most 1024 characters''.format([self.filter(k,
+                        size(self[k]) > 1024)])'
                       rule: self.all(k, size(self[k]) <= 1024)
                     - message: 'log_error_verbosity must be 2 or 3, and log_error_suppression_list
-                        may not have MY-012985: by that warning the operator notices
-                        that the storage engine stands still, and replaces the primary'
+                        may not have MY-012985: the operator needs that warning to
+                        detect a stalled storage engine and replace the primary'
                       messageExpression: '''%s: log_error_verbosity must be 2 or 3,
-                        and log_error_suppression_list may not have MY-012985: by
-                        that warning the operator notices that the storage engine
-                        stands still, and replaces the primary''.format([[''log_error_verbosity'',
+                        and log_error_suppression_list may not have MY-012985: the
+                        operator needs that warning to detect a stalled storage engine
+                        and replace the primary''.format([[''log_error_verbosity'',
                         ''log_error_suppression_list''].filter(k, k in self).map(k,
                         self[k])])'
                       rule: (!('log_error_verbosity' in self) || self['log_error_verbosity']
@@ -333,11 +620,11 @@ spec:
                         || !self['log_error_suppression_list'].matches('12985|_1160'))
                 type: object
               placement:
-                description: placement is where the instances run.
+                description: placement configures pod scheduling.
                 properties:
                   affinity:
-                    description: affinity replaces the operator's default, which prefers
-                      a node of its own for each instance.
+                    description: affinity replaces the default, which is a preferred
+                      pod anti-affinity that spreads the instances across nodes.
                     properties:
                       nodeAffinity:
                         description: Describes node affinity scheduling rules for
@@ -1263,13 +1550,13 @@ spec:
                     type: object
                   requireSeparateNodes:
                     description: |-
-                      requireSeparateNodes makes the preference for separate nodes a requirement: an instance that finds no node
-                      of its own stays Pending.
+                      requireSeparateNodes adds a required pod anti-affinity, so an instance stays Pending unless it gets its own node.
+                      The default is false.
                     type: boolean
                   tolerations:
                     description: |-
-                      tolerations of the pods. Unless one is for node.kubernetes.io/unreachable or node.kubernetes.io/not-ready, a pod stays on a node that
-                      Kubernetes does not hear, or that is not ready.
+                      tolerations are added to the pods. By default, pods tolerate node.kubernetes.io/unreachable and
+                      node.kubernetes.io/not-ready indefinitely; a toleration for one of these taints replaces that default.
                     items:
                       description: |-
                         The pod this Toleration is attached to tolerates any taint that matches
@@ -1311,8 +1598,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   topologySpread:
-                    description: topologySpread are topology spread constraints. A
-                      constraint without a labelSelector gets the cluster's.
+                    description: |-
+                      topologySpread lists topology spread constraints, for example across zones. A constraint without a labelSelector
+                      selects the cluster's pods.
                     items:
                       description: TopologySpreadConstraint specifies how to spread
                         matching pods among the given topology.
@@ -1494,62 +1782,65 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: annotations are added to the pods.
+                    description: annotations are added to the pods. The prefix mysql.keelson.dev/
+                      is reserved.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: annotations below mysql.keelson.dev/ belong to the
-                        operator
-                      messageExpression: '''%s: annotations below mysql.keelson.dev/
-                        belong to the operator''.format([self.filter(k, k.startsWith(''mysql.keelson.dev/''))])'
+                    - message: the annotation prefix mysql.keelson.dev/ is reserved
+                        for the operator
+                      messageExpression: '''%s: the annotation prefix mysql.keelson.dev/
+                        is reserved for the operator''.format([self.filter(k, k.startsWith(''mysql.keelson.dev/''))])'
                       rule: self.all(k, !k.startsWith('mysql.keelson.dev/'))
                   labels:
                     additionalProperties:
                       type: string
-                    description: labels are added to the pods. Keys below mysql.keelson.dev
-                      and app.kubernetes.io are the operator's.
+                    description: labels are added to the pods. The prefixes mysql.keelson.dev/
+                      and app.kubernetes.io/ are reserved.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: labels below mysql.keelson.dev/ and app.kubernetes.io/
-                        belong to the operator
-                      messageExpression: '''%s: labels below mysql.keelson.dev/ and
-                        app.kubernetes.io/ belong to the operator''.format([self.filter(k,
+                    - message: the label prefixes mysql.keelson.dev/ and app.kubernetes.io/
+                        are reserved for the operator
+                      messageExpression: '''%s: the label prefixes mysql.keelson.dev/
+                        and app.kubernetes.io/ are reserved for the operator''.format([self.filter(k,
                         k.startsWith(''mysql.keelson.dev/'') || k.startsWith(''app.kubernetes.io/''))])'
                       rule: self.all(k, !k.startsWith('mysql.keelson.dev/') && !k.startsWith('app.kubernetes.io/'))
                   spec:
                     description: |-
-                      spec is a PodSpec that is merged over the operator's by strategic merge: name a container to change it, or
-                      give a new name to add one. The operator's volumes, and command and ports of the container mysql, cannot be
-                      replaced, but for the volume tmp: it has mysqld's temporary files, is on the node's disk by default, and may be an
-                      ephemeral volume or another emptyDir. Nothing may refer to the operator's Secrets <name>-ca, <name>-tls and
-                      <name>-internal. Otherwise whoever sets this can do what one can who may create pods in the namespace.
+                      spec is a PodSpec that is applied to the operator's as a strategic merge patch. Use an existing container name to
+                      change that container, or a new name to add one. The operator's volumes and the mysql container's command and ports
+                      cannot be replaced. The exception is the volume tmp, which holds mysqld's temporary files on the node's disk by
+                      default, and may be set to an ephemeral volume or another emptyDir. References to the Secrets <name>-ca, <name>-tls
+                      and <name>-internal are rejected. Apart from that, setting this field is as powerful as creating pods in the
+                      namespace.
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
               replicas:
                 default: 3
                 description: |-
-                  replicas is the number of instances, the primary included.
-                  Three instances survive the loss of any two with nothing lost.
-                  It can grow; removing instances is refused until a later release brings safe removal.
+                  replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
+                  decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+                  loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
+                  guarantees and their exceptions.
                 format: int32
                 maximum: 9
                 minimum: 1
                 type: integer
                 x-kubernetes-validations:
-                - message: 'replicas cannot be lowered yet: an instance would have
-                    to leave the in-sync set first; keep the instances, or load a
-                    dump into a cluster of another name'
+                - message: 'replicas cannot be lowered yet: scale-in is not supported;
+                    keep the instances, or create a smaller cluster with another name
+                    and import a dump'
                   rule: self >= oldSelf
               replication:
-                description: replication is how writes are made durable.
+                description: replication configures write durability and replica lag.
                 properties:
                   dataDurability:
                     default: Required
                     description: |-
-                      dataDurability is what happens when fewer than minInSync instances are left. Required lets writes wait until
-                      there are enough again; with two instances that means while one is down. Preferred goes on with what is left, down
-                      to one instance: a write acknowledged then is lost if that one is.
+                      dataDurability determines what happens when fewer than minInSync instances are available. Required (the default)
+                      blocks writes until there are enough again; with two instances, that is whenever one is down. Preferred continues
+                      with the remaining instances, down to one, and an acknowledged write is lost if that instance is lost.
                     enum:
                     - Required
                     - Preferred
@@ -1557,17 +1848,20 @@ spec:
                   errantPolicy:
                     default: Reclone
                     description: |-
-                      errantPolicy is what becomes of an instance that has transactions which the primary lacks and nobody was told are
-                      committed. Reclone keeps them beside the data and cuts them off, or replaces the data by a clone. Manual leaves the
-                      instance as it is until a person has looked.
+                      errantPolicy determines what happens to an instance that has transactions that the primary lacks. These are
+                      unacknowledged transactions of a former primary, or transactions that were written directly to a replica, even if
+                      the client saw them commit. Reclone (the default) saves them in lost+found on the instance's volume, and then
+                      truncates them from the binlog or re-clones the instance. Manual leaves the instance unchanged for an administrator
+                      to inspect.
                     enum:
                     - Reclone
                     - Manual
                     type: string
                   maxAckDelay:
                     description: |-
-                      maxAckDelay is how long a commit may wait for a replica that is connected and slow, for example 5s. Then the replica
-                      leaves the in-sync set for a minute. At least 2s, since reports of a busy replica may be as old. Absent: for ever.
+                      maxAckDelay is how long a commit may wait for a connected but slow replica, from 2s to 1h, for example 5s. After
+                      that the replica is removed from the in-sync set for one minute. The minimum is 2s because a busy replica's reports
+                      can be that old. If it is unset, commits wait indefinitely.
                     type: string
                     x-kubernetes-validations:
                     - message: maxAckDelay must be between 2s and 1h, for example
@@ -1576,9 +1870,9 @@ spec:
                         duration('1h')
                   maxLag:
                     description: |-
-                      maxLag is how far a replica may be behind and still serve reads through the Service <name>-ro, for example 30s. One
-                      that is further behind returns when it has caught up by half. When all are, the Service has no endpoint. The default is
-                      10s.
+                      maxLag is the maximum lag at which a replica serves reads through the Service <name>-ro, from 1s to 24h. The default
+                      is 10s. A replica that exceeds it returns when its lag is at most half of this value. If all replicas exceed it, the
+                      Service has no endpoints.
                     type: string
                     x-kubernetes-validations:
                     - message: maxLag must be between 1s and 24h, for example 30s
@@ -1586,9 +1880,10 @@ spec:
                         duration('24h')
                   minInSync:
                     description: |-
-                      minInSync is how many instances, the primary included, must hold a write before it is acknowledged.
-                      Below it the primary does not open, and an open one lets writes wait. The default is 2 (1 for a single
-                      instance). Every instance that is in sync acknowledges, so with three healthy instances it is three.
+                      minInSync is the minimum number of instances, including the primary, that must hold a write before it is
+                      acknowledged. The default is 2, or 1 for a single instance, and the maximum is replicas. With fewer instances in
+                      sync, a closed primary does not open and an open one blocks writes. Every in-sync instance must acknowledge each
+                      write, so a healthy cluster of three stores it three times.
                     format: int32
                     maximum: 9
                     minimum: 1
@@ -1596,8 +1891,8 @@ spec:
                 type: object
               resources:
                 description: |-
-                  resources are the compute resources of the mysql container. The memory limit decides
-                  innodb_buffer_pool_size and what hangs on it.
+                  resources are the compute resources of the mysql container. The operator derives innodb_buffer_pool_size and related
+                  settings from the memory limit, which must be at least 512Mi.
                 properties:
                   claims:
                     description: |-
@@ -1656,19 +1951,20 @@ spec:
                     type: object
                 type: object
               storage:
-                description: storage is the volume of each instance.
+                description: storage configures the data volume of each instance.
                 properties:
                   maxSize:
                     anyOf:
                     - type: integer
                     - type: string
                     description: |-
-                      maxSize lets each volume grow by itself: by half once it is 80 % full, up to this size. The StorageClass must allow expansion.
-                      Volumes do not shrink again. Absent: a volume grows only when size is raised.
+                      maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
+                      must be between size and 1Pi, and the StorageClass must allow expansion. Volumes never shrink. If it is unset, a
+                      volume grows only when size is increased.
                     pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: storage.maxSize may be 1Pi at most, for example 100Gi
+                    - message: storage.maxSize must be at most 1Pi, for example 100Gi
                       rule: '!string(self).matches(''[eE][+-]?[0-9]{3}'') && quantity(string(self)).compareTo(quantity(''1Pi''))
                         <= 0'
                   size:
@@ -1676,8 +1972,8 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      size is the requested size. It can grow where the StorageClass allows expansion; it cannot shrink (a later
-                      release replaces this rule by moving instances to smaller volumes).
+                      size is the requested size of each volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
+                      StorageClass allows expansion, but not decreased.
                     pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -1686,15 +1982,14 @@ spec:
                       rule: '!string(self).matches(''[eE][+-]?[0-9]{3}'') && quantity(string(self)).compareTo(quantity(''512Mi''))
                         >= 0 && quantity(string(self)).compareTo(quantity(''1Pi''))
                         <= 0'
-                    - message: 'storage size cannot shrink: a volume only grows; create
-                        a new cluster with the smaller size and load a dump into it'
+                    - message: 'storage size cannot shrink: create a new cluster with
+                        the smaller size and import a dump'
                       rule: string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf)))
                         >= 0
                   storageClassName:
                     description: |-
-                      storageClassName is the StorageClass; the default one of the Kubernetes cluster when absent.
-                      It cannot change on a living cluster (a later release replaces the rule of storage that says so by moving
-                      instances to new volumes, one after the other).
+                      storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. It cannot be
+                      changed later.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -1703,30 +1998,31 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .storageClassName
-                  message: storageClassName of a living cluster cannot be changed
-                    yet; create a new cluster on the other class
-                  messageExpression: '''%s: storageClassName of a living cluster cannot
-                    be changed yet; create a new cluster on the other class''.format([(has(self.storageClassName)
-                    ? self.storageClassName : ''none'')])'
+                  message: changing storageClassName of an existing cluster is not
+                    supported yet; create a new cluster with the other StorageClass
+                  messageExpression: '''%s: changing storageClassName of an existing
+                    cluster is not supported yet; create a new cluster with the other
+                    StorageClass''.format([(has(self.storageClassName) ? self.storageClassName
+                    : ''none'')])'
                   rule: has(self.storageClassName) == has(oldSelf.storageClassName)
                     && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
                 - fieldPath: .maxSize
                   message: 'storage.maxSize may not be smaller than storage.size:
-                    volumes grow up to it by themselves'
+                    it is the limit for automatic expansion'
                   messageExpression: '''%s: storage.maxSize may not be smaller than
-                    storage.size: volumes grow up to it by themselves''.format([string(self.maxSize)])'
+                    storage.size: it is the limit for automatic expansion''.format([string(self.maxSize)])'
                   rule: '!has(self.maxSize) || [string(self.maxSize), string(self.size)].exists(s,
                     s.matches(''[eE][+-]?[0-9]{3}'')) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
                     >= 0'
               switchover:
                 description: |-
-                  switchover is how the primary is changed as planned: because a person asks, its node is cordoned, or its pod is deleted
-                  or evicted.
+                  switchover configures planned primary changes, which happen on request, when the primary's node is cordoned, or when
+                  its pod is deleted or evicted.
                 properties:
                   timeout:
                     description: |-
-                      timeout is how long writes may wait for the change, for example 5s, the default. Then it is given up and the old
-                      primary goes on.
+                      timeout is how long writes may be paused for a switchover, from 1s to 10m. The default is 5s. After that the
+                      switchover is aborted and the old primary is reopened.
                     type: string
                     x-kubernetes-validations:
                     - message: timeout must be between 1s and 10m, for example 5s
@@ -1735,9 +2031,9 @@ spec:
                 type: object
               version:
                 description: |-
-                  version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It means the image
-                  docker.io/library/mysql:<version> unless the operator was started with another repository.
-                  A living cluster stays within its series.
+                  version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+                  docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
+                  image is required. The series of an existing cluster cannot be changed.
                 maxLength: 16
                 type: string
                 x-kubernetes-validations:
@@ -1758,19 +2054,19 @@ spec:
               rule: has(self.version) || has(self.image)
             - fieldPath: .replication.minInSync
               message: 'replication.minInSync may not be greater than replicas: the
-                primary would never open'
+                primary would never accept writes'
               messageExpression: '''%s: replication.minInSync may not be greater than
-                replicas: the primary would never open''.format([self.replication.minInSync])'
+                replicas: the primary would never accept writes''.format([self.replication.minInSync])'
               rule: '!has(self.replication) || !has(self.replication.minInSync) ||
                 self.replication.minInSync <= self.replicas'
-            - message: 'a living cluster stays within its MySQL series: changing between
-                8.4 and 9.7 is not supported yet; create a new cluster of that series
-                and load a dump into it'
-              messageExpression: '''%s: a living cluster stays within its MySQL series:
-                changing between 8.4 and 9.7 is not supported yet; create a new cluster
-                of that series and load a dump into it''.format([(has(self.image)
-                && self.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'') ?
-                ''image '' + self.image : ''version '' + self.version)])'
+            - message: changing the MySQL series of an existing cluster (between 8.4
+                and 9.7) is not supported yet; create a new cluster with the target
+                series and import a dump
+              messageExpression: '''%s: changing the MySQL series of an existing cluster
+                (between 8.4 and 9.7) is not supported yet; create a new cluster with
+                the target series and import a dump''.format([(has(self.image) &&
+                self.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'') ? ''image
+                '' + self.image : ''version '' + self.version)])'
               rule: '(has(oldSelf.image) && oldSelf.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
                 ? oldSelf.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
                 : has(oldSelf.version) ? oldSelf.version.substring(0, 3) : ''?'')
@@ -1784,21 +2080,55 @@ spec:
                 ? oldSelf.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
                 : has(oldSelf.version) ? oldSelf.version.substring(0, 3) : ''?'')'
             - fieldPath: .bootstrap
-              message: bootstrap describes how the cluster was made and cannot change
-                afterwards; create databases and users with SQL
+              message: bootstrap cannot be changed after the cluster is created; create
+                databases and users with SQL
               rule: '!has(oldSelf.bootstrap) || (has(self.bootstrap) && self.bootstrap
                 == oldSelf.bootstrap)'
           status:
             default:
               observedGeneration: -1
             description: |-
-              status is what the operator observed and decided.
-              Until it has looked, observedGeneration is -1: tools that wait for a cluster (Flux, helm --wait) would take one without a
-              status for finished.
+              status is the observed state of the cluster. observedGeneration is -1 until the operator has reconciled it, because
+              tools that wait for readiness (Flux, helm --wait) treat an object without a status as ready.
             properties:
+              backup:
+                description: backup summarizes the backups and the recoverable range.
+                properties:
+                  lastSuccessfulTime:
+                    description: lastSuccessfulTime is when the most recent backup
+                      completed.
+                    format: date-time
+                    type: string
+                  lastVerifiedTime:
+                    description: lastVerifiedTime is when a restore drill last succeeded.
+                    format: date-time
+                    type: string
+                  lastVerifyScheduleTime:
+                    description: lastVerifyScheduleTime is the scheduled time of the
+                      most recent restore drill.
+                    format: date-time
+                    type: string
+                  nextScheduleTime:
+                    description: nextScheduleTime is when the next scheduled backup
+                      starts.
+                    format: date-time
+                    type: string
+                  recoverableFrom:
+                    description: recoverableFrom is the earliest time of the unbroken
+                      range that can be restored.
+                    format: date-time
+                    type: string
+                  recoverableTo:
+                    description: |-
+                      recoverableTo is the latest time that can be restored. It is updated at most once a minute, and only after
+                      writes, so the archive is usually ahead of it.
+                    format: date-time
+                    type: string
+                type: object
               conditions:
-                description: conditions of the cluster; their contracts are the comments
-                  of the ConditionType constants.
+                description: |-
+                  conditions are the cluster's conditions: Ready, Available, Durable, Progressing, UpToDate and others. See
+                  docs/reference/conditions.md.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -1859,14 +2189,13 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               decisions:
-                description: decisions are the last ones that changed ha, the newest
-                  at the end. Each is written together with its change.
+                description: decisions are the last ten decisions that changed ha,
+                  oldest first. Each is written together with its change.
                 items:
-                  description: DecisionStatus is one decision, and what it was made
-                    from.
+                  description: DecisionStatus is one decision and its evidence.
                   properties:
                     because:
-                      description: because are the facts that led to it.
+                      description: because lists the evidence for the decision.
                       items:
                         maxLength: 512
                         type: string
@@ -1874,28 +2203,29 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     epoch:
-                      description: epoch from then on.
+                      description: epoch is the epoch after the decision.
                       format: int64
                       type: integer
                     instances:
-                      description: instances are what each of them had said, and why
-                        one was not chosen.
+                      description: instances is the state of each instance at the
+                        time, and why it was not chosen.
                       items:
-                        description: DecisionInstanceStatus is what one instance was
-                          to a decision.
+                        description: DecisionInstanceStatus is the state of one instance
+                          at the time of a decision.
                         properties:
                           name:
-                            description: name of the instance.
+                            description: name is the name of the instance.
                             maxLength: 64
                             type: string
                           refused:
-                            description: refused says why it was not used.
+                            description: refused explains why the instance was not
+                              chosen.
                             maxLength: 512
                             type: string
                           said:
                             description: |-
-                              said is its state, and the GTIDs that it held: all of them for the primary of record, and for the others what they
-                              lacked ("-<set>") and what only they had ("+<set>"), or "=" for the same.
+                              said is the reported state and GTIDs. The primary's set is shown in full. For the others it shows the missing
+                              ("-<set>") and extra ("+<set>") transactions, or "=" if the sets are equal.
                             maxLength: 512
                             type: string
                         required:
@@ -1905,15 +2235,16 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     primary:
-                      description: primary of record from then on.
+                      description: primary is the primary after the decision.
                       maxLength: 64
                       type: string
                     reason:
-                      description: reason in one word, as in the conditions.
+                      description: reason identifies the decision, with the same values
+                        as in the conditions.
                       maxLength: 64
                       type: string
                     time:
-                      description: time of the decision.
+                      description: time is when the decision was made.
                       format: date-time
                       type: string
                   type: object
@@ -1921,50 +2252,53 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               ha:
-                description: ha is the one thing high-availability decisions are made
-                  from. It is written by compare-and-swap only.
+                description: |-
+                  ha is the stored state on which all high-availability decisions are based. The operator writes it only by
+                  compare-and-swap. Do not edit it.
                 properties:
                   answered:
-                    description: answered is the ID of the last request that was carried
-                      out or refused.
+                    description: answered is the ID of the last promote request that
+                      was executed or refused.
                     maxLength: 64
                     type: string
                   bootstrapped:
-                    description: 'bootstrapped is true once data exists anywhere:
-                      from then on nothing is initialised from scratch again.'
+                    description: bootstrapped is true once any instance has data.
+                      The operator never initializes the cluster again after that.
                     type: boolean
                   bootstrapping:
-                    description: bootstrapping is the instance that was told to make
-                      the first datadir.
+                    description: bootstrapping is the instance that was chosen to
+                      initialize the data directory.
                     maxLength: 64
                     type: string
                   clusterUID:
-                    description: clusterUID is random, made at bootstrap, and stored
-                      with the data of each instance.
+                    description: clusterUID is a random ID that is generated at bootstrap
+                      and stored with each instance's data.
                     maxLength: 64
                     type: string
                   discarded:
-                    description: discarded are GTIDs that were never acknowledged
-                      and were cut.
+                    description: |-
+                      discarded is the set of errant transactions that the operator has decided to remove from replicas. They are
+                      unacknowledged transactions of a former primary, or transactions that were written directly to a replica.
                     maxLength: 65536
                     type: string
                   epoch:
-                    description: epoch rises by one each time the primary may change.
+                    description: epoch is incremented each time the primary may change.
                     format: int64
                     type: integer
                   inSync:
-                    description: inSync is the set of which every member holds every
+                    description: inSync is the in-sync set. Each member holds every
                       acknowledged write.
                     items:
                       description: MemberStatus is one member of the in-sync set.
                       properties:
                         incarnation:
-                          description: incarnation is the random id of its data; another
-                            incarnation of the same name is not a member.
+                          description: |-
+                            incarnation is the random ID of the instance's data. An instance with the same name and another incarnation is not a
+                            member.
                           maxLength: 64
                           type: string
                         name:
-                          description: name of the instance.
+                          description: name is the name of the instance.
                           maxLength: 64
                           type: string
                       required:
@@ -1975,18 +2309,19 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   joining:
-                    description: joining are replicas that commits wait for and that
-                      do not count as in sync yet.
+                    description: joining lists the replicas that commits wait for
+                      but that are not in sync yet.
                     items:
                       description: MemberStatus is one member of the in-sync set.
                       properties:
                         incarnation:
-                          description: incarnation is the random id of its data; another
-                            incarnation of the same name is not a member.
+                          description: |-
+                            incarnation is the random ID of the instance's data. An instance with the same name and another incarnation is not a
+                            member.
                           maxLength: 64
                           type: string
                         name:
-                          description: name of the instance.
+                          description: name is the name of the instance.
                           maxLength: 64
                           type: string
                       required:
@@ -1998,18 +2333,19 @@ spec:
                     x-kubernetes-list-type: atomic
                   kept:
                     description: |-
-                      kept are instances that were passed over when a loss of data was accepted. They may hold acknowledged writes that nobody else
-                      has, so only a person may replace their data. Incarnation "*" is any: it was not known.
+                      kept lists the instances that were bypassed when data loss was accepted. They may hold acknowledged writes that no
+                      other instance has, so the operator never replaces their data automatically. The incarnation "*" matches any.
                     items:
                       description: MemberStatus is one member of the in-sync set.
                       properties:
                         incarnation:
-                          description: incarnation is the random id of its data; another
-                            incarnation of the same name is not a member.
+                          description: |-
+                            incarnation is the random ID of the instance's data. An instance with the same name and another incarnation is not a
+                            member.
                           maxLength: 64
                           type: string
                         name:
-                          description: name of the instance.
+                          description: name is the name of the instance.
                           maxLength: 64
                           type: string
                       required:
@@ -2020,29 +2356,31 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   minInSync:
-                    description: minInSync is the bound that was in force when inSync
+                    description: minInSync is the minimum that applied when inSync
                       was last written.
                     format: int32
                     type: integer
                   opened:
-                    description: opened is true once the primary of this epoch was
-                      let open.
+                    description: opened is true once the primary of this epoch has
+                      been allowed to accept writes.
                     type: boolean
                   primary:
-                    description: primary of record.
+                    description: primary is the instance that the operator has chosen
+                      as the primary.
                     maxLength: 64
                     type: string
                   reprovision:
-                    description: reprovision is the incarnation that may be replaced
-                      by a clone, while that is under way.
+                    description: reprovision is the incarnation whose data is being
+                      replaced by a clone.
                     properties:
                       incarnation:
-                        description: incarnation is the random id of its data; another
-                          incarnation of the same name is not a member.
+                        description: |-
+                          incarnation is the random ID of the instance's data. An instance with the same name and another incarnation is not a
+                          member.
                         maxLength: 64
                         type: string
                       name:
-                        description: name of the instance.
+                        description: name is the name of the instance.
                         maxLength: 64
                         type: string
                     required:
@@ -2051,29 +2389,34 @@ spec:
                     type: object
                   restCause:
                     description: |-
-                      restCause says what waits until restUntil. Switchover (one was given up): the relief of a primary that is cordoned or to be fenced.
-                      Hang (a primary was replaced for one): the same, and the next primary may hang for longer. Shutdown (a primary whose pod is to end could not
-                      be relieved): every relief. Election (one came to nothing): every relief, and the next election. Empty counts as all of them.
+                      restCause is the event that started the cooldown ending at restUntil. It determines what is postponed:
+                        - Switchover: a switchover was aborted. Postpones automatic switchovers for a cordoned node or a fence request.
+                        - Hang: a hung primary was replaced. Postpones the same switchovers, and gives the new primary a longer hang
+                          timeout.
+                        - Shutdown: a switchover from a terminating primary failed. Postpones all automatic switchovers.
+                        - Election: an election chose no primary. Postpones all automatic switchovers and the next election.
+
+                      An empty value applies all of these restrictions.
                     maxLength: 64
                     type: string
                   restUntil:
-                    description: restUntil is until when some changes of the primary
-                      are not begun.
+                    description: restUntil is the end of a cooldown during which some
+                      primary changes are postponed. See restCause.
                     format: date-time
                     type: string
                   resting:
-                    description: resting are instances that were left out for being
-                      slow, and do not join before a time.
+                    description: resting lists the replicas that were removed from
+                      the in-sync set for being slow and are in their rejoin cooldown.
                     items:
-                      description: RestStatus keeps an instance out of the in-sync
-                        set for a while.
+                      description: RestStatus is a replica's rejoin cooldown.
                       properties:
                         instance:
-                          description: instance that rests.
+                          description: instance is the name of the replica.
                           maxLength: 64
                           type: string
                         until:
-                          description: until is when it may join again.
+                          description: until is when the replica may rejoin the in-sync
+                            set.
                           format: date-time
                           type: string
                       required:
@@ -2086,74 +2429,87 @@ spec:
                     - instance
                     x-kubernetes-list-type: map
                   revision:
-                    description: revision rises by one with every write of this structure.
+                    description: revision is incremented with every write of this
+                      structure.
                     format: int64
                     type: integer
                   step:
-                    description: step is the orchestrated step under way, empty when
-                      there is none.
+                    description: step is the multi-stage operation in progress, for
+                      example Switchover, or empty.
                     maxLength: 64
                     type: string
                   stepDeadline:
-                    description: stepDeadline is when the step is given up.
+                    description: stepDeadline is when the step times out.
                     format: date-time
                     type: string
                   target:
-                    description: target is the instance that a switchover under way
-                      makes the primary.
+                    description: target is the instance that the switchover in progress
+                      will promote.
                     maxLength: 64
                     type: string
                   watermark:
-                    description: 'watermark are GTIDs that the open primary had executed:
-                      an instance that lacks some was restored from an older copy.'
+                    description: |-
+                      watermark is a GTID set that the open primary has executed. An instance that lacks any of it was restored from an
+                      older copy.
                     maxLength: 65536
                     type: string
                 type: object
               instances:
-                description: instances is what each instance says of itself, in order
-                  of their numbers.
+                description: instances is the state of each instance, by ordinal.
                 items:
-                  description: InstanceStatus is what is known of one instance.
+                  description: InstanceStatus is the observed state of one instance.
                   properties:
                     gtid:
                       description: |-
-                        gtid is the executed GTID set of the primary, and for a replica what it lacks ("-<set>") and what only it
-                        has ("+<set>"), or "=" for the same; cut at 512 characters. Updated when something else changes.
+                        gtid is the executed GTID set for the primary. For a replica it shows the missing ("-<set>") and extra ("+<set>")
+                        transactions, or "=" if the sets are equal. It is truncated at 512 characters, and updated only when another status
+                        field changes.
                       maxLength: 512
                       type: string
                     inSync:
-                      description: inSync says that every acknowledged write is on
-                        this instance.
+                      description: inSync is true if the instance holds every acknowledged
+                        write.
                       type: boolean
                     name:
-                      description: name of the instance and its pod.
+                      description: name is the name of the instance and its pod.
                       maxLength: 64
                       type: string
                     node:
-                      description: node it runs on; while it has no pod, the one on
-                        which it ran last.
+                      description: node is the node on which the instance runs or,
+                        if it has no pod, last ran.
                       maxLength: 253
                       type: string
                     ready:
-                      description: ready is the readiness of its pod.
+                      description: ready is true if the instance's pod is Ready.
                       type: boolean
+                    reasons:
+                      description: |-
+                        reasons lists problems of the instance in machine-readable form: SeriesRefused if its image has another MySQL
+                        series than its data, and VolumeClaimDeleted if its PVC will be removed with its pod.
+                      items:
+                        maxLength: 64
+                        type: string
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-type: atomic
                     role:
-                      description: role is primary, replica or empty while it has
-                        none.
+                      description: role is primary or replica, or empty if the instance
+                        has no role yet.
                       maxLength: 16
                       type: string
                     state:
                       description: |-
-                        state is what the instance manager reports, for example Running, Cloning or Offline; Unreachable when it
-                        does not answer.
+                        state is the state that the instance manager reports, for example Running, Cloning or Offline. It is Unreachable if
+                        the manager does not respond.
                       maxLength: 32
                       type: string
                     version:
-                      description: version of mysqld that runs there.
+                      description: version is the version of the instance's mysqld.
                       maxLength: 32
                       type: string
                     why:
-                      description: why it is not as it should be, in one sentence.
+                      description: why describes the instance's problem, if it has
+                        one.
                       maxLength: 1024
                       type: string
                   required:
@@ -2165,18 +2521,58 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               observedGeneration:
-                description: observedGeneration is the generation of the spec this
-                  status speaks of.
+                description: observedGeneration is the generation of the spec that
+                  this status describes.
                 format: int64
                 type: integer
+              origin:
+                description: origin describes the restore that the current data came
+                  from.
+                properties:
+                  dataBytes:
+                    description: dataBytes is the size of the restored data directory.
+                    format: int64
+                    type: integer
+                  database:
+                    description: database is the application's database in the restored
+                      data.
+                    maxLength: 64
+                    type: string
+                  gtidSet:
+                    description: gtidSet is the set of transactions in the restored
+                      data.
+                    maxLength: 65536
+                    type: string
+                  owner:
+                    description: owner is the application's account in the restored
+                      data.
+                    maxLength: 32
+                    type: string
+                  replacedClusterUID:
+                    description: |-
+                      replacedClusterUID is ha.clusterUID of the data that an in-place restore replaced. An instance that starts with
+                      such data sets it aside and is cloned.
+                    maxLength: 64
+                    type: string
+                  time:
+                    description: time is when the restored data replaced the previous
+                      data.
+                    format: date-time
+                    type: string
+                  timeline:
+                    description: timeline that the data was restored from.
+                    maxLength: 64
+                    type: string
+                type: object
               phase:
                 description: |-
-                  phase is a summary of the conditions for people: Pending, Initializing, Running, Degraded, Unavailable or
-                  Deleting. Nothing decides from it.
+                  phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
+                  the conditions for automation.
                 maxLength: 32
                 type: string
               primary:
-                description: primary is a copy of ha.primary for people.
+                description: primary is the name of the primary instance, copied from
+                  ha.primary.
                 maxLength: 64
                 type: string
               readyReplicas:
@@ -2187,6 +2583,224 @@ spec:
                 description: replicas is the number of instances that exist (for /scale).
                 format: int32
                 type: integer
+              restore:
+                description: restore is the progress of the most recent restore.
+                properties:
+                  attempts:
+                    description: attempts is the number of Jobs that have failed.
+                    format: int32
+                    type: integer
+                  closedGTIDSet:
+                    description: closedGTIDSet is the final set of the primary, once
+                      it has been closed to writes.
+                    maxLength: 65536
+                    type: string
+                  from:
+                    description: from is the storage path and the target, with backupRef
+                      resolved.
+                    properties:
+                      backupRef:
+                        description: backupRef names a completed MySQLBackup to start
+                          from.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      encryptionSecretRef:
+                        description: |-
+                          encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+                          with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      s3SecretRef:
+                        description: |-
+                          s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
+                          optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      serviceAccountName:
+                        description: |-
+                          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
+                          credentials from its web identity token. The S3 Secret is then optional.
+                        maxLength: 253
+                        type: string
+                      snapshotID:
+                        description: snapshotID selects a backup in storagePath to
+                          start from, as backupRef does.
+                        maxLength: 128
+                        pattern: ^[a-zA-Z0-9][-a-zA-Z0-9]*$
+                        type: string
+                      sourceCluster:
+                        description: |-
+                          sourceCluster is the cluster to restore from storagePath, as NAME or NAMESPACE/NAME. The default is the name of
+                          this cluster. For the dumps of a MySQLBackupSchedule of an external server it is SCHEDULE.external.
+                        maxLength: 330
+                        pattern: ^([a-z0-9][-a-z0-9]*/)?[a-z0-9][-a-z0-9.]*$
+                        type: string
+                      storagePath:
+                        description: storagePath is the location that the source cluster
+                          was backed up to.
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                      target:
+                        description: target is the point to restore. The default is
+                          the end of backupRef, or the latest point of storagePath.
+                        properties:
+                          beforeGTID:
+                            description: beforeGTID restores up to, but not including,
+                              this transaction.
+                            maxLength: 96
+                            type: string
+                            x-kubernetes-validations:
+                            - message: beforeGTID must be one transaction, written
+                                as UUID:NUMBER, not a set or a range
+                              rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,17}$')
+                          gtid:
+                            description: gtid restores up to and including this transaction,
+                              written as UUID:NUMBER or UUID:TAG:NUMBER.
+                            maxLength: 96
+                            type: string
+                            x-kubernetes-validations:
+                            - message: gtid must be one transaction, written as UUID:NUMBER,
+                                not a set or a range
+                              rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,17}$')
+                          time:
+                            description: |-
+                              time restores every transaction committed at or before this time, in RFC 3339 format with optional fractional
+                              seconds, for example 2026-12-01T10:15:00Z.
+                            format: date-time
+                            maxLength: 40
+                            type: string
+                        type: object
+                        x-kubernetes-validations:
+                        - message: set only one of time, gtid and beforeGTID
+                          rule: '(has(self.time) ? 1 : 0) + (has(self.gtid) ? 1 :
+                            0) + (has(self.beforeGTID) ? 1 : 0) <= 1'
+                      timeline:
+                        description: |-
+                          timeline selects one history of the source cluster. Each creation and each restore of a cluster starts a
+                          timeline. The default is the one that was current at the target.
+                        maxLength: 64
+                        pattern: ^[a-zA-Z0-9][-a-zA-Z0-9]*$
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set either backupRef (a MySQLBackup) or storagePath
+                      rule: has(self.backupRef) != has(self.storagePath)
+                    - message: sourceCluster, timeline and snapshotID apply to storagePath
+                        only; backupRef determines them
+                      rule: '!has(self.backupRef) || !(has(self.sourceCluster) ||
+                        has(self.timeline) || has(self.snapshotID))'
+                  id:
+                    description: id distinguishes this restore from others.
+                    maxLength: 64
+                    type: string
+                  message:
+                    description: message describes the state of the step, or the cause
+                      of the failure.
+                    maxLength: 2048
+                    type: string
+                  name:
+                    description: name of the MySQLRestore. It is empty for bootstrap.recovery.
+                    maxLength: 253
+                    type: string
+                  nextAttemptTime:
+                    description: nextAttemptTime is when the next Job starts, after
+                      one has failed.
+                    format: date-time
+                    type: string
+                  point:
+                    description: point is the verified result of the step Preparing.
+                    properties:
+                      dataBytes:
+                        description: dataBytes is the size of the restored data directory.
+                        format: int64
+                        type: integer
+                      database:
+                        description: database is the application's database in the
+                          restored data.
+                        maxLength: 64
+                        type: string
+                      gtidSet:
+                        description: gtidSet is the set of transactions in the restored
+                          data.
+                        maxLength: 65536
+                        type: string
+                      owner:
+                        description: owner is the application's account in the restored
+                          data.
+                        maxLength: 32
+                        type: string
+                      timeline:
+                        description: timeline that the data was restored from.
+                        maxLength: 64
+                        type: string
+                    type: object
+                  progress:
+                    description: progress of the step.
+                    properties:
+                      bytes:
+                        description: bytes processed in this stage.
+                        format: int64
+                        type: integer
+                      percent:
+                        description: percent of this stage that is done.
+                        format: int32
+                        type: integer
+                      secondsLeft:
+                        description: secondsLeft is the estimated time until this
+                          stage ends.
+                        format: int64
+                        type: integer
+                      stage:
+                        description: stage is the current step, for example Cloning,
+                          Uploading, Downloading or Replaying.
+                        maxLength: 32
+                        type: string
+                      totalBytes:
+                        description: totalBytes of this stage. It is absent if unknown,
+                          and an estimate for a logical backup.
+                        format: int64
+                        type: integer
+                    type: object
+                  source:
+                    description: source is the address of the server that offers the
+                      verified data, while there is one.
+                    maxLength: 256
+                    type: string
+                  step:
+                    description: step is Preparing, Closing, Stopping, Loading, Done
+                      or Failed.
+                    maxLength: 32
+                    type: string
+                  stepTime:
+                    description: stepTime is when the step began.
+                    format: date-time
+                    type: string
+                type: object
               selector:
                 description: selector selects the instances' pods (for /scale).
                 maxLength: 512
@@ -2196,11 +2810,11 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'the name of a MySQLCluster may have at most 40 characters: names
-            of pods, volumes and Services are made from it'
+        - message: the name of a MySQLCluster may have at most 40 characters, because
+            pod, PVC and Service names are derived from it
           rule: size(self.metadata.name) <= 40
-        - message: 'the name of a MySQLCluster must be a DNS label that begins with
-            a letter (a-z, 0-9 and ''-''): Services are named after it'
+        - message: the name of a MySQLCluster must be a DNS label that begins with
+            a letter (a-z, 0-9 and '-'), because Service names are derived from it
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
     served: true
     storage: true
@@ -2237,10 +2851,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and replicas that acknowledge each
-          of them before the client hears OK. Version v1 of the same object has every setting.
+          MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that
+          receive each write before it is acknowledged to the client. Version v1 of the same object has all settings.
 
-          The rule on status keeps a client that writes the status from taking away what failover rests on.
+          A validation rule prevents clients from removing status.v1, on which failover depends.
         properties:
           apiVersion:
             description: |-
@@ -2260,51 +2874,55 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec is what the cluster should be.
+            description: spec is the desired state of the cluster.
             properties:
               backup:
                 description: |-
-                  backup is when the cluster is to be backed up, and where to. It is kept with the cluster and not acted on yet: backups come
-                  with a later release.
+                  backup enables backups and the binlog archive for point-in-time recovery. Version v1 has more settings, such as
+                  the S3 Secret and encryption. They are kept when this field is changed, and removed with it.
                 properties:
                   retentionDays:
-                    description: retentionDays is for how many days a backup is kept.
+                    description: retentionDays is how far back the cluster can be
+                      restored. The default is 7.
                     format: int32
                     maximum: 365
                     minimum: 1
                     type: integer
                   schedule:
-                    description: schedule in the five fields of cron, for example
-                      "0 2 * * *" for two o'clock each night.
+                    description: |-
+                      schedule of full backups in cron format, for example "0 2 * * *". The time zone is UTC unless v1 sets another.
+                      A first backup is taken immediately, with or without a schedule.
                     maxLength: 128
                     type: string
                   storagePath:
-                    description: storagePath is where backups go, for example s3://bucket/folder.
+                    description: |-
+                      storagePath is s3://BUCKET/PREFIX (with the Secret s3-credentials), local://PVC/PATH or nfs://SERVER/PATH. The
+                      default is the PVC <name>-backups, which the operator creates. That PVC is lost with the namespace.
                     maxLength: 1024
                     type: string
                 type: object
               replicas:
                 default: 3
                 description: |-
-                  replicas is the number of instances, the primary included.
-                  Three instances survive the loss of any two with nothing lost.
-                  It can grow; removing instances is refused until a later release brings safe removal.
+                  replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
+                  decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+                  loses two, writes stop until a second instance is in sync again.
                 format: int32
                 maximum: 9
                 minimum: 1
                 type: integer
                 x-kubernetes-validations:
-                - message: 'replicas cannot be lowered yet: an instance would have
-                    to leave the in-sync set first; keep the instances, or load a
-                    dump into a cluster of another name'
+                - message: 'replicas cannot be lowered yet: scale-in is not supported;
+                    keep the instances, or create a smaller cluster with another name
+                    and import a dump'
                   rule: self >= oldSelf
               storageSize:
                 anyOf:
                 - type: integer
                 - type: string
                 description: |-
-                  storageSize is the size of each instance's volume, for example 10Gi. It can grow where the StorageClass allows expansion; it
-                  cannot shrink.
+                  storageSize is the size of each instance's volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
+                  StorageClass allows expansion, but not decreased.
                 pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
@@ -2313,16 +2931,16 @@ spec:
                   rule: '!string(self).matches(''[eE][+-]?[0-9]{3}'') && quantity(string(self)).compareTo(quantity(''512Mi''))
                     >= 0 && quantity(string(self)).compareTo(quantity(''1Pi'')) <=
                     0'
-                - message: 'storage size cannot shrink: a volume only grows; create
-                    a new cluster with the smaller size and load a dump into it'
+                - message: 'storage size cannot shrink: create a new cluster with
+                    the smaller size and import a dump'
                   rule: string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf)))
                     >= 0
               version:
                 description: |-
-                  version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It means the image
-                  docker.io/library/mysql:<version> unless the operator was started with another repository.
-                  A living cluster stays within its series. It is absent only where version v1 of the object names an image instead; setting it
-                  takes the place of that image.
+                  version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+                  docker.io/library/mysql:<version>, unless the operator is configured with another repository. The series of an
+                  existing cluster cannot be changed. The field is unset only if the v1 object has an image instead; setting it
+                  replaces that image.
                 maxLength: 16
                 type: string
                 x-kubernetes-validations:
@@ -2344,19 +2962,19 @@ spec:
               reason: FieldValueRequired
               rule: has(self.version) || (oldSelf.hasValue() && !has(oldSelf.value().version))
             - fieldPath: .version
-              message: 'a living cluster stays within its MySQL series: changing between
-                8.4 and 9.7 is not supported yet; create a new cluster of that series
-                and load a dump into it'
-              messageExpression: '''%s: a living cluster stays within its MySQL series:
-                changing between 8.4 and 9.7 is not supported yet; create a new cluster
-                of that series and load a dump into it''.format([self.version])'
+              message: changing the MySQL series of an existing cluster (between 8.4
+                and 9.7) is not supported yet; create a new cluster with the target
+                series and import a dump
+              messageExpression: '''%s: changing the MySQL series of an existing cluster
+                (between 8.4 and 9.7) is not supported yet; create a new cluster with
+                the target series and import a dump''.format([self.version])'
               rule: '!has(self.version) || !has(oldSelf.version) || self.version.substring(0,
                 3) == oldSelf.version.substring(0, 3)'
           status:
-            description: status is what the operator observed.
+            description: status is the observed state of the cluster.
             properties:
               conditions:
-                description: conditions of the cluster, as in version v1.
+                description: conditions are the cluster's conditions, as in v1.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -2417,8 +3035,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               masterNode:
-                description: 'masterNode is the instance that is the primary: the
-                  name of its pod.'
+                description: masterNode is the name of the primary's pod.
                 maxLength: 64
                 type: string
               phase:
@@ -2432,8 +3049,8 @@ spec:
                 type: integer
               v1:
                 description: |-
-                  v1 holds what this version cannot say, as version v1 has it. Failover rests on it. It is here and not in an annotation, because
-                  the API server lets nobody change the status who writes the spec.
+                  v1 holds the v1 spec and status, including the fields that this version lacks. Failover depends on it. It is in the
+                  status rather than an annotation because a write to the spec cannot change the status.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
             type: object
@@ -2441,16 +3058,16 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'the name of a MySQLCluster may have at most 40 characters: names
-            of pods, volumes and Services are made from it'
+        - message: the name of a MySQLCluster may have at most 40 characters, because
+            pod, PVC and Service names are derived from it
           rule: size(self.metadata.name) <= 40
-        - message: 'the name of a MySQLCluster must be a DNS label that begins with
-            a letter (a-z, 0-9 and ''-''): Services are named after it'
+        - message: the name of a MySQLCluster must be a DNS label that begins with
+            a letter (a-z, 0-9 and '-'), because Service names are derived from it
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
-        - message: 'nobody converts this version while the operator is not installed
+        - message: 'v1alpha1 cannot be converted while the operator is not installed
             or is being upgraded: write the object in version v1'
           rule: has(oldSelf.status) && has(oldSelf.status.v1)
-        - message: 'status.v1 may not be removed: failover rests on it; write the
+        - message: 'status.v1 may not be removed: failover depends on it; write the
             status in version v1'
           rule: '!has(oldSelf.status) || !has(oldSelf.status.v1) || (has(self.status)
             && has(self.status.v1))'

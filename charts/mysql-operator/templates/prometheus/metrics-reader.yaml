@@ -1,6 +1,6 @@
 {{- if and .Values.prometheus.enabled .Values.metrics.enabled .Values.metrics.secure }}
 {{- $name := include "mysql-operator.resourceName" (dict "suffix" "metrics-reader" "context" $) }}
-{{- /* Who Prometheus is to the operator: somebody who may read metrics, and nothing else. Kubernetes fills in the token. */}}
+{{- /* The identity that Prometheus scrapes with. It can only read metrics. Kubernetes fills in the token. */}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -18,6 +18,12 @@ rules:
 - apiGroups:
   - ""
   resources:
+  - events
+  verbs:
+  - list
+- apiGroups:
+  - ""
+  resources:
   - nodes
   verbs:
   - list
@@ -47,6 +53,14 @@ rules:
 - apiGroups:
   - apiextensions.k8s.io
   resourceNames:
+  - mysqlbackups.mysql.keelson.dev
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
   - mysqlclusters.mysql.keelson.dev
   resources:
   - customresourcedefinitions
@@ -63,6 +77,7 @@ rules:
 - apiGroups:
   - apps
   resources:
+  - deployments
   - statefulsets
   verbs:
   - create
@@ -70,6 +85,16 @@ rules:
   - get
   - list
   - patch
+  - watch
+- apiGroups:
+  - batch
+  resources:
+  - jobs
+  verbs:
+  - create
+  - delete
+  - get
+  - list
   - watch
 - apiGroups:
   - events.k8s.io
@@ -99,8 +124,10 @@ rules:
 - apiGroups:
   - mysql.keelson.dev
   resources:
-  - mysqlclusters
+  - mysqlbackups
   verbs:
+  - create
+  - delete
   - get
   - list
   - patch
@@ -108,9 +135,30 @@ rules:
 - apiGroups:
   - mysql.keelson.dev
   resources:
+  - mysqlbackups/status
+  - mysqlbackupschedules/status
   - mysqlclusters/finalizers
+  - mysqlrestores/status
   verbs:
   - update
+- apiGroups:
+  - mysql.keelson.dev
+  resources:
+  - mysqlbackupschedules
+  - mysqlrestores
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - mysql.keelson.dev
+  resources:
+  - mysqlclusters
+  verbs:
+  - get
+  - list
+  - patch
+  - watch
 - apiGroups:
   - mysql.keelson.dev
   resources:

@@ -13,7 +13,10 @@ rules:
 - apiGroups:
   - mysql.keelson.dev
   resources:
+  - mysqlbackups
+  - mysqlbackupschedules
   - mysqlclusters
+  - mysqlrestores
   verbs:
   - create
   - delete
@@ -26,12 +29,16 @@ rules:
 - apiGroups:
   - mysql.keelson.dev
   resources:
+  - mysqlbackups/status
+  - mysqlbackupschedules/status
   - mysqlclusters/status
+  - mysqlrestores/status
   verbs:
   - get
 - apiGroups:
   - mysql.keelson.dev
   resources:
+  - mysqlbackups/scale
   - mysqlclusters/scale
   verbs:
   - get

@@ -9,6 +9,50 @@ webhooks:
     service:
       name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
       namespace: {{ .Release.Namespace }}
+      path: /validate-mysql-keelson-dev-v1-mysqlbackup
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqlbackups.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqlbackups
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
+      namespace: {{ .Release.Namespace }}
+      path: /validate-mysql-keelson-dev-v1-mysqlbackupschedule
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqlbackupschedules.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqlbackupschedules
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
+      namespace: {{ .Release.Namespace }}
       path: /validate-mysql-keelson-dev-v1-mysqlcluster
   failurePolicy: Ignore
   matchPolicy: Equivalent
@@ -23,5 +67,26 @@ webhooks:
     - UPDATE
     resources:
     - mysqlclusters
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
+      namespace: {{ .Release.Namespace }}
+      path: /validate-mysql-keelson-dev-v1-mysqlrestore
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqlrestores.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    resources:
+    - mysqlrestores
   sideEffects: None
   timeoutSeconds: 3
