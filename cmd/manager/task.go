@@ -64,7 +64,7 @@ func serveStatus(ctx context.Context, address string, report *task.Reporter) (*h
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+task.StatusPath, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(report.Status()) //nolint:errchkjson // the operator asks again
+		_ = json.NewEncoder(w).Encode(report.Status()) // the operator asks again
 	})
 	server := &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}
 	go func() { _ = server.Serve(listener) }() // it returns when the server is closed

@@ -4,7 +4,6 @@ package instance
 
 import (
 	"fmt"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"reflect"
 	"slices"
 	"sync"
@@ -16,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/version"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )

@@ -53,7 +53,7 @@ const (
 // sets it aside when it starts.
 const EnvRestoreReplaces = "KEELSON_RESTORE_REPLACES"
 
-// DirBeforeRestore, below the data volume, holds the replaced data until the instance has the restored data.
+// DirBeforeRestore is a directory of the data volume. It holds replaced data until the instance has the restored data.
 const DirBeforeRestore = "before-restore"
 
 // OwnerRestore is the field owner of status.restore and status.origin.

@@ -149,7 +149,7 @@ the failure, the link leads to the code that handles it. See the [glossary](../r
 	golden.Compare(t, page, []byte(text.String()))
 }
 
-// describedFailureModes collects the failure modes that the scenarios name in the form "# A1, T-04: Failure. Outcome."
+// describedFailureModes collects the failure modes that scenarios name, such as "# A1, T-04: Failure. Outcome.".
 func describedFailureModes(t *testing.T) map[string][]failureMode {
 	t.Helper()
 	description := regexp.MustCompile(`(?m)^# ([ABCFMT]-?\d+(?:, [ABCFMT]-?\d+)*): ((?:.+\n#? ?)+)`)

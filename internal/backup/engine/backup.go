@@ -147,7 +147,7 @@ func pipe(
 	if err != nil {
 		cancel(err)
 	}
-	reader.CloseWithError(err)
+	_ = reader.CloseWithError(err) // it never fails
 	if errors.Join(err, <-produced) != nil {
 		return context.Cause(ctx)
 	}

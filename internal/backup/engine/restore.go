@@ -3,7 +3,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
@@ -186,7 +185,6 @@ func (w restoration) loadDump(ctx context.Context, backup plan.Manifest) error {
 func convertToInnoDB(ctx context.Context, db *sql.DB) error {
 	tables, err := queryStrings(ctx, db, listTables+` AND ENGINE <> 'InnoDB' AND TABLE_SCHEMA `+userSchemas)
 	for _, table := range tables {
-		//nolint:gosec // quoted by the server
 		if _, err := db.ExecContext(ctx, `ALTER TABLE `+table+` ENGINE = InnoDB, ROW_FORMAT = DEFAULT`); err != nil {
 			return task.Permanent(fmt.Errorf("table %s cannot be converted to InnoDB, the only engine of a cluster; "+
 				"convert it on the source and take another backup: %w", table, err))
@@ -206,7 +204,11 @@ func (w restoration) downloadBinlogs(ctx context.Context) (*replay.Log, error) {
 		return nil, err
 	}
 	w.begin(task.StageDownloading, 0)
-	if err := cmp.Or(w.addBinlogs(ctx, log), log.Close()); err != nil {
+	if err := w.addBinlogs(ctx, log); err != nil {
+		_ = log.Close() // it would repeat the error
+		return nil, err
+	}
+	if err := log.Close(); err != nil {
 		return nil, err
 	}
 	if lacking := needed.Subtract(log.Added()); !lacking.IsEmpty() {

@@ -104,7 +104,7 @@ func (w restoration) drill(ctx context.Context, server *tempserver.Server) error
 }
 
 func checkTable(ctx context.Context, db *sql.DB, quotedName string) error {
-	rows, err := db.QueryContext(ctx, "CHECK TABLE "+quotedName) //nolint:gosec // quoted by the server
+	rows, err := db.QueryContext(ctx, "CHECK TABLE "+quotedName)
 	if err != nil {
 		return err
 	}

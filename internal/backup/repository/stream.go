@@ -87,8 +87,8 @@ func (u *Upload) Write(ctx context.Context, stream io.Reader) ([]plan.Part, int6
 		})
 	}
 	interrupted := context.Cause(ctx)
-	if err := cmp.Or(group.Wait(), err, interrupted); err != nil {
-		return nil, 0, err
+	if failed := group.Wait(); failed != nil || err != nil || interrupted != nil {
+		return nil, 0, cmp.Or(failed, err, interrupted)
 	}
 	parts := make([]plan.Part, len(pending))
 	for i, part := range pending {
@@ -106,7 +106,7 @@ func (b *buffers) fill(stream io.Reader) (more bool, err error) {
 	for b.plain = b.plain[:0]; len(b.plain) < PartSize; {
 		n, err := stream.Read(b.plain[len(b.plain):PartSize])
 		b.plain = b.plain[:len(b.plain)+n]
-		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a failure of the source, not its end
+		if err == io.EOF { // a wrapped EOF is a failure of the source, not its end
 			return false, nil
 		}
 		if err != nil {

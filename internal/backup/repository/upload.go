@@ -80,7 +80,7 @@ func (r *Repository) Backup(ctx context.Context, timeline, id string) (plan.Mani
 
 // deleteUnnamed deletes the data of a pending backup, except the parts that its manifest names, and then the record.
 func (r *Repository) deleteUnnamed(ctx context.Context, timeline, id string) error {
-	if id == "" || id != path.Base(id) || strings.HasPrefix(id, ".") {
+	if id != path.Base(id) || strings.HasPrefix(id, ".") {
 		return corrupt(r.key(timeline, dirPending), errors.New("a record has an invalid ID"))
 	}
 	manifest, err := r.Backup(ctx, timeline, id)

@@ -16,8 +16,9 @@ const (
 	Command = "task"
 	// Env is the environment variable that holds the encoded Task.
 	Env = "KEELSON_TASK"
-	// StatusPort and StatusPath are where a pod serves its Status.
+	// StatusPort is the port on which a pod serves its Status.
 	StatusPort = 8080
+	// StatusPath is the URL path of the Status.
 	StatusPath = "/status"
 )
 

@@ -96,14 +96,15 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 }
 
 func (r *Reconciler) work(ctx context.Context, s *state) error {
-	if s.cluster != nil {
-		if err := r.beginRecovery(ctx, s); err != nil {
+	if s.cluster == nil {
+		return r.reconcileRestores(ctx, s)
+	}
+	if err := r.beginRecovery(ctx, s); err != nil {
+		return err
+	}
+	if active(s.cluster.Status.Restore) {
+		if err := r.advance(ctx, s); err != nil {
 			return err
-		}
-		if active(s.cluster.Status.Restore) {
-			if err := r.advance(ctx, s); err != nil {
-				return err
-			}
 		}
 	}
 	return errors.Join(r.reconcileRestores(ctx, s), r.deleteOldJobs(ctx, s.cluster))

@@ -105,7 +105,7 @@ func (r *Reconciler) begin(ctx context.Context, s *state, restore *mysqlv1.MySQL
 	case found.unfinished():
 		return report{mysqlv1.OperationPending, mysqlv1.ReasonWaitingForBackup, found.problem.Error()}, nil
 	case found.problem != nil:
-		return failure("%v", found.problem), nil
+		return failure("%v", found.problem), nil //nolint:nilerr // the report carries the problem
 	}
 	found.from.Target = restore.Spec.Target
 	status := s.cluster.Status.DeepCopy()

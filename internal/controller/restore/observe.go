@@ -92,7 +92,7 @@ func (r *Reconciler) runJob(ctx context.Context, cluster *mysqlv1.MySQLCluster) 
 	if invalid != nil {
 		failed := taskpod.Failed("%v", invalid)
 		failed.Status.Permanent = true
-		return failed, nil //nolint:nilerr // the observation carries the error
+		return failed, nil
 	}
 	if err := r.Tasks.SizeWorkVolume(ctx, &pod); err != nil {
 		return taskpod.Observation{}, err

@@ -72,7 +72,7 @@ func TestBackupBenchmark(t *testing.T) {
 		})
 	}
 	if len(results) > 0 {
-		fmt.Fprint(os.Stdout, backupTable(results))
+		_, _ = fmt.Fprint(os.Stdout, backupTable(results))
 	}
 }
 
@@ -136,7 +136,7 @@ func measureBackups(t *testing.T, mib int) backupFigures {
 	dump := b.measureBackup()
 	atBackup := checksums(w.admin(benchPrimary))
 	binlogs := b.writeBinlogs()
-	atEnd, all := checksums(w.admin(benchPrimary)), b.executed(benchPrimary)
+	atEnd, all := checksums(w.admin(benchPrimary)), b.executed()
 	for _, n := range w.instances {
 		n.end()
 	}
@@ -172,13 +172,13 @@ func (b *backupBench) number(text string) float64 {
 	return value
 }
 
-func (b *backupBench) executed(name string) string {
-	return b.w.admin(name).query("SELECT @@GLOBAL.gtid_executed")
+func (b *backupBench) executed() string {
+	return b.w.admin(benchPrimary).query("SELECT @@GLOBAL.gtid_executed")
 }
 
 // awaitReplica keeps a backlog of the replica's applier out of the next measurement.
 func (b *backupBench) awaitReplica() {
-	all := set(b.executed(benchPrimary))
+	all := set(b.executed())
 	b.w.awaitLong("the replica has caught up", func() bool {
 		return set(b.w.snapshot(benchReplica).GetGtid().GetExecuted()).Contains(all)
 	})
@@ -222,7 +222,7 @@ func (b *backupBench) withArchiver(work func()) {
 	t.Kind = task.KindArchive
 	archiver := b.w.startTask(t)
 	catchUp := func() {
-		all := set(b.executed(benchPrimary))
+		all := set(b.executed())
 		archiver.await("everything is archived", func(s task.Status) bool {
 			return s.Archive != nil && s.Archive.Primary != "" && set(s.Archive.GTIDSet).Contains(all)
 		})
@@ -289,11 +289,11 @@ func (b *backupBench) writeBinlogs() []string {
 	admin := b.w.admin(benchPrimary)
 	admin.exec("FLUSH BINARY LOGS")
 	first, _, _ := strings.Cut(admin.query("SHOW BINARY LOG STATUS"), "\t")
-	before := set(b.executed(benchPrimary))
+	before := set(b.executed())
 	b.withArchiver(func() {
 		b.sysbench("oltp_write_only", "run", runOptions(benchTables, b.rows, 3**benchSeconds)...)
 	})
-	b.transactions = float64(set(b.executed(benchPrimary)).Subtract(before).Count())
+	b.transactions = float64(set(b.executed()).Subtract(before).Count())
 
 	directory := filepath.Dir(admin.query("SELECT @@log_bin_basename"))
 	var files []string

@@ -117,7 +117,7 @@ func (s *script) run(args []string) error {
 	if strings.Join(args, " ") == "until healthy" {
 		s.w.Run(time.Second) // let the previous command take effect
 		if !s.w.Until(recoveryTimeout, s.settled) {
-			s.transcript.print("   not healthy within " + recoveryTimeout.String())
+			s.transcript.addLine("   not healthy within " + recoveryTimeout.String())
 		}
 		return nil
 	}
@@ -137,7 +137,7 @@ func (s *script) show() {
 		if i.server != nil && i.server.open {
 			text += ", open"
 		}
-		s.transcript.print(text)
+		s.transcript.addLine(text)
 	}
 }
 

@@ -57,11 +57,11 @@ func (t *transcript) blocked() bool {
 	return p == nil || p.server == nil || !p.server.open || p.server.stopped()
 }
 
-func (t *transcript) print(line string) { t.out = append(t.out, line) }
+func (t *transcript) addLine(line string) { t.out = append(t.out, line) }
 
 // timed prints a line with the seconds since the start of the paragraph.
 func (t *transcript) timed(at time.Duration, text string) {
-	t.print(fmt.Sprintf("%2ds %s", int(max(0, at-t.began).Seconds()), text))
+	t.addLine(fmt.Sprintf("%2ds %s", int(max(0, at-t.began).Seconds()), text))
 }
 
 func summary(d planner.Decision) string {
@@ -106,7 +106,7 @@ func (t *transcript) refusals(d planner.Decision) {
 	for _, name := range slices.Sorted(maps.Keys(d.Refused)) {
 		why := d.Refused[name]
 		if d.Persist != nil && !slices.Contains(d.Because, why) && (t.full || !strings.Contains(why, "is an equally good candidate")) {
-			t.print("    not " + name + ": " + why)
+			t.addLine("    not " + name + ": " + why)
 		}
 	}
 }
@@ -169,9 +169,9 @@ func (t *transcript) paragraph() []string {
 func (t *transcript) clients() {
 	switch {
 	case t.blocked():
-		t.print("    clients are blocked")
+		t.addLine("    clients are blocked")
 	case t.closed > sampleInterval:
-		t.print(fmt.Sprintf("    clients were blocked for %.1fs", t.closed.Seconds()))
+		t.addLine(fmt.Sprintf("    clients were blocked for %.1fs", t.closed.Seconds()))
 	}
 	var answered, waiting, unknown int
 	var slowest time.Duration
@@ -197,7 +197,7 @@ func (t *transcript) clients() {
 		parts = append(parts, fmt.Sprintf("%d with unknown outcome", unknown))
 	}
 	if len(parts) > 0 {
-		t.print("    writes: " + strings.Join(parts, ", "))
+		t.addLine("    writes: " + strings.Join(parts, ", "))
 	}
 	t.w.clients = slices.DeleteFunc(t.w.clients, func(c *client) bool { return c.waiting < 0 })
 }
