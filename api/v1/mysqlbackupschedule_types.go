@@ -78,7 +78,7 @@ type MySQLBackupScheduleSpec struct {
 	// mysqlClusterRef names the cluster to back up. It is immutable.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Cluster",order=5
-	MySQLClusterRef *ClusterReference `json:"mysqlClusterRef,omitempty"`
+	MySQLClusterRef *ClusterReference `json:"mysqlClusterRef,omitzero"`
 
 	// method for a cluster. The default is the cluster's. An external server is always dumped with mysqldump.
 	// +optional
@@ -109,7 +109,7 @@ type MySQLBackupScheduleSpec struct {
 
 	// passwordSecretRef selects the password of databaseUser. The default is the key password of the Secret db-secret.
 	// +optional
-	PasswordSecretRef *SecretKeyReference `json:"passwordSecretRef,omitempty"`
+	PasswordSecretRef *SecretKeyReference `json:"passwordSecretRef,omitzero"`
 
 	// tls configures the connection to the external server.
 	// +optional
@@ -175,7 +175,7 @@ type ExternalTLS struct {
 
 	// caSecretRef names a Secret whose key ca.crt holds the CA certificate of the server.
 	// +optional
-	CASecretRef *ObjectReference `json:"caSecretRef,omitempty"`
+	CASecretRef *ObjectReference `json:"caSecretRef,omitzero"`
 }
 
 // MySQLBackupScheduleStatus is the observed state of a schedule.

@@ -50,7 +50,7 @@ type MySQLRestoreSpec struct {
 	// path that fits the target is used.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Backup",order=2
-	BackupRef *ObjectReference `json:"backupRef,omitempty"`
+	BackupRef *ObjectReference `json:"backupRef,omitzero"`
 
 	// target is the point to restore. The default is the end of backupRef, or the latest point of the storage path.
 	// +optional
@@ -89,7 +89,7 @@ type RecoveryTarget struct {
 type RecoverySpec struct {
 	// backupRef names a completed MySQLBackup to start from.
 	// +optional
-	BackupRef *ObjectReference `json:"backupRef,omitempty"`
+	BackupRef *ObjectReference `json:"backupRef,omitzero"`
 
 	// storagePath is the location that the source cluster was backed up to.
 	// +optional

@@ -39,7 +39,7 @@ func TestInitializeFileCreatesAccounts(t *testing.T) {
 		Owner: "o", OwnerPassword: "p\nq",
 	}})
 	for _, want := range []string{
-		"CREATE USER IF NOT EXISTS 'm'@'localhost' IDENTIFIED ", "CREATE DATABASE `my_app`;\n",
+		"CREATE USER IF NOT EXISTS 'm'@'localhost' IDENTIFIED ", "CREATE DATABASE IF NOT EXISTS `my_app`;\n",
 		"GRANT ALL ON `my\\_app`.* TO 'o'@'%';\n", "DROP USER IF EXISTS 'root'@'localhost';\n", ` REQUIRE SSL;`,
 	} {
 		if !strings.Contains(text, want) {

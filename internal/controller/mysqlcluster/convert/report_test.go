@@ -50,6 +50,9 @@ func TestSnapshotsOfEveryReleaseAreUnderstood(t *testing.T) {
 		if err := proto.Unmarshal(golden.Hex(t, file), &snapshot); err != nil {
 			t.Fatal(err)
 		}
+		// Releases before 0.3.0 have no backups, and their donors always serve an instance.
+		release := filepath.Base(filepath.Dir(file))
+		want.BackupLease = release != "0.1.0" && release != "0.2.0"
 		if diff := cmp.Diff(want, Report(&snapshot), facts); diff != "" {
 			t.Errorf("%s is understood otherwise (-want +got):\n%s", file, diff)
 		}
