@@ -14,6 +14,7 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -161,6 +162,15 @@ func TestOperatorConvergesWithItsGeneratedRole(t *testing.T) {
 	g.Eventually(func() error {
 		return admin.Get(t.Context(), client.ObjectKeyFromObject(service), service)
 	}, timeout).Should(gomega.Succeed())
+
+	// The backup controller creates its objects independently of the cluster's status.
+	for name, object := range map[string]client.Object{
+		naming.SecretBackup(key.Name): &corev1.Secret{}, naming.BackupNetworkPolicy(key.Name): &networkingv1.NetworkPolicy{},
+	} {
+		g.Eventually(func() error {
+			return admin.Get(t.Context(), client.ObjectKey{Namespace: key.Namespace, Name: name}, object)
+		}, timeout).Should(gomega.Succeed())
+	}
 
 	// From here on, a reconcile has nothing to write.
 	before := reconciles(t)

@@ -34,7 +34,8 @@ func (r *Reconciler) reconcileSecret(ctx context.Context, s *state) error {
 		naming.SecretCA(name): &ca, naming.SecretTLS(name): &tls,
 		naming.SecretInternal(name): &internal, naming.SecretBackup(name): &live,
 	} {
-		err := r.Client.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: secret}, into)
+		// Find confirms a cache miss. Otherwise a certificate that was just stored would be issued again.
+		err := r.Client.Find(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: secret}, into)
 		if client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("get Secret %s: %w", secret, err)
 		}
