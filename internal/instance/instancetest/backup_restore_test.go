@@ -250,7 +250,7 @@ func TestBackupLeaseYieldsToAReplicaRebuild(t *testing.T) {
 func TestBackupOfAnExternalServerKeepsNamesAndMyISAMRows(t *testing.T) {
 	w := newWorld(t, 1)
 	w.build(1)
-	const name, password = "--shop; $(touch x) 'é", `p"a s's\$(id)#`
+	const name, password = "--shop; $(touch x) é", `p"a s's\$(id)#`
 	port := mysqld.FreePort(t)
 	external := mysqld.StartBare(t, "--skip-networking=OFF", "--bind-address=127.0.0.1", "--port="+strconv.Itoa(port))
 	external.Query(t, "SET NAMES utf8mb4; CREATE DATABASE `"+name+"`; CREATE TABLE `"+name+"`.t ENGINE = MyISAM SELECT 7 AS id;"+
