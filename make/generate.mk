@@ -12,7 +12,7 @@ generate-go: $(TOOL_controller-gen) ## Generate deepcopy functions and apply con
 
 .PHONY: manifests
 manifests: $(TOOL_controller-gen) $(TOOL_kustomize) ## Generate the CRDs, RBAC and webhook configurations from the markers in the code.
-	go run ./hack/ownedkeys api/v1/mysqlcluster_types.go
+	go run ./hack/ownedkeys api/v1/mysqlcluster_mysql.go
 	rm -f config/crd/bases/*.yaml
 	$(TOOL_controller-gen) crd paths=./api/... output:crd:artifacts:config=config/crd/bases
 	@# Limit the digits of quantities: parsing 1e-999999999 or formatting a million digits would block the operator for hours.

@@ -4,9 +4,7 @@ package v1
 
 import (
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 )
 
 // MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that
@@ -153,6 +151,41 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Placement",order=10,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Placement PlacementSpec `json:"placement,omitzero"`
 
+	// tls configures TLS for client connections.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="TLS",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	TLS TLSSpec `json:"tls,omitzero"`
+
+	// services configures the Services <name>-rw and <name>-ro.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Services",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Services ServicesSpec `json:"services,omitzero"`
+
+	// networkPolicy configures who may connect to the instances.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Network policy",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	NetworkPolicy NetworkPolicySpec `json:"networkPolicy,omitzero"`
+
+	// inheritedMetadata is added to every object that the operator creates for the cluster.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Inherited labels and annotations",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	InheritedMetadata InheritedMetadata `json:"inheritedMetadata,omitzero"`
+
+	// updateStrategy configures how changes to the spec are applied to running instances.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Update strategy",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	UpdateStrategy UpdateStrategySpec `json:"updateStrategy,omitzero"`
+
+	// hibernate stops all instances and keeps their PVCs. Set it to false to start them again.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Hibernate",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:booleanSwitch","urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Hibernate bool `json:"hibernate,omitempty"`
+
+	// deletionProtection rejects requests to delete the MySQLCluster.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Deletion protection",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:booleanSwitch","urn:alm:descriptor:com.tectonic.ui:advanced"}
+	DeletionProtection bool `json:"deletionProtection,omitempty"`
+
 	// deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
 	// MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
 	// Delete deletes them. BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
@@ -175,55 +208,6 @@ const (
 	// DeletionBackupThenDelete deletes both after a final backup has completed, and keeps them otherwise.
 	DeletionBackupThenDelete DeletionPolicy = "BackupThenDelete"
 )
-
-// StorageSpec configures the data volume of each instance.
-//
-// +kubebuilder:validation:XValidation:rule="has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",message="changing storageClassName of an existing cluster is not supported yet; create a new cluster with the other StorageClass",messageExpression="'%s: changing storageClassName of an existing cluster is not supported yet; create a new cluster with the other StorageClass'.format([(has(self.storageClassName) ? self.storageClassName : 'none')])",fieldPath=".storageClassName"
-// +kubebuilder:validation:XValidation:rule="!has(self.maxSize) || [string(self.maxSize), string(self.size)].exists(s, s.matches('[eE][+-]?[0-9]{3}')) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size))) >= 0",message="storage.maxSize may not be smaller than storage.size: it is the limit for automatic expansion",messageExpression="'%s: storage.maxSize may not be smaller than storage.size: it is the limit for automatic expansion'.format([string(self.maxSize)])",fieldPath=".maxSize"
-type StorageSpec struct {
-	// The rules reject three-digit exponents before parsing, because Kubernetes takes hours to parse 1e-999999999.
-
-	// size is the requested size of each volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-	// StorageClass allows expansion, but not decreased.
-	// +kubebuilder:validation:XValidation:rule="!string(self).matches('[eE][+-]?[0-9]{3}') && quantity(string(self)).compareTo(quantity('512Mi')) >= 0 && quantity(string(self)).compareTo(quantity('1Pi')) <= 0",message="storage size must be between 512Mi and 1Pi, for example 10Gi"
-	// +kubebuilder:validation:XValidation:rule="string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0",message="storage size cannot shrink: create a new cluster with the smaller size and import a dump"
-	// +required
-	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Size of each volume",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
-	Size resource.Quantity `json:"size,omitzero"`
-
-	// maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
-	// must be between size and 1Pi, and the StorageClass must allow expansion. Volumes never shrink. If it is unset, a
-	// volume grows only when size is increased.
-	// +kubebuilder:validation:XValidation:rule="!string(self).matches('[eE][+-]?[0-9]{3}') && quantity(string(self)).compareTo(quantity('1Pi')) <= 0",message="storage.maxSize must be at most 1Pi, for example 100Gi"
-	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Maximum size for automatic expansion",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
-	MaxSize *resource.Quantity `json:"maxSize,omitempty"`
-
-	// storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. It cannot be
-	// changed later.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=253
-	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Storage class",order=3,xDescriptors={"urn:alm:descriptor:io.kubernetes:StorageClass"}
-	StorageClassName *string `json:"storageClassName,omitempty"`
-}
-
-// MySQLSpec configures the MySQL server.
-type MySQLSpec struct {
-	// Do not edit the two rules that list owned keys. hack/ownedkeys generates them from internal/mycnf/owned.go.
-
-	// config sets up to 128 system variables in my.cnf, for example max_connections: "500". Variables that the operator
-	// owns are rejected, because data safety depends on them; see docs/reference/config.md. A change takes effect when an
-	// instance is restarted. Until then the UpToDate condition has the reason RestartPending and names the instances.
-	// +kubebuilder:validation:MaxProperties=128
-	// +kubebuilder:validation:XValidation:rule="self.all(k, k.matches('^[a-z][a-z0-9_.]*$') && size(k) <= 80)",message="each key of mysql.config must be a MySQL system variable name in lower case with underscores, at most 80 characters",messageExpression="'%s: each key of mysql.config must be a MySQL system variable name in lower case with underscores, at most 80 characters'.format([self.filter(k, !k.matches('^[a-z][a-z0-9_.]*$') || size(k) > 80)])"
-	// +kubebuilder:validation:XValidation:rule="!['server_id', 'server_id_bits', 'server_uuid', 'gtid_mode', 'enforce_gtid_consistency', 'gtid_next', 'gtid_purged', 'log_replica_updates', 'log_slave_updates', 'sql_log_bin', 'binlog_format', 'binlog_gtid_simple_recovery', 'binlog_do_db', 'binlog_ignore_db', 'replica_skip_errors', 'slave_skip_errors', 'replica_exec_mode', 'slave_exec_mode', 'init_replica', 'init_slave', 'replica_preserve_commit_order', 'slave_preserve_commit_order', 'replica_parallel_type', 'slave_parallel_type', 'disabled_storage_engines', 'tc_heuristic_recover', 'log_bin', 'sync_binlog', 'binlog_error_action', 'binlog_order_commits', 'innodb_flush_log_at_trx_commit', 'innodb_doublewrite', 'innodb_flush_method', 'innodb_force_recovery', 'innodb_read_only', 'log_bin_index', 'binlog_checksum', 'binlog_encryption', 'relay_log', 'relay_log_index', 'relay_log_purge', 'relay_log_recovery', 'relay_log_space_limit', 'read_only', 'super_read_only', 'offline_mode', 'init_file', 'persisted_globals_load', 'replication_sender_observe_commit_only', 'replica_net_timeout', 'slave_net_timeout', 'early_plugin_load', 'clone', 'clone_valid_donor_list', 'performance_schema', 'performance_schema_instrument', 'performance_schema_consumer_global_instrumentation', 'performance_schema_max_thread_classes', 'performance_schema_max_thread_instances', 'performance_schema_setup_actors_size', 'performance_schema_max_metadata_locks', 'performance_schema_max_stage_classes', 'thread_handling', 'port', 'socket', 'protocol_compression_algorithms', 'bind_address', 'create_admin_listener_thread', 'mysqlx', 'require_secure_transport', 'ssl_cipher', 'ssl_ca', 'ssl_capath', 'ssl_cert', 'ssl_key', 'ssl_crl', 'ssl_crlpath', 'tls_certificates_enforced_validation', 'auto_generate_certs', 'caching_sha2_password_auto_generate_rsa_keys', 'caching_sha2_password_storage_format', 'caching_sha2_password_enforce_storage_format', 'mandatory_roles', 'datadir', 'tmpdir', 'basedir', 'chroot', 'lc_messages_dir', 'character_sets_dir', 'pid_file', 'user', 'secure_file_priv', 'log_error', 'log_error_services', 'replica_load_tmpdir', 'slave_load_tmpdir', 'innodb_data_home_dir', 'innodb_directories', 'innodb_log_group_home_dir', 'innodb_undo_directory', 'innodb_doublewrite_dir', 'innodb_temp_tablespaces_dir', 'innodb_tmpdir', 'lower_case_table_names', 'innodb_page_size', 'innodb_data_file_path', 'innodb_dedicated_server', 'container_aware', 'server_memory', 'initialize', 'initialize_insecure', 'upgrade', 'validate_config', 'daemonize', 'console', 'gdb', 'help', 'verbose', 'version', 'bootstrap', 'defaults_file', 'defaults_extra_file', 'defaults_group_suffix', 'no_defaults', 'print_defaults', 'login_path', 'no_login_paths'].exists(k, k in self)",message="mysql.config has a key that the operator owns (such as server_id, gtid_mode, log_bin, read_only, datadir, port, ssl_*, plugin_load, rpl_semi_sync_*): remove it, because data safety depends on it; docs/reference/config.md lists all such keys",messageExpression="'%s: mysql.config has a key that the operator owns (such as server_id, gtid_mode, log_bin, read_only, datadir, port, ssl_*, plugin_load, rpl_semi_sync_*): remove it, because data safety depends on it; docs/reference/config.md lists all such keys'.format([['server_id', 'server_id_bits', 'server_uuid', 'gtid_mode', 'enforce_gtid_consistency', 'gtid_next', 'gtid_purged', 'log_replica_updates', 'log_slave_updates', 'sql_log_bin', 'binlog_format', 'binlog_gtid_simple_recovery', 'binlog_do_db', 'binlog_ignore_db', 'replica_skip_errors', 'slave_skip_errors', 'replica_exec_mode', 'slave_exec_mode', 'init_replica', 'init_slave', 'replica_preserve_commit_order', 'slave_preserve_commit_order', 'replica_parallel_type', 'slave_parallel_type', 'disabled_storage_engines', 'tc_heuristic_recover', 'log_bin', 'sync_binlog', 'binlog_error_action', 'binlog_order_commits', 'innodb_flush_log_at_trx_commit', 'innodb_doublewrite', 'innodb_flush_method', 'innodb_force_recovery', 'innodb_read_only', 'log_bin_index', 'binlog_checksum', 'binlog_encryption', 'relay_log', 'relay_log_index', 'relay_log_purge', 'relay_log_recovery', 'relay_log_space_limit', 'read_only', 'super_read_only', 'offline_mode', 'init_file', 'persisted_globals_load', 'replication_sender_observe_commit_only', 'replica_net_timeout', 'slave_net_timeout', 'early_plugin_load', 'clone', 'clone_valid_donor_list', 'performance_schema', 'performance_schema_instrument', 'performance_schema_consumer_global_instrumentation', 'performance_schema_max_thread_classes', 'performance_schema_max_thread_instances', 'performance_schema_setup_actors_size', 'performance_schema_max_metadata_locks', 'performance_schema_max_stage_classes', 'thread_handling', 'port', 'socket', 'protocol_compression_algorithms', 'bind_address', 'create_admin_listener_thread', 'mysqlx', 'require_secure_transport', 'ssl_cipher', 'ssl_ca', 'ssl_capath', 'ssl_cert', 'ssl_key', 'ssl_crl', 'ssl_crlpath', 'tls_certificates_enforced_validation', 'auto_generate_certs', 'caching_sha2_password_auto_generate_rsa_keys', 'caching_sha2_password_storage_format', 'caching_sha2_password_enforce_storage_format', 'mandatory_roles', 'datadir', 'tmpdir', 'basedir', 'chroot', 'lc_messages_dir', 'character_sets_dir', 'pid_file', 'user', 'secure_file_priv', 'log_error', 'log_error_services', 'replica_load_tmpdir', 'slave_load_tmpdir', 'innodb_data_home_dir', 'innodb_directories', 'innodb_log_group_home_dir', 'innodb_undo_directory', 'innodb_doublewrite_dir', 'innodb_temp_tablespaces_dir', 'innodb_tmpdir', 'lower_case_table_names', 'innodb_page_size', 'innodb_data_file_path', 'innodb_dedicated_server', 'container_aware', 'server_memory', 'initialize', 'initialize_insecure', 'upgrade', 'validate_config', 'daemonize', 'console', 'gdb', 'help', 'verbose', 'version', 'bootstrap', 'defaults_file', 'defaults_extra_file', 'defaults_group_suffix', 'no_defaults', 'print_defaults', 'login_path', 'no_login_paths'].filter(k, k in self)])"
-	// +kubebuilder:validation:XValidation:rule="self.all(k, !['replicate_', 'rpl_semi_sync_', 'plugin_', 'clone_ssl_', 'group_replication_', 'admin_', 'mysqlx_', 'report_', 'loose_', 'skip_', 'enable_', 'disable_', 'maximum_'].exists(p, k.startsWith(p)))",message="mysql.config has a key that the operator owns (such as server_id, gtid_mode, log_bin, read_only, datadir, port, ssl_*, plugin_load, rpl_semi_sync_*): remove it, because data safety depends on it; docs/reference/config.md lists all such keys",messageExpression="'%s: mysql.config has a key that the operator owns (such as server_id, gtid_mode, log_bin, read_only, datadir, port, ssl_*, plugin_load, rpl_semi_sync_*): remove it, because data safety depends on it; docs/reference/config.md lists all such keys'.format([self.filter(k, ['replicate_', 'rpl_semi_sync_', 'plugin_', 'clone_ssl_', 'group_replication_', 'admin_', 'mysqlx_', 'report_', 'loose_', 'skip_', 'enable_', 'disable_', 'maximum_'].exists(p, k.startsWith(p)))])"
-	// +kubebuilder:validation:XValidation:rule="self.all(k, size(self[k]) <= 1024)",message="each value of mysql.config must be one line of at most 1024 characters",messageExpression="'%s: each value of mysql.config must be one line of at most 1024 characters'.format([self.filter(k, size(self[k]) > 1024)])"
-	// +kubebuilder:validation:XValidation:rule="(!('log_error_verbosity' in self) || self['log_error_verbosity'] in ['2', '3']) && (!('log_error_suppression_list' in self) || !self['log_error_suppression_list'].matches('12985|_1160'))",message="log_error_verbosity must be 2 or 3, and log_error_suppression_list may not have MY-012985: the operator needs that warning to detect a stalled storage engine and replace the primary",messageExpression="'%s: log_error_verbosity must be 2 or 3, and log_error_suppression_list may not have MY-012985: the operator needs that warning to detect a stalled storage engine and replace the primary'.format([['log_error_verbosity', 'log_error_suppression_list'].filter(k, k in self).map(k, self[k])])"
-	// +optional
-	Config map[string]string `json:"config,omitempty"`
-}
 
 // ReplicationSpec configures write durability and replica lag.
 type ReplicationSpec struct {
@@ -341,61 +325,4 @@ type InitDBSpec struct {
 	// +kubebuilder:default=app
 	// +optional
 	Owner string `json:"owner,omitempty"`
-}
-
-// PodTemplateSpec overrides parts of the instances' pods.
-type PodTemplateSpec struct {
-	// labels are added to the pods. The prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved.
-	// +kubebuilder:validation:MaxProperties=32
-	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('mysql.keelson.dev/') && !k.startsWith('app.kubernetes.io/'))",message="the label prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved for the operator",messageExpression="'%s: the label prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved for the operator'.format([self.filter(k, k.startsWith('mysql.keelson.dev/') || k.startsWith('app.kubernetes.io/'))])"
-	// +optional
-	Labels map[string]string `json:"labels,omitempty"`
-
-	// annotations are added to the pods. The prefix mysql.keelson.dev/ is reserved.
-	// +kubebuilder:validation:MaxProperties=32
-	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('mysql.keelson.dev/'))",message="the annotation prefix mysql.keelson.dev/ is reserved for the operator",messageExpression="'%s: the annotation prefix mysql.keelson.dev/ is reserved for the operator'.format([self.filter(k, k.startsWith('mysql.keelson.dev/'))])"
-	// +optional
-	Annotations map[string]string `json:"annotations,omitempty"`
-
-	// spec is a PodSpec that is applied to the operator's as a strategic merge patch. Use an existing container name to
-	// change that container, or a new name to add one. The operator's volumes and the mysql container's command and ports
-	// cannot be replaced. The exception is the volume tmp, which holds mysqld's temporary files on the node's disk by
-	// default, and may be set to an ephemeral volume or another emptyDir. References to the Secrets <name>-ca, <name>-tls
-	// and <name>-internal are rejected. Apart from that, setting this field is as powerful as creating pods in the
-	// namespace.
-	// +kubebuilder:pruning:PreserveUnknownFields
-	// +kubebuilder:validation:Schemaless
-	// +optional
-	Spec *runtime.RawExtension `json:"spec,omitempty"`
-}
-
-// PlacementSpec configures pod scheduling.
-type PlacementSpec struct {
-	// nodeSelector selects nodes by their labels.
-	// +kubebuilder:validation:MaxProperties=32
-	// +optional
-	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-
-	// affinity replaces the default, which is a preferred pod anti-affinity that spreads the instances across nodes.
-	// +optional
-	Affinity *corev1.Affinity `json:"affinity,omitempty"`
-
-	// tolerations are added to the pods. By default, pods tolerate node.kubernetes.io/unreachable and
-	// node.kubernetes.io/not-ready indefinitely; a toleration for one of these taints replaces that default.
-	// +kubebuilder:validation:MaxItems=64
-	// +listType=atomic
-	// +optional
-	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
-
-	// topologySpread lists topology spread constraints, for example across zones. A constraint without a labelSelector
-	// selects the cluster's pods.
-	// +kubebuilder:validation:MaxItems=8
-	// +listType=atomic
-	// +optional
-	TopologySpread []corev1.TopologySpreadConstraint `json:"topologySpread,omitempty"`
-
-	// requireSeparateNodes adds a required pod anti-affinity, so an instance stays Pending unless it gets its own node.
-	// The default is false.
-	// +optional
-	RequireSeparateNodes bool `json:"requireSeparateNodes,omitempty"`
 }

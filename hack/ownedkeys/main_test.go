@@ -11,7 +11,7 @@ import (
 )
 
 func TestRewriteFollowsTheOwnedKeys(t *testing.T) {
-	content, err := os.ReadFile("../../api/v1/mysqlcluster_types.go")
+	content, err := os.ReadFile("../../api/v1/mysqlcluster_mysql.go")
 	if err != nil {
 		t.Fatal(err)
 	}

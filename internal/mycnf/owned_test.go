@@ -115,7 +115,7 @@ func TestOwnedKeysExist(t *testing.T) {
 
 // The API server enforces the same rule when no operator is running. hack/ownedkeys generates the rules for owned keys.
 func TestCELRuleMatchesLogsEnough(t *testing.T) {
-	source, err := os.ReadFile("../../api/v1/mysqlcluster_types.go")
+	source, err := os.ReadFile("../../api/v1/mysqlcluster_mysql.go")
 	if err != nil {
 		t.Fatal(err)
 	}

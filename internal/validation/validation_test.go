@@ -4,6 +4,7 @@ package validation
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -290,9 +291,17 @@ func TestNames(t *testing.T) {
 
 // A rule must have the same message at admission and in a condition.
 func TestMessagesMatchCELRules(t *testing.T) {
-	source, err := os.ReadFile("../../api/v1/mysqlcluster_types.go")
+	files, err := filepath.Glob("../../api/v1/mysqlcluster_*.go")
 	if err != nil {
 		t.Fatal(err)
+	}
+	var source []byte
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		source = append(source, text...)
 	}
 	said := map[string]bool{messageName: true, messageNameLength: true}
 	for _, rows := range []map[string]row{createRows(), updateRows()} {

@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -27,6 +26,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
+	"github.com/keelson-dev/mysql-operator/internal/testing/checkout"
 )
 
 // Server is a kube-apiserver with its etcd. The zero value is ready to use.
@@ -107,7 +107,7 @@ func newScheme() (*kuberuntime.Scheme, error) {
 }
 
 func (s *Server) start(ctx context.Context) error {
-	top, err := root()
+	top, err := checkout.Root()
 	if err != nil {
 		return err
 	}
@@ -176,14 +176,4 @@ func findAssets(ctx context.Context, top string) (string, error) {
 	}
 
 	return lines[len(lines)-1], nil
-}
-
-// root returns the root of the checkout, derived from this file's compile-time path.
-func root() (string, error) {
-	_, file, _, known := runtime.Caller(0)
-	if !known || !filepath.IsAbs(file) {
-		return "", errors.New("find the top of the checkout: this test was built with -trimpath")
-	}
-
-	return filepath.Dir(filepath.Dir(filepath.Dir(filepath.Dir(file)))), nil
 }

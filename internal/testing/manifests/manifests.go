@@ -4,23 +4,23 @@ package manifests
 
 import (
 	"path/filepath"
-	"runtime"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
+
+	"github.com/keelson-dev/mysql-operator/internal/testing/checkout"
 )
 
 // Build returns the objects of a directory under config/, in kustomize's output order.
 func Build(t *testing.T, dir string) []*unstructured.Unstructured {
 	t.Helper()
-	_, file, _, known := runtime.Caller(0)
-	if !known || !filepath.IsAbs(file) {
-		t.Fatal("the top of the checkout is unknown: this test was built with -trimpath")
+	top, err := checkout.Root()
+	if err != nil {
+		t.Fatal(err)
 	}
-	top := filepath.Join(filepath.Dir(file), "..", "..", "..")
 	options := krusty.MakeDefaultOptions()
 	options.Reorder = krusty.ReorderOptionLegacy // as the command does: namespaces first
 	built, err := krusty.MakeKustomizer(options).Run(filesys.MakeFsOnDisk(), filepath.Join(top, "config", dir))
