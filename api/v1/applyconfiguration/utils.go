@@ -38,10 +38,14 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.FailoverSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("HAStatus"):
 		return &apiv1.HAStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("InheritedMetadata"):
+		return &apiv1.InheritedMetadataApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("InitDBSpec"):
 		return &apiv1.InitDBSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("InstanceStatus"):
 		return &apiv1.InstanceStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MaintenanceWindow"):
+		return &apiv1.MaintenanceWindowApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MemberStatus"):
 		return &apiv1.MemberStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLBackup"):
@@ -70,6 +74,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.MySQLRestoreStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLSpec"):
 		return &apiv1.MySQLSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("NetworkPolicySpec"):
+		return &apiv1.NetworkPolicySpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ObjectReference"):
 		return &apiv1.ObjectReferenceApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("OriginStatus"):
@@ -92,12 +98,20 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.RestStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("SecretKeyReference"):
 		return &apiv1.SecretKeyReferenceApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ServiceSpec"):
+		return &apiv1.ServiceSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ServicesSpec"):
+		return &apiv1.ServicesSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("StorageAccess"):
 		return &apiv1.StorageAccessApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("StorageSpec"):
 		return &apiv1.StorageSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("SwitchoverSpec"):
 		return &apiv1.SwitchoverSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("TLSSpec"):
+		return &apiv1.TLSSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("UpdateStrategySpec"):
+		return &apiv1.UpdateStrategySpecApplyConfiguration{}
 
 	}
 	return nil

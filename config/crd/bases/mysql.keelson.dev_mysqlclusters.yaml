@@ -406,6 +406,9 @@ spec:
                 - Delete
                 - BackupThenDelete
                 type: string
+              deletionProtection:
+                description: deletionProtection rejects requests to delete the MySQLCluster.
+                type: boolean
               failover:
                 description: failover configures how a failed primary is replaced.
                 properties:
@@ -420,6 +423,10 @@ spec:
                       rule: duration(self) >= duration('0s') && duration(self) <=
                         duration('1h')
                 type: object
+              hibernate:
+                description: hibernate stops all instances and keeps their PVCs. Set
+                  it to false to start them again.
+                type: boolean
               image:
                 description: |-
                   image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
@@ -453,6 +460,23 @@ spec:
                 maxItems: 8
                 type: array
                 x-kubernetes-list-type: atomic
+              inheritedMetadata:
+                description: inheritedMetadata is added to every object that the operator
+                  creates for the cluster.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: annotations are added to the objects.
+                    maxProperties: 32
+                    type: object
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: labels are added to the objects.
+                    maxProperties: 32
+                    type: object
+                type: object
               mysql:
                 description: mysql configures the MySQL server.
                 properties:
@@ -604,6 +628,296 @@ spec:
                       rule: (!('log_error_verbosity' in self) || self['log_error_verbosity']
                         in ['2', '3']) && (!('log_error_suppression_list' in self)
                         || !self['log_error_suppression_list'].matches('12985|_1160'))
+                  myCnf:
+                    description: myCnf is the text of a MySQL option file. Its server
+                      options are added to config.
+                    maxLength: 32768
+                    minLength: 1
+                    type: string
+                type: object
+              networkPolicy:
+                description: networkPolicy configures who may connect to the instances.
+                properties:
+                  clients:
+                    description: clients lists the peers that may connect to MySQL.
+                      If it is unset, all may.
+                    items:
+                      description: |-
+                        NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
+                        fields are allowed
+                      properties:
+                        ipBlock:
+                          description: |-
+                            ipBlock defines policy on a particular IPBlock. If this field is set then
+                            neither of the other fields can be.
+                          properties:
+                            cidr:
+                              description: |-
+                                cidr is a string representing the IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                              type: string
+                            except:
+                              description: |-
+                                except is a slice of CIDRs that should not be included within an IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                                Except values will be rejected if they are outside the cidr range
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          description: |-
+                            namespaceSelector selects namespaces using cluster-scoped labels. This field follows
+                            standard label selector semantics; if present but empty, it selects all namespaces.
+
+                            If podSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the namespaces selected by namespaceSelector.
+                            Otherwise it selects all pods in the namespaces selected by namespaceSelector.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          description: |-
+                            podSelector is a label selector which selects pods. This field follows standard label
+                            selector semantics; if present but empty, it selects all pods.
+
+                            If namespaceSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the Namespaces selected by NamespaceSelector.
+                            Otherwise it selects the pods matching podSelector in the policy's own namespace.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  enabled:
+                    description: enabled determines whether the operator creates the
+                      NetworkPolicy. The default is true.
+                    type: boolean
+                  metrics:
+                    description: metrics lists the peers that may scrape metrics.
+                      If it is unset, all may.
+                    items:
+                      description: |-
+                        NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
+                        fields are allowed
+                      properties:
+                        ipBlock:
+                          description: |-
+                            ipBlock defines policy on a particular IPBlock. If this field is set then
+                            neither of the other fields can be.
+                          properties:
+                            cidr:
+                              description: |-
+                                cidr is a string representing the IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                              type: string
+                            except:
+                              description: |-
+                                except is a slice of CIDRs that should not be included within an IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                                Except values will be rejected if they are outside the cidr range
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          description: |-
+                            namespaceSelector selects namespaces using cluster-scoped labels. This field follows
+                            standard label selector semantics; if present but empty, it selects all namespaces.
+
+                            If podSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the namespaces selected by namespaceSelector.
+                            Otherwise it selects all pods in the namespaces selected by namespaceSelector.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          description: |-
+                            podSelector is a label selector which selects pods. This field follows standard label
+                            selector semantics; if present but empty, it selects all pods.
+
+                            If namespaceSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the Namespaces selected by NamespaceSelector.
+                            Otherwise it selects the pods matching podSelector in the policy's own namespace.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
                 type: object
               placement:
                 description: placement configures pod scheduling.
@@ -1936,6 +2250,66 @@ spec:
                       More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                     type: object
                 type: object
+              services:
+                description: services configures the Services <name>-rw and <name>-ro.
+                properties:
+                  ro:
+                    description: ro configures the Service <name>-ro, which selects
+                      the replicas.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: annotations are added to the Service.
+                        maxProperties: 32
+                        type: object
+                      loadBalancerSourceRanges:
+                        description: loadBalancerSourceRanges lists the CIDRs that
+                          may connect through a LoadBalancer.
+                        items:
+                          maxLength: 64
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      type:
+                        description: type is ClusterIP (the default), NodePort or
+                          LoadBalancer.
+                        enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                        type: string
+                    type: object
+                  rw:
+                    description: rw configures the Service <name>-rw, which selects
+                      the primary.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: annotations are added to the Service.
+                        maxProperties: 32
+                        type: object
+                      loadBalancerSourceRanges:
+                        description: loadBalancerSourceRanges lists the CIDRs that
+                          may connect through a LoadBalancer.
+                        items:
+                          maxLength: 64
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      type:
+                        description: type is ClusterIP (the default), NodePort or
+                          LoadBalancer.
+                        enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                        type: string
+                    type: object
+                type: object
               storage:
                 description: storage configures the data volume of each instance.
                 properties:
@@ -2014,6 +2388,71 @@ spec:
                     - message: timeout must be between 1s and 10m, for example 5s
                       rule: duration(self) >= duration('1s') && duration(self) <=
                         duration('10m')
+                type: object
+              tls:
+                description: tls configures TLS for client connections.
+                properties:
+                  extraDNSNames:
+                    description: extraDNSNames are added to the server certificate,
+                      so that clients can verify it under other names.
+                    items:
+                      maxLength: 253
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: set
+                  required:
+                    description: |-
+                      required determines whether the application's account must use TLS. The default is true. Replication and the
+                      operator always use TLS.
+                    type: boolean
+                type: object
+              updateStrategy:
+                description: updateStrategy configures how changes to the spec are
+                  applied to running instances.
+                properties:
+                  mode:
+                    description: |-
+                      mode is Automatic (the default), which restarts the instances one at a time, or Manual, which waits for the user
+                      to restart them.
+                    enum:
+                    - Automatic
+                    - Manual
+                    type: string
+                  primary:
+                    description: |-
+                      primary is Switchover (the default), which moves the primary role to an updated replica, or Supervised, which
+                      waits for the user to promote one.
+                    enum:
+                    - Switchover
+                    - Supervised
+                    type: string
+                  soak:
+                    description: soak is how long the first updated replica must stay
+                      healthy before the others are updated. The default is 30s.
+                    type: string
+                  window:
+                    description: window restricts restarts to a maintenance window.
+                    properties:
+                      duration:
+                        description: duration is the length of the window, for example
+                          2h.
+                        type: string
+                      schedule:
+                        description: schedule is the start of the window as a cron
+                          expression, for example "0 3 * * 0".
+                        maxLength: 128
+                        minLength: 1
+                        type: string
+                      timeZone:
+                        description: timeZone is the IANA time zone of the schedule.
+                          The default is UTC.
+                        maxLength: 64
+                        type: string
+                    required:
+                    - duration
+                    - schedule
+                    type: object
                 type: object
               version:
                 description: |-

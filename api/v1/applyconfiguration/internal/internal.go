@@ -291,6 +291,19 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: watermark
       type:
         scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.InheritedMetadata
+  map:
+    fields:
+    - name: annotations
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: labels
+      type:
+        map:
+          elementType:
+            scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.InitDBSpec
   map:
     fields:
@@ -336,6 +349,18 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: why
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.MaintenanceWindow
+  map:
+    fields:
+    - name: duration
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: schedule
+      type:
+        scalar: string
+    - name: timeZone
       type:
         scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.MemberStatus
@@ -618,9 +643,15 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.DeletionPolicy
       default: Retain
+    - name: deletionProtection
+      type:
+        scalar: boolean
     - name: failover
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.FailoverSpec
+    - name: hibernate
+      type:
+        scalar: boolean
     - name: image
       type:
         scalar: string
@@ -630,9 +661,15 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: io.k8s.api.core.v1.LocalObjectReference
           elementRelationship: atomic
+    - name: inheritedMetadata
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.InheritedMetadata
     - name: mysql
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLSpec
+    - name: networkPolicy
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.NetworkPolicySpec
     - name: placement
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.PlacementSpec
@@ -649,12 +686,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: resources
       type:
         namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: services
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ServicesSpec
     - name: storage
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.StorageSpec
     - name: switchover
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.SwitchoverSpec
+    - name: tls
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.TLSSpec
+    - name: updateStrategy
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.UpdateStrategySpec
     - name: version
       type:
         scalar: string
@@ -777,6 +823,27 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
+    - name: myCnf
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.NetworkPolicySpec
+  map:
+    fields:
+    - name: clients
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.api.networking.v1.NetworkPolicyPeer
+          elementRelationship: atomic
+    - name: enabled
+      type:
+        scalar: boolean
+    - name: metrics
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.api.networking.v1.NetworkPolicyPeer
+          elementRelationship: atomic
 - name: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
   map:
     fields:
@@ -859,6 +926,8 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: __untyped_deduced_
           elementRelationship: separable
+- name: com.github.keelson-dev.mysql-operator.api.v1.PrimaryUpdate
+  scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.Progress
   map:
     fields:
@@ -977,6 +1046,32 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ServiceSpec
+  map:
+    fields:
+    - name: annotations
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: loadBalancerSourceRanges
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: type
+      type:
+        namedType: io.k8s.api.core.v1.ServiceType
+- name: com.github.keelson-dev.mysql-operator.api.v1.ServicesSpec
+  map:
+    fields:
+    - name: ro
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ServiceSpec
+    - name: rw
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ServiceSpec
 - name: com.github.keelson-dev.mysql-operator.api.v1.StorageAccess
   map:
     fields:
@@ -1011,6 +1106,35 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
 - name: com.github.keelson-dev.mysql-operator.api.v1.TLSMode
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.TLSSpec
+  map:
+    fields:
+    - name: extraDNSNames
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
+    - name: required
+      type:
+        scalar: boolean
+- name: com.github.keelson-dev.mysql-operator.api.v1.UpdateMode
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.UpdateStrategySpec
+  map:
+    fields:
+    - name: mode
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.UpdateMode
+    - name: primary
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.PrimaryUpdate
+    - name: soak
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: window
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MaintenanceWindow
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:
@@ -1187,6 +1311,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: requests
       type:
         namedType: io.k8s.api.core.v1.ResourceList
+- name: io.k8s.api.core.v1.ServiceType
+  scalar: string
 - name: io.k8s.api.core.v1.TaintEffect
   scalar: string
 - name: io.k8s.api.core.v1.Toleration
@@ -1250,6 +1376,30 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: weight
       type:
         scalar: numeric
+- name: io.k8s.api.networking.v1.IPBlock
+  map:
+    fields:
+    - name: cidr
+      type:
+        scalar: string
+    - name: except
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+- name: io.k8s.api.networking.v1.NetworkPolicyPeer
+  map:
+    fields:
+    - name: ipBlock
+      type:
+        namedType: io.k8s.api.networking.v1.IPBlock
+    - name: namespaceSelector
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector
+    - name: podSelector
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector
 - name: io.k8s.apimachinery.pkg.api.resource.Quantity
   scalar: untyped
   list:

@@ -50,6 +50,20 @@ type MySQLClusterSpecApplyConfiguration struct {
 	PodTemplate *PodTemplateSpecApplyConfiguration `json:"podTemplate,omitempty"`
 	// placement configures pod scheduling.
 	Placement *PlacementSpecApplyConfiguration `json:"placement,omitempty"`
+	// tls configures TLS for client connections.
+	TLS *TLSSpecApplyConfiguration `json:"tls,omitempty"`
+	// services configures the Services <name>-rw and <name>-ro.
+	Services *ServicesSpecApplyConfiguration `json:"services,omitempty"`
+	// networkPolicy configures who may connect to the instances.
+	NetworkPolicy *NetworkPolicySpecApplyConfiguration `json:"networkPolicy,omitempty"`
+	// inheritedMetadata is added to every object that the operator creates for the cluster.
+	InheritedMetadata *InheritedMetadataApplyConfiguration `json:"inheritedMetadata,omitempty"`
+	// updateStrategy configures how changes to the spec are applied to running instances.
+	UpdateStrategy *UpdateStrategySpecApplyConfiguration `json:"updateStrategy,omitempty"`
+	// hibernate stops all instances and keeps their PVCs. Set it to false to start them again.
+	Hibernate *bool `json:"hibernate,omitempty"`
+	// deletionProtection rejects requests to delete the MySQLCluster.
+	DeletionProtection *bool `json:"deletionProtection,omitempty"`
 	// deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
 	// MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
 	// Delete deletes them. BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
@@ -173,6 +187,62 @@ func (b *MySQLClusterSpecApplyConfiguration) WithPodTemplate(value *PodTemplateS
 // If called multiple times, the Placement field is set to the value of the last call.
 func (b *MySQLClusterSpecApplyConfiguration) WithPlacement(value *PlacementSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
 	b.Placement = value
+	return b
+}
+
+// WithTLS sets the TLS field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the TLS field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithTLS(value *TLSSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.TLS = value
+	return b
+}
+
+// WithServices sets the Services field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Services field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithServices(value *ServicesSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.Services = value
+	return b
+}
+
+// WithNetworkPolicy sets the NetworkPolicy field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the NetworkPolicy field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithNetworkPolicy(value *NetworkPolicySpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.NetworkPolicy = value
+	return b
+}
+
+// WithInheritedMetadata sets the InheritedMetadata field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the InheritedMetadata field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithInheritedMetadata(value *InheritedMetadataApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.InheritedMetadata = value
+	return b
+}
+
+// WithUpdateStrategy sets the UpdateStrategy field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the UpdateStrategy field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithUpdateStrategy(value *UpdateStrategySpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.UpdateStrategy = value
+	return b
+}
+
+// WithHibernate sets the Hibernate field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Hibernate field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithHibernate(value bool) *MySQLClusterSpecApplyConfiguration {
+	b.Hibernate = &value
+	return b
+}
+
+// WithDeletionProtection sets the DeletionProtection field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DeletionProtection field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithDeletionProtection(value bool) *MySQLClusterSpecApplyConfiguration {
+	b.DeletionProtection = &value
 	return b
 }
 

@@ -13,6 +13,8 @@ type MySQLSpecApplyConfiguration struct {
 	// owns are rejected, because data safety depends on them; see docs/reference/config.md. A change takes effect when an
 	// instance is restarted. Until then the UpToDate condition has the reason RestartPending and names the instances.
 	Config map[string]string `json:"config,omitempty"`
+	// myCnf is the text of a MySQL option file. Its server options are added to config.
+	MyCnf *string `json:"myCnf,omitempty"`
 }
 
 // MySQLSpecApplyConfiguration constructs a declarative configuration of the MySQLSpec type for use with
@@ -32,5 +34,13 @@ func (b *MySQLSpecApplyConfiguration) WithConfig(entries map[string]string) *MyS
 	for k, v := range entries {
 		b.Config[k] = v
 	}
+	return b
+}
+
+// WithMyCnf sets the MyCnf field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MyCnf field is set to the value of the last call.
+func (b *MySQLSpecApplyConfiguration) WithMyCnf(value string) *MySQLSpecApplyConfiguration {
+	b.MyCnf = &value
 	return b
 }
