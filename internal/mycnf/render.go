@@ -41,7 +41,7 @@ func Render(in Input) ([]byte, error) {
 	}
 	b.WriteByte('\n')
 	for _, o := range defaults(in) {
-		if _, replaced := in.Settings.Config[o.name]; !replaced {
+		if _, replaced := Lookup(in.Settings.Config, o.name); !replaced {
 			fmt.Fprintf(&b, "%s = %s\n", o.name, quote(o.value))
 		}
 	}
@@ -49,7 +49,7 @@ func Render(in Input) ([]byte, error) {
 		b.WriteString("\n# spec.mysql.config\n")
 	}
 	for _, key := range slices.Sorted(maps.Keys(in.Settings.Config)) {
-		if Owned(key) {
+		if Owned(strings.TrimPrefix(key, loosePrefix)) {
 			fmt.Fprintf(&b, "# %s is omitted: the operator owns it\n", key)
 			continue
 		}
@@ -61,8 +61,8 @@ func Render(in Input) ([]byte, error) {
 // optional lets mysqld start without the component that a variable belongs to. INSTALL COMPONENT is not replicated, so
 // every instance but the primary would otherwise fail at its next start.
 func optional(key string) string {
-	if strings.Contains(key, ".") {
-		return "loose_" + key
+	if strings.Contains(key, ".") && !strings.HasPrefix(key, loosePrefix) {
+		return loosePrefix + key
 	}
 	return key
 }

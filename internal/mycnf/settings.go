@@ -23,7 +23,7 @@ var (
 type Settings struct {
 	// Version is spec.version, empty where spec.image names the image.
 	Version string `json:"version"`
-	// Config is spec.mysql.config.
+	// Config is the result of Merge.
 	Config map[string]string `json:"config,omitempty"`
 }
 

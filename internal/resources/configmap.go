@@ -30,7 +30,8 @@ func ConfigMap(in Input) (*corev1ac.ConfigMapApplyConfiguration, error) {
 
 // settings returns the content of the ConfigMap. Keys are sorted, so equal settings produce equal text.
 func settings(cluster *mysqlv1.MySQLCluster) ([]byte, error) {
-	text, err := json.Marshal(mycnf.Settings{Version: cluster.Spec.Version, Config: cluster.Spec.MySQL.Config})
+	config := mycnf.Merge(cluster.Spec.MySQL.Config, cluster.Spec.MySQL.MyCnf)
+	text, err := json.Marshal(mycnf.Settings{Version: cluster.Spec.Version, Config: config})
 	if err != nil {
 		return nil, fmt.Errorf("write MySQL settings: %w", err)
 	}
