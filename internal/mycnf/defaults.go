@@ -73,7 +73,7 @@ func defaults(in Input) []option {
 
 // maxUserConnections returns the connection limit of one account, based on the configured or default max_connections.
 func maxUserConnections(s Settings, connections int64) int64 {
-	if set, ok := Lookup(s.Config, "max_connections"); ok {
+	if set, ok := Value(s.Config, "max_connections"); ok {
 		n, err := strconv.ParseInt(set, 10, 64)
 		if err != nil {
 			return 0 // no limit: the value has a suffix such as 4K

@@ -39,7 +39,7 @@ type Problem struct {
 // Merge returns the variables that spec.mysql.config and spec.mysql.myCnf set together, or nil if there are none. All
 // code that needs a cluster's settings uses it instead of reading the two fields.
 //
-// Names have underscores. A name from myCnf keeps the prefix loose_, which means that mysqld may not know it; Lookup
+// Names have underscores. A name from myCnf keeps the prefix loose_, which means that mysqld may not know it; Value
 // finds it either way. An owned variable that has the operator's own value is omitted, and so is what Parse refuses,
 // unless it is tolerated. A config that release 0.2.0 accepted is returned unchanged.
 func Merge(config map[string]string, myCnf string) map[string]string {
@@ -57,8 +57,8 @@ func Merge(config map[string]string, myCnf string) map[string]string {
 	return merged
 }
 
-// Lookup returns the value of a variable in the result of Merge.
-func Lookup(merged map[string]string, name string) (value string, set bool) {
+// Value returns the value of a variable in the result of Merge.
+func Value(merged map[string]string, name string) (value string, set bool) {
 	if value, set = merged[name]; !set {
 		value, set = merged[loosePrefix+name]
 	}

@@ -41,7 +41,7 @@ func Render(in Input) ([]byte, error) {
 	}
 	b.WriteByte('\n')
 	for _, o := range defaults(in) {
-		if _, replaced := Lookup(in.Settings.Config, o.name); !replaced {
+		if _, replaced := Value(in.Settings.Config, o.name); !replaced {
 			fmt.Fprintf(&b, "%s = %s\n", o.name, quote(o.value))
 		}
 	}
