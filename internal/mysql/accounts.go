@@ -101,6 +101,9 @@ func (s *Server) HasAccounts(ctx context.Context, a Accounts) (all bool, err err
 	for _, user := range append([]string{a.CloneUser, a.CatchupUser}, a.Members...) {
 		own = append(own, `(`+quote(user)+`, '%')`)
 	}
+	if a.ShellUser != "" {
+		own = append(own, `(`+quote(a.ShellUser)+`, 'localhost')`, `(`+quote(a.ShellReader)+`, 'localhost')`)
+	}
 	if a.BackupUser != "" {
 		own = append(own, `(`+quote(a.BackupUser)+`, '%')`)
 	}

@@ -16,6 +16,8 @@ type Accounts struct {
 	CloneUser, ClonePassword     string
 	CatchupUser, CatchupPassword string
 	BackupUser, BackupPassword   string // may be empty
+	// ShellUser and ShellReader are the accounts of `kubectl mysql shell`. Both may be empty.
+	ShellUser, ShellReader string
 	// Members are the replication accounts of the members. Only a primary unlocks them, but they exist on every server: a
 	// statement that names one is replicated and would stop a replica that lacks it.
 	Members              []string
@@ -61,7 +63,7 @@ func (a Accounts) own() []string {
 	if len(a.Members) > 0 {
 		out = append(out, memberAccounts(a.Members)...)
 	}
-	return out
+	return append(out, a.shellAccounts()...)
 }
 
 // memberAccounts returns the statements that create the members' accounts. They have all their privileges, but are

@@ -25,6 +25,15 @@ const (
 	AccountSecret = AccountPrefix + "secret"
 )
 
+// The accounts of `kubectl mysql shell`, usable only through the Unix socket. They lack AccountPrefix so that an
+// instance treats their sessions as those of clients, and kills them when it is demoted.
+const (
+	// AccountShell manages data and accounts, but cannot bypass the binlog, read_only or offline_mode.
+	AccountShell = "keelson-admin"
+	// AccountShellReader can only read.
+	AccountShellReader = "keelson-reader"
+)
+
 // AccountReplication returns the replication account of the member with that ordinal. Its password belongs to one
 // incarnation, so an old incarnation of the same ordinal cannot log in and acknowledge (HA rule F4).
 func AccountReplication(ordinal int) string { return accountReplication + strconv.Itoa(ordinal) }
@@ -61,8 +70,18 @@ const (
 	KeyAppUsername = "username"
 	KeyAppPassword = "password"
 	KeyAppURI      = "uri"
+	KeyAppJDBCURI  = "jdbc-uri"
+	KeyAppNodeURI  = "node-uri"
+	KeyAppGoDSN    = "go-dsn"
+	KeyAppSSLMode  = "ssl-mode"
 	KeyCACert      = "ca.crt"
 	KeyCAKey       = "ca.key"
+)
+
+// Values of KeyAppSSLMode, named as for MySQL's --ssl-mode. The instances read spec.tls.required from this key.
+const (
+	SSLModeRequired  = "REQUIRED"
+	SSLModePreferred = "PREFERRED"
 )
 
 // Roles in certificate identities.

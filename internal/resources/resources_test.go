@@ -283,6 +283,9 @@ func TestAppDataHasConnectionDetails(t *testing.T) {
 	want := map[string]string{
 		"host": "db-rw.shop.svc", "port": "3306", "database": "app", "username": "app", "password": "p@ss/word",
 		"uri": "mysql://app:p%40ss%2Fword@db-rw.shop.svc:3306/app?ssl-mode=REQUIRED", "ca.crt": "CA",
+		"ssl-mode": "REQUIRED", "go-dsn": "app:p@ss/word@tcp(db-rw.shop.svc:3306)/app?tls=skip-verify",
+		"node-uri": "mysql://app:p%40ss%2Fword@db-rw.shop.svc:3306/app?ssl=%7B%22rejectUnauthorized%22%3Afalse%7D",
+		"jdbc-uri": "jdbc:mysql://db-rw.shop.svc:3306/app?sslMode=REQUIRED&useSSL=true&trustServerCertificate=true",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("AppData() mismatch (-want +got):\n%s", diff)

@@ -4,6 +4,7 @@ package resources
 
 import (
 	"fmt"
+	"net"
 	"net/url"
 	"strconv"
 
@@ -31,23 +32,46 @@ func secret(in Input, name string, data map[string][]byte) *corev1ac.SecretApply
 }
 
 // AppData returns the content of the application's Secret: everything that a client needs to connect.
+//
+// Drivers ignore or reject each other's TLS options, so each has its own connection string. All of them encrypt, even
+// if TLS is optional, so that they stay valid when spec.tls.required changes. None verifies the server, because the
+// location of ca.crt in the application's pod is unknown.
 func AppData(in Input, password, caCert []byte) map[string][]byte {
 	db := InitDB(in.Cluster)
 	host := naming.ServiceHost(in.Cluster.Namespace, naming.ServiceRW(in.Cluster.Name))
-	uri := url.URL{
-		Scheme:   "mysql",
-		User:     url.UserPassword(db.Owner, string(password)),
-		Host:     fmt.Sprintf("%s:%d", host, naming.PortMySQL),
-		Path:     "/" + db.Database,
-		RawQuery: url.Values{"ssl-mode": {"REQUIRED"}}.Encode(),
+	port := strconv.Itoa(naming.PortMySQL)
+	address := net.JoinHostPort(host, port)
+	uri := func(option, value string) []byte {
+		u := url.URL{
+			Scheme: "mysql", User: url.UserPassword(db.Owner, string(password)), Host: address, Path: "/" + db.Database,
+			RawQuery: url.Values{option: {value}}.Encode(),
+		}
+		return []byte(u.String())
 	}
+	path := url.PathEscape(db.Database)
 	return map[string][]byte{
 		naming.KeyAppHost:     []byte(host),
-		naming.KeyAppPort:     []byte(strconv.Itoa(naming.PortMySQL)),
+		naming.KeyAppPort:     []byte(port),
 		naming.KeyAppDatabase: []byte(db.Database),
 		naming.KeyAppUsername: []byte(db.Owner),
 		naming.KeyAppPassword: password,
-		naming.KeyAppURI:      []byte(uri.String()),
-		naming.KeyCACert:      caCert,
+		naming.KeyAppSSLMode:  []byte(sslMode(in.Cluster.Spec.TLS.Required)),
+		naming.KeyAppURI:      uri("ssl-mode", naming.SSLModeRequired),
+		naming.KeyAppNodeURI:  uri("ssl", `{"rejectUnauthorized":false}`),
+		// No credentials: MariaDB Connector/J does not decode them, so some passwords could not be written.
+		naming.KeyAppJDBCURI: fmt.Appendf(nil, "jdbc:mysql://%s/%s?%s", address, path, jdbcOptions),
+		// The driver splits at the first colon, the last @ and the last slash, and takes the password literally.
+		naming.KeyAppGoDSN: fmt.Appendf(nil, "%s:%s@tcp(%s)/%s?tls=skip-verify", db.Owner, password, address, path),
+		naming.KeyCACert:   caCert,
 	}
+}
+
+// jdbcOptions turn on TLS: sslMode for MySQL Connector/J, and the others for MariaDB Connector/J 2.
+const jdbcOptions = "sslMode=REQUIRED&useSSL=true&trustServerCertificate=true"
+
+func sslMode(required *bool) string {
+	if required != nil && !*required {
+		return naming.SSLModePreferred
+	}
+	return naming.SSLModeRequired
 }

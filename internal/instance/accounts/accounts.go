@@ -33,6 +33,9 @@ type Syncer struct {
 	internalChecked time.Time
 	openSince       time.Time // zero while the primary is closed
 	owner           poll.Async[error]
+
+	transportChecked time.Time
+	transportStartID string // the mysqld process that was last checked
 }
 
 // Primary is the state of the primary that decides whether a replicated account-management statement is safe.
@@ -46,8 +49,9 @@ type Primary struct {
 
 // SyncInternal applies regenerated passwords to the operator's own accounts and recreates any that were dropped. The
 // init file does the same when mysqld starts; without this check no replica could join or clone until the next restart.
-// server is nil while mysqld does not respond.
+// It also applies spec.tls.required to the server. server is nil while mysqld does not respond.
 func (s *Syncer) SyncInternal(ctx context.Context, server *mysqld.Server, store *marker.Store) {
+	s.syncTransport(ctx, server)
 	if server == nil || time.Since(s.internalChecked) < checkInterval {
 		return
 	}
@@ -83,6 +87,7 @@ func (s *Syncer) SyncOwner(ctx context.Context, server *mysqld.Server, p Primary
 	}
 	s.owner.Poll(s.Tasks, func() error {
 		accounts, err := s.readOwner()
+		s.syncOwnerTransport(ctx, server, accounts.Owner)
 		if err != nil {
 			return err // SyncInternal or the operator reports it
 		}
