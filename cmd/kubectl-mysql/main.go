@@ -29,6 +29,8 @@ func run() int {
 		Version:     version,
 		Connect:     plugin.Connect,
 		ReadMetrics: plugin.ReadMetrics,
+		Exec:        plugin.Exec,
+		OpenLog:     plugin.OpenLog,
 	}
 	if err := tool.Command().ExecuteContext(ctx); err != nil {
 		return 1

@@ -5,11 +5,13 @@ package plugin
 import (
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -37,6 +39,10 @@ type Tool struct {
 	Connect func(genericclioptions.RESTClientGetter, genericiooptions.IOStreams) (client.Client, error)
 	// ReadMetrics reads an instance's metrics through the API server.
 	ReadMetrics func(context.Context, genericclioptions.RESTClientGetter, types.NamespacedName) ([]byte, error)
+	// Exec runs a command in a pod.
+	Exec func(context.Context, genericclioptions.RESTClientGetter, types.NamespacedName, Process) error
+	// OpenLog opens the log of an instance's container.
+	OpenLog func(context.Context, genericclioptions.RESTClientGetter, types.NamespacedName, *corev1.PodLogOptions) (io.ReadCloser, error)
 }
 
 // session is one run of a command.
@@ -96,7 +102,8 @@ Commands that change something send a request, which the operator executes or re
 	})
 	open := func() (session, error) { return t.open(flags) }
 	root.AddCommand(statusCommand(open), whyCommand(open), promoteCommand(open), restartCommand(open),
-		fenceCommand(open), unfenceCommand(open), backupCommand(open), backupsCommand(open), restoreCommand(open))
+		fenceCommand(open), unfenceCommand(open), backupCommand(open), backupsCommand(open), restoreCommand(open),
+		shellCommand(open), logsCommand(open))
 	return root
 }
 

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/types"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+// clientScript starts the mysql client with the password in the file $0. The password never leaves the pod and is on
+// no command line.
+const clientScript = `MYSQL_PWD=$(cat "$0") && export MYSQL_PWD MYSQL_HISTFILE=/dev/null && exec mysql "$@"`
+
+// shellOptions are the flags of `shell`. A nil pointer means that the flag was not given.
+type shellOptions struct {
+	replica, skipGTIDs, skipColumnNames bool
+	execute, database                   *string
+}
+
+// shellTarget is where a shell logs in, and as whom.
+type shellTarget struct {
+	pod               types.NamespacedName
+	account, database string
+}
+
+func shellCommand(open opener) *cobra.Command {
+	var o shellOptions
+	command := &cobra.Command{
+		Use:   "shell NAME [INSTANCE]",
+		Short: "Open a SQL shell, run statements or load a dump",
+		Long: `Run the mysql client on the primary, or read-only on a replica. Statements come from the terminal, from --execute
+or from standard input.
+
+On the primary the session can manage data and accounts. It cannot change global variables, turn off the binlog or write
+to the mysql schema, so everything that it writes reaches the replicas.`,
+		Example: `  kubectl mysql shell my-cluster
+  kubectl mysql shell my-cluster --replica -e 'SELECT COUNT(*) FROM orders'
+  kubectl mysql shell my-cluster --skip-gtids < dump.sql`,
+		Args:              cobra.RangeArgs(1, 2),
+		ValidArgsFunction: complete(open, true),
+		RunE: onCluster(open, func(ctx context.Context, s session, cluster *mysqlv1.MySQLCluster, args []string) error {
+			target, err := o.target(cluster, args)
+			if err != nil {
+				return err
+			}
+			return s.shell(ctx, target, o)
+		}),
+	}
+	flags := command.Flags()
+	flags.BoolVar(&o.replica, "replica", false, "Open a read-only session on a replica.")
+	flags.BoolVar(&o.skipGTIDs, "skip-gtids", false, "Skip the statements of a mysqldump file that set GTID_PURGED and SQL_LOG_BIN.")
+	flags.BoolVarP(&o.skipColumnNames, "skip-column-names", "N", false, "Do not print column names.")
+	flags.FuncP("execute", "e", "Run these `statements` and exit.", func(v string) error {
+		if o.execute != nil {
+			v = *o.execute + " " + v // as the mysql client does
+		}
+		o.execute = &v
+		return nil
+	})
+	flags.FuncP("database", "D", "The default `database`; empty for none. The default is the application's database.", func(v string) error {
+		o.database = &v
+		return nil
+	})
+	return command
+}
+
+// target selects the instance and the account. Only a session that was opened for the primary gets the account that
+// can write, so that a session on a replica stays read-only if the status is outdated or the replica is promoted.
+func (o shellOptions) target(c *mysqlv1.MySQLCluster, args []string) (shellTarget, error) {
+	instance, err := o.instance(c, args)
+	if err != nil {
+		return shellTarget{}, err
+	}
+	if i, _ := instanceStatus(c, instance); i.State == stateFenced {
+		return shellTarget{}, fmt.Errorf("%s is fenced; run `kubectl mysql unfence -n %s %s %s` to start it", instance, c.Namespace, c.Name, instance)
+	}
+	t := shellTarget{
+		pod: types.NamespacedName{Namespace: c.Namespace, Name: instance}, account: naming.AccountShellReader, database: applicationDatabase(c),
+	}
+	if instance == haStatus(c).Primary && !o.replica {
+		t.account = naming.AccountShell
+	}
+	if o.database != nil {
+		t.database = *o.database
+	}
+	return t, nil
+}
+
+func (o shellOptions) instance(c *mysqlv1.MySQLCluster, args []string) (string, error) {
+	primary := haStatus(c).Primary
+	switch {
+	case len(args) > 0 && o.replica && args[0] == primary:
+		return "", fmt.Errorf("%s is the primary; name a replica, or omit the instance", primary)
+	case len(args) > 0:
+		return args[0], checkInstance(c, args[0])
+	case o.replica:
+		return readyReplica(c)
+	case primary == "":
+		return "", fmt.Errorf("%s has no primary; run `kubectl mysql why` for the cause", c.Name)
+	}
+	return primary, nil
+}
+
+// readyReplica returns a Ready replica, preferably one that is in sync.
+func readyReplica(c *mysqlv1.MySQLCluster) (string, error) {
+	ready := slices.DeleteFunc(slices.Clone(c.Status.Instances), func(i mysqlv1.InstanceStatus) bool {
+		return !i.Ready || i.Name == haStatus(c).Primary
+	})
+	if len(ready) == 0 {
+		return "", fmt.Errorf("%s has no Ready replica; omit --replica to use the primary", c.Name)
+	}
+	return ready[max(0, slices.IndexFunc(ready, func(i mysqlv1.InstanceStatus) bool { return i.InSync }))].Name, nil
+}
+
+// applicationDatabase returns the database that the Secret <name>-app names, without reading the Secret.
+func applicationDatabase(c *mysqlv1.MySQLCluster) string {
+	const byDefault = "app"
+	if origin := c.Status.Origin; origin != nil {
+		return cmp.Or(origin.Database, byDefault)
+	}
+	if b := c.Spec.Bootstrap; b != nil && b.InitDB != nil {
+		return cmp.Or(b.InitDB.Database, byDefault)
+	}
+	return byDefault
+}
+
+// client returns the command that runs the mysql client in the pod. It does not reconnect, because it would continue
+// without the session's transaction and variables, possibly on an instance that has changed its role.
+func (t shellTarget) client(options ...string) []string {
+	command := []string{
+		"sh", "-c", clientScript, path.Join(naming.PathInternal, naming.KeyManagerPassword),
+		"--no-defaults", "--socket=" + path.Join(naming.PathRun, naming.FileSocket), "--user=" + t.account,
+		"--skip-reconnect", "--connect-timeout=10", "--default-character-set=utf8mb4", "--max-allowed-packet=1G",
+	}
+	if t.database != "" {
+		command = append(command, "--database="+t.database)
+	}
+	return append(command, options...)
+}
+
+func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error {
+	var options []string
+	if o.skipColumnNames {
+		options = append(options, "--skip-column-names")
+	}
+	if o.execute == nil && isTerminal(s.Streams.In) {
+		return s.interact(ctx, t, t.client(append(options, "--prompt="+t.pod.Name+` [\d]> `)...))
+	}
+	if isTerminal(s.Streams.Out) {
+		options = append(options, "--table")
+	}
+	input := s.Streams.In
+	if o.execute != nil {
+		// Not as an argument: statements can contain passwords, and the API server's audit log records arguments.
+		input = strings.NewReader(*o.execute + "\n")
+	} else {
+		// Without this, the client would rewrite line endings in the data and run commands such as `system` in the pod.
+		options = append(options, "--binary-mode")
+	}
+	if o.skipGTIDs {
+		input = withoutGTIDStatements(input)
+	}
+	if err := s.runStatements(ctx, t, input, options); err != nil {
+		return err
+	}
+	if o.execute == nil && t.account == naming.AccountShell {
+		s.warnOfMissingDefiners(ctx, t)
+	}
+	return nil
+}
+
+// runStatements sends input to the mysql client, which stops at the first error.
+func (s session) runStatements(ctx context.Context, t shellTarget, input io.Reader, options []string) error {
+	in, failure := &trackedReader{reader: input}, &errorTail{}
+	err := s.Exec(ctx, s.flags, t.pod, Process{
+		Command: t.client(options...), In: in, Out: s.Streams.Out, ErrOut: io.MultiWriter(s.Streams.ErrOut, failure),
+	})
+	if remedy := remedyFor(failure.number(), t); err != nil && remedy != "" {
+		return errors.New(remedy)
+	}
+	if err == nil {
+		err = in.unfinished()
+	}
+	if err != nil {
+		return fmt.Errorf("run mysql in %s: %w", t.pod.Name, err)
+	}
+	return nil
+}

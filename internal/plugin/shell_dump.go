@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plugin
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+// gtidFilter removes the statements that mysqldump writes for --set-gtid-purged. It is only a convenience: the server
+// rejects any such statement that the filter does not recognize.
+type gtidFilter struct {
+	input    *bufio.Reader
+	pending  []byte
+	err      error
+	midLine  bool // the last chunk was part of a long line
+	skipping bool // inside a statement that is being removed
+}
+
+func withoutGTIDStatements(input io.Reader) io.Reader {
+	return &gtidFilter{input: bufio.NewReader(input)}
+}
+
+// Read implements io.Reader. It keeps the line breaks of removed statements, so that errors name the right line.
+func (f *gtidFilter) Read(p []byte) (int, error) {
+	for len(f.pending) == 0 {
+		if f.err != nil {
+			return 0, f.err
+		}
+		f.next()
+	}
+	n := copy(p, f.pending)
+	f.pending = f.pending[n:]
+	return n, nil
+}
+
+func (f *gtidFilter) next() {
+	chunk, err := f.input.ReadSlice('\n')
+	if !f.midLine && isGTIDStatement(chunk) {
+		f.skipping = true
+	}
+	if f.midLine = errors.Is(err, bufio.ErrBufferFull); !f.midLine {
+		f.err = err
+	}
+	f.pending = chunk
+	if !f.skipping {
+		return
+	}
+	if _, rest, ended := bytes.Cut(chunk, []byte(";")); ended {
+		f.pending, f.skipping = rest, false
+	} else {
+		f.pending = chunk[len(bytes.TrimSuffix(chunk, []byte("\n"))):]
+	}
+}
+
+func isGTIDStatement(line []byte) bool {
+	return bytes.HasPrefix(line, []byte("SET @@SESSION.SQL_LOG_BIN")) || bytes.HasPrefix(line, []byte("SET @@GLOBAL.GTID_PURGED"))
+}
+
+// trackedReader records how its input ended. client-go only logs a failed read and can report a dropped connection as
+// success, so a partial import would look complete.
+type trackedReader struct {
+	reader io.Reader
+	end    atomic.Pointer[error]
+}
+
+// Read implements io.Reader.
+func (r *trackedReader) Read(p []byte) (int, error) {
+	n, err := r.reader.Read(p)
+	if err != nil {
+		r.end.Store(&err)
+	}
+	return n, err
+}
+
+// unfinished returns an error unless the whole input was read.
+func (r *trackedReader) unfinished() error {
+	switch end := r.end.Load(); {
+	case end == nil:
+		return errors.New("the session ended before all input was sent; check which statements were applied")
+	case !errors.Is(*end, io.EOF):
+		return fmt.Errorf("read standard input: %w", *end)
+	}
+	return nil
+}
+
+// errorTail keeps the end of the client's standard error.
+type errorTail struct{ text atomic.Pointer[string] }
+
+// Write implements io.Writer.
+func (e *errorTail) Write(p []byte) (int, error) {
+	const limit = 4096
+	text := string(p)
+	if before := e.text.Load(); before != nil {
+		text = *before + text
+	}
+	text = text[max(0, len(text)-limit):]
+	e.text.Store(&text)
+	return len(p), nil
+}
+
+// number returns the number of the MySQL error at which the client stopped, or "".
+func (e *errorTail) number() string {
+	if text := e.text.Load(); text != nil {
+		if match := regexp.MustCompile(`(?m)^ERROR (\d+) `).FindStringSubmatch(*text); match != nil {
+			return match[1]
+		}
+	}
+	return ""
+}
+
+// privilegeRemedy covers the statements in a mysqldump file that fail with error 1227.
+const privilegeRemedy = `the shell cannot turn off the binlog or administer the server. If you are loading a dump, check the line that failed:
+  SQL_LOG_BIN or GTID_PURGED: add --skip-gtids, or create the dump with --set-gtid-purged=OFF
+  SET GLOBAL:                 create the dump with --databases instead of --all-databases
+  DEFINER:                    remove the clause, which names an account with the SYSTEM_USER privilege`
+
+// remedyFor explains the MySQL errors that the operator's setup causes. It returns "" for any other error.
+func remedyFor(number string, t shellTarget) string {
+	const (
+		databaseDenied, loginDenied, unknownDatabase, tableDenied, privilegeDenied = "1044", "1045", "1049", "1142", "1227"
+		readOnly, readOnlyTransaction, noSocket, offline                           = "1290", "1792", "2002", "3032"
+	)
+	switch number {
+	case loginDenied:
+		return "access was denied. If the login failed, " + t.pod.Name + " may still run the instance manager of release 0.2.0, " +
+			"which lacks the shell's accounts; run `kubectl mysql restart` for it"
+	case unknownDatabase:
+		return "the database does not exist; select another one with --database, or none with --database="
+	case noSocket, offline, readOnly, readOnlyTransaction:
+		return t.pod.Name + " refused the session or the statement; run `kubectl mysql status` to check whether it is stopped or its role is changing"
+	case databaseDenied, tableDenied, privilegeDenied:
+		if t.account == naming.AccountShellReader {
+			return "a session on a replica can only read; run the statement on the primary"
+		}
+		if number == privilegeDenied {
+			return privilegeRemedy
+		}
+		return "the shell cannot change the system schemas. Create a dump with --databases instead of --all-databases, " +
+			"and create accounts with CREATE USER"
+	}
+	return ""
+}
+
+// missingDefiners lists the accounts that stored objects run as and that do not exist.
+const missingDefiners = `SELECT d.account FROM (
+	SELECT DEFINER AS account FROM information_schema.VIEWS WHERE SECURITY_TYPE = 'DEFINER'
+	UNION SELECT DEFINER FROM information_schema.ROUTINES WHERE SECURITY_TYPE = 'DEFINER'
+	UNION SELECT DEFINER FROM information_schema.TRIGGERS
+	UNION SELECT DEFINER FROM information_schema.EVENTS) d
+WHERE CAST(d.account AS BINARY) NOT IN (SELECT CAST(CONCAT(User, '@', Host) AS BINARY) FROM mysql.user) ORDER BY 1;
+`
+
+// warnOfMissingDefiners warns about imported objects that cannot run. They load without an error, and the application
+// would get error 1449 later.
+func (s session) warnOfMissingDefiners(ctx context.Context, t shellTarget) {
+	const timeout = 30 * time.Second
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	t.database = ""
+	var out bytes.Buffer
+	err := s.Exec(ctx, s.flags, t.pod, Process{
+		Command: t.client("--skip-column-names"), In: strings.NewReader(missingDefiners), Out: &out, ErrOut: io.Discard,
+	})
+	if err != nil {
+		s.progress("Warning: the definers of views, routines, triggers and events could not be checked: " + err.Error())
+	} else if accounts := strings.TrimSpace(out.String()); accounts != "" {
+		s.progress("Warning: views, routines, triggers or events have a definer that does not exist: " + strings.ReplaceAll(accounts, "\n", ", ") +
+			". They fail with error 1449 until you create the account (CREATE USER ... ACCOUNT LOCK) and grant it privileges on their database.")
+	}
+}
