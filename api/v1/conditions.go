@@ -26,12 +26,13 @@ const (
 	//   - Unknown: the cluster is not bootstrapped yet. Reason NotBootstrapped.
 	ConditionDurable ConditionType = "Durable"
 	// ConditionProgressing indicates whether the operator is changing the cluster.
-	//   - True: a step is in progress. The reason is the planner's, or Deleting.
+	//   - True: a step is in progress. The reason is the planner's, RollingOut or Deleting.
 	//   - False: there is nothing to do (Steady), or the operator is waiting for user action (the planner's reason).
 	ConditionProgressing ConditionType = "Progressing"
 	// ConditionUpToDate indicates whether all instances match the spec.
 	//   - True: they do. Reason AllUpToDate.
-	//   - False: the instances named in the message need a restart (RestartPending), volumes are being expanded
+	//   - False: a change is being applied (RollingOut), cannot continue (RolloutStalled), or has failed (RolledBack,
+	//     PreflightFailed); the instances named in the message need a restart (RestartPending), volumes are being expanded
 	//     (StorageGrowing) or cannot be (StorageGrowRefused), the image or spec has another MySQL series than the data
 	//     (SeriesRefused), the spec is invalid (InvalidSpec), or a child object could not be written (ApplyFailed).
 	//   - Unknown: the StatefulSet controller has not observed the latest pod template (WaitingForStatefulSet), or the
@@ -94,9 +95,22 @@ const (
 	ReasonSteady Reason = "Steady"
 	// ReasonAllUpToDate means that all instances match the spec.
 	ReasonAllUpToDate Reason = "AllUpToDate"
-	// ReasonRestartPending means that instances are running with older settings or an older pod template. Restart them one
-	// at a time to apply the change.
+	// ReasonRestartPending means that instances need a restart that does not happen automatically now: the operator was
+	// upgraded, updateStrategy is Manual or Supervised, or the maintenance window is closed. The message says which. To
+	// restart the instances now, run `kubectl mysql restart` with the name of the cluster.
 	ReasonRestartPending Reason = "RestartPending"
+	// ReasonRollingOut means that the instances are being updated one at a time. The message names the current step.
+	ReasonRollingOut Reason = "RollingOut"
+	// ReasonRolledBack means that a change failed on an instance, and the instances run the last good revision or are
+	// returning to it. The message gives the cause. Correct or revert the spec. If the cause was outside the spec, fix it
+	// and run `kubectl mysql restart --retry`.
+	ReasonRolledBack Reason = "RolledBack"
+	// ReasonPreflightFailed means that a check rejected a change before any instance was restarted. Fix the cause in the
+	// message, or revert the spec. The check is repeated automatically.
+	ReasonPreflightFailed Reason = "PreflightFailed"
+	// ReasonRolloutStalled means that an update cannot continue and a rollback would not help. No other instance is
+	// restarted. Fix the cause in the message, or correct the spec; the update then continues.
+	ReasonRolloutStalled Reason = "RolloutStalled"
 	// ReasonStorageGrowing means that volumes are being expanded.
 	ReasonStorageGrowing Reason = "StorageGrowing"
 	// ReasonWaitingForStatefulSet means that the StatefulSet controller has not observed the latest pod template yet.

@@ -56,6 +56,10 @@ type MySQLClusterStatus struct {
 	// +optional
 	Decisions []DecisionStatus `json:"decisions,omitempty"`
 
+	// rollout is the progress of the latest change to the instances' version, settings or pods. Do not edit it.
+	// +optional
+	Rollout *RolloutStatus `json:"rollout,omitempty"`
+
 	// backup summarizes the backups and the recoverable range.
 	// +optional
 	Backup *ClusterBackupStatus `json:"backup,omitempty"`
@@ -161,6 +165,11 @@ type InstanceStatus struct {
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Version string `json:"version,omitempty"`
+
+	// managerVersion is the operator release that the instance manager belongs to. It changes when the pod is recreated.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	ManagerVersion string `json:"managerVersion,omitempty"`
 
 	// node is the node on which the instance runs or, if it has no pod, last ran.
 	// +kubebuilder:validation:MaxLength=253

@@ -6,8 +6,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // UpdateStrategySpec configures how changes to the spec are applied to running instances.
 type UpdateStrategySpec struct {
-	// mode is Automatic (the default), which restarts the instances one at a time, or Manual, which waits for the user
-	// to restart them.
+	// mode is Automatic (the default), which updates the instances one at a time and rolls back a change that fails, or
+	// Manual, which applies a change only when the user restarts the instances. See docs/updates.md.
 	// +optional
 	Mode UpdateMode `json:"mode,omitempty"`
 
@@ -16,11 +16,19 @@ type UpdateStrategySpec struct {
 	// +optional
 	Primary PrimaryUpdate `json:"primary,omitempty"`
 
-	// soak is how long the first updated replica must stay healthy before the others are updated. The default is 30s.
+	// soak is how long the first updated replica must stay healthy before the others are updated, from 0s to 24h. The
+	// default is 30s.
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('24h')",message="soak must be between 0s and 24h, for example 5m"
 	// +optional
 	Soak *metav1.Duration `json:"soak,omitempty"`
 
-	// window restricts restarts to a maintenance window.
+	// timeout is how long an updated instance may take to become Ready and in sync before the change is rolled back,
+	// from 30s to 24h. The default is 10m. A crash or an image that cannot be pulled causes a rollback sooner.
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('30s') && duration(self) <= duration('24h')",message="timeout must be between 30s and 24h, for example 30m"
+	// +optional
+	Timeout *metav1.Duration `json:"timeout,omitempty"`
+
+	// window restricts automatic restarts to a maintenance window. Rollbacks and requested restarts do not wait for it.
 	// +optional
 	Window *MaintenanceWindow `json:"window,omitzero"`
 }
@@ -57,7 +65,8 @@ type MaintenanceWindow struct {
 	// +required
 	Schedule string `json:"schedule,omitempty"`
 
-	// duration is the length of the window, for example 2h.
+	// duration is the length of the window, from 1m to 168h, for example 2h.
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1m') && duration(self) <= duration('168h')",message="duration must be between 1m and 168h, for example 2h"
 	// +required
 	Duration metav1.Duration `json:"duration,omitzero"`
 

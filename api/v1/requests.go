@@ -29,8 +29,9 @@ type PromoteRequest struct {
 	AcceptDataLoss bool `json:"acceptDataLoss,omitempty"`
 }
 
-// RestartRequest requests the restart of one instance. `kubectl mysql restart` writes it as JSON to the annotation
-// mysql.keelson.dev/restart. The operator removes the annotation after it has deleted the pod or refused the request.
+// RestartRequest requests the restart of one instance or of all. `kubectl mysql restart` writes it as JSON to the
+// annotation mysql.keelson.dev/restart. The operator removes the annotation after it has deleted the pod, recorded the
+// request in status.rollout.restartRequest, or refused it.
 //
 // +kubebuilder:object:generate=false
 type RestartRequest struct {
@@ -42,13 +43,19 @@ type RestartRequest struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Object string `json:"object,omitempty"`
+	// all requests a rolling restart of all instances, instead of the one that instance and pod name.
+	// +optional
+	All bool `json:"all,omitempty"`
+	// retry, together with all, rolls out the revision that was rolled back again.
+	// +optional
+	Retry bool `json:"retry,omitempty"`
 	// instance is the name of the instance to restart.
 	// +kubebuilder:validation:MaxLength=64
-	// +required
+	// +optional
 	Instance string `json:"instance,omitempty"`
 	// pod is the UID of the instance's current pod. Only that pod is deleted, so a request takes effect at most once.
 	// +kubebuilder:validation:MaxLength=64
-	// +required
+	// +optional
 	Pod string `json:"pod,omitempty"`
 	// time is when the request was made. The request is refused if this is missing or differs from the operator's clock
 	// by more than five minutes.

@@ -17,8 +17,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// ClusterChanged passes changes to a MySQLCluster's spec, annotations, deletion timestamp and status.ha. Other status
-// changes are the reconciler's own writes.
+// ClusterChanged passes changes to a MySQLCluster's spec, annotations, deletion timestamp and stored progress. Other
+// status changes are the reconciler's own writes.
 func ClusterChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*mysqlv1.MySQLCluster)
@@ -31,6 +31,7 @@ func ClusterChanged() predicate.Predicate {
 			!before.DeletionTimestamp.Equal(after.DeletionTimestamp) ||
 			!equality.Semantic.DeepEqual(before.Annotations, after.Annotations) ||
 			!equality.Semantic.DeepEqual(restoreState(before), restoreState(after)) ||
+			!equality.Semantic.DeepEqual(before.Status.Rollout, after.Status.Rollout) ||
 			!equality.Semantic.DeepEqual(before.Status.HA, after.Status.HA)
 	}}
 }

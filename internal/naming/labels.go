@@ -42,11 +42,19 @@ const (
 	AnnotationCreatedBy = Group + "/created-by"
 	// AnnotationPromote requests a new primary (v1.PromoteRequest).
 	AnnotationPromote = Group + "/promote"
-	// AnnotationRestart requests the restart of one instance (v1.RestartRequest).
+	// AnnotationRestart requests the restart of one instance or of all (v1.RestartRequest).
 	AnnotationRestart = Group + "/restart"
 	// AnnotationConfigHash is the hash of the MySQL settings in the pod template, so that a changed setting shows as a
 	// pending restart.
 	AnnotationConfigHash = Group + "/config-hash"
+	// AnnotationSettings holds the MySQL settings in the pod template. The pod reads it as the file SettingsKey.
+	AnnotationSettings = Group + "/settings"
+	// AnnotationRevision is the revision of the spec that a pod runs. Pods of release 0.2.0 lack it.
+	AnnotationRevision = Group + "/revision"
+	// AnnotationApplying is set on a pod while its revision is being applied without a restart.
+	AnnotationApplying = Group + "/applying"
+	// AnnotationTemplateHash is the hash of the parts of the pod template that can change only with a new pod.
+	AnnotationTemplateHash = Group + "/template-hash"
 	// AnnotationV1Spec holds the v1 spec of a cluster that is read in v1alpha1; in v1 it does not exist.
 	AnnotationV1Spec = Group + "/v1-spec"
 	// AnnotationV1Alpha1Backup is where release 0.2.0 stored spec.backup of v1alpha1. It applies while the v1 object

@@ -32,8 +32,11 @@ type Platform struct {
 
 // Input is the input of all builders.
 type Input struct {
+	// Cluster has the effective spec: during a rollout and after a rollback, that of the revision in the pod template.
 	Cluster  *mysqlv1.MySQLCluster
 	Platform Platform
+	// Replicas is the number of pods to run. If it is nil, spec.replicas applies.
+	Replicas *int32
 	// BlockEviction is true if an eviction could delete data that the other instances do not have.
 	BlockEviction bool
 }

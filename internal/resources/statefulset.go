@@ -10,6 +10,7 @@ import (
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
+	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -19,33 +20,22 @@ import (
 // decides when an instance restarts. With Parallel, a repair never waits for an instance with a lower ordinal
 // (invariant I7).
 func StatefulSet(in Input, live *appsv1.StatefulSet) (*appsv1ac.StatefulSetApplyConfiguration, error) {
-	pod, err := podSpec(in)
+	template, err := podTemplate(in)
 	if err != nil {
 		return nil, err
 	}
-	hash, err := configHash(in.Cluster)
-	if err != nil {
+	if err := annotateRevision(in, template); err != nil {
 		return nil, err
 	}
 	claims, err := claimTemplates(in.Cluster, live)
 	if err != nil {
 		return nil, err
 	}
-	annotations := map[string]string{}
-	if t := in.Cluster.Spec.PodTemplate; t != nil {
-		maps.Copy(annotations, t.Annotations)
-	}
-	annotations[naming.AnnotationConfigHash] = hash
-	annotations[naming.AnnotationServesBackups] = "true"
-	template := corev1ac.PodTemplateSpec().
-		WithLabels(podLabels(in.Cluster)).
-		WithAnnotations(annotations).
-		WithSpec(pod)
 	return appsv1ac.StatefulSet(naming.StatefulSet(in.Cluster.Name), in.Cluster.Namespace).
 		WithLabels(Labels(in.Cluster)).
 		WithOwnerReferences(Owner(in.Cluster)).
 		WithSpec(appsv1ac.StatefulSetSpec().
-			WithReplicas(podCount(in.Cluster)).
+			WithReplicas(podCount(in)).
 			WithServiceName(naming.Headless(in.Cluster.Name)).
 			WithPodManagementPolicy(appsv1.ParallelPodManagement).
 			WithUpdateStrategy(appsv1ac.StatefulSetUpdateStrategy().WithType(appsv1.OnDeleteStatefulSetStrategyType)).
@@ -57,12 +47,26 @@ func StatefulSet(in Input, live *appsv1.StatefulSet) (*appsv1ac.StatefulSetApply
 			WithVolumeClaimTemplates(claims...)), nil
 }
 
-// podCount is the number of instances, or zero while an in-place restore stops them all.
-func podCount(cluster *mysqlv1.MySQLCluster) int32 {
-	if restore := cluster.Status.Restore; restore != nil && restore.Step == mysqlv1.RestoreStopping {
+// podTemplate returns the template of the instances' pods, without the annotations that identify its revision.
+func podTemplate(in Input) (*corev1ac.PodTemplateSpecApplyConfiguration, error) {
+	pod, err := podSpec(in)
+	if err != nil {
+		return nil, err
+	}
+	annotations := map[string]string{}
+	if t := in.Cluster.Spec.PodTemplate; t != nil {
+		maps.Copy(annotations, t.Annotations)
+	}
+	annotations[naming.AnnotationServesBackups] = "true"
+	return corev1ac.PodTemplateSpec().WithLabels(podLabels(in.Cluster)).WithAnnotations(annotations).WithSpec(pod), nil
+}
+
+// podCount is the effective number of instances, or zero while an in-place restore stops them all.
+func podCount(in Input) int32 {
+	if restore := in.Cluster.Status.Restore; restore != nil && restore.Step == mysqlv1.RestoreStopping {
 		return 0
 	}
-	return Replicas(cluster)
+	return ptr.Deref(in.Replicas, Replicas(in.Cluster))
 }
 
 // claimTemplates returns the volumeClaimTemplates. They are immutable, so those of an existing StatefulSet are copied.

@@ -20,8 +20,7 @@ func volumes(cluster *mysqlv1.MySQLCluster) []*corev1ac.VolumeApplyConfiguration
 			WithMedium(corev1.StorageMediumMemory).WithSizeLimit(resource.MustParse(runSize))),
 		emptyDir(naming.VolumeBin, corev1ac.EmptyDirVolumeSource().WithSizeLimit(resource.MustParse(binSize))),
 		emptyDir(naming.VolumeTmp, corev1ac.EmptyDirVolumeSource()),
-		corev1ac.Volume().WithName(naming.VolumeConfig).
-			WithConfigMap(corev1ac.ConfigMapVolumeSource().WithName(naming.ConfigMap(name)).WithDefaultMode(readable)),
+		settingsVolume(),
 		internalVolume(name),
 		secretVolume(naming.VolumeApp, naming.SecretApp(name)),
 		secretVolume(naming.VolumeTLS, naming.SecretTLS(name)),

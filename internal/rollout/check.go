@@ -12,8 +12,12 @@ import (
 // bug in Next deletes no pod.
 func Check(v View, step Step) error {
 	switch step.Action {
-	case ActionNone, ActionComplete, ActionRefuse:
+	case ActionNone, ActionComplete, ActionRefuse, ActionStore:
 		return nil
+	case ActionApply:
+		return checkStored(v, step, WaitApply)
+	case ActionUpdate:
+		return errors.Join(checkDeletion(v, step), checkStored(v, step, WaitPod), checkUpdate(v, step))
 	case ActionRestart:
 		return errors.Join(checkDeletion(v, step), checkRestart(v, step))
 	case ActionRecreate:
@@ -59,6 +63,33 @@ func checkRestart(v View, step Step) error {
 		if other.Name != step.Instance && (!other.Pod.Ready || !other.InSync) {
 			return fmt.Errorf("%s is not Ready and in sync", other.Name)
 		}
+	}
+	return nil
+}
+
+// checkStored checks that the stored progress announces a step for this very pod.
+func checkStored(v View, step Step, want Wait) error {
+	p := v.Update.Progress
+	if p.WaitingFor != want || p.Instance != step.Instance || p.PodUID != v.instance(step.Instance).Pod.UID {
+		return fmt.Errorf("the update of this pod of %s has not been stored", step.Instance)
+	}
+	return nil
+}
+
+func checkUpdate(v View, step Step) error {
+	i, p := v.instance(step.Instance), v.Update.Progress
+	switch {
+	case v.Update.Template != p.Goal():
+		return errors.New("the pod template has another revision")
+	case i.PVCTerminating && !mayDiscardData(v, p, i):
+		return fmt.Errorf("the data of %s would be deleted with its pod", i.Name)
+	case isDown(v, i):
+		return nil
+	case i.Name == v.Primary && len(v.Instances) > 1:
+		return errors.New("the primary role has not been moved")
+	}
+	if others := v.matching(func(o Instance) bool { return o.Name != i.Name && !isHealthy(o) }); len(others) > 0 {
+		return fmt.Errorf("%s is not Ready and in sync", others[0].Name)
 	}
 	return nil
 }

@@ -12,7 +12,13 @@ const (
 	ActionRecreate Action = "Recreate"
 	// ActionRestart deletes the pod that the request names.
 	ActionRestart Action = "Restart"
-	// ActionComplete removes a request whose pod is terminating or has been replaced.
+	// ActionStore stores the progress of an update.
+	ActionStore Action = "Store"
+	// ActionUpdate deletes a pod, so that it is recreated with the goal of the update.
+	ActionUpdate Action = "Update"
+	// ActionApply applies the goal of the update to a running instance.
+	ActionApply Action = "Apply"
+	// ActionComplete removes a request that has been executed or stored.
 	ActionComplete Action = "Complete"
 	// ActionRefuse removes a request without executing it.
 	ActionRefuse Action = "Refuse"
@@ -29,6 +35,8 @@ const (
 	ReasonNodeNotReady Reason = "NodeNotReady"
 	// ReasonRequested means that the user requested the restart.
 	ReasonRequested Reason = "Requested"
+	// ReasonUpdate means that the instance is the current one of a rolling update.
+	ReasonUpdate Reason = "Update"
 )
 
 // Reasons for refusing a request.
@@ -47,6 +55,8 @@ const (
 	ReasonOtherUnavailable Reason = "OtherUnavailable"
 	// ReasonNoPod means that the instance has no pod, or that its pod is already terminating.
 	ReasonNoPod Reason = "NoPod"
+	// ReasonBusy means that the state of the cluster, for example another operation, does not allow a restart.
+	ReasonBusy Reason = "Busy"
 )
 
 // Step is the next thing to do. The zero value does nothing.
@@ -58,13 +68,20 @@ type Step struct {
 	Blocker string
 	// Message explains a refusal to the user.
 	Message string
+	// Progress is what ActionStore stores.
+	Progress *Progress
 }
 
 // Next returns the next step. It affects at most one pod.
 func Next(v View) Step {
-	switch {
-	case v.Paused:
+	if v.Paused {
 		return Step{}
+	}
+	switch step := nextUpdate(v); {
+	case step.Action != ActionNone:
+		return step
+	case v.Request.All:
+		return answerRestartAll(v)
 	case v.Request.ID != "":
 		return nextRequested(v)
 	}

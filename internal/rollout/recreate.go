@@ -20,7 +20,8 @@ const (
 
 // nextRecreate selects the first pod that recreating would help. This is how a corrected spec reaches broken pods.
 func nextRecreate(v View) Step {
-	if v.SpecInvalid || slices.ContainsFunc(v.Instances, isTerminating) {
+	p := v.Update.Progress
+	if v.SpecInvalid || p.WaitingFor == WaitPod || slices.ContainsFunc(v.Instances, isTerminating) {
 		return Step{}
 	}
 	for _, i := range v.Instances {
@@ -30,11 +31,16 @@ func nextRecreate(v View) Step {
 			// The data would be deleted with the pod. Only the user can decide that the other copies are enough.
 		case isStranded(v, i):
 			return Step{Action: ActionRecreate, Instance: i.Name, Reason: ReasonNodeNotReady}
-		case i.Pod.Outdated && cannotStart(v, i):
+		case isOutdated(p, i) && cannotStart(v, i):
 			return Step{Action: ActionRecreate, Instance: i.Name, Reason: ReasonCannotStart}
 		}
 	}
 	return Step{}
+}
+
+// isOutdated reports whether a new pod would be newer. A canary differs from the template too, but is ahead of it.
+func isOutdated(p Progress, i Instance) bool {
+	return i.Pod.Outdated && (p.isProven() || i.Pod.Revision != p.Revision)
 }
 
 // isTerminating reports whether an instance's pod is terminating and is still expected to finish.

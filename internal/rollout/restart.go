@@ -31,9 +31,14 @@ func nextRequested(v View) Step {
 		return Step{Action: ActionComplete, Instance: r.Instance}
 	case r.Expired():
 		return refuse(r.Instance, ReasonExpired, r.Instance, messageExpired)
+	case v.otherDisruption() != "":
+		return refuse(r.Instance, ReasonBusy, r.Instance, v.otherDisruption())
 	}
 	if step, refused := Refusal(v, r.Instance); refused {
 		return step
+	}
+	if !v.SpecInvalid && v.Update.TemplateError == "" && v.Update.Template != TemplateRevision(v) {
+		return Step{} // the new pod would miss a change that was made just before the request
 	}
 	return Step{Action: ActionRestart, Instance: r.Instance, Reason: ReasonRequested}
 }

@@ -14,16 +14,20 @@ type View struct {
 	Bootstrapped bool
 	// Primary is the recorded primary, or empty.
 	Primary string
-	// Instances lists the desired instances and any others that have a pod or a PVC, by ordinal.
+	// Instances lists the desired instances and any others that have a pod, by ordinal.
 	Instances []Instance
 	// Request is the pending restart request, or the zero value.
 	Request Request
+	// Update is the input of rolling updates.
+	Update Update
 }
 
-// Request is a user's request to restart an instance.
+// Request is a user's request to restart one instance or all.
 type Request struct {
-	ID       string
-	Instance string
+	ID string
+	// All is true for a rolling restart of all instances. With Retry it rolls out the failed revision again.
+	All, Retry bool
+	Instance   string
 	// PodUID is the pod to delete. Naming it makes the request idempotent without any stored progress.
 	PodUID string
 	// Age is the time since the request was made. It is negative if the client's clock is ahead, and the maximum
@@ -49,6 +53,18 @@ type Instance struct {
 	ReportsReady bool
 	// Working is true if its last report said that it is initializing, cloning, starting or running.
 	Working bool
+	// MySQLRunning, Cloning and Donating are true if a recent report says that mysqld is running, that the instance is
+	// being cloned, or that a clone or a backup reads from it.
+	MySQLRunning, Cloning, Donating bool
+	// PodAge is how long the operator has seen the current pod, or its absence.
+	PodAge time.Duration
+	// Crash is why mysqld has exited or may not start, as reported from the current pod.
+	Crash string
+	// PodFailure is why the pod or one of its containers cannot start. Unschedulable is true if no node fits it.
+	PodFailure    string
+	Unschedulable bool
+	// Problem describes any other problem of the instance.
+	Problem string
 }
 
 // Pod is the state of an instance's pod. The zero value means that there is none.
@@ -61,6 +77,16 @@ type Pod struct {
 	PastGracePeriod time.Duration
 	// Outdated is true if the pod was created from an older template.
 	Outdated bool
+	// Revision is the revision that the pod runs. It is empty for a pod of release 0.2.0.
+	Revision string
+	// Recorded is true if the content of that revision is stored, so that a rollback could return to it.
+	Recorded bool
+	// Applying is true if the revision was only partly applied without a restart.
+	Applying bool
+	// Online is true if the pod can reach the goal of the update without a restart.
+	Online bool
+	// Evicted is true if the kubelet has evicted or rejected the pod.
+	Evicted bool
 	// Running is true if the pod phase is Running.
 	Running bool
 	// Ready is true if the pod is Ready and not terminating.

@@ -27,6 +27,7 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 		validateVersion(&c.Spec, spec),
 		validateReplicas(&c.Spec, spec),
 		validateDurations(&c.Spec, spec),
+		validateUpdateStrategy(&c.Spec.UpdateStrategy, spec.Child("updateStrategy")),
 		validateResources(&c.Spec.Resources, spec.Child("resources")),
 		validateConfig(c.Spec.MySQL.Config, spec.Child("mysql", "config")),
 		validateBootstrap(c.Spec.Bootstrap, spec.Child("bootstrap")),

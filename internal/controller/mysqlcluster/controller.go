@@ -57,6 +57,7 @@ type step struct {
 // start without their Secrets and ConfigMap, and have no DNS names without the headless Service.
 func (r *Reconciler) children() []step {
 	return []step{
+		{"revision", r.selectRevision},
 		{"certificates", r.reconcileCertificates},
 		{"secrets", r.reconcileSecrets},
 		{"config", r.reconcileConfig},

@@ -72,6 +72,7 @@ func (r *Reconciler) reconcileStatefulSet(ctx context.Context, s *scope) kube.Ou
 	switch {
 	case apierrors.IsInvalid(err):
 		// Retrying cannot fix an invalid pod template (for example from podTemplate.spec); the user must change it.
+		s.found.templateError = err.Error()
 		return kube.Stop(err, mysqlv1.ReasonApplyFailed)
 	case err != nil:
 		return kube.Retry(err)

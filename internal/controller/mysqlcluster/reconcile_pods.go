@@ -3,6 +3,7 @@
 package mysqlcluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -23,8 +25,11 @@ import (
 
 // reconcilePods executes the next step of internal/rollout.
 func (r *Reconciler) reconcilePods(ctx context.Context, s *scope) kube.Outcome {
-	view := rolloutView(s)
-	next := rollout.Next(view)
+	view := r.updateView(ctx, s)
+	return r.executeStep(ctx, s, view, rollout.Next(view)).Merge(requeueUpdate(s.progress()))
+}
+
+func (r *Reconciler) executeStep(ctx context.Context, s *scope, view rollout.View, next rollout.Step) kube.Outcome {
 	if err := rollout.Check(view, next); err != nil {
 		return kube.Retry(fmt.Errorf("check step %s for %s: %w", next.Action, next.Instance, err))
 	}
@@ -33,10 +38,17 @@ func (r *Reconciler) reconcilePods(ctx context.Context, s *scope) kube.Outcome {
 		return r.deletePod(ctx, s, next, events.PodReplaced(next.Instance, recreateCause(s, next)))
 	case rollout.ActionRestart:
 		return r.deletePod(ctx, s, next, events.PodRestarted(view.Request.ID, next.Instance))
+	case rollout.ActionStore:
+		return r.storeProgress(ctx, s, *next.Progress)
+	case rollout.ActionUpdate:
+		return r.updatePod(ctx, s, next)
+	case rollout.ActionApply:
+		return r.updateOnline(ctx, s, next.Instance)
 	case rollout.ActionComplete:
 		return r.removeRestartRequest(ctx, s)
 	case rollout.ActionRefuse:
-		return r.removeRestartRequest(ctx, s, events.RestartRefused(view.Request.ID, next.Instance, next.Message))
+		subject := cmp.Or(next.Instance, s.cluster.Name)
+		return r.removeRestartRequest(ctx, s, events.RestartRefused(view.Request.ID, subject, next.Message))
 	case rollout.ActionNone:
 	}
 	return kube.Done()
@@ -63,7 +75,7 @@ func recreateCause(s *scope, next rollout.Step) string {
 	return "its node is not ready"
 }
 
-// rolloutView builds the input of internal/rollout from the observed state.
+// rolloutView builds the input of internal/rollout from the observed state. updateView completes it.
 func rolloutView(s *scope) rollout.View {
 	ha := s.ha()
 	view := rollout.View{
@@ -74,6 +86,9 @@ func rolloutView(s *scope) rollout.View {
 		wire.State_STATE_INITIALIZING, wire.State_STATE_CLONING, wire.State_STATE_STARTING, wire.State_STATE_RUNNING,
 	}
 	for _, name := range s.names() {
+		if n, _ := naming.Ordinal(s.cluster.Name, name); s.pods[name] == nil && n >= int(resources.Replicas(s.cluster)) {
+			continue // only a PVC is left
+		}
 		reported := s.observations[name]
 		view.Instances = append(view.Instances, rollout.Instance{
 			Name:           name,
@@ -83,6 +98,7 @@ func rolloutView(s *scope) rollout.View {
 			PVCTerminating: s.hasTerminatingPVC(name),
 			Reachable:      reported.isRecent(s.now),
 			LastContactAge: s.now.Sub(s.lastContact(name)),
+			PodAge:         s.now.Sub(s.seen[name].since),
 			ReportsReady:   reported.Snapshot.GetReady(),
 			Working:        slices.Contains(working, reported.Snapshot.GetState()),
 		})
@@ -98,6 +114,8 @@ func rolloutPod(s *scope, pod *corev1.Pod) rollout.Pod {
 		Exists:           true,
 		UID:              string(pod.UID),
 		Outdated:         isOutdated(s.set, pod),
+		Revision:         pod.Annotations[naming.AnnotationRevision],
+		Applying:         pod.Annotations[naming.AnnotationApplying] != "",
 		Running:          pod.Status.Phase == corev1.PodRunning,
 		Ready:            isReady(pod),
 		WasReady:         pod.Labels[naming.LabelRole] != "",
@@ -136,5 +154,6 @@ func isStatusCurrent(set *appsv1.StatefulSet) bool {
 // isOutdated reports whether a pod was created from an older template than the StatefulSet's current one. It is false
 // until the StatefulSet controller has observed the latest template.
 func isOutdated(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	return isStatusCurrent(set) && pod.Labels[appsv1.ControllerRevisionHashLabelKey] != set.Status.UpdateRevision
+	return isStatusCurrent(set) && pod.Labels[appsv1.ControllerRevisionHashLabelKey] != set.Status.UpdateRevision &&
+		!matchesTemplate(&set.Spec.Template, pod)
 }

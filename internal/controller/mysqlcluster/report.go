@@ -56,7 +56,7 @@ func needsUserAction(reason mysqlv1.Reason) bool {
 	return slices.Contains([]mysqlv1.Reason{
 		mysqlv1.ReasonImagePullFailed, mysqlv1.ReasonPodUnschedulable, mysqlv1.ReasonContainerFailing, mysqlv1.ReasonInvalidSpec,
 		mysqlv1.ReasonApplyFailed, mysqlv1.ReasonStorageGrowRefused, mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonExpiring, mysqlv1.ReasonCertificateInvalid,
-		mysqlv1.ReasonRestoreFailed,
+		mysqlv1.ReasonRestoreFailed, mysqlv1.ReasonRolledBack, mysqlv1.ReasonPreflightFailed, mysqlv1.ReasonRolloutStalled,
 	}, reason)
 }
 
@@ -103,8 +103,8 @@ func conditionEvent(was, is metav1.Condition) []events.Event {
 
 func equalStatus(a, b mysqlv1.MySQLClusterStatus) bool { return equality.Semantic.DeepEqual(a, b) }
 
-// statusConfiguration returns the whole status except ha, which kube.UpdateHA writes, and what the backup and restore
-// controllers write. Server-side apply would remove any other field that is omitted here.
+// statusConfiguration returns the whole status except ha and rollout, which are written by compare-and-swap, and what
+// the backup and restore controllers write. Server-side apply would remove any other field that is omitted here.
 func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClusterStatusApplyConfiguration {
 	out := mysqlv1ac.MySQLClusterStatus().
 		WithObservedGeneration(status.ObservedGeneration).
@@ -116,7 +116,8 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 	for _, i := range status.Instances {
 		out.WithInstances(mysqlv1ac.InstanceStatus().
 			WithName(i.Name).WithRole(i.Role).WithInSync(i.InSync).WithReady(i.Ready).WithState(i.State).
-			WithVersion(i.Version).WithNode(i.Node).WithGTID(i.GTID).WithWhy(i.Why).WithReasons(i.Reasons...))
+			WithVersion(i.Version).WithManagerVersion(i.ManagerVersion).WithNode(i.Node).
+			WithGTID(i.GTID).WithWhy(i.Why).WithReasons(i.Reasons...))
 	}
 	for _, c := range slices.DeleteFunc(slices.Clone(status.Conditions), spec.IsClusterCondition) {
 		out.WithConditions(metav1ac.Condition().

@@ -58,7 +58,9 @@ func readRestartRequest(cluster *mysqlv1.MySQLCluster, now time.Time) rollout.Re
 	if err != nil || r.Object != string(cluster.UID) {
 		return rollout.Request{}
 	}
-	return rollout.Request{ID: r.ID, Instance: r.Instance, PodUID: r.Pod, Age: now.Sub(r.Time.Time)}
+	return rollout.Request{
+		ID: r.ID, All: r.All && r.ID != "", Retry: r.Retry, Instance: r.Instance, PodUID: r.Pod, Age: now.Sub(r.Time.Time),
+	}
 }
 
 // removeRestartRequest removes the restart annotation. The events are recorded only if that succeeds, because a request

@@ -52,17 +52,18 @@ type secrets struct {
 
 // found holds the results of the steps, for the report.
 type found struct {
-	decision     planner.Decision
-	events       []events.Event // actions taken in this reconcile
-	failed       []string       // one message for each step that failed
-	growing      []string       // PVCs that are being expanded
-	growRefused  string         // why the volumes cannot be expanded
-	certificates status.Problem
-	deleting     string // what the deletion is waiting for
-	observed     bool   // the cluster's objects were read
-	planned      bool   // the planner ran, so decision is set
-	connecting   bool   // the reconcile returned early to wait for streams
-	fastPath     bool   // the reconcile skipped everything except HA
+	decision      planner.Decision
+	events        []events.Event // actions taken in this reconcile
+	failed        []string       // one message for each step that failed
+	growing       []string       // PVCs that are being expanded
+	growRefused   string         // why the volumes cannot be expanded
+	certificates  status.Problem
+	templateError string // why the API server rejected the StatefulSet
+	deleting      string // what the deletion is waiting for
+	observed      bool   // the cluster's objects were read
+	planned       bool   // the planner ran, so decision is set
+	connecting    bool   // the reconcile returned early to wait for streams
+	fastPath      bool   // the reconcile skipped everything except HA
 }
 
 // connecting reports whether the first connection attempt to an instance with a role is still in progress. Without this

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
@@ -17,13 +18,16 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // Field length limits, which must match the API's validation markers.
 const (
-	maxGTID = 512
-	maxWhy  = 1024
+	maxGTID           = 512
+	maxWhy            = 1024
+	maxManagerVersion = 64
 )
 
 // stateUnreachable is the state of an instance that is not reporting.
@@ -69,6 +73,8 @@ func gatherFacts(s *scope) status.Facts {
 		Paused:           s.paused,
 		StatefulSetStale: !isStatusCurrent(s.set),
 		Deleting:         s.found.deleting,
+		Rollout:          ptr.Deref(s.cluster.Status.Rollout, mysqlv1.RolloutStatus{}),
+		RolloutStale:     isRolloutStale(s),
 		TerminatingPVCs:  s.withTerminatingPVC(),
 	}
 	f.HA.InSync = s.inSyncWithData()
@@ -89,6 +95,26 @@ func gatherFacts(s *scope) status.Facts {
 		}
 	}
 	return f
+}
+
+// isRolloutStale reports whether status.rollout does not say yet what happens with the latest spec. Until then the pods
+// match their template, and the cluster would appear to be up to date.
+func isRolloutStale(s *scope) bool {
+	p := s.progress()
+	return !s.paused && (p.Revision != revision.Of(s.cluster).Name || p.Phase == rollout.PhasePending && p.WaitingFor == "")
+}
+
+// managerVersion returns the release of an instance's manager. It is remembered while the instance is unreachable.
+func managerVersion(s *scope, name string) string {
+	if reported := s.observations[name].Snapshot.GetManagerVersion(); reported != "" || s.pods[name] == nil {
+		return kube.Truncate(reported, maxManagerVersion)
+	}
+	for _, before := range s.cluster.Status.Instances {
+		if before.Name == name {
+			return before.ManagerVersion
+		}
+	}
+	return ""
 }
 
 // addHealthFacts adds the problems that an instance can have while it is Ready.
@@ -189,15 +215,16 @@ func instanceStatuses(s *scope) []mysqlv1.InstanceStatus {
 	for _, name := range s.names() {
 		pod, reported := s.pods[name], s.observations[name].Snapshot
 		instance := mysqlv1.InstanceStatus{
-			Name:    name,
-			Role:    roleOf(ha, name, reported),
-			InSync:  isMember(ha.InSync, name, reported),
-			Ready:   isReady(pod),
-			State:   stateOf(s, name),
-			Version: reported.GetMysqlVersion(),
-			Node:    s.nodeOf(name),
-			Why:     kube.Truncate(instanceWhy(s, name), maxWhy),
-			Reasons: instanceReasons(s, name),
+			Name:           name,
+			Role:           roleOf(ha, name, reported),
+			InSync:         isMember(ha.InSync, name, reported),
+			Ready:          isReady(pod),
+			State:          stateOf(s, name),
+			Version:        reported.GetMysqlVersion(),
+			ManagerVersion: managerVersion(s, name),
+			Node:           s.nodeOf(name),
+			Why:            kube.Truncate(instanceWhy(s, name), maxWhy),
+			Reasons:        instanceReasons(s, name),
 		}
 		if own, ok := executed(reported); ok {
 			text := own.String()
@@ -278,12 +305,12 @@ func describeDifference(primary, own gtid.Set, errant bool) string { //nolint:re
 	return strings.Join(parts, " ")
 }
 
-// sameStatus compares two statuses. It ignores ha and the journal, which are written elsewhere, and the GTID sets,
+// sameStatus compares two statuses. It ignores the parts that are written elsewhere, and the GTID sets,
 // which change with every transaction and are written only together with other changes.
 func sameStatus(a, b mysqlv1.MySQLClusterStatus) bool {
 	a, b = *a.DeepCopy(), *b.DeepCopy()
 	for _, st := range []*mysqlv1.MySQLClusterStatus{&a, &b} {
-		st.HA, st.Decisions = nil, nil
+		st.HA, st.Decisions, st.Rollout = nil, nil, nil
 		st.Backup, st.Restore, st.Origin = nil, nil, nil
 		// The order of the list depends on which field owner wrote last.
 		slices.SortFunc(st.Conditions, func(x, y metav1.Condition) int { return strings.Compare(x.Type, y.Type) })

@@ -30,6 +30,7 @@ func buildView(s *scope) planner.View {
 	for _, name := range s.names() {
 		view.Instances = append(view.Instances, viewInstance(s, name))
 	}
+	requestUpdateSwitchover(s, &view)
 	return view
 }
 

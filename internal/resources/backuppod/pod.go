@@ -17,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
 )
 
 // userID is the UID and GID of mysql in the official images. Pods on the operator's image use it too, because they
@@ -132,7 +133,8 @@ func (p Pod) template() (corev1.PodTemplateSpec, error) {
 		main.Image, main.Command[0] = p.mysqlImage(), naming.PathBin+"/"+naming.BinaryName
 	}
 	pod.Containers = []corev1.Container{main}
-	if c := p.Cluster.DeepCopy(); c != nil {
+	if p.Cluster != nil {
+		c := revision.Effective(p.Cluster).DeepCopy()
 		pod.ImagePullSecrets = c.Spec.ImagePullSecrets
 		pod.NodeSelector, pod.Tolerations = c.Spec.Placement.NodeSelector, c.Spec.Placement.Tolerations
 	}
@@ -147,7 +149,7 @@ func (p Pod) mysqlImage() string {
 	if p.Cluster == nil {
 		return p.External.Image
 	}
-	return resources.Input{Cluster: p.Cluster, Platform: p.Platform}.Image()
+	return resources.Input{Cluster: revision.Effective(p.Cluster), Platform: p.Platform}.Image()
 }
 
 // container returns a container that runs the task command from the operator's image.

@@ -121,6 +121,8 @@ func progressingCondition(f Facts) kube.Condition {
 		return yes(t, mysqlv1.ReasonDeleting, f.Deleting)
 	case f.Decision.Progressing:
 		return yes(t, reasonOf(f.Decision), decisionMessage(f.Decision))
+	case isRollingOut(f) && (f.Rollout.Instance != "" || f.Decision.Reason == planner.ReasonHealthy):
+		return yes(t, mysqlv1.ReasonRollingOut, f.Rollout.Message)
 	}
 	if f.Decision.Reason == planner.ReasonHealthy || f.Decision.Reason == "" {
 		return no(t, mysqlv1.ReasonSteady, "no changes are in progress")
@@ -141,16 +143,8 @@ func upToDateCondition(f Facts) kube.Condition {
 		return no(t, mysqlv1.ReasonStorageGrowRefused, f.GrowRefused)
 	case len(f.Growing) > 0:
 		return no(t, mysqlv1.ReasonStorageGrowing, "growing "+strings.Join(f.Growing, ", "))
-	case f.StatefulSetStale:
-		return unknown(t, mysqlv1.ReasonWaitingForStatefulSet, "the StatefulSet controller has not observed the latest pod template yet")
-	case len(f.Outdated) > 0:
-		return no(t, mysqlv1.ReasonRestartPending,
-			"restart required to apply the new settings or pod template: "+strings.Join(f.Outdated, ", "))
-	case f.Paused:
-		// Pods are compared with the objects from before the pause, so a later spec change would appear to be applied.
-		return unknown(t, mysqlv1.ReasonPausedByUser, "the cluster is paused; it will be compared with its spec when it is resumed")
 	}
-	return yes(t, mysqlv1.ReasonAllUpToDate, "all instances match the spec")
+	return revisionCondition(f)
 }
 
 func certificatesCondition(f Facts) kube.Condition {

@@ -27,6 +27,8 @@ type Facts struct {
 	SeriesMismatch             string            // describes a spec or image of another MySQL series than the data
 	Failed                     []string          // one message for each reconcile step that failed
 	Invalid                    error             // validation errors of the spec
+	Rollout                    mysqlv1.RolloutStatus
+	RolloutStale               bool // Rollout does not describe the latest spec yet
 	Certificates               Problem
 	Paused                     bool
 	Deleting                   string // what the deletion is waiting for; empty unless the cluster is being deleted

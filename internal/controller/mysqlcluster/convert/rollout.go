@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package convert
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
+)
+
+// MaxRolloutText is the length limit of the texts in status.rollout, in the API's validation markers.
+const MaxRolloutText = 2048
+
+// Progress converts status.rollout, which may be nil.
+func Progress(s *mysqlv1.RolloutStatus) rollout.Progress {
+	if s == nil {
+		return rollout.Progress{}
+	}
+	return rollout.Progress{
+		Revision: s.Revision, LastGood: s.LastGoodRevision, Failed: s.FailedRevision, Adopted: s.AdoptedRevision,
+		Failure: s.Failure, Phase: rollout.Phase(s.Phase), Pending: s.PendingInstances,
+		RestartRequest: s.RestartRequest, Requested: s.Requested, RestartPods: s.RestartPods,
+		Current: rollout.Current{
+			WaitingFor: rollout.Wait(s.WaitingFor), Message: s.Message, Stalled: s.Stalled,
+			Instance: s.Instance, PodUID: s.PodUID, Deadline: s.Deadline.Time, SoakEnd: s.SoakEnd.Time,
+		},
+	}
+}
+
+// RolloutStatus converts the progress of an update. The caller adds the content of the revisions.
+func RolloutStatus(p rollout.Progress) *mysqlv1.RolloutStatus {
+	return &mysqlv1.RolloutStatus{
+		Revision: p.Revision, LastGoodRevision: p.LastGood, FailedRevision: p.Failed, AdoptedRevision: p.Adopted,
+		Failure: kube.Truncate(p.Failure, MaxRolloutText), Phase: mysqlv1.RolloutPhase(p.Phase), PendingInstances: p.Pending,
+		RestartRequest: p.RestartRequest, Requested: p.Requested, RestartPods: p.RestartPods,
+		WaitingFor: mysqlv1.RolloutWait(p.WaitingFor), Message: kube.Truncate(p.Message, MaxRolloutText), Stalled: p.Stalled,
+		Instance: p.Instance, PodUID: p.PodUID, Deadline: metav1.NewTime(p.Deadline), SoakEnd: metav1.NewTime(p.SoakEnd),
+	}
+}

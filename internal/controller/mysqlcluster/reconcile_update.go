@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
+)
+
+const (
+	// updateInterval is the requeue delay while an update waits for a deadline, the soak or a hook.
+	updateInterval = time.Second
+	// updateIdleInterval is the requeue delay while it waits for something that may take hours.
+	updateIdleInterval = 30 * time.Second
+)
+
+// selectRevision sets the effective spec, from which the child objects are built.
+func (r *Reconciler) selectRevision(_ context.Context, s *scope) kube.Outcome {
+	view := rolloutView(s)
+	view.Update = rollout.Update{Desired: revision.Of(s.cluster).Name, Progress: s.progress()}
+	if name := rollout.TemplateRevision(view); name != view.Update.Desired {
+		selected, found := revision.Stored(s.cluster, name)
+		if !found {
+			err := fmt.Errorf("status.rollout.revisions lacks revision %s, so new pods get the spec; remove status.rollout", name)
+			return kube.Stop(err, mysqlv1.ReasonApplyFailed)
+		}
+		s.in.Cluster = selected.Apply(s.in.Cluster)
+	}
+	return kube.Done()
+}
+
+// storeProgress writes status.rollout if the cluster has not changed since it was read.
+func (r *Reconciler) storeProgress(ctx context.Context, s *scope, p rollout.Progress) kube.Outcome {
+	updated := s.cluster.DeepCopy()
+	updated.Status.Rollout = convert.RolloutStatus(p)
+	updated.Status.Rollout.Revisions = referencedRevisions(s, p)
+	if equality.Semantic.DeepEqual(updated.Status.Rollout, s.cluster.Status.Rollout) {
+		return kube.Done() // it differed only in text that is truncated
+	}
+	patch := client.MergeFromWithOptions(s.cluster, client.MergeFromWithOptimisticLock{})
+	if err := r.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerStatus)); err != nil {
+		return kube.Retry(fmt.Errorf("store status.rollout: %w", err))
+	}
+	s.found.events = append(s.found.events, progressEvents(s.progress(), p)...)
+	s.cluster = updated
+	return kube.Wait(kube.SoonInterval, mysqlv1.ReasonRollingOut)
+}
+
+// referencedRevisions returns the content of the revisions that the progress or a pod refers to.
+func referencedRevisions(s *scope, p rollout.Progress) []mysqlv1.RevisionStatus {
+	used := map[string]bool{p.LastGood: true, p.Adopted: true}
+	for _, pod := range s.pods {
+		used[pod.Annotations[naming.AnnotationRevision]], used[pod.Annotations[naming.AnnotationApplying]] = true, true
+	}
+	var list []mysqlv1.RevisionStatus
+	if stored := s.cluster.Status.Rollout; stored != nil {
+		list = slices.DeleteFunc(slices.Clone(stored.Revisions), func(r mysqlv1.RevisionStatus) bool {
+			return !used[r.Name] || r.Name == p.Revision
+		})
+	}
+	return append(list, revision.Of(s.cluster).Status())
+}
+
+// progressEvents returns the events for a stored change that no condition records.
+func progressEvents(before, after rollout.Progress) []events.Event {
+	if after.RestartRequest != before.RestartRequest {
+		return []events.Event{events.RestartAccepted(after.RestartRequest)}
+	}
+	return nil
+}
+
+// revisionsOf returns the revision of an instance's pod and the goal of the update. If the former is not recorded, the
+// last good revision takes its place.
+func revisionsOf(s *scope, instance string) (from, to revision.Revision) {
+	p := s.progress()
+	from, found := revision.Stored(s.cluster, p.RevisionOf(rolloutPod(s, s.pods[instance])))
+	if !found {
+		from, _ = revision.Stored(s.cluster, p.LastGood)
+	}
+	to, _ = revision.Stored(s.cluster, p.Goal())
+	return from, to
+}
+
+// updatePod deletes the pod of the instance that is being updated.
+func (r *Reconciler) updatePod(ctx context.Context, s *scope, next rollout.Step) kube.Outcome {
+	from, to := revisionsOf(s, next.Instance)
+	if prepare := r.updateHooks().beforeRestart; prepare != nil {
+		if ready, err := prepare(ctx, s, next.Instance, from, to); err != nil || !ready {
+			return kube.From(err)
+		}
+	}
+	return r.deletePod(ctx, s, next, events.PodUpdated(next.Instance, to.Name))
+}
+
+// updateOnline applies the goal of the update to a running instance. The pod is marked first, so that a change that is
+// only partly applied is rolled back too.
+func (r *Reconciler) updateOnline(ctx context.Context, s *scope, instance string) kube.Outcome {
+	from, to := revisionsOf(s, instance)
+	marks := s.pods[instance].Annotations
+	if from.Name != to.Name {
+		return kube.From(r.annotatePod(ctx, s, instance, func(meta *metav1.ObjectMeta) {
+			metav1.SetMetaDataAnnotation(meta, naming.AnnotationRevision, to.Name)
+			metav1.SetMetaDataAnnotation(meta, naming.AnnotationApplying, from.Name)
+		})).Merge(kube.Wait(kube.SoonInterval, mysqlv1.ReasonRollingOut))
+	}
+	if previous, found := revision.Stored(s.cluster, marks[naming.AnnotationApplying]); found {
+		from = previous
+	}
+	result, err := r.updateHooks().applyOnline(ctx, s, instance, from, to)
+	switch {
+	case err != nil:
+		return kube.Retry(fmt.Errorf("update %s without a restart: %w", instance, err))
+	case result.State != rollout.OnlineDone:
+		return r.storeProgress(ctx, s, rollout.AfterOnline(s.progress(), result))
+	}
+	err = r.annotatePod(ctx, s, instance, func(meta *metav1.ObjectMeta) { delete(meta.Annotations, naming.AnnotationApplying) })
+	if err == nil {
+		s.found.events = append(s.found.events, events.InstanceUpdated(instance, to.Name))
+	}
+	return kube.From(err)
+}
+
+// +kubebuilder:rbac:groups="",resources=pods,verbs=patch
+
+func (r *Reconciler) annotatePod(ctx context.Context, s *scope, instance string, change func(*metav1.ObjectMeta)) error {
+	after := s.pods[instance].DeepCopy()
+	change(&after.ObjectMeta)
+	return kube.PatchExact(ctx, r.Client, s.pods[instance], after, naming.OwnerCluster)
+}
+
+// requeueUpdate schedules the next look at an unfinished update, because no event marks a deadline or a window.
+func requeueUpdate(p rollout.Progress) kube.Outcome {
+	switch {
+	case p.WaitingFor == "":
+		return kube.Done()
+	case p.Stalled || slices.Contains([]rollout.Wait{rollout.WaitRestart, rollout.WaitWindow, rollout.WaitPromotion}, p.WaitingFor),
+		p.Phase == rollout.PhasePreflightFailed, p.WaitingFor == rollout.WaitOperation:
+		return kube.Wait(updateIdleInterval, mysqlv1.ReasonRestartPending)
+	}
+	return kube.Wait(updateInterval, mysqlv1.ReasonRollingOut)
+}
+
+// matchesTemplate reports whether a pod has everything that a template would give it, possibly without a restart.
+func matchesTemplate(template *corev1.PodTemplateSpec, pod *corev1.Pod) bool {
+	same := func(key string) bool {
+		return pod.Annotations[key] != "" && pod.Annotations[key] == template.Annotations[key]
+	}
+	return same(naming.AnnotationRevision) && same(naming.AnnotationTemplateHash)
+}

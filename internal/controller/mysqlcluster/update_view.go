@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	backupspec "github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// Defaults of spec.updateStrategy.
+const (
+	defaultSoak          = 30 * time.Second
+	defaultUpdateTimeout = 10 * time.Minute
+)
+
+// progress returns the stored progress of the update, including this reconcile's own write.
+func (s *scope) progress() rollout.Progress { return convert.Progress(s.cluster.Status.Rollout) }
+
+// updateView returns the complete input of internal/rollout.
+func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
+	hooks, view, desired, p := r.updateHooks(), rolloutView(s), revision.Of(s.cluster), s.progress()
+	view.Update = rollout.Update{
+		Now: s.now.Truncate(time.Second), Desired: desired.Name, Progress: p,
+		Strategy:      updateStrategy(s.cluster.Spec.UpdateStrategy, s.now),
+		TemplateError: s.found.templateError,
+		Healthy:       s.found.planned && s.found.decision.Reason == planner.ReasonHealthy,
+	}
+	if isStatusCurrent(s.set) {
+		view.Update.Template = s.set.Spec.Template.Annotations[naming.AnnotationRevision]
+	}
+	view.Update.Busy, view.Update.Stopped = otherOperations(s, hooks)
+	if hooks.inspect != nil && p.Revision == desired.Name && p.Goal() != p.LastGood {
+		if good, found := revision.Stored(s.cluster, p.LastGood); found {
+			view.Update.Checks = hooks.inspect(ctx, s, good, desired)
+		}
+	}
+	for n := range view.Instances {
+		addUpdateFacts(s, hooks, &view.Instances[n])
+	}
+	return view
+}
+
+// otherOperations describes what keeps a restart from beginning, and what is stopping all instances.
+func otherOperations(s *scope, hooks updateHooks) (busy, stopped string) {
+	const restoring = "waiting for the restore to finish"
+	if hooks.busy != nil {
+		busy = hooks.busy(s)
+	}
+	if hooks.stopped != nil {
+		stopped = hooks.stopped(s)
+	}
+	replacing := []mysqlv1.RestoreStep{mysqlv1.RestoreClosing, mysqlv1.RestoreStopping, mysqlv1.RestoreLoading}
+	switch step := restoreOf(s.cluster).Step; {
+	case s.cluster.DeletionTimestamp != nil:
+		stopped = "the cluster is being deleted"
+	case slices.Contains(replacing, step):
+		stopped = restoring
+	case step == mysqlv1.RestorePreparing:
+		busy = restoring
+	}
+	return busy, stopped
+}
+
+func updateStrategy(spec mysqlv1.UpdateStrategySpec, now time.Time) rollout.Strategy {
+	return rollout.Strategy{
+		Manual:      spec.Mode == mysqlv1.UpdateManual,
+		Supervised:  spec.Primary == mysqlv1.PrimarySupervised,
+		Soak:        ptr.Deref(spec.Soak, metav1.Duration{Duration: defaultSoak}).Duration,
+		Timeout:     cmp.Or(duration(spec.Timeout), defaultUpdateTimeout),
+		WindowOpens: windowOpens(spec.Window, now),
+	}
+}
+
+// windowOpens returns the start of the next maintenance window, or the zero time if one is open or none is set.
+func windowOpens(window *mysqlv1.MaintenanceWindow, now time.Time) time.Time {
+	if window == nil {
+		return time.Time{}
+	}
+	schedule, err := backupspec.ParseSchedule(window.Schedule, window.TimeZone)
+	if err != nil {
+		return time.Time{} // validation rejects the spec, so no update is made
+	}
+	if start := schedule.Next(now.Add(-window.Duration.Duration)); start.After(now) {
+		return start
+	}
+	return time.Time{}
+}
+
+// addUpdateFacts adds what only rolling updates need to know about an instance.
+func addUpdateFacts(s *scope, hooks updateHooks, i *rollout.Instance) {
+	pod, p := s.pods[i.Name], s.progress()
+	if pod == nil {
+		return
+	}
+	if reported := s.observations[i.Name].Snapshot; i.Reachable && isReportOf(reported, pod) {
+		addReportedFacts(reported, i)
+	}
+	failure := podFailure(pod)
+	i.PodFailure, i.Unschedulable = failure.Message, failure.Reason == mysqlv1.ReasonPodUnschedulable
+	if pod.Status.Phase == corev1.PodFailed && pod.Status.Reason != "" {
+		i.Pod.Evicted, i.Crash = true, fmt.Sprintf("the kubelet stopped the pod: %s: %s", pod.Status.Reason, pod.Status.Message)
+	}
+	if i.Name == p.Instance {
+		i.Problem = instanceWhy(s, i.Name)
+	}
+	from, recorded := revision.Stored(s.cluster, p.RevisionOf(i.Pod))
+	i.Pod.Recorded = recorded
+	if to, found := revision.Stored(s.cluster, p.Goal()); found && recorded {
+		i.Pod.Online = canApplyOnline(s, hooks, i, from, to)
+	}
+}
+
+// canApplyOnline reports whether an instance needs a revision and can get it without a restart.
+func canApplyOnline(s *scope, hooks updateHooks, i *rollout.Instance, from, to revision.Revision) bool {
+	if hooks.canApplyOnline == nil || i.Pod.Revision == "" {
+		return false
+	}
+	if from.Name == to.Name {
+		return i.Pod.Applying // an attempt is under way
+	}
+	return !revision.Diff(from, to).NeedsRestart() && hooks.canApplyOnline(s, i.Name, from, to)
+}
+
+func addReportedFacts(reported *wire.Snapshot, i *rollout.Instance) {
+	state := reported.GetState()
+	i.MySQLRunning, i.Donating = state == wire.State_STATE_RUNNING, reported.GetLending()
+	i.Cloning = state == wire.State_STATE_CLONING
+	if state == wire.State_STATE_DOWN || state == wire.State_STATE_QUARANTINED {
+		i.Crash = reported.GetWhy()
+	}
+}
+
+// isReportOf reports whether a snapshot comes from this pod. The last report of its predecessor may still be recent.
+func isReportOf(reported *wire.Snapshot, pod *corev1.Pod) bool {
+	_, uid, found := strings.Cut(reported.GetBootId(), "/")
+	return !found || uid == string(pod.UID)
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+const (
+	// creationGrace is how long the StatefulSet controller may take to create a pod. After that the API server is
+	// assumed to reject it, for example because of a quota.
+	creationGrace = time.Minute
+	// pullGrace is how long a new pod may fail to start. It lets the kubelet retry a failed image pull once.
+	pullGrace = 20 * time.Second
+	// repairGrace is how long an instance that has served must be failing before it is updated out of turn.
+	repairGrace = time.Minute
+)
+
+// isHealthy reports whether an instance serves and holds every acknowledged write. The pod's condition lags behind the
+// instance's own report, so both are required.
+func isHealthy(i Instance) bool { return i.Pod.Ready && i.InSync && i.Reachable && i.ReportsReady }
+
+// isDown reports whether the cluster loses nothing if an instance is restarted.
+func isDown(v View, i Instance) bool {
+	return i.Name != v.Primary && !i.InSync || !i.Pod.Ready && !i.MySQLRunning
+}
+
+// needsRepair reports whether an instance is updated without waiting for a healthy cluster or the maintenance window.
+// Without this exemption, a spec change could never reach the pods that it is meant to fix.
+func needsRepair(v View, p Progress, i Instance) bool {
+	if !i.Pod.Exists {
+		return !p.isProven() && i.PodAge >= creationGrace
+	}
+	if !p.needsUpdate(i) || !isDown(v, i) || i.Cloning || mayBeLastCandidate(v, i) {
+		return false
+	}
+	return isAbandoned(v, p, i) || isFailing(i)
+}
+
+// isFailing reports whether an instance cannot start, and has had the time to recover if it has served before.
+func isFailing(i Instance) bool {
+	return cmp.Or(i.Crash, i.PodFailure) != "" && (!i.Pod.WasReady || i.Pod.NotReadyFor >= repairGrace)
+}
+
+// isAbandoned reports whether an instance is down with a revision that has failed or was replaced before it was proven.
+func isAbandoned(v View, p Progress, i Instance) bool {
+	return i.Pod.Exists && isDown(v, i) && p.RevisionOf(i.Pod) != p.LastGood && p.RevisionOf(i.Pod) != p.Goal()
+}
+
+// failureOf returns the evidence that an updated instance has failed, or "". A pod that cannot be scheduled is given
+// the whole timeout, because a cluster autoscaler may be adding a node.
+func failureOf(i Instance) string {
+	if i.Crash == "" && !i.Unschedulable && i.PodAge >= pullGrace {
+		return i.PodFailure
+	}
+	return i.Crash
+}
+
+// isOnline reports whether an instance can reach the goal without a restart.
+func isOnline(v View, p Progress, i Instance) bool {
+	return i.Pod.Online && !isDown(v, i) && !slices.Contains(p.RestartPods, i.Pod.UID)
+}
+
+// needsSwitchover reports whether the primary role must be moved before an instance is restarted.
+func needsSwitchover(v View, p Progress, i Instance) bool {
+	return i.Name == v.Primary && len(v.Instances) > 1 && !needsRepair(v, p, i)
+}
+
+// isRecreatingOther reports whether the StatefulSet controller is about to create the pod of another instance.
+func (v View) isRecreatingOther(name string) bool {
+	return slices.ContainsFunc(v.Instances, func(i Instance) bool {
+		return i.Name != name && (isTerminating(i) || !i.Pod.Exists && i.PodAge < creationGrace)
+	})
+}
+
+// matching returns the instances for which test is true.
+func (v View) matching(test func(Instance) bool) []Instance {
+	return slices.DeleteFunc(slices.Clone(v.Instances), func(i Instance) bool { return !test(i) })
+}
+
+func (v View) after(d time.Duration) time.Time { return v.Update.Now.Add(d).Truncate(time.Second) }
+
+func (v View) isOverdue(p Progress) bool { return v.Update.Now.After(p.Deadline) }

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"slices"
+	"time"
+)
+
+// Phase is the phase of an update. The values are those of status.rollout.phase.
+type Phase string
+
+// The phases.
+const (
+	PhasePending         Phase = "Pending"
+	PhasePreflightFailed Phase = "PreflightFailed"
+	PhaseCanary          Phase = "Canary"
+	PhaseSoaking         Phase = "Soaking"
+	PhaseUpdating        Phase = "Updating"
+	PhaseComplete        Phase = "Complete"
+	PhaseRollingBack     Phase = "RollingBack"
+	PhaseRolledBack      Phase = "RolledBack"
+)
+
+// Wait is what an update waits for. The values are those of status.rollout.waitingFor.
+type Wait string
+
+// What an update waits for between two instances.
+const (
+	WaitPreflight    Wait = "Preflight"
+	WaitRestart      Wait = "Restart"
+	WaitWindow       Wait = "Window"
+	WaitCluster      Wait = "Cluster"
+	WaitOperation    Wait = "Operation"
+	WaitPrerequisite Wait = "Prerequisite"
+	WaitPromotion    Wait = "Promotion"
+)
+
+// The steps of the instance that is being updated.
+const (
+	WaitSwitchover Wait = "Switchover"
+	WaitPod        Wait = "Pod"
+	WaitApply      Wait = "Apply"
+	WaitInstance   Wait = "Instance"
+	WaitSoak       Wait = "Soak"
+)
+
+// Progress is the stored state of an update. The API type RolloutStatus documents the fields.
+type Progress struct {
+	Revision, LastGood, Failed, Adopted string
+	Failure                             string
+	Phase                               Phase
+	RestartRequest                      string
+	Requested                           bool
+	RestartPods                         []string
+	Pending                             []string
+	Current
+}
+
+// Current is the current step of an update.
+type Current struct {
+	WaitingFor        Wait
+	Message           string
+	Stalled           bool
+	Instance, PodUID  string
+	Deadline, SoakEnd time.Time
+}
+
+// Goal returns the revision that the instances are being moved to.
+func (p Progress) Goal() string {
+	if p.Failed != "" {
+		return p.LastGood
+	}
+	return p.Revision
+}
+
+// Equal reports whether two states are the same.
+func (p Progress) Equal(o Progress) bool {
+	names := func(p Progress) []string {
+		return []string{p.Revision, p.LastGood, p.Failed, p.Adopted, p.Failure, string(p.Phase), p.RestartRequest}
+	}
+	return slices.Equal(names(p), names(o)) && p.Requested == o.Requested && p.Current.inUTC() == o.Current.inUTC() &&
+		slices.Equal(p.RestartPods, o.RestartPods) && slices.Equal(p.Pending, o.Pending)
+}
+
+func (c Current) inUTC() Current {
+	c.Deadline, c.SoakEnd = c.Deadline.UTC(), c.SoakEnd.UTC()
+	return c
+}
+
+// RevisionOf returns the revision that a pod runs.
+func (p Progress) RevisionOf(pod Pod) string {
+	if pod.Revision == "" {
+		return p.Adopted
+	}
+	return pod.Revision
+}
+
+// needsUpdate reports whether an instance has a pod that is not at the goal, or that must be recreated anyway.
+func (p Progress) needsUpdate(i Instance) bool {
+	return i.Pod.Exists && (p.RevisionOf(i.Pod) != p.Goal() || i.Pod.Applying || slices.Contains(p.RestartPods, i.Pod.UID))
+}
+
+// isProven reports whether any pod may be created with the goal.
+func (p Progress) isProven() bool { return p.Goal() == p.LastGood || p.Phase == PhaseUpdating }
+
+// isOnTrial reports whether the canary is being updated or is soaking.
+func (p Progress) isOnTrial() bool { return p.Phase == PhaseCanary || p.Phase == PhaseSoaking }
+
+// isAtRest reports whether the last update has ended.
+func (p Progress) isAtRest() bool { return p.Phase == PhaseComplete || p.Phase == PhaseRolledBack }
+
+// waiting returns the state in which no instance is being updated. An interrupted soak starts again.
+func (p Progress) waiting(what Wait, message string) Progress {
+	p.Current = Current{WaitingFor: what, Message: message}
+	if p.Phase == PhaseSoaking {
+		p.Phase = PhaseCanary
+	}
+	return p
+}
+
+// released ends the step of the current instance, so that the next one is selected.
+func (p Progress) released() Progress { return p.waiting("", "selecting the next instance") }
+
+// at moves the current instance to another step.
+func (p Progress) at(step Wait, message string) Progress {
+	p.WaitingFor, p.Message, p.Stalled = step, message, false
+	return p
+}
+
+// failing starts the rollback. If the goal is the last good revision there is nothing to return to, and the update
+// stalls until the instance recovers or the spec changes.
+func (p Progress) failing(cause string) Progress {
+	if p.Goal() == p.LastGood {
+		p.Stalled, p.Message = true, cause
+		return p
+	}
+	p.Failed, p.Failure, p.Phase = p.Revision, cause, PhaseRollingBack
+	p.Requested, p.RestartPods = false, nil
+	return p.released()
+}

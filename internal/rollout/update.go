@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Update is the part of a View that concerns rolling updates. With the zero value, none is made.
+type Update struct {
+	// Now has whole seconds, as the stored times do.
+	Now time.Time
+	// Desired is the revision of the spec.
+	Desired string
+	// Template is the revision in the StatefulSet's pod template, or empty until its controller has observed it.
+	Template string
+	// TemplateError is why the API server rejected the pod template.
+	TemplateError string
+	Progress      Progress
+	Strategy      Strategy
+	Checks        Checks
+	// Healthy is true if the planner has nothing to do.
+	Healthy bool
+	// Busy names another voluntary disruption that is in progress. No restart begins meanwhile.
+	Busy string
+	// Stopped names an operation that stops all instances. The current step is abandoned.
+	Stopped string
+}
+
+// Strategy is spec.updateStrategy with its defaults.
+type Strategy struct {
+	Manual, Supervised bool
+	Soak, Timeout      time.Duration
+	// WindowOpens is the start of the next maintenance window. It is zero if restarts are allowed now.
+	WindowOpens time.Time
+}
+
+// Checks holds what is known about the change from the last good revision to the desired one.
+type Checks struct {
+	// PreflightPending describes a check that has not finished, and PreflightFailed one that rejects the change.
+	PreflightPending, PreflightFailed string
+	// Gate describes a prerequisite that must be met immediately before the first instance is updated.
+	Gate string
+	// Committed is true once the change cannot be rolled back.
+	Committed bool
+}
+
+// TemplateRevision returns the revision that new pods must get. The StatefulSet has one template for all pods, so an
+// unproven revision is in it only while the canary's pod, and no other, is being recreated.
+func TemplateRevision(v View) string {
+	p := v.Update.Progress
+	switch {
+	case p.LastGood == "":
+		return v.Update.Desired
+	case p.isProven(), p.WaitingFor == WaitRestart:
+		return p.Goal()
+	case p.WaitingFor != WaitPod || v.isRecreatingOther(p.Instance):
+		return p.LastGood
+	}
+	if pod := v.instance(p.Instance).Pod; !pod.Exists || pod.UID == p.PodUID {
+		return p.Goal()
+	}
+	return p.LastGood
+}
+
+// nextUpdate returns the next step of the rolling update. A step that acts follows only from stored progress.
+func nextUpdate(v View) Step {
+	if v.Update.Desired == "" || v.SpecInvalid {
+		return Step{}
+	}
+	stored := v.Update.Progress
+	p, step := track(v), Step{}
+	if p.Equal(stored) && p.LastGood != "" {
+		p, step = advance(v, p)
+	}
+	if p.Pending = pendingNames(v, p); !p.Equal(stored) {
+		return Step{Action: ActionStore, Progress: &p}
+	}
+	return step
+}
+
+// track records what has changed outside the update: the spec, a request, the first primary, a point of no return.
+func track(v View) Progress {
+	p := v.Update.Progress
+	switch primary := v.instance(v.Primary); {
+	case p.Revision != v.Update.Desired:
+		p = retarget(v, p)
+	case p.LastGood == "" && primary.Pod.Ready:
+		p.LastGood, p.Phase = p.Revision, PhaseComplete
+		if primary.Pod.Recorded {
+			p.LastGood = p.RevisionOf(primary.Pod)
+		}
+	case v.Update.Checks.Committed && p.Goal() != p.LastGood:
+		p.LastGood = p.Revision
+	case v.Request.All && v.Request.ID != p.RestartRequest && restartAllRefusal(v) == "":
+		p = acceptRestartAll(v, p)
+	}
+	if slices.ContainsFunc(v.Instances, func(i Instance) bool { return i.Pod.Exists && i.Pod.Revision == "" }) {
+		p.Adopted = cmp.Or(p.Adopted, p.LastGood, p.Revision)
+	} else {
+		p.Adopted = ""
+	}
+	return p
+}
+
+// retarget starts the update to a new revision. If the primary already serves with the previous one, that becomes the
+// last good revision, because returning to an older one would be a second, unproven change.
+func retarget(v View, p Progress) Progress {
+	next := Progress{Revision: v.Update.Desired, LastGood: p.LastGood, Adopted: p.Adopted, RestartRequest: p.RestartRequest}
+	if p.LastGood == "" {
+		return next
+	}
+	if primary := v.instance(v.Primary); primary.Pod.Ready && !p.needsUpdate(primary) && !p.isOnTrial() {
+		next.LastGood = p.Goal()
+	}
+	if p.Requested {
+		next.Requested, next.RestartPods = true, p.RestartPods
+	}
+	next.Phase = PhasePending
+	return next
+}
+
+// advance continues the step of the current instance, or selects the next instance.
+func advance(v View, p Progress) (Progress, Step) {
+	i := v.instance(p.Instance)
+	switch {
+	case v.Update.Stopped != "" && p.isAtRest():
+		return p, Step{}
+	case v.Update.Stopped != "":
+		return p.waiting(WaitOperation, v.Update.Stopped), Step{}
+	case i.Name == "":
+		return choose(v, p), Step{}
+	case p.WaitingFor == WaitSwitchover:
+		return awaitSwitchover(v, p, i), Step{}
+	case p.WaitingFor == WaitPod:
+		return replacePod(v, p, i)
+	case p.WaitingFor == WaitApply:
+		return applyOnline(v, p, i)
+	}
+	return verify(v, p, i), Step{}
+}
+
+// pendingNames returns the instances that need an update or are being updated.
+func pendingNames(v View, p Progress) []string {
+	var names []string
+	for _, i := range v.Instances {
+		if p.needsUpdate(i) || i.Name == p.Instance && p.WaitingFor != WaitSoak {
+			names = append(names, i.Name)
+		}
+	}
+	return names
+}
