@@ -62,6 +62,10 @@ bench-failover: ## Measure the write gap of a failover, against Group Replicatio
 bench-switchover: ## Measure the write gap and the steps of a switchover (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestSwitchover$$" ./test/bench)
 
+.PHONY: bench-rollout
+bench-rollout: ## Measure the write gap and the duration of a rolling restart, against a plain StatefulSet (RUNS=…).
+	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestRollout$$" ./test/bench)
+
 .PHONY: bench-commit
 bench-commit: ## Measure commit latency and throughput, against other replication modes (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestCommit$$" ./test/bench)

@@ -24,28 +24,52 @@ import (
 // watchedMetric is 1 while an operator is connected to the instance.
 const watchedMetric = "mysql_instance_watched"
 
-func restartCommand(open opener) *cobra.Command {
-	var timeout time.Duration
-	command := &cobra.Command{
-		Use:   "restart NAME INSTANCE",
-		Short: "Restart one instance, for example to apply new settings",
-		Long: `Ask the operator to restart one instance by recreating its pod, and wait until it is Ready and in sync again. Its data
-is kept, unless its PVC was deleted, in which case it is re-cloned.
+// restartOptions are the flags of the restart command.
+type restartOptions struct {
+	timeout time.Duration
+	retry   bool
+}
 
-The restart is refused if the instance is fenced, another instance is not Ready and in sync, no operator is connected to
-the cluster, or the instance is the primary and no replica is in sync. To restart a whole cluster, restart the replicas
-one at a time and the primary last.
+// Default timeouts for one instance and for all.
+const (
+	restartTimeout    = 5 * time.Minute
+	restartAllTimeout = time.Hour
+)
+
+func restartCommand(open opener) *cobra.Command {
+	var o restartOptions
+	command := &cobra.Command{
+		Use:   "restart NAME [INSTANCE]",
+		Short: "Restart all instances one at a time, or one instance",
+		Long: `Ask the operator to restart instances by recreating their pods, and wait until they are Ready and in sync again.
+
+Without INSTANCE, the replicas are restarted one at a time, and the primary after a switchover. This applies a pending
+change with a canary and automatic rollback, also in mode Manual and outside the maintenance window.
+
+With INSTANCE, only that instance is restarted. Its data is kept, unless its PVC was deleted, in which case it is
+re-cloned. The restart is refused if the instance is fenced, another instance is not Ready and in sync, no operator is
+connected to the cluster, or the instance is the primary and no replica is in sync.
 
 If you must restart an instance while the operator is down, use kubectl delete pod. There is no failover then, and writes
 can block until the instance is back.`,
-		Example:           "  kubectl mysql restart my-cluster my-cluster-2",
-		Args:              cobra.ExactArgs(2),
+		Example:           "  kubectl mysql restart my-cluster\n  kubectl mysql restart my-cluster my-cluster-2",
+		Args:              cobra.RangeArgs(1, 2),
 		ValidArgsFunction: complete(open, true),
-		RunE: onCluster(open, func(ctx context.Context, s session, cluster *mysqlv1.MySQLCluster, args []string) error {
-			return s.restart(ctx, cluster, args[0], timeout)
-		}),
 	}
-	command.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "How long to wait for the instance to be Ready again; 0 returns immediately.")
+	command.RunE = onCluster(open, func(ctx context.Context, s session, cluster *mysqlv1.MySQLCluster, args []string) error {
+		switch {
+		case len(args) > 0 && o.retry:
+			return errors.New("--retry applies to the whole cluster: omit the instance")
+		case len(args) > 0:
+			return s.restart(ctx, cluster, args[0], o.timeout)
+		case !command.Flags().Changed("timeout"):
+			o.timeout = restartAllTimeout
+		}
+		return s.restartAll(ctx, cluster, o)
+	})
+	command.Flags().DurationVar(&o.timeout, "timeout", restartTimeout,
+		"How long to wait for the result; 0 returns immediately. Without INSTANCE the default is 1h.")
+	command.Flags().BoolVar(&o.retry, "retry", false, "Roll out the change that was rolled back again.")
 	return command
 }
 
@@ -86,6 +110,9 @@ func checkRestart(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, instance 
 	}
 	// There is only one annotation, so a new request would cancel the pending one.
 	r := pendingRestart(c, now)
+	if r.All {
+		return errors.New("a restart of all instances is pending. To withdraw it: " + withdrawRestart(c))
+	}
 	if pod, found := pods[r.Instance]; found && r.Instance != instance && string(pod.UID) == r.Pod {
 		return fmt.Errorf("a restart of %s is pending, and two instances are never restarted at once. To withdraw it: %s",
 			r.Instance, withdrawRestart(c))

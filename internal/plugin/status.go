@@ -19,7 +19,8 @@ func statusCommand(open opener) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status NAME",
 		Short: "Show the primary, the in-sync set and every instance",
-		Long: `Show the primary, the in-sync set, every instance, and the conditions that need attention.
+		Long: `Show the primary, the in-sync set, every instance, the progress of an update, and the conditions that need
+attention.
 
 The GTIDS column compares an instance's executed transactions with the primary's: "=" means equal, "-42" means 42 are
 missing, and "+3" means 3 that the primary does not have. It is updated only when the cluster's status changes, not for
@@ -55,6 +56,7 @@ func summary(c *mysqlv1.MySQLCluster) string {
 	if ha.Step != "" {
 		rows = append(rows, []string{"Step:", stepName(ha)})
 	}
+	rows = append(rows, rolloutRows(c)...)
 	return columns(append(rows, backupRows(c)...))
 }
 

@@ -110,7 +110,7 @@ func pendingChanges(c *mysqlv1.MySQLCluster, now time.Time) []string {
 		out = append(out, "Pending request: promote "+r.Instance+".")
 	}
 	if r := pendingRestart(c, now); r.ID != "" {
-		out = append(out, "Pending request: restart "+r.Instance+".")
+		out = append(out, "Pending request: restart "+cmp.Or(r.Instance, "all instances")+".")
 	}
 	if ha.Reprovision != nil {
 		out = append(out, "The data of "+ha.Reprovision.Name+" is being replaced by a clone.")
@@ -174,7 +174,7 @@ func remedies() map[mysqlv1.Reason]string {
 		"PrimaryLost":                acceptLossCommand,
 		"AdoptRefused":               acceptLossCommand,
 		"InstanceFenced":             "kubectl mysql unfence -n NAMESPACE NAME INSTANCE",
-		mysqlv1.ReasonRestartPending: "kubectl mysql restart -n NAMESPACE NAME INSTANCE",
+		mysqlv1.ReasonRestartPending: "kubectl mysql restart -n NAMESPACE NAME",
 		mysqlv1.ReasonPausedByUser:   "kubectl annotate -n NAMESPACE mysqlcluster NAME " + naming.AnnotationPaused + "-",
 	}
 }

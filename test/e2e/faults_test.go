@@ -216,13 +216,14 @@ func fileSystems(t *testing.T, c *mysqlv1.MySQLCluster) map[string]int64 {
 	return sizes
 }
 
-// A changed setting is reported as pending and does not restart anything.
+// In mode Manual, a changed setting is reported as pending and does not restart anything.
 func TestPendingRestart(t *testing.T) {
 	c := create(t, namespace(t), "one_instance")
 	now := ready(t, c, 3*time.Minute)
 	before, err := restarts(t.Context(), now)
 	must(t, err)
 	changed := now.DeepCopy()
+	changed.Spec.UpdateStrategy.Mode = mysqlv1.UpdateManual
 	changed.Spec.MySQL.Config = map[string]string{"max_connections": "77"}
 	must(t, env.Patch(t.Context(), changed, client.MergeFrom(now)))
 	now = becomes(t, c, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending})

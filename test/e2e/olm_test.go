@@ -67,10 +67,11 @@ func TestOLM(t *testing.T) {
 				operates(t, c)
 			})
 		}},
-		{"the new operator creates the objects that are not in its bundle, and is upgradeable", installsUnbundledObjects},
-		{"it is not upgradeable while a cluster is bootstrapping", blocksUpgradeDuringBootstrap},
+		{"the new operator creates the objects that are not in its bundle", installsUnbundledObjects},
 		{"the new operator replaces a primary whose manager is from the previous release", primaryKilled},
 		{"an instance with the new manager replicates from one with the old manager", newManager},
+		{"it is upgradeable once all instances are restarted", blocksUpgradeUntilRestart},
+		{"it is not upgradeable while a cluster is bootstrapping", blocksUpgradeDuringBootstrap},
 		{"uninstalling keeps the databases running", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			restartsNothing(t, c, a, func() {
 				unsubscribe(t)
@@ -131,12 +132,9 @@ func upgradeable(ctx context.Context, want metav1.ConditionStatus, since time.Du
 }
 
 // installsUnbundledObjects verifies that the operator creates the NetworkPolicies and the dashboard, which are not in
-// the bundle, with the RBAC permissions from OLM. It must also report that it is upgradeable.
+// the bundle, with the RBAC permissions from OLM.
 func installsUnbundledObjects(t *testing.T, _ *mysqlv1.MySQLCluster, _ app) {
 	eventually(t, time.Minute, func() error {
-		if err := upgradeable(t.Context(), metav1.ConditionTrue, 0); err != nil {
-			return err
-		}
 		policies := &networkingv1.NetworkPolicyList{}
 		if err := env.List(t.Context(), policies, client.InNamespace(naming.OperatorNamespace)); err != nil {
 			return err
@@ -146,6 +144,13 @@ func installsUnbundledObjects(t *testing.T, _ *mysqlv1.MySQLCluster, _ app) {
 		}
 		return env.Get(t.Context(), client.ObjectKey{Namespace: naming.OperatorNamespace, Name: "mysql-operator-dashboard"}, &corev1.ConfigMap{})
 	})
+}
+
+// blocksUpgradeUntilRestart verifies that Upgradeable is False while instances run the previous release's manager.
+func blocksUpgradeUntilRestart(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionFalse, 0) })
+	a.underLoad(t, func() { install(t, c).shows(t, []string{"All instances are restarted"}, "restart") })
+	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionTrue, 0) })
 }
 
 // blocksUpgradeDuringBootstrap verifies that Upgradeable is False while a cluster is bootstrapping. The condition stays

@@ -45,6 +45,8 @@ func TestHealthChecksMatchManual(t *testing.T) {
 		"ready":                       {"Healthy", "Current", "Current"},
 		"single instance":             {"Healthy", "Current", "Current"},
 		"setting waits for a restart": {"Healthy", "Current", "Current"},
+		"change is rolling out":       {"Progressing", "Current", "Current"},
+		"change was rolled back":      {"Degraded", "Current", "Failed"},
 		"volumes grow":                {"Progressing", "Current", "Current"},
 		"volumes cannot grow":         {"Degraded", "Current", "Failed"},
 		"failover":                    {"Progressing", "InProgress", "InProgress"},

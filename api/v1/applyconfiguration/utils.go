@@ -96,6 +96,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.RestorePointApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RestStatus"):
 		return &apiv1.RestStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RevisionStatus"):
+		return &apiv1.RevisionStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RolloutStatus"):
+		return &apiv1.RolloutStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("SecretKeyReference"):
 		return &apiv1.SecretKeyReferenceApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ServiceSpec"):

@@ -2413,8 +2413,8 @@ spec:
                 properties:
                   mode:
                     description: |-
-                      mode is Automatic (the default), which restarts the instances one at a time, or Manual, which waits for the user
-                      to restart them.
+                      mode is Automatic (the default), which updates the instances one at a time and rolls back a change that fails, or
+                      Manual, which applies a change only when the user restarts the instances. See docs/updates.md.
                     enum:
                     - Automatic
                     - Manual
@@ -2428,16 +2428,36 @@ spec:
                     - Supervised
                     type: string
                   soak:
-                    description: soak is how long the first updated replica must stay
-                      healthy before the others are updated. The default is 30s.
+                    description: |-
+                      soak is how long the first updated replica must stay healthy before the others are updated, from 0s to 24h. The
+                      default is 30s.
                     type: string
+                    x-kubernetes-validations:
+                    - message: soak must be between 0s and 24h, for example 5m
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('24h')
+                  timeout:
+                    description: |-
+                      timeout is how long an updated instance may take to become Ready and in sync before the change is rolled back,
+                      from 30s to 24h. The default is 10m. A crash or an image that cannot be pulled causes a rollback sooner.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: timeout must be between 30s and 24h, for example 30m
+                      rule: duration(self) >= duration('30s') && duration(self) <=
+                        duration('24h')
                   window:
-                    description: window restricts restarts to a maintenance window.
+                    description: window restricts automatic restarts to a maintenance
+                      window. Rollbacks and requested restarts do not wait for it.
                     properties:
                       duration:
-                        description: duration is the length of the window, for example
-                          2h.
+                        description: duration is the length of the window, from 1m
+                          to 168h, for example 2h.
                         type: string
+                        x-kubernetes-validations:
+                        - message: duration must be between 1m and 168h, for example
+                            2h
+                          rule: duration(self) >= duration('1m') && duration(self)
+                            <= duration('168h')
                       schedule:
                         description: schedule is the start of the window as a cron
                           expression, for example "0 3 * * 0".
@@ -2895,6 +2915,11 @@ spec:
                       description: inSync is true if the instance holds every acknowledged
                         write.
                       type: boolean
+                    managerVersion:
+                      description: managerVersion is the operator release that the
+                        instance manager belongs to. It changes when the pod is recreated.
+                      maxLength: 64
+                      type: string
                     name:
                       description: name is the name of the instance and its pod.
                       maxLength: 64
@@ -3224,6 +3249,119 @@ spec:
                   stepTime:
                     description: stepTime is when the step began.
                     format: date-time
+                    type: string
+                type: object
+              rollout:
+                description: rollout is the progress of the latest change to the instances'
+                  version, settings or pods. Do not edit it.
+                properties:
+                  adoptedRevision:
+                    description: |-
+                      adoptedRevision is the revision that pods of release 0.2.0 are assumed to run, so that an operator upgrade does
+                      not restart them.
+                    maxLength: 64
+                    type: string
+                  deadline:
+                    description: deadline is when the current step times out.
+                    format: date-time
+                    type: string
+                  failedRevision:
+                    description: failedRevision is set if revision was rolled back.
+                    maxLength: 64
+                    type: string
+                  failure:
+                    description: failure is the cause of the rollback.
+                    maxLength: 2048
+                    type: string
+                  instance:
+                    description: instance is the instance that is being updated.
+                    maxLength: 64
+                    type: string
+                  lastGoodRevision:
+                    description: lastGoodRevision is the revision that a rollback
+                      returns to. It is empty until the cluster has accepted writes.
+                    maxLength: 64
+                    type: string
+                  message:
+                    description: message describes the current step.
+                    maxLength: 2048
+                    type: string
+                  pendingInstances:
+                    description: pendingInstances are the instances that have not
+                      been updated yet.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  phase:
+                    description: phase is Pending, PreflightFailed, Canary, Soaking,
+                      Updating, Complete, RollingBack or RolledBack.
+                    maxLength: 32
+                    type: string
+                  podUID:
+                    description: podUID is the UID that the instance's pod had when
+                      the step began. No other pod is deleted.
+                    maxLength: 64
+                    type: string
+                  requested:
+                    description: requested is true while that request is being carried
+                      out.
+                    type: boolean
+                  restartPods:
+                    description: restartPods are the UIDs of the pods that must be
+                      recreated whatever their revision.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  restartRequest:
+                    description: restartRequest is the ID of the last accepted request
+                      to restart all instances.
+                    maxLength: 64
+                    type: string
+                  revision:
+                    description: revision is the revision of the spec.
+                    maxLength: 64
+                    type: string
+                  revisions:
+                    description: revisions holds the content of the revisions that
+                      this status or a pod refers to.
+                    items:
+                      description: RevisionStatus is the content of one revision.
+                      properties:
+                        name:
+                          description: name is the hash of spec.
+                          maxLength: 64
+                          type: string
+                        spec:
+                          description: spec is the rolled-out fields of the cluster's
+                            spec, as JSON.
+                          maxLength: 1048576
+                          type: string
+                      required:
+                      - name
+                      - spec
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  soakEnd:
+                    description: soakEnd is when the canary will have been healthy
+                      for long enough.
+                    format: date-time
+                    type: string
+                  stalled:
+                    description: stalled is true if the current step has failed or
+                      is overdue, and a rollback would not help.
+                    type: boolean
+                  waitingFor:
+                    description: waitingFor is what the current step waits for; see
+                      docs/updates.md.
+                    maxLength: 32
                     type: string
                 type: object
               selector:

@@ -100,6 +100,7 @@ func TestAnySpecConvergesOrIsExplained(t *testing.T) {
 	e := readyCluster(t, 2)
 	e.holds = map[string]string{"docker.io/library/mysql:8.4.6": "8.4.6"}
 	e.unpullable = "own:latest"
+	e.edit(manual)
 	good := e.get().Spec
 	admitted := 0
 	for range tries {

@@ -243,13 +243,14 @@ func TestWrongImageIsReportedAndCorrectable(t *testing.T) {
 	e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionTrue, mysqlv1.ReasonAllUpToDate)
 }
 
-func TestChangedSettingWaitsForARestart(t *testing.T) {
+func TestManualModeWaitsForARestart(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 2)
 	before := e.podUIDs()
 	drainEvents(e)
+	e.edit(manual)
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.MySQL.Config = map[string]string{"max_connections": "500"} })
-	// UpToDate must not be True before the StatefulSet controller has observed the change.
+	// UpToDate must not be True before the change has been processed.
 	e.must(e.reconcile())
 	unknown := e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionUnknown, mysqlv1.ReasonWaitingForStatefulSet)
 	if want := e.get().Generation; unknown.ObservedGeneration != want {
@@ -275,6 +276,7 @@ func TestImageOfAnotherSeriesIsReported(t *testing.T) {
 	e := readyCluster(t, 3)
 	const image = "registry.example/own-mysql:latest"
 	e.holds = map[string]string{image: "8.4.6"}
+	e.edit(manual)
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Version, c.Spec.Image = "", image })
 	e.mustSettle()
 	e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending)
@@ -413,6 +415,7 @@ func TestStatefulSetThatAWebhookChangedIsUpdated(t *testing.T) {
 	template.Annotations = map[string]string{"example.com/cost-centre": "7"}
 	template.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Ti")}
 	e.create(set)
+	e.edit(manual)
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.MySQL.Config = map[string]string{"max_connections": "500"} })
 	e.mustSettle()
 	e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending)

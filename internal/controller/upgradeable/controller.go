@@ -93,6 +93,6 @@ func blockingChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*mysqlv1.MySQLCluster)
 		after, also := e.ObjectNew.(*mysqlv1.MySQLCluster)
-		return ok && also && blockingOperation(before) != blockingOperation(after)
+		return ok && also && (blockingOperation(before) != blockingOperation(after) || versionSkew(before) != versionSkew(after))
 	}}
 }

@@ -29,6 +29,8 @@ const (
 	reasonInitializing = "Initializing"
 	reasonClientsWait  = "ClientsWait"
 	reasonCloning      = "Cloning"
+	reasonVersionSkew  = "VersionSkew"
+	reasonRollingOut   = string(mysqlv1.ReasonRollingOut)
 	reasonGrowing      = string(mysqlv1.ReasonStorageGrowing)
 )
 
@@ -40,6 +42,7 @@ const (
 //   - A clone. It needs no operator, but the cluster has less redundancy meanwhile and depends on a working operator
 //     for failover.
 //   - Volume and file system expansion.
+//   - A rolling update, because the next pod would also get a manager that the canary has not tested.
 //
 // ADR 0022 lists the operations that do not.
 func blockingOperation(cluster *mysqlv1.MySQLCluster) metav1.Condition {
@@ -55,8 +58,24 @@ func blockingOperation(cluster *mysqlv1.MySQLCluster) metav1.Condition {
 		return no(reasonCloning, "An instance of MySQLCluster %s/%s is being cloned", cluster)
 	case upToDate != nil && upToDate.Reason == reasonGrowing:
 		return no(reasonGrowing, "Volumes of MySQLCluster %s/%s are being expanded", cluster)
+	default:
+		return rollingUpdate(cluster)
 	}
 	return metav1.Condition{}
+}
+
+// rollingUpdate returns the condition for an update that is past its start and advancing, or the zero value.
+func rollingUpdate(cluster *mysqlv1.MySQLCluster) metav1.Condition {
+	r := cluster.Status.Rollout
+	if r == nil || r.Stalled {
+		return metav1.Condition{}
+	}
+	// Between two instances the update waits briefly for the cluster, or for nothing.
+	between := r.Phase == mysqlv1.RolloutUpdating && (r.WaitingFor == "" || r.WaitingFor == mysqlv1.WaitingForCluster)
+	if r.Instance == "" && !between {
+		return metav1.Condition{}
+	}
+	return no(reasonRollingOut, "The instances of MySQLCluster %s/%s are being updated", cluster)
 }
 
 // isCloned reports whether an instance is being cloned or is waiting for it, so that no upgrade starts between two
@@ -76,8 +95,15 @@ func yes(reason, message string) metav1.Condition {
 }
 
 // decide returns the desired condition, given the current one, and the delay until it must be evaluated again (0:
-// never).
+// never). Version skew blocks an upgrade without a time limit, because waiting does not make that upgrade safe.
 func decide(now time.Time, is metav1.Condition, clusters []mysqlv1.MySQLCluster) (want metav1.Condition, requeueAfter time.Duration) {
+	if skew := firstVersionSkew(is, clusters); skew.Status != "" {
+		return skew, 0
+	}
+	return decideByOperations(now, is, clusters)
+}
+
+func decideByOperations(now time.Time, is metav1.Condition, clusters []mysqlv1.MySQLCluster) (want metav1.Condition, requeueAfter time.Duration) {
 	var busy []metav1.Condition
 	for i := range clusters {
 		if d := blockingOperation(&clusters[i]); d.Status != "" {
@@ -92,7 +118,7 @@ func decide(now time.Time, is metav1.Condition, clusters []mysqlv1.MySQLCluster)
 		return overdue(), minUpgradeable
 	case is.Status == metav1.ConditionTrue && since < minUpgradeable:
 		return is, minUpgradeable - since
-	case is.Status != metav1.ConditionFalse:
+	case is.Status != metav1.ConditionFalse || is.Reason == reasonVersionSkew:
 		return busy[0], maxBlock
 	}
 	// Keep the message while it is still true. A node failure affects many clusters, and each change would be a write.
@@ -106,9 +132,9 @@ func same(a, b metav1.Condition) bool {
 	return a.Status == b.Status && a.Reason == b.Reason && a.Message == b.Message
 }
 
-// isOverdue reports whether an upgrade has been blocked for maxBlock.
+// isOverdue reports whether operations have blocked an upgrade for maxBlock.
 func isOverdue(now time.Time, is metav1.Condition) bool {
-	return is.Status == metav1.ConditionFalse && now.Sub(is.LastTransitionTime.Time) >= maxBlock
+	return is.Status == metav1.ConditionFalse && is.Reason != reasonVersionSkew && now.Sub(is.LastTransitionTime.Time) >= maxBlock
 }
 
 func overdue() metav1.Condition {

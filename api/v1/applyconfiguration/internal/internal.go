@@ -324,6 +324,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: inSync
       type:
         scalar: boolean
+    - name: managerVersion
+      type:
+        scalar: string
     - name: name
       type:
         scalar: string
@@ -756,6 +759,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: restore
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterRestoreStatus
+    - name: rollout
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RolloutStatus
     - name: selector
       type:
         scalar: string
@@ -1037,6 +1043,85 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.RestoreStep
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.RevisionStatus
+  map:
+    fields:
+    - name: name
+      type:
+        scalar: string
+    - name: spec
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.RolloutPhase
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.RolloutStatus
+  map:
+    fields:
+    - name: adoptedRevision
+      type:
+        scalar: string
+    - name: deadline
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: failedRevision
+      type:
+        scalar: string
+    - name: failure
+      type:
+        scalar: string
+    - name: instance
+      type:
+        scalar: string
+    - name: lastGoodRevision
+      type:
+        scalar: string
+    - name: message
+      type:
+        scalar: string
+    - name: pendingInstances
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: phase
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RolloutPhase
+    - name: podUID
+      type:
+        scalar: string
+    - name: requested
+      type:
+        scalar: boolean
+    - name: restartPods
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: restartRequest
+      type:
+        scalar: string
+    - name: revision
+      type:
+        scalar: string
+    - name: revisions
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.RevisionStatus
+          elementRelationship: atomic
+    - name: soakEnd
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: stalled
+      type:
+        scalar: boolean
+    - name: waitingFor
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RolloutWait
+- name: com.github.keelson-dev.mysql-operator.api.v1.RolloutWait
+  scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.SecretKeyReference
   map:
     fields:
@@ -1130,6 +1215,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.PrimaryUpdate
     - name: soak
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: timeout
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
     - name: window

@@ -45,10 +45,16 @@ func TestStatusGoldenFiles(t *testing.T) {
 			f.Ready, f.NotReady = 2, []string{"c-2"}
 		},
 		"setting waits for a restart": func(f *Facts) { f.Outdated = []string{"c-0", "c-1", "c-2"} },
-		"volumes grow":                func(f *Facts) { f.Growing = []string{"data-c-0"} },
-		"volumes cannot grow":         func(f *Facts) { f.GrowRefused = "StorageClass local does not let its volumes grow" },
-		"paused":                      func(f *Facts) { f.Paused = true },
-		"single instance":             func(f *Facts) { f.Replicas, f.Ready, f.MinInSync, f.HA.InSync = 1, 1, 1, f.HA.InSync[:1] },
+		"change is rolling out": func(f *Facts) {
+			f.Rollout = mysqlv1.RolloutStatus{Phase: mysqlv1.RolloutCanary, Instance: "c-2", Message: "restarting c-2"}
+		},
+		"change was rolled back": func(f *Facts) {
+			f.Rollout = mysqlv1.RolloutStatus{Phase: mysqlv1.RolloutRolledBack, LastGoodRevision: "a", FailedRevision: "b", Failure: "c-2: mysqld exited"}
+		},
+		"volumes grow":        func(f *Facts) { f.Growing = []string{"data-c-0"} },
+		"volumes cannot grow": func(f *Facts) { f.GrowRefused = "StorageClass local does not let its volumes grow" },
+		"paused":              func(f *Facts) { f.Paused = true },
+		"single instance":     func(f *Facts) { f.Replicas, f.Ready, f.MinInSync, f.HA.InSync = 1, 1, 1, f.HA.InSync[:1] },
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := healthyFacts()

@@ -22,6 +22,8 @@ type InstanceStatusApplyConfiguration struct {
 	State *string `json:"state,omitempty"`
 	// version is the version of the instance's mysqld.
 	Version *string `json:"version,omitempty"`
+	// managerVersion is the operator release that the instance manager belongs to. It changes when the pod is recreated.
+	ManagerVersion *string `json:"managerVersion,omitempty"`
 	// node is the node on which the instance runs or, if it has no pod, last ran.
 	Node *string `json:"node,omitempty"`
 	// gtid is the executed GTID set for the primary. For a replica it shows the missing ("-<set>") and extra ("+<set>")
@@ -86,6 +88,14 @@ func (b *InstanceStatusApplyConfiguration) WithState(value string) *InstanceStat
 // If called multiple times, the Version field is set to the value of the last call.
 func (b *InstanceStatusApplyConfiguration) WithVersion(value string) *InstanceStatusApplyConfiguration {
 	b.Version = &value
+	return b
+}
+
+// WithManagerVersion sets the ManagerVersion field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ManagerVersion field is set to the value of the last call.
+func (b *InstanceStatusApplyConfiguration) WithManagerVersion(value string) *InstanceStatusApplyConfiguration {
+	b.ManagerVersion = &value
 	return b
 }
 

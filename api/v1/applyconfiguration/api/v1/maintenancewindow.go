@@ -15,7 +15,7 @@ import (
 type MaintenanceWindowApplyConfiguration struct {
 	// schedule is the start of the window as a cron expression, for example "0 3 * * 0".
 	Schedule *string `json:"schedule,omitempty"`
-	// duration is the length of the window, for example 2h.
+	// duration is the length of the window, from 1m to 168h, for example 2h.
 	Duration *metav1.Duration `json:"duration,omitempty"`
 	// timeZone is the IANA time zone of the schedule. The default is UTC.
 	TimeZone *string `json:"timeZone,omitempty"`

@@ -33,6 +33,8 @@ type MySQLClusterStatusApplyConfiguration struct {
 	HA *HAStatusApplyConfiguration `json:"ha,omitempty"`
 	// decisions are the last ten decisions that changed ha, oldest first. Each is written together with its change.
 	Decisions []DecisionStatusApplyConfiguration `json:"decisions,omitempty"`
+	// rollout is the progress of the latest change to the instances' version, settings or pods. Do not edit it.
+	Rollout *RolloutStatusApplyConfiguration `json:"rollout,omitempty"`
 	// backup summarizes the backups and the recoverable range.
 	Backup *ClusterBackupStatusApplyConfiguration `json:"backup,omitempty"`
 	// restore is the progress of the most recent restore.
@@ -129,6 +131,14 @@ func (b *MySQLClusterStatusApplyConfiguration) WithDecisions(values ...*Decision
 		}
 		b.Decisions = append(b.Decisions, *values[i])
 	}
+	return b
+}
+
+// WithRollout sets the Rollout field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Rollout field is set to the value of the last call.
+func (b *MySQLClusterStatusApplyConfiguration) WithRollout(value *RolloutStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	b.Rollout = value
 	return b
 }
 

@@ -14,15 +14,19 @@ import (
 //
 // UpdateStrategySpec configures how changes to the spec are applied to running instances.
 type UpdateStrategySpecApplyConfiguration struct {
-	// mode is Automatic (the default), which restarts the instances one at a time, or Manual, which waits for the user
-	// to restart them.
+	// mode is Automatic (the default), which updates the instances one at a time and rolls back a change that fails, or
+	// Manual, which applies a change only when the user restarts the instances. See docs/updates.md.
 	Mode *apiv1.UpdateMode `json:"mode,omitempty"`
 	// primary is Switchover (the default), which moves the primary role to an updated replica, or Supervised, which
 	// waits for the user to promote one.
 	Primary *apiv1.PrimaryUpdate `json:"primary,omitempty"`
-	// soak is how long the first updated replica must stay healthy before the others are updated. The default is 30s.
+	// soak is how long the first updated replica must stay healthy before the others are updated, from 0s to 24h. The
+	// default is 30s.
 	Soak *metav1.Duration `json:"soak,omitempty"`
-	// window restricts restarts to a maintenance window.
+	// timeout is how long an updated instance may take to become Ready and in sync before the change is rolled back,
+	// from 30s to 24h. The default is 10m. A crash or an image that cannot be pulled causes a rollback sooner.
+	Timeout *metav1.Duration `json:"timeout,omitempty"`
+	// window restricts automatic restarts to a maintenance window. Rollbacks and requested restarts do not wait for it.
 	Window *MaintenanceWindowApplyConfiguration `json:"window,omitempty"`
 }
 
@@ -53,6 +57,14 @@ func (b *UpdateStrategySpecApplyConfiguration) WithPrimary(value apiv1.PrimaryUp
 // If called multiple times, the Soak field is set to the value of the last call.
 func (b *UpdateStrategySpecApplyConfiguration) WithSoak(value metav1.Duration) *UpdateStrategySpecApplyConfiguration {
 	b.Soak = &value
+	return b
+}
+
+// WithTimeout sets the Timeout field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Timeout field is set to the value of the last call.
+func (b *UpdateStrategySpecApplyConfiguration) WithTimeout(value metav1.Duration) *UpdateStrategySpecApplyConfiguration {
+	b.Timeout = &value
 	return b
 }
 
