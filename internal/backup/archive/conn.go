@@ -47,10 +47,6 @@ const (
 	// first transaction or reads a large event.
 	readTimeout  = time.Minute
 	loginTimeout = 5 * time.Second
-	// A read of less than smallRead bytes delays the next one by batchDelay. Without the delay, every commit on the
-	// primary would have to wake this process.
-	smallRead    = 16 << 10
-	batchDelay   = 10 * time.Millisecond
 	socketBuffer = 256 << 10
 )
 
@@ -80,24 +76,6 @@ func parseError(body []byte) error {
 	return serverError{number: binary.LittleEndian.Uint16(body), message: string(message)}
 }
 
-// pacedReader reads a socket with a deadline and, once pace is set, in batches.
-type pacedReader struct {
-	socket        net.Conn
-	pace, drained bool
-}
-
-func (r *pacedReader) Read(p []byte) (int, error) {
-	if r.pace && r.drained {
-		time.Sleep(batchDelay)
-	}
-	if err := r.socket.SetReadDeadline(time.Now().Add(readTimeout)); err != nil {
-		return 0, err
-	}
-	n, err := r.socket.Read(p)
-	r.drained = n < smallRead
-	return n, err
-}
-
 // bufferedConn is a connection whose reads go through a buffer.
 type bufferedConn struct {
 	net.Conn
@@ -108,7 +86,7 @@ func (c bufferedConn) Read(p []byte) (int, error) { return c.in.Read(p) }
 
 // conn is a connection to mysqld.
 type conn struct {
-	raw *pacedReader
+	raw *batchReader
 	// transport is the socket during the handshake and its TLS connection afterwards.
 	transport net.Conn
 	sequence  byte
@@ -123,7 +101,7 @@ func dial(ctx context.Context, login source.Login) (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &conn{raw: &pacedReader{socket: socket}}
+	c := &conn{raw: &batchReader{socket: socket}}
 	c.transport = bufferedConn{Conn: socket, in: bufio.NewReaderSize(c.raw, socketBuffer)}
 	defer context.AfterFunc(ctx, c.close)()
 	if err := c.handshake(login); err != nil {

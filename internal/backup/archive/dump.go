@@ -77,7 +77,11 @@ func (r dumpRequest) run(ctx context.Context, consume func(*binlog.Stream) error
 	if err := c.command(r.encode()); err != nil {
 		return err
 	}
-	c.raw.pace = r.mode == dumpFollow
+	if r.mode == dumpFollow {
+		if err := c.raw.startBatching(); err != nil {
+			return err
+		}
+	}
 	stream, err := binlog.NewStream(io.MultiReader(strings.NewReader(binlog.Magic), &eventReader{conn: c}))
 	if err != nil {
 		return err

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package archive
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"syscall"
+	"time"
+)
+
+const (
+	// While batching, a read waits until batchBytes have arrived or batchDelay has passed.
+	batchBytes = 64 << 10
+	batchDelay = 100 * time.Millisecond
+)
+
+// batchReader reads a socket with a deadline and, after startBatching, in batches.
+type batchReader struct {
+	socket net.Conn
+}
+
+// startBatching keeps every commit on the primary from waking this process. Sleeping between reads would not do that,
+// because the runtime's poller is woken by each packet even if no goroutine waits for it.
+func (r *batchReader) startBatching() error {
+	socket, ok := r.socket.(syscall.Conn)
+	if !ok {
+		return nil
+	}
+	raw, err := socket.SyscallConn()
+	if err == nil {
+		var optionErr error
+		err = raw.Control(func(fd uintptr) {
+			optionErr = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVLOWAT, batchBytes) //nolint:gosec // a descriptor
+		})
+		err = errors.Join(err, optionErr)
+	}
+	if err != nil {
+		return fmt.Errorf("set the socket's low-water mark: %w", err)
+	}
+	return nil
+}
+
+// Read tries again after each batchDelay, because a new read also returns data below the low-water mark.
+func (r *batchReader) Read(p []byte) (int, error) {
+	for limit := time.Now().Add(readTimeout); ; {
+		if err := r.socket.SetReadDeadline(time.Now().Add(batchDelay)); err != nil {
+			return 0, err
+		}
+		n, err := r.socket.Read(p)
+		if !errors.Is(err, os.ErrDeadlineExceeded) || time.Now().After(limit) {
+			return n, err
+		}
+	}
+}
