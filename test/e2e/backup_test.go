@@ -166,6 +166,17 @@ func TestBackupRestoreInPlace(t *testing.T) {
 		}
 		a.expect(t, "INSERT INTO t VALUES (4); "+listRows, "1,2,3,4")
 	})
+	t.Run("a restore that is deleted while the data is loaded completes", func(t *testing.T) {
+		before := read(t, c).Status.HA.ClusterUID
+		restore := beginRestore(t, c, nil)
+		eventually(t, backupTimeout, func() error { return expectStep(read(t, c), mysqlv1.RestoreLoading) })
+		must(t, env.Delete(t.Context(), restore))
+		eventually(t, backupTimeout, func() error { return expectStep(read(t, c), mysqlv1.RestoreDone) })
+		if now := ready(t, c, backupTimeout); now.Status.HA.ClusterUID == before {
+			t.Error("the data was not replaced")
+		}
+		a.expect(t, listRows, "1,2,3,4")
+	})
 }
 
 func expectStep(c *mysqlv1.MySQLCluster, want mysqlv1.RestoreStep) error {

@@ -9,6 +9,8 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
+	"syscall"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/datadir"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
@@ -43,13 +45,22 @@ func (r Runner) restore(ctx context.Context, repo *repository.Repository) error 
 		"gtidSet", work.plan.Set.String())
 	server, err := work.build(ctx)
 	if err != nil {
-		return err
+		return explainFullVolume(err)
 	}
 	defer server.Kill()
 	if r.Task.Kind == task.KindDrill {
 		return work.drill(ctx, server)
 	}
 	return work.serve(ctx, server)
+}
+
+// explainFullVolume adds the remedy if the data does not fit. The text is compared because mysqld reports it that way.
+func explainFullVolume(err error) error {
+	if !strings.Contains(strings.ToLower(err.Error()), syscall.ENOSPC.Error()) {
+		return err
+	}
+	return task.Permanent(fmt.Errorf("the backup and its binlogs do not fit on the restore Job's volume, which has the "+
+		"size of an instance's; increase spec.storage.size: %w", err))
 }
 
 // planRestore chooses the data, and checks what can be checked without downloading it.
