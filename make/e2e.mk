@@ -77,7 +77,7 @@ bench-rejoin: ## Measure how long an old primary takes to rejoin, against a clon
 # BACKUP_MIB lists the sizes of sysbench data that bench-backup measures. BACKUP_SECONDS is the length of each latency
 # run; the load for the replay runs three times as long.
 BACKUP_MIB ?= 205 2048
-BACKUP_SECONDS ?= 20
+BACKUP_SECONDS ?= 10
 
 .PHONY: bench-backup
 bench-backup: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
