@@ -39,7 +39,7 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 
 // ValidateCreate returns the errors in a new cluster.
 func ValidateCreate(c *mysqlv1.MySQLCluster) field.ErrorList {
-	return slices.Concat(validateAdmitted(c), validateBackupField(c))
+	return slices.Concat(validateAdmitted(c), validateBackupField(c), validateVariables(&c.Spec))
 }
 
 // validateAdmitted applies the rules for every new or changed spec.
@@ -76,6 +76,7 @@ func ValidateUpdate(old, updated *mysqlv1.MySQLCluster) field.ErrorList {
 	return slices.Concat(
 		validateAdmitted(updated),
 		Introduced(ValidateClusterBackup(old), validateBackupField(updated)),
+		Introduced(validateVariables(&old.Spec), validateVariables(&updated.Spec)),
 		validateTransition(&old.Spec, &updated.Spec, field.NewPath("spec")),
 	)
 }

@@ -122,7 +122,7 @@ func createRows() map[string]row {
 		"a value that is too long":         {config("init_connect", strings.Repeat("x", 1025)), "spec.mysql.config[init_connect]", messageConfigValue},
 		"too many keys": {func(s *spec) {
 			for i := range 129 {
-				s.MySQL.Config["x"+strconv.Itoa(i)] = ""
+				s.MySQL.Config["component.x"+strconv.Itoa(i)] = ""
 			}
 		}, "spec.mysql.config", messageConfigCount},
 		"a schema of MySQL's own":           {database("sys"), "spec.bootstrap.initdb.database", messageDatabase},

@@ -36,7 +36,7 @@ func Warnings(c *mysqlv1.MySQLCluster) []string {
 			out = append(out, warning)
 		}
 	}
-	return append(out, clusterBackupWarnings(c)...)
+	return slices.Concat(out, variableWarnings(&c.Spec), clusterBackupWarnings(c))
 }
 
 // NewWarnings returns the warnings that an update introduces, so that an accepted risk is not repeated. Invalid backup
