@@ -13,7 +13,7 @@ import (
 // Ask returns the stored marker and freshly read GTID sets. Callers decide from the reply what may be discarded, so it
 // never comes from a snapshot (HA rule A8).
 func (m *Manager) Ask(ctx context.Context, _ *wire.AskRequest) (*wire.AskReply, error) {
-	reply := &wire.AskReply{Instance: m.cfg.Instance}
+	reply := &wire.AskReply{Instance: m.cfg.Instance, StopRequested: m.stopRequested()}
 	if m.quarantine != "" {
 		return reply, nil
 	}

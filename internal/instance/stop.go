@@ -5,12 +5,15 @@ package instance
 import (
 	"context"
 	"errors"
+	"slices"
 	"syscall"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/instance/poll"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -28,14 +31,39 @@ const (
 // stopping tracks a graceful stop.
 type stopping struct {
 	since time.Time
+	peers poll.Async[replies]
+	// terminating holds the members that have reported a stop request. They are remembered, because they soon exit.
+	terminating map[string]bool
+	// together is true if all members are terminating, as they are when the cluster or its namespace is deleted.
+	together bool
+}
+
+// observePeers finds out whether the other members are terminating too. No switchover or change of the member list is
+// possible then, and waiting for one would only delay the deletion.
+func (s *stopping) observePeers(ctx context.Context, m *Manager, rec marker.Record) {
+	members := slices.Concat(rec.Order.InSync, rec.Order.Members)
+	if len(members) == 0 {
+		return
+	}
+	if found := s.peers.Poll(&m.tasks, func() replies { return m.askAll(ctx, members) }); found != nil {
+		for member, reply := range *found {
+			if reply != nil {
+				s.terminating[member.Name] = reply.GetStopRequested()
+			}
+		}
+	}
+	s.together = !slices.ContainsFunc(members, func(member marker.Member) bool { return !s.terminating[member.Name] })
 }
 
 // stopStep advances a graceful stop. done means that mysqld has stopped.
 func (m *Manager) stopStep(ctx context.Context, rec marker.Record) (done bool) {
 	if m.stopping == nil {
-		m.stopping = &stopping{since: time.Now()}
+		m.stopping = &stopping{since: time.Now(), terminating: map[string]bool{m.cfg.Instance: true}}
 	}
-	if m.awaitsSwitchover(rec) {
+	if m.answering {
+		m.stopping.observePeers(ctx, m, rec)
+	}
+	if !m.stopping.together && m.awaitsSwitchover(rec) {
 		m.runStep(ctx, rec)
 		if m.why == "" {
 			m.why = "terminating; waiting for a switchover to another instance"
@@ -116,7 +144,9 @@ func (m *Manager) mustLeave(ctx context.Context, rec marker.Record) bool {
 		m.converge(ctx, rec)
 	}
 	m.phase = wire.State_STATE_STOPPING
-	return rec.Order.Acking
+	// A terminating primary disconnects its replicas once no commit can wait for them.
+	released := m.stopping.together && m.status.Channel.Receiver != mysql.ReceiverConnected
+	return rec.Order.Acking && !released
 }
 
 // stopInRole stops mysqld in the way that is safe for its role.

@@ -2031,6 +2031,7 @@ type AskReply struct {
 	SourceUuid string `protobuf:"bytes,4,opt,name=source_uuid,json=sourceUuid,proto3" json:"source_uuid,omitempty"`
 	// locked lists the replication accounts that are locked.
 	Locked        []string `protobuf:"bytes,5,rep,name=locked,proto3" json:"locked,omitempty"`
+	StopRequested bool     `protobuf:"varint,6,opt,name=stop_requested,json=stopRequested,proto3" json:"stop_requested,omitempty"` // SIGTERM was received; releases before 0.3.0 do not send it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2098,6 +2099,13 @@ func (x *AskReply) GetLocked() []string {
 		return x.Locked
 	}
 	return nil
+}
+
+func (x *AskReply) GetStopRequested() bool {
+	if x != nil {
+		return x.StopRequested
+	}
+	return false
 }
 
 type LendCloneRequest struct {
@@ -2463,14 +2471,15 @@ const file_wire_proto_rawDesc = "" +
 	"\bestimate\x18\x04 \x01(\x03R\bestimate\"(\n" +
 	"\n" +
 	"AskRequest\x12\x1a\n" +
-	"\binstance\x18\x01 \x01(\tR\binstance\"\xbc\x01\n" +
+	"\binstance\x18\x01 \x01(\tR\binstance\"\xe3\x01\n" +
 	"\bAskReply\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12/\n" +
 	"\x06marker\x18\x02 \x01(\v2\x17.keelson.wire.v1.MarkerR\x06marker\x12*\n" +
 	"\x04gtid\x18\x03 \x01(\v2\x16.keelson.wire.v1.GTIDsR\x04gtid\x12\x1f\n" +
 	"\vsource_uuid\x18\x04 \x01(\tR\n" +
 	"sourceUuid\x12\x16\n" +
-	"\x06locked\x18\x05 \x03(\tR\x06locked\"0\n" +
+	"\x06locked\x18\x05 \x03(\tR\x06locked\x12%\n" +
+	"\x0estop_requested\x18\x06 \x01(\bR\rstopRequested\"0\n" +
 	"\x10LendCloneRequest\x12\x1c\n" +
 	"\trecipient\x18\x01 \x01(\tR\trecipient\"\xae\x01\n" +
 	"\x0eLendCloneReply\x12\x14\n" +
