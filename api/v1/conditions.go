@@ -14,9 +14,10 @@ const (
 	//   - Unknown: never.
 	ConditionReady ConditionType = "Ready"
 	// ConditionAvailable indicates whether the cluster accepts writes.
-	//   - True: the primary is open. Reason PrimaryOpen.
-	//   - False: the primary is not open. The reason is the planner's (Bootstrapping, PrimaryDown, WaitingForInstances, …)
-	//     or Deleting.
+	//   - True: the primary is open, and nothing is known to block writes. Reason PrimaryOpen.
+	//   - False: the primary is not open, and the reason is the planner's (Bootstrapping, PrimaryDown, …) or Deleting. Or
+	//     it is open, but it hangs or its volume is full (InstanceHangs), commits are not acknowledged (CommitsBlocked),
+	//     or the -rw Service could not be updated (ApplyFailed).
 	//   - Unknown: the operator cannot reach the primary's instance manager. Reason PrimaryUnreachable.
 	ConditionAvailable ConditionType = "Available"
 	// ConditionDurable indicates whether an acknowledged write survives the loss of the primary.
@@ -49,7 +50,8 @@ const (
 	// ConditionDegraded indicates a problem that needs attention, even if the cluster is Ready.
 	//   - True: the first of these that applies. A PVC in use was deleted (VolumeClaimDeleted); a cluster of several
 	//     instances is not Durable (that condition's reason); an instance is not Ready (InstancesNotReady); mysqld is hung
-	//     (InstanceHangs); a disk is slow (DiskSlow); an instance ran out of memory in the last hour (OutOfMemory).
+	//     (InstanceHangs); a volume is almost full (VolumeAlmostFull); a disk is slow (DiskSlow); an instance ran out of
+	//     memory in the last hour (OutOfMemory).
 	//   - False: none of these applies. Reason AllInstancesReady.
 	ConditionDegraded ConditionType = "Degraded"
 )
@@ -83,6 +85,12 @@ const (
 	// stalled, or it does not respond. The message says which. A hung primary is replaced if a healthier instance is
 	// available. Expand a full volume.
 	ReasonInstanceHangs Reason = "InstanceHangs"
+	// ReasonCommitsBlocked means that commits on the primary wait for acknowledgements that do not arrive. Restore the
+	// replica, resume a paused cluster, or set replication.maxAckDelay so that a slow replica is removed.
+	ReasonCommitsBlocked Reason = "CommitsBlocked"
+	// ReasonVolumeAlmostFull means that at least 85% of an instance's volume is used. Raise storage.size or set
+	// storage.maxSize. From 90%, the instance purges binlogs even if a replica or the archive still needs them.
+	ReasonVolumeAlmostFull Reason = "VolumeAlmostFull"
 	// ReasonDiskSlow means that most small writes to an instance's volume are slow, which can slow down commits. The
 	// message names the instance. This does not trigger a failover. Use faster storage or reduce the write load.
 	ReasonDiskSlow Reason = "DiskSlow"

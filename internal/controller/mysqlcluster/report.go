@@ -40,7 +40,7 @@ func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 		}
 	}
 	r.publish(s, status)
-	return kube.Done()
+	return recheckWhilePaused(s)
 }
 
 func (r *Reconciler) publish(s *scope, status mysqlv1.MySQLClusterStatus) {

@@ -60,6 +60,7 @@ type found struct {
 	certificates  status.Problem
 	templateError string // why the API server rejected the StatefulSet
 	deleting      string // what the deletion is waiting for
+	routeErr      error  // why the -rw Service could not be pointed at the primary
 	observed      bool   // the cluster's objects were read
 	planned       bool   // the planner ran, so decision is set
 	connecting    bool   // the reconcile returned early to wait for streams

@@ -78,6 +78,7 @@ func gatherFacts(s *scope) status.Facts {
 		TerminatingPVCs:  s.withTerminatingPVC(),
 	}
 	f.HA.InSync = s.inSyncWithData()
+	f.WritesBlocked = writesBlocked(s)
 	for i, name := range s.names() {
 		pod := s.pods[name]
 		f.Why[name] = instanceWhy(s, name)
@@ -122,6 +123,9 @@ func addHealthFacts(f *status.Facts, s *scope, name string) {
 	reported := s.observations[name].Snapshot
 	if why := hangMessage(reported); why != "" {
 		f.Hanging = append(f.Hanging, name+" "+why)
+	}
+	if isAlmostFull(reported.GetVolume()) {
+		f.AlmostFull = append(f.AlmostFull, name)
 	}
 	if reported.GetVolume().GetSlow() {
 		f.SlowDisks = append(f.SlowDisks, name)

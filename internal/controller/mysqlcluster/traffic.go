@@ -26,10 +26,8 @@ func (r *Reconciler) reconcileTraffic(ctx context.Context, s *scope) kube.Outcom
 	}
 	want := corev1ac.Service(naming.ServiceRW(s.cluster.Name), s.cluster.Namespace).
 		WithSpec(corev1ac.ServiceSpec().WithSelector(resources.InstanceSelector(s.cluster, ha.Primary)))
-	if _, _, err := kube.Apply(ctx, r.Client, naming.OwnerRole, kube.Services(), want); err != nil {
-		return kube.Retry(err)
-	}
-	return kube.Done()
+	_, _, s.found.routeErr = kube.Apply(ctx, r.Client, naming.OwnerRole, kube.Services(), want)
+	return kube.From(s.found.routeErr)
 }
 
 // isClosedNewPrimary reports whether an instance has accepted the primary role for the current epoch of a bootstrapped

@@ -86,6 +86,8 @@ func availableCondition(f Facts) kube.Condition {
 		return no(t, mysqlv1.ReasonDeleting, "the cluster is being deleted")
 	case !known:
 		return unknown(t, mysqlv1.ReasonPrimaryUnreachable, decisionMessage(f.Decision))
+	case f.WritesBlocked.Reason != "" && (available || f.Decision.Reason == planner.ReasonHealthy):
+		return no(t, f.WritesBlocked.Reason, f.WritesBlocked.Message)
 	case available:
 		return yes(t, mysqlv1.ReasonPrimaryOpen, f.HA.Primary+" accepts writes")
 	}
@@ -174,6 +176,9 @@ func degradedCondition(f Facts, durable kube.Condition) kube.Condition {
 		return yes(t, mysqlv1.ReasonInstancesNotReady, notReadyMessage(f))
 	case len(f.Hanging) > 0:
 		return yes(t, mysqlv1.ReasonInstanceHangs, strings.Join(f.Hanging, "; "))
+	case len(f.AlmostFull) > 0:
+		return yes(t, mysqlv1.ReasonVolumeAlmostFull, fmt.Sprintf("%s: at least %d%% of the volume is used; raise storage.size or storage.maxSize",
+			strings.Join(f.AlmostFull, ", "), AlmostFullPercent))
 	case len(f.SlowDisks) > 0:
 		return yes(t, mysqlv1.ReasonDiskSlow, fmt.Sprintf("%s: most small writes to the volume take more than %s", strings.Join(f.SlowDisks, ", "), naming.SlowDiskWrite))
 	case len(f.OutOfMemory) > 0:

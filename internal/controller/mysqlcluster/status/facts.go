@@ -19,6 +19,8 @@ type Facts struct {
 	Outdated                   []string          // instances whose pod has an older template
 	TerminatingPVCs            []string          // instances whose PVC will be removed with their pod
 	Hanging                    []string          // one message for each instance whose mysqld hangs
+	WritesBlocked              Problem           // why writes cannot complete even if the primary is open
+	AlmostFull                 []string          // instances whose volume is almost full
 	SlowDisks                  []string          // instances that report a slow disk
 	OutOfMemory                []string          // one message for each instance that recently ran out of memory
 	StatefulSetStale           bool              // the StatefulSet status is behind its spec, so Outdated is not known
@@ -33,6 +35,10 @@ type Facts struct {
 	Paused                     bool
 	Deleting                   string // what the deletion is waiting for; empty unless the cluster is being deleted
 }
+
+// AlmostFullPercent is the usage from which a volume is reported. It equals the threshold of the MySQLVolumeFillsUp
+// alert, and lies between automatic expansion (80%) and the purging of binlogs that are still needed (90%).
+const AlmostFullPercent = 85
 
 // Problem is the reason and the message for a condition. The zero value means that there is no problem.
 type Problem struct {
