@@ -19,7 +19,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
+	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -54,8 +56,12 @@ func runInstance(args []string) error {
 }
 
 // instanceComponents constructs the components that run beside the manager's loop. Register new ones here.
-func instanceComponents(paths layout.Paths) component.Set {
-	return component.Set{binloghold.New(paths)}
+func instanceComponents(paths layout.Paths, namespace, cluster string) component.Set {
+	return component.Set{
+		binloghold.New(paths),
+		querylog.New(paths),
+		scheduler.New(paths, namespace+"/"+cluster),
+	}
 }
 
 func instanceConfig() (instance.Config, error) {
@@ -69,7 +75,7 @@ func instanceConfig() (instance.Config, error) {
 		return instance.Config{}, fmt.Errorf("%s is not an instance of cluster %s", name, cluster)
 	}
 	cfg := instance.PodConfig(namespace, cluster, name)
-	cfg.Version, cfg.Components = version, instanceComponents(cfg.Paths)
+	cfg.Version, cfg.Components = version, instanceComponents(cfg.Paths, namespace, cluster)
 	limit := os.Getenv(naming.EnvMemoryLimit)
 	var errs [2]error
 	if limit != "" {

@@ -309,7 +309,9 @@ func (m *Manager) Run(ctx context.Context) error {
 	m.tasks.Go(func() { m.volume.Run(services) })
 	m.tasks.Go(func() { m.reportDiskHangs(services) })
 	m.tasks.Go(func() {
-		m.cfg.Components.Run(services, component.Host{Paths: m.cfg.Paths, Latest: m.hub.Latest, Log: m.log})
+		observer := m.peers.Observer()
+		defer func() { _ = observer.Close() }() // the components have stopped
+		m.cfg.Components.Run(services, component.Host{Paths: m.cfg.Paths, Latest: m.hub.Latest, Ask: observer.AskRaw, Log: m.log})
 	})
 	next := time.NewTimer(passInterval)
 	defer next.Stop()

@@ -40,7 +40,7 @@ func Alerts(in Input) []Alert {
 		{
 			// Without vector(0), the alert would not fire when all pods are gone and there are no series.
 			Name: "MySQLClusterNotWritable", For: "1m", Severity: severityCritical,
-			Expr:    "(max(mysql_instance_open" + job + ") or vector(0)) == 0",
+			Expr:    "(max(mysql_instance_open" + job + " unless mysql_instance_hung" + job + " == 1) or vector(0)) == 0",
 			Summary: "No instance of " + id + " is known to accept writes.",
 		},
 		{
@@ -65,6 +65,16 @@ func Alerts(in Input) []Alert {
 			Name: "MySQLVolumeFillsUp", For: "5m", Severity: severityWarning,
 			Expr:    "mysql_instance_disk_free_bytes" + job + " / mysql_instance_disk_size_bytes" + job + " < 0.15",
 			Summary: "The volume of {{ $labels.pod }} of " + id + " has {{ $value | humanizePercentage }} left.",
+		},
+		{
+			Name: "MySQLNeededBinlogsPurged", For: "0m", Severity: severityWarning,
+			Expr:    "increase(mysql_instance_needed_binlogs_purged_total" + job + "[1h]) > 0",
+			Summary: "{{ $labels.pod }} of " + id + " ran out of space and purged binlogs that a replica or the archive still needed.",
+		},
+		{
+			Name: "MySQLEventsNotRunning", For: "5m", Severity: severityWarning,
+			Expr:    "mysql_instance_unrecorded_events" + job + " > 0",
+			Summary: "{{ $value }} scheduled events of " + id + " do not run, because their state on the previous primary is unknown.",
 		},
 		{
 			Name: "MySQLDiskIsSlow", For: "5m", Severity: severityWarning,

@@ -89,6 +89,12 @@ func TestAlertsFireWhenTheyShould(t *testing.T) {
 	}{
 		{"a primary is open", "MySQLClusterNotWritable", open, false},
 		{"no primary is open", "MySQLClusterNotWritable", strings.ReplaceAll(open, " 1x20", " 0x20"), true},
+		{"a replica hangs", "MySQLClusterNotWritable", open + `mysql_instance_hung{JOB,pod="1"} 1x20`, false},
+		{"the open primary hangs", "MySQLClusterNotWritable", open + `mysql_instance_hung{JOB,pod="0"} 1x20`, true},
+		{"no needed binlog was purged", "MySQLNeededBinlogsPurged", "mysql_instance_needed_binlogs_purged_total{JOB} 0x20", false},
+		{"a needed binlog was purged", "MySQLNeededBinlogsPurged", "mysql_instance_needed_binlogs_purged_total{JOB} 0x10 1x10", true},
+		{"all events have a known state", "MySQLEventsNotRunning", "mysql_instance_unrecorded_events{JOB} 0x20", false},
+		{"an event has no known state", "MySQLEventsNotRunning", "mysql_instance_unrecorded_events{JOB} 1x20", true},
 		{"every pod is gone", "MySQLClusterNotWritable", strings.ReplaceAll(open, "JOB", `job="other/cluster"`), true},
 		{"commits wait for a moment each", "MySQLWritesHang", commits("3x20", "0+50x20"), false},
 		{"nothing is written", "MySQLWritesHang", commits("0x20", "700x20"), false},

@@ -5,6 +5,7 @@ package engine
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -183,7 +184,7 @@ func (w restoration) loadDump(ctx context.Context, backup plan.Manifest) error {
 		return nil
 	})
 	if err == nil {
-		err = convertToInnoDB(ctx, server.DB)
+		err = errors.Join(convertToInnoDB(ctx, server.DB), redateEventRecords(ctx, server.DB))
 	}
 	if err != nil {
 		return err

@@ -8,8 +8,23 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// fullPercent is the volume usage at which the hold is suspended. It is above the 80% at which a volume is expanded.
-const fullPercent = 90
+const (
+	// sharePercent is how much of the volume the binlogs may take if nothing needs them.
+	sharePercent = 25
+	// reservePercent is the free space that is kept at the expense of needed files. It is reached after a volume is
+	// expanded (at 80% usage) and after the operator warns (85%).
+	reservePercent = 10
+	// maxReserve limits that reserve for files that have not expired, because a tenth of a large volume is no emergency.
+	maxReserve = 10 << 30
+	// stepsPerReserve is how many passes run while writes use up the reserve.
+	stepsPerReserve = 10
+	// markDelay is how long the manager may take to record a rotation in the marker. Until then the closed file may be the
+	// only record of a commit without an XID that waited for its acknowledgement during the rotation.
+	markDelay = 25 * time.Second
+)
+
+// neededByArchive names the archive in the result of facts.neededBy.
+const neededByArchive = "the archive"
 
 // hold is the operator's most recent request.
 type hold struct {
@@ -20,54 +35,115 @@ type hold struct {
 // file is one binlog file.
 type file struct {
 	name string
-	// age is the time since the last write, by which mysqld expires a file.
+	size int64
+	// age is the time since the last write.
 	age time.Duration
-	// transactions is nil if the file has not been read or is unreadable.
-	transactions *gtid.Set
+}
+
+// peer is another instance of the cluster.
+type peer struct {
+	name string
+	// executed is its last known set. It is empty if the instance has not answered yet.
+	executed gtid.Set
 }
 
 // facts is the input of decide.
 type facts struct {
 	hold
+	peers []peer
 	// purgeConfigured is false if spec.mysql.config turns binlog_expire_logs_auto_purge off.
 	purgeConfigured bool
+	// limitShare is false for a cluster that keeps the defaults of release 0.2.0.
+	limitShare bool
 	// expiry is binlog_expire_logs_seconds. With zero, no file expires.
 	expiry time.Duration
-	// usedBytes and sizeBytes describe the volume. They are zero until it has been measured.
-	usedBytes, sizeBytes int64
+	// freeBytes and sizeBytes describe the volume. They are zero if it could not be measured.
+	freeBytes, sizeBytes int64
 	// files are oldest first. The last one is being written.
 	files []file
+	// transactions returns the GTIDs in a file, or false if it is unreadable. It is a function, because reading is
+	// expensive and only the oldest files matter.
+	transactions func(file) (gtid.Set, bool)
 }
 
-// decision is the state that mysqld should be in.
-type decision struct {
-	// autoPurge is the value of binlog_expire_logs_auto_purge.
-	autoPurge bool
-	// purgeTo is the oldest file to keep, or empty if there is nothing to purge.
-	purgeTo string
+// victim is a file to purge.
+type victim struct {
+	name string
+	// neededBy names one reader that lacks its transactions, or is empty.
+	neededBy string
 }
 
-// decide never purges a file that mysqld would have kept without the hold.
-func decide(f facts) decision {
-	d := decision{autoPurge: f.purgeConfigured && (!f.enabled || f.aboutToFill())}
-	if !f.enabled {
-		return d
+// decide returns the files to purge, which are the oldest of f.files.
+func decide(f facts) (purge []victim) {
+	if !f.purgeConfigured {
+		return nil
 	}
-	// mysqld expires files only at a rotation, which may come too late for a volume that is about to fill.
-	for i := 0; i < len(f.files)-1 && f.mayPurge(f.files[i]); i++ {
-		d.purgeTo = f.files[i+1].name
+	total := sizeOf(f.files)
+	// If the data fills the volume, purging a few small files would cost a clone or an archive gap and gain nothing.
+	worthwhile := sizeOf(f.closed()) >= step(f.sizeBytes)
+	for _, one := range f.closed() {
+		forced := worthwhile && f.mustPurge(one)
+		if !forced && !f.expired(one) && !f.exceedsShare(one, total) {
+			break
+		}
+		neededBy := f.neededBy(one)
+		if neededBy != "" && !forced {
+			break
+		}
+		purge = append(purge, victim{name: one.name, neededBy: neededBy})
+		total, f.freeBytes = total-one.size, f.freeBytes+one.size
 	}
-	return d
+	return purge
 }
 
-func (f facts) aboutToFill() bool {
-	return f.sizeBytes > 0 && f.usedBytes*100 >= f.sizeBytes*fullPercent
+func sizeOf(files []file) (total int64) {
+	for _, one := range files {
+		total += one.size
+	}
+	return total
 }
 
-func (f facts) expired(one file) bool {
-	return f.purgeConfigured && f.expiry > 0 && one.age > f.expiry
+// step is the smallest amount of space that matters on a volume of this size.
+func step(sizeBytes int64) int64 {
+	return min(sizeBytes/100*reservePercent, maxReserve) / stepsPerReserve
 }
 
-func (f facts) mayPurge(one file) bool {
-	return f.expired(one) && (f.aboutToFill() || one.transactions != nil && f.archived.Contains(*one.transactions))
+func (f facts) closed() []file { return f.files[:max(0, len(f.files)-1)] }
+
+func (f facts) expired(one file) bool { return f.expiry > 0 && one.age > f.expiry }
+
+// mustPurge reports whether the volume is so full that the file is purged even if it is needed.
+func (f facts) mustPurge(one file) bool {
+	reserve := f.sizeBytes / 100 * reservePercent
+	if !f.expired(one) {
+		reserve = min(reserve, maxReserve)
+	}
+	return f.freeBytes < reserve
+}
+
+// exceedsShare spares a file that was closed within markDelay while there is plenty of room.
+func (f facts) exceedsShare(one file, total int64) bool {
+	if len(f.peers) > 0 && one.age < markDelay && f.freeBytes > f.sizeBytes/2 {
+		return false
+	}
+	return f.limitShare && f.sizeBytes > 0 && total > f.sizeBytes/100*sharePercent
+}
+
+// neededBy names a reader that lacks transactions of the file, or returns "". A replica's relay log does not count,
+// because it is discarded when the source changes.
+func (f facts) neededBy(one file) string {
+	readers := f.peers
+	if f.enabled {
+		readers = append([]peer{{name: neededByArchive, executed: f.archived}}, readers...)
+	}
+	if len(readers) == 0 {
+		return ""
+	}
+	transactions, readable := f.transactions(one)
+	for _, reader := range readers {
+		if !readable || !reader.executed.Contains(transactions) {
+			return reader.name
+		}
+	}
+	return ""
 }

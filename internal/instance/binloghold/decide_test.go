@@ -3,6 +3,7 @@
 package binloghold
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -11,39 +12,64 @@ import (
 
 const source = "3e11fa47-71ca-11e1-9e33-c80aa9429562"
 
-func TestDecidePurgesOnlyExpiredAndArchivedFiles(t *testing.T) {
+func TestDecidePurgesNeededFilesOnlyFromNearlyFullVolume(t *testing.T) {
 	set := func(numbers string) gtid.Set { return gtid.MustParse(source + ":" + numbers) }
+	contents := map[string]gtid.Set{"1": set("1-10"), "2": set("11-20"), "3": set("21-30"), "4": set("31-40")}
+	expired := func(f *facts) { f.expiry = time.Hour }
+	small := func(f *facts) { f.sizeBytes, f.freeBytes = 400, 201 }
+	full := func(f *facts) { f.freeBytes = 10 }
+	behind := func(f *facts) { f.peers[1].executed = set("1-15") }
+	young := func(f *facts) { f.files[1].age = time.Second }
+	legacy := func(f *facts) { f.limitShare = false }
+	off := func(f *facts) { f.purgeConfigured = false }
+	large := func(f *facts) { f.sizeBytes, f.freeBytes, f.files[0].size = 1000<<30, 50<<30, 1<<30 }
+	type changes = []func(*facts)
 	for name, c := range map[string]struct {
-		change func(*facts)
-		want   decision
+		changes changes
+		want    string
 	}{
-		"expired and archived":      {func(*facts) {}, decision{purgeTo: "3"}},
-		"partly archived":           {func(f *facts) { f.archived = set("1-19") }, decision{purgeTo: "2"}},
-		"gap in the oldest file":    {func(f *facts) { f.archived = set("2-40") }, decision{}},
-		"nothing archived":          {func(f *facts) { f.archived = gtid.Set{} }, decision{}},
-		"unreadable file":           {func(f *facts) { f.files[1].transactions = nil }, decision{purgeTo: "2"}},
-		"the current file is kept":  {func(f *facts) { f.expiry = time.Second }, decision{purgeTo: "4"}},
-		"no files":                  {func(f *facts) { f.files = nil }, decision{}},
-		"no expiry":                 {func(f *facts) { f.expiry = 0 }, decision{}},
-		"volume not measured":       {func(f *facts) { f.archived, f.usedBytes, f.sizeBytes = gtid.Set{}, 0, 0 }, decision{}},
-		"volume about to fill":      {func(f *facts) { f.archived, f.usedBytes = gtid.Set{}, 90 }, decision{true, "3"}},
-		"released":                  {func(f *facts) { f.enabled = false }, decision{autoPurge: true}},
-		"purging off, and released": {func(f *facts) { f.purgeConfigured, f.enabled = false, false }, decision{}},
-		"purging off, and full":     {func(f *facts) { f.purgeConfigured, f.usedBytes = false, 100 }, decision{}},
+		"within all limits":           {nil, ""},
+		"expired":                     {changes{expired}, "1 2"},
+		"the current file is kept":    {changes{func(f *facts) { f.expiry = time.Second }}, "1 2 3"},
+		"expired, partly archived":    {changes{expired, func(f *facts) { f.archived = set("1-19") }}, "1"},
+		"expired, gap in the archive": {changes{expired, func(f *facts) { f.archived = set("2-40") }}, ""},
+		"expired, no archive":         {changes{expired, func(f *facts) { f.hold = hold{} }}, "1 2"},
+		"expired, a replica behind":   {changes{expired, behind}, "1"},
+		"expired, a replica unknown":  {changes{expired, func(f *facts) { f.peers[0].executed = gtid.Set{} }}, ""},
+		"expired, unreadable":         {changes{expired, func(f *facts) { f.files[1].name = "damaged" }}, "1"},
+		"over the share":              {changes{small}, "1 2"},
+		"over it, a replica behind":   {changes{small, behind}, "1"},
+		"over it, just closed":        {changes{small, young}, "1"},
+		"just closed, little room":    {changes{small, young, func(f *facts) { f.freeBytes = 100 }}, "1 2"},
+		"over it, defaults of 0.2.0":  {changes{small, legacy}, ""},
+		"full, defaults of 0.2.0":     {changes{full, legacy}, "1 2"},
+		"full, a replica behind":      {changes{full, behind}, "1 2(db-2)"},
+		"full, nothing archived":      {changes{full, func(f *facts) { f.archived = gtid.Set{} }}, "1(the archive) 2(the archive)"},
+		"full of data":                {changes{full, behind, func(f *facts) { f.sizeBytes = 100_000 }}, ""},
+		"full, purging off":           {changes{full, expired, off}, ""},
+		"large volume at 95%":         {changes{large, behind}, ""},
+		"large volume, expired":       {changes{large, behind, expired}, "1 2(db-2)"},
+		"volume not measured":         {changes{func(f *facts) { f.sizeBytes, f.freeBytes = 0, 0 }}, ""},
+		"no files":                    {changes{full, func(f *facts) { f.files = nil }}, ""},
 	} {
 		f := facts{
-			hold: hold{enabled: true, archived: set("1-40")}, purgeConfigured: true, expiry: time.Hour,
-			usedBytes: 89, sizeBytes: 100,
-			files: []file{
-				{"1", 3 * time.Hour, new(set("1-10"))},
-				{"2", 2 * time.Hour, new(set("11-20"))},
-				{"3", time.Hour, new(set("21-30"))},
-				{"4", time.Minute, new(set("31-40"))},
+			hold: hold{enabled: true, archived: set("1-40")}, peers: []peer{{"db-1", set("1-40")}, {"db-2", set("1-40")}},
+			purgeConfigured: true, limitShare: true, sizeBytes: 1000, freeBytes: 600,
+			files: []file{{"1", 50, 3 * time.Hour}, {"2", 50, 2 * time.Hour}, {"3", 50, time.Hour}, {"4", 50, time.Minute}},
+			transactions: func(one file) (gtid.Set, bool) {
+				found, ok := contents[one.name]
+				return found, ok
 			},
 		}
-		c.change(&f)
-		if got := decide(f); got != c.want {
-			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		for _, change := range c.changes {
+			change(&f)
+		}
+		var got []string
+		for _, one := range decide(f) {
+			got = append(got, strings.TrimSuffix(one.name+"("+one.neededBy+")", "()"))
+		}
+		if text := strings.Join(got, " "); text != c.want {
+			t.Errorf("%s: purged %q, want %q", name, text, c.want)
 		}
 	}
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package binloghold keeps an instance's binlogs until they are archived. Every instance does so, because any of them
-// can become the primary that the archiver reads.
+// Package binloghold decides which binlogs an instance keeps. Every instance does so, because any of them can become
+// the primary that the replicas and the archiver read.
 //
-// While the hold is enabled, binlog_expire_logs_auto_purge is off, and this component purges the files that are both
-// expired and archived. If the volume is about to fill, every expired file is purged, and the archiver reports the gap.
+// mysqld always runs with binlog_expire_logs_auto_purge off, because it knows neither the size of the volume nor who
+// still needs a file. This component purges the oldest files when they expire or exceed their share of the volume,
+// provided that the archive and all other instances have their transactions. When the volume is nearly full, it also
+// purges files that are still needed, and counts them for an alert.
 //
-// The hold is the file layout.Paths.BinlogHold, which contains the archived GTID set. While it exists, mysqld is
-// started with automatic purging off, because it would otherwise expire files before this component can connect.
+// The archive's hold is the file layout.Paths.BinlogHold, which contains the archived GTID set.
 package binloghold

@@ -5,18 +5,20 @@ package binloghold
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -24,22 +26,43 @@ import (
 )
 
 const (
+	// interval is the longest time between two passes.
 	interval = 15 * time.Second
+	// spaceInterval is how often the free space is read. A bulk update fills a small volume within seconds.
+	spaceInterval = 200 * time.Millisecond
+	// purgeSpace is the free space that PURGE BINARY LOGS needs, generously. It rewrites the index before it frees any.
+	purgeSpace = 1 << 20
 	// passTimeout is long because a blocked statement keeps its session after the client has left. Frequent retries
 	// would use up the connections that are reserved for the manager and the replicas.
 	passTimeout = 10 * time.Minute
 )
 
-// purger applies the hold to mysqld.
+// autoPurgeKey is the variable with which the user turns purging off, or opts in to the limit by share.
+const autoPurgeKey = "binlog_expire_logs_auto_purge"
+
+// purger purges the files that decide selects.
 type purger struct {
 	paths   layout.Paths
 	service *service
-	// released is true once mysqld has its configured setting back. An instance without a hold is then left alone.
-	released bool
-	// scanned is the oldest expired file that is not archived yet. Without it, each pass would read that file again.
+	size    prometheus.Gauge
+	forced  prometheus.Counter
+	peers   []peer
+	// scanned is the file that was read last. Without it, each pass would read the oldest needed file again.
 	scanned struct {
-		info         os.FileInfo
+		name         string
+		size         int64
 		transactions gtid.Set
+	}
+}
+
+func newPurger(paths layout.Paths, s *service) *purger {
+	return &purger{
+		paths: paths, service: s,
+		size: prometheus.NewGauge(prometheus.GaugeOpts{Name: "mysql_instance_binlog_bytes", Help: "Size of all binlog files."}),
+		forced: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "mysql_instance_needed_binlogs_purged_total",
+			Help: "Number of binlog files that were purged from a nearly full volume although a replica or the archive needed them.",
+		}),
 	}
 }
 
@@ -50,117 +73,166 @@ func (p *purger) Run(ctx context.Context, env component.Env) error {
 		return err
 	}
 	db.SetMaxIdleConns(0)
-	ticker := time.NewTicker(interval)
+	for ctx.Err() == nil {
+		// Measured first, so that the writes during a slow pass count towards the next one.
+		before, _ := volume.Stat(p.paths.Data) // without it, passes are only periodic
+		if err := p.pass(ctx, env, db); err != nil && ctx.Err() == nil {
+			env.Log.Error(err, "Failed to purge binlogs")
+		}
+		p.awaitChange(ctx, before.Free)
+	}
+	return nil
+}
+
+// awaitChange returns when the next pass is due. mostFree is the free space before the last one.
+func (p *purger) awaitChange(ctx context.Context, mostFree int64) {
+	ticker, due := time.NewTicker(spaceInterval), time.After(interval)
 	defer ticker.Stop()
 	for {
-		if err := p.pass(ctx, env, db); err != nil && ctx.Err() == nil {
-			env.Log.Error(err, "Failed to apply the binlog hold")
-		}
 		select {
 		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
+			return
+		case <-due:
+			return
 		case <-p.service.changed:
-			p.released = false
+			return
+		case <-ticker.C:
+		}
+		space, _ := volume.Stat(p.paths.Data)
+		mostFree = max(mostFree, space.Free)
+		if mostFree-space.Free > step(space.Size) {
+			return
 		}
 	}
 }
 
 func (p *purger) pass(ctx context.Context, env component.Env, db *sql.DB) error {
-	h, err := p.service.load()
 	snapshot, _ := env.Latest()
-	if err != nil || !h.enabled && p.released || snapshot.GetState() != wire.State_STATE_RUNNING || snapshot.GetServer() == nil {
-		return err
+	if snapshot.GetState() != wire.State_STATE_RUNNING || snapshot.GetServer() == nil {
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
-	f := facts{hold: h, usedBytes: snapshot.GetVolume().GetUsedBytes(), sizeBytes: snapshot.GetVolume().GetSizeBytes()}
-	autoPurge, err := p.readSettings(ctx, db, &f)
+	names, err := peerNames(p.paths.TLS, snapshot.GetInstance())
 	if err != nil {
 		return err
 	}
-	// The hold takes effect even if the files cannot be read.
-	filesErr := p.readFiles(&f)
-	d := decide(f)
-	if d.autoPurge != autoPurge {
-		if _, err := db.ExecContext(ctx, "SET GLOBAL binlog_expire_logs_auto_purge = ?", d.autoPurge); err != nil {
-			return fmt.Errorf("set binlog_expire_logs_auto_purge: %w", err)
-		}
-		env.Log.Info("Changed automatic binlog expiry", "on", d.autoPurge, "hold", f.enabled, "volumeAboutToFill", f.aboutToFill())
+	p.peers = askPeers(ctx, env, names, p.peers)
+	f, err := p.gather(ctx, db)
+	if err != nil {
+		return err
 	}
-	p.released = !f.enabled
-	return errors.Join(filesErr, purge(ctx, env, db, d.purgeTo))
-}
-
-func purge(ctx context.Context, env component.Env, db *sql.DB, to string) error {
-	if to == "" {
+	f.transactions = func(one file) (gtid.Set, bool) { return p.transactions(env.Log, one) }
+	victims := decide(f)
+	if len(victims) == 0 {
 		return nil
 	}
-	if _, err := db.ExecContext(ctx, "PURGE BINARY LOGS TO ?", to); err != nil {
-		return fmt.Errorf("purge the binlogs before %s: %w", to, err)
+	if f.sizeBytes > 0 && f.freeBytes < purgeSpace {
+		p.makeRoom(env.Log, victims)
 	}
-	env.Log.Info("Purged expired binlogs", "before", to)
+	keep := f.files[len(victims)].name
+	_, err = db.ExecContext(ctx, "PURGE BINARY LOGS TO ?", keep)
+	p.report(env.Log, victims)
+	if err != nil {
+		return fmt.Errorf("purge the binlogs before %s: %w", keep, err)
+	}
 	return nil
 }
 
-// readSettings adds the expiry settings to f, and returns the current value of binlog_expire_logs_auto_purge.
-func (p *purger) readSettings(ctx context.Context, db *sql.DB, f *facts) (autoPurge bool, err error) {
-	var settings mycnf.Settings
-	text, err := os.ReadFile(p.paths.Settings())
-	if err == nil {
-		err = json.Unmarshal(text, &settings)
-	}
-	if err != nil {
-		return false, fmt.Errorf("read the settings: %w", err)
-	}
-	value, set := settings.Config["binlog_expire_logs_auto_purge"]
-	f.purgeConfigured = !set || slices.Contains([]string{"ON", "TRUE", "1"}, strings.ToUpper(value))
+// gather reads all facts except the transactions.
+func (p *purger) gather(ctx context.Context, db *sql.DB) (facts, error) {
+	h, holdErr := p.service.load()
+	settings, settingsErr := p.paths.ReadSettings()
+	expiry, expiryErr := takeOverExpiry(ctx, db)
+	files, filesErr := p.readFiles()
+	space, _ := volume.Stat(p.paths.Data) // zero means unknown
+	_, optedIn := mycnf.Value(settings.Config, autoPurgeKey)
+	return facts{
+		hold: h, peers: p.peers, expiry: expiry, files: files, freeBytes: space.Free, sizeBytes: space.Size,
+		purgeConfigured: settings.LeavesOn(autoPurgeKey), limitShare: optedIn || !hasLegacyDefaults(ctx, db),
+	}, errors.Join(holdErr, settingsErr, expiryErr, filesErr)
+}
 
+// hasLegacyDefaults reports whether release 0.2.0 or an earlier one created the data. Such data has no generation
+// recorded. An error is ignored, because it must not keep a full volume from being purged.
+func hasLegacyDefaults(ctx context.Context, db *sql.DB) bool {
+	var legacy bool
+	err := db.QueryRowContext(ctx, "SELECT COUNT(*) = 0 FROM mysql.keelson_defaults").Scan(&legacy)
+	return err == nil && legacy
+}
+
+// takeOverExpiry returns binlog_expire_logs_seconds, and turns mysqld's own purging off if a user has turned it on.
+func takeOverExpiry(ctx context.Context, db *sql.DB) (time.Duration, error) {
 	const query = "SELECT @@global.binlog_expire_logs_auto_purge, @@global.binlog_expire_logs_seconds"
+	var autoPurge bool
 	var seconds int64
 	if err := db.QueryRowContext(ctx, query).Scan(&autoPurge, &seconds); err != nil {
-		return false, fmt.Errorf("read the binlog expiry: %w", err)
+		return 0, fmt.Errorf("read the binlog expiry: %w", err)
 	}
-	f.expiry = time.Duration(seconds) * time.Second
-	return autoPurge, nil
+	if autoPurge {
+		if _, err := db.ExecContext(ctx, "SET GLOBAL binlog_expire_logs_auto_purge = OFF"); err != nil {
+			return 0, fmt.Errorf("set binlog_expire_logs_auto_purge: %w", err)
+		}
+	}
+	return time.Duration(seconds) * time.Second, nil
 }
 
-// readFiles adds the files to f, up to the first that must be kept. It reads the index, because SHOW BINARY LOGS blocks
-// while a rotation waits for an acknowledgement.
-func (p *purger) readFiles(f *facts) error {
-	if !f.enabled {
-		return nil
-	}
+// readFiles reads the index, because SHOW BINARY LOGS blocks while a rotation waits for an acknowledgement.
+func (p *purger) readFiles() ([]file, error) {
 	paths, err := binlog.Files(p.paths.BinlogIndex())
-	for i, path := range paths {
-		one := file{name: filepath.Base(path)}
-		if i < len(paths)-1 {
-			err = p.inspect(path, f, &one)
-		}
-		f.files = append(f.files, one)
-		if err != nil || !f.mayPurge(one) {
-			break
-		}
+	if err != nil {
+		return nil, err
 	}
-	return err
+	files := make([]file, 0, len(paths))
+	for _, path := range paths {
+		info, err := os.Stat(path)
+		if err != nil {
+			return nil, fmt.Errorf("read the size of a binlog: %w", err)
+		}
+		files = append(files, file{name: info.Name(), size: info.Size(), age: time.Since(info.ModTime())})
+	}
+	p.size.Set(float64(sizeOf(files)))
+	return files, nil
 }
 
-// inspect sets the age of a closed file, and its transactions if the decision depends on them.
-func (p *purger) inspect(path string, f *facts, one *file) error {
-	info, err := os.Stat(path)
-	if err != nil {
-		return err
-	}
-	if one.age = time.Since(info.ModTime()); !f.expired(*one) || f.aboutToFill() {
-		return nil
-	}
-	if last := p.scanned.info; last == nil || last.Name() != info.Name() || !last.ModTime().Equal(info.ModTime()) {
-		transactions, err := binlog.Transactions(path)
+func (p *purger) path(name string) string { return filepath.Join(p.paths.Datadir(), name) }
+
+func (p *purger) transactions(log logr.Logger, one file) (set gtid.Set, readable bool) {
+	if p.scanned.name != one.name || p.scanned.size != one.size {
+		transactions, err := binlog.Transactions(p.path(one.name))
 		if err != nil {
-			return err
+			log.Error(err, "Failed to read a binlog; it is kept until the volume is nearly full")
+			return gtid.Set{}, false
 		}
-		p.scanned.info, p.scanned.transactions = info, transactions
+		p.scanned.name, p.scanned.size, p.scanned.transactions = one.name, one.size, transactions
 	}
-	one.transactions = new(p.scanned.transactions)
-	return nil
+	return p.scanned.transactions, true
+}
+
+// makeRoom deletes files directly until mysqld can purge. mysqld accepts that the oldest files of the index are missing.
+func (p *purger) makeRoom(log logr.Logger, victims []victim) {
+	for _, one := range victims {
+		if err := os.Remove(p.path(one.name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			log.Error(err, "Failed to delete a binlog from the full volume")
+			return
+		}
+		if space, _ := volume.Stat(p.paths.Data); space.Free >= purgeSpace {
+			return
+		}
+	}
+}
+
+// report logs and counts the files that are gone. mysqld keeps a file that it is sending, and all later ones.
+func (p *purger) report(log logr.Logger, victims []victim) {
+	for _, one := range victims {
+		switch {
+		case !layout.Gone(p.path(one.name)):
+			return
+		case one.neededBy == "":
+			log.Info("Purged a binlog", "file", one.name)
+		default:
+			p.forced.Inc()
+			log.Error(nil, "Purged a binlog that is still needed, because the volume is nearly full", "file", one.name, "neededBy", one.neededBy)
+		}
+	}
 }

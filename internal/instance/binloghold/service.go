@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -26,9 +27,11 @@ const fileMode = 0o640
 // New returns the component and its gRPC service.
 func New(paths layout.Paths) component.Registration {
 	s := &service{path: paths.BinlogHold(), changed: make(chan struct{}, 1)}
+	p := newPurger(paths, s)
 	return component.Registration{
-		Name:      "binloghold",
-		Component: &purger{paths: paths, service: s},
+		Name:       "binloghold",
+		Component:  p,
+		Collectors: []prometheus.Collector{p.size, p.forced},
 		Services: []server.Service{{
 			Desc: &wire.BinlogHold_ServiceDesc, Impl: s, Callers: map[string][]string{"Hold": {naming.IdentityOperator}},
 		}},

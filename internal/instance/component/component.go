@@ -34,6 +34,8 @@ type Env struct {
 	//
 	// The pool is closed when Run returns. Until then maxConns counts against MaxConnections, so open it once.
 	OpenDB func(account string, maxConns int) (*sql.DB, error)
+	// Ask returns the marker and the GTID sets of another instance of the cluster. It takes at most two seconds.
+	Ask func(ctx context.Context, instance string) (*wire.AskReply, error)
 	// Log is named after the component.
 	Log logr.Logger
 }

@@ -24,6 +24,7 @@ const stopTimeout = 5 * time.Second
 type Host struct {
 	Paths  layout.Paths
 	Latest func() (*wire.Snapshot, <-chan struct{})
+	Ask    func(ctx context.Context, instance string) (*wire.AskReply, error)
 	Log    logr.Logger
 }
 
@@ -55,7 +56,7 @@ func supervise(ctx context.Context, r Registration, host Host, connections *budg
 	for {
 		started := time.Now()
 		dbs := &pools{paths: host.Paths, budget: connections}
-		err := runOnce(ctx, r.Component, Env{Latest: host.Latest, OpenDB: dbs.open, Log: log})
+		err := runOnce(ctx, r.Component, Env{Latest: host.Latest, OpenDB: dbs.open, Ask: host.Ask, Log: log})
 		dbs.close()
 		if err == nil {
 			return

@@ -3,12 +3,18 @@
 package instancetest
 
 import (
+	"io"
+	"net/http"
 	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -17,13 +23,7 @@ func TestBinlogHoldKeepsExpiredFilesUntilArchived(t *testing.T) {
 	w.build(1)
 	n, admin := w.instances["db-0"], w.admin("db-0")
 	hold := func(request *wire.HoldRequest) { w.must(w.pool.HoldBinlogs(t.Context(), n.key(), request)) }
-	awaitAutoPurge := func(want string) {
-		w.await(n.name, "automatic purging is "+want, func(*wire.Snapshot) bool {
-			return admin.query("SELECT @@global.binlog_expire_logs_auto_purge") == want
-		})
-	}
 	hold(&wire.HoldRequest{Enabled: true})
-	awaitAutoPurge("0")
 
 	admin.exec("CREATE TABLE app.archived (id INT PRIMARY KEY)")
 	admin.exec("FLUSH LOCAL BINARY LOGS")
@@ -47,14 +47,114 @@ func TestBinlogHoldKeepsExpiredFilesUntilArchived(t *testing.T) {
 	hold(&wire.HoldRequest{Enabled: true, Archived: archived})
 	w.await(n.name, "the archived file is purged", func(*wire.Snapshot) bool { return layout.Gone(withArchived) })
 
-	admin = w.admin("db-0")
-	hold(&wire.HoldRequest{})
-	awaitAutoPurge("1")
 	if !layout.Exists(withUnarchived) {
 		t.Fatal("a file was purged before it was archived")
 	}
-	admin.exec("FLUSH LOCAL BINARY LOGS")
-	if layout.Exists(withUnarchived) {
-		t.Error("an expired file remains after the release")
+	hold(&wire.HoldRequest{})
+	w.eventually("the released file is purged", func() bool { return layout.Gone(withUnarchived) })
+}
+
+// metric returns the value of a metric without labels.
+func (n *node) metric(name string) string {
+	n.w.t.Helper()
+	response, err := http.Get("http://" + local(n.setup.Ports.Metrics) + "/metrics")
+	n.w.must(err)
+	defer func() { _ = response.Body.Close() }() // only read
+	text, err := io.ReadAll(response.Body)
+	n.w.must(err)
+	_, rest, _ := strings.Cut(string(text), "\nmysql_instance_"+name+" ")
+	value, _, _ := strings.Cut(rest, "\n")
+	return value
+}
+
+// binlogs returns the binlog files, oldest first, and their size in MiB.
+func (n *node) binlogs() (files []string, miB int64) {
+	files, _ = binlog.Files(n.setup.Paths.BinlogIndex()) // a purge may be in progress
+	var size int64
+	for _, file := range files {
+		if info, err := os.Stat(file); err == nil {
+			size += info.Size()
+		}
 	}
+	return files, size >> 20
+}
+
+// smallVolume builds a cluster whose primary has a volume of 512 MiB, and returns a function that writes about that
+// many MiB of binlog without adding data.
+func smallVolume(w *world) (v *volume, churn func(miB int)) {
+	v = w.instances["db-0"].mountVolume("512m")
+	w.configure(map[string]string{"max_binlog_size": "8M", "innodb_redo_log_capacity": "32M"})
+	w.build(1)
+	app := w.connect("db-0")
+	app.exec("CREATE TABLE t (id INT PRIMARY KEY, n INT, body LONGBLOB)")
+	app.exec("INSERT INTO t VALUES (1, 0, REPEAT('x', 1 << 20))")
+	return v, func(miB int) {
+		for range miB / 2 { // the row is logged before and after the change
+			app.exec("UPDATE t SET n = n + 1")
+		}
+	}
+}
+
+func TestBinlogsStayWithinTheirShareOfTheVolume(t *testing.T) {
+	w := newWorld(t, 1)
+	_, churn := smallVolume(w)
+	n := w.instances["db-0"]
+	churn(700)
+	w.eventually("the binlogs take a quarter of the volume", func() bool {
+		_, miB := n.binlogs()
+		return miB > 100 && miB <= 128
+	})
+	if got := n.metric("needed_binlogs_purged_total"); got != "0" {
+		t.Errorf("%s needed files were counted", got)
+	}
+}
+
+func TestBinlogsOfLegacyClusterExceedShareButNeverFillVolume(t *testing.T) {
+	w := newWorld(t, 1)
+	_, churn := smallVolume(w)
+	w.must(w.inOneSession("db-0", "CREATE TABLE IF NOT EXISTS mysql.keelson_defaults (generation INT PRIMARY KEY)",
+		"DELETE FROM mysql.keelson_defaults"))
+	churn(560)
+	if _, miB := w.instances["db-0"].binlogs(); miB < 200 {
+		t.Errorf("only %d MiB of binlogs were kept", miB)
+	}
+}
+
+func TestBinlogsOfStoppedReplicaAreKeptUntilVolumeIsNearlyFull(t *testing.T) {
+	w := newWorld(t, 2)
+	n, replica := w.instances["db-0"], w.instances["db-1"]
+	w.must(os.WriteFile(filepath.Join(n.setup.Paths.TLS, naming.CertKey(replica.name)), nil, 0o600))
+	v, churn := smallVolume(w)
+	w.clone(replica.name)
+	w.catchUp(replica.name)
+	replica.kill()
+	churn(2)
+	files, _ := n.binlogs()
+	needed := files[len(files)-1]
+	churn(170)
+	w.eventually("a pass has seen the binlogs exceed their share", func() bool {
+		size, _ := strconv.ParseFloat(n.metric("binlog_bytes"), 64)
+		return size > 150<<20
+	})
+	replica.start()
+	w.learn(replica.name)
+	if layout.Gone(needed) {
+		t.Fatal("a file that the replica needs was purged")
+	}
+	w.catchUp(replica.name)
+	w.eventually("the file is purged once the replica has applied it", func() bool { return layout.Gone(needed) })
+	if got := n.metric("needed_binlogs_purged_total"); got != "0" {
+		t.Errorf("%s needed files were counted", got)
+	}
+
+	replica.kill()
+	churn(500)
+	if got := n.metric("needed_binlogs_purged_total"); got == "0" || !n.logged(`"neededBy":"db-1"`) {
+		t.Errorf("%s needed files were counted, or the log does not name the replica", got)
+	}
+
+	before, _ := n.binlogs()
+	v.fill()
+	w.eventually("files are purged from the full volume", func() bool { return layout.Gone(before[3]) })
+	churn(2)
 }

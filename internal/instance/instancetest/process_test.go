@@ -3,6 +3,7 @@
 package instancetest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -20,6 +21,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
+	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 )
 
@@ -38,6 +41,8 @@ type setup struct {
 	Timeouts instance.Timeouts
 	// Sealed makes everything but the three volumes read-only for the process, as in the pod.
 	Sealed bool
+	// EventsOwner replaces the cluster's name in the record of scheduled events.
+	EventsOwner string
 }
 
 type ports struct{ Manager, Probes, Metrics, MySQL, Admin int }
@@ -73,7 +78,11 @@ func runManager(file string) error {
 	cfg.BindAddress, cfg.Port, cfg.AdminPort = "127.0.0.1", s.Ports.MySQL, s.Ports.Admin
 	cfg.PeerAddress = func(peer string) string { return local(s.Managers[peer]) }
 	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Timeouts
-	cfg.Components = component.Set{binloghold.New(cfg.Paths)}
+	cfg.Components = component.Set{
+		binloghold.New(cfg.Paths),
+		querylog.New(cfg.Paths),
+		scheduler.New(cfg.Paths, cmp.Or(s.EventsOwner, s.Namespace+"/"+s.Cluster)),
+	}
 	cfg.Log = logr.FromSlogHandler(slog.NewJSONHandler(os.Stdout, &slog.HandlerOptions{Level: slog.Level(-2)}))
 	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM) //nolint:forbidigo // child process
 	defer cancel()

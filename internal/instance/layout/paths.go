@@ -53,6 +53,12 @@ func (p Paths) Probe() string { return filepath.Join(p.Data, naming.DirManager, 
 // BinlogHold returns the file that exists while binlogs must be kept until they are archived.
 func (p Paths) BinlogHold() string { return filepath.Join(p.Data, naming.DirManager, "binlog-hold") }
 
+// SlowLog returns the slow query log. It is not on the data volume, so that it cannot take the space of the data.
+func (p Paths) SlowLog() string { return filepath.Join(p.Tmp, "mysqld-slow.log") }
+
+// GeneralLog returns the general query log.
+func (p Paths) GeneralLog() string { return filepath.Join(p.Tmp, "mysqld-general.log") }
+
 // LostAndFound returns the directory for transactions that a rewind or a re-clone discarded.
 func (p Paths) LostAndFound() string { return filepath.Join(p.Data, naming.DirManager, naming.DirLost) }
 

@@ -83,10 +83,9 @@ func (l *Launcher) Start(id Identity) (*Server, error) {
 		ServerID: id.ServerID(), ReportHost: l.Instance,
 		BindAddress: l.BindAddress, Port: l.Port, AdminPort: l.AdminPort,
 	})
-	if layout.Exists(l.Paths.BinlogHold()) {
-		// mysqld expires binlogs at startup, before package binloghold can connect.
-		flags = append(flags, "--binlog-expire-logs-auto-purge=OFF")
-	}
+	// The packages binloghold, scheduler and querylog manage these settings, whatever my.cnf says.
+	flags = append(flags, "--binlog-expire-logs-auto-purge=OFF", "--event-scheduler=OFF",
+		"--slow-query-log-file="+l.Paths.SlowLog(), "--general-log-file="+l.Paths.GeneralLog())
 	config := mysql.Config{
 		Socket: l.Paths.Socket(), User: naming.AccountManager, Password: credentials.Manager, Prefix: naming.AccountPrefix,
 	}

@@ -52,6 +52,16 @@ type Client struct {
 	// dialed maps each instance to the address from Hosts that was dialed last. The dialer writes it and must not wait for
 	// mu.
 	dialed sync.Map
+	// observer is true if the client must not change Hosts. unreachable then maps each instance to the address that failed
+	// last, which is empty for DNS.
+	observer    bool
+	unreachable sync.Map
+}
+
+// Observer returns a client with its own connections that never changes Hosts. Without it, a failed call of a component
+// would abort a call of the HA loop, or make mysqld depend on DNS.
+func (c *Client) Observer() *Client {
+	return &Client{Self: c.Self, Address: c.Address, TLS: c.TLS, Hosts: c.Hosts, observer: true}
 }
 
 // Close closes the connections.
@@ -98,6 +108,9 @@ func (c *Client) conn(instance string) (*grpc.ClientConn, error) {
 // resolve replaces a peer's host name with its address, if that is known.
 func (c *Client) resolve(instance, address string) string {
 	known := c.Hosts.Address(instance)
+	if failed, _ := c.unreachable.Load(instance); failed == known {
+		known = ""
+	}
 	c.dialed.Store(instance, known)
 	_, port, err := net.SplitHostPort(address)
 	if known == "" || err != nil {
@@ -109,7 +122,10 @@ func (c *Client) resolve(instance, address string) string {
 // forget closes a failed connection, which may lead to a failed node. It also drops the address if connecting failed,
 // as it does after the pod is recreated. A peer that was merely slow keeps its address.
 func (c *Client) forget(instance string, why error) {
-	if tried, ok := c.dialed.Load(instance); ok && status.Code(why) == codes.Unavailable {
+	switch tried, ok := c.dialed.Load(instance); {
+	case ok && c.observer:
+		c.unreachable.Store(instance, tried)
+	case ok && status.Code(why) == codes.Unavailable:
 		_ = c.Hosts.Forget(instance, fmt.Sprint(tried)) // only the file write can fail, and it is retried
 	}
 	c.mu.Lock()

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package binloghold
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+// askTimeout is short, because the volume may fill while a pass waits for an instance that is down.
+const askTimeout = time.Second
+
+// peerNames lists the cluster's other instances. The TLS Secret has a certificate for each of them, whereas the marker
+// omits those that are down or still being cloned.
+func peerNames(tlsDir, self string) ([]string, error) {
+	entries, err := os.ReadDir(tlsDir)
+	if err != nil {
+		return nil, fmt.Errorf("list the instances: %w", err)
+	}
+	var names []string
+	for _, entry := range entries {
+		name, isCertificate := strings.CutSuffix(entry.Name(), naming.CertKey(""))
+		if isCertificate && entry.Name() != naming.KeyCACert && name != self {
+			names = append(names, name)
+		}
+	}
+	return names, nil
+}
+
+// askPeers returns what the instances have executed. One that does not report it keeps its set from before.
+func askPeers(ctx context.Context, env component.Env, names []string, before []peer) []peer {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	now := make([]peer, len(names))
+	var wg sync.WaitGroup
+	for i, name := range names {
+		now[i].name = name
+		if at := slices.IndexFunc(before, func(p peer) bool { return p.name == name }); at >= 0 {
+			now[i] = before[at]
+		}
+		wg.Go(func() {
+			reply, err := env.Ask(ctx, name)
+			if err != nil || reply.GetGtid() == nil {
+				return
+			}
+			if executed, err := gtid.Parse(reply.GetGtid().GetExecuted()); err == nil {
+				now[i].executed = executed
+			}
+		})
+	}
+	wg.Wait()
+	return now
+}

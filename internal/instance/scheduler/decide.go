@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package scheduler
+
+// Values of information_schema.EVENTS.STATUS. The third one is SLAVESIDE_DISABLED or REPLICA_SIDE_DISABLED, depending on
+// the MySQL version.
+const (
+	statusEnabled  = "ENABLED"
+	statusDisabled = "DISABLED"
+)
+
+// eventID names an event.
+type eventID struct{ schema, name string }
+
+func (id eventID) String() string { return quoteName(id.schema) + "." + quoteName(id.name) }
+
+// event is an event on this server.
+type event struct {
+	eventID
+	status string
+	// lastAltered is in Unix seconds. Replication preserves it, so it identifies one version of the event.
+	lastAltered int64
+	// The remaining fields are attributes that ALTER EVENT may take from the session.
+	definer, sqlMode, timeZone, characterSet, collation string
+}
+
+// record is the state that one version of an event had on a primary.
+type record struct {
+	eventID
+	enabled     bool
+	lastAltered int64
+	// cluster is the namespace and name of that primary's cluster.
+	cluster string
+}
+
+// plan is what the primary must do.
+type plan struct {
+	enable, disable []event
+	store           []record
+	remove          []eventID
+	// unrecorded are replicated events whose state on the previous primary is unknown. They do not run.
+	unrecorded []eventID
+}
+
+// decide compares the events of the primary with their records. now is the server's time, read before the events.
+func decide(events []event, records []record, cluster string, now int64) plan {
+	var p plan
+	recorded, exists := map[eventID]record{}, map[eventID]bool{}
+	for _, r := range records {
+		recorded[r.eventID] = r
+	}
+	for _, e := range events {
+		exists[e.eventID] = true
+		switch r, found := recorded[e.eventID]; {
+		case found && r.lastAltered == e.lastAltered:
+			p.restore(e, r, cluster)
+		case e.status != statusEnabled && e.status != statusDisabled:
+			p.unrecorded = append(p.unrecorded, e.eventID)
+		// Another change within the same second would look like the same version, so the record waits for the next one.
+		case e.lastAltered != now:
+			p.store = append(p.store, record{e.eventID, e.status == statusEnabled, e.lastAltered, cluster})
+		}
+	}
+	for _, r := range records {
+		if !exists[r.eventID] {
+			p.remove = append(p.remove, r.eventID)
+		}
+	}
+	return p
+}
+
+// restore handles an event that no user has changed since it was recorded. A record of another cluster came with a
+// backup. Its event stays disabled, because it might delete the very rows that the copy was made to recover.
+func (p *plan) restore(e event, r record, cluster string) {
+	switch runs := r.enabled && r.cluster == cluster; {
+	case runs && e.status == statusDisabled: // mysqld disables an event whose schedule has ended
+		r.enabled = false
+		p.store = append(p.store, r)
+	case runs && e.status != statusEnabled:
+		p.enable = append(p.enable, e)
+	case !runs && e.status != statusDisabled:
+		p.disable = append(p.disable, e)
+	}
+}
