@@ -20,8 +20,7 @@ const (
 // manager's password, because they can be used only where that password can be read.
 //
 // MySQL applies only the most specific schema-level grant. The grant on mysql therefore hides the one on %, and a dump
-// of another server cannot replace the grant tables. With partial_revokes, % is not a wildcard, and only a global grant
-// covers schemas that do not exist yet.
+// of another server cannot replace the grant tables.
 func (a Accounts) shellAccounts() []string {
 	if a.ShellUser == "" {
 		return nil
@@ -29,15 +28,11 @@ func (a Accounts) shellAccounts() []string {
 	admin, reader := quote(a.ShellUser)+`@'localhost'`, quote(a.ShellReader)+`@'localhost'`
 	login := identified(a.ManagerPassword)
 	both := admin + ` ` + login + `, ` + reader + ` ` + login + unrestricted + ` ACCOUNT UNLOCK`
-	grantOn := func(level string) string {
-		return quote(`GRANT ` + schemaPrivileges + ` ON ` + level + ` TO ` + admin + ` WITH GRANT OPTION`)
-	}
 	return []string{
 		`CREATE USER IF NOT EXISTS ` + both, `ALTER USER ` + both,
 		`GRANT ` + inspectPrivileges + ` ON *.* TO ` + reader,
 		`GRANT ` + inspectPrivileges + `, ` + managePrivileges + ` ON *.* TO ` + admin + ` WITH GRANT OPTION`,
 		`GRANT SELECT ON mysql.* TO ` + admin,
-		`SET @shell_grant = IF(@@GLOBAL.partial_revokes, ` + grantOn(`*.*`) + `, ` + grantOn("`%`.*") + `)`,
-		`PREPARE shell_grant FROM @shell_grant`, `EXECUTE shell_grant`, `DEALLOCATE PREPARE shell_grant`,
+		`GRANT ` + schemaPrivileges + " ON `%`.* TO " + admin + ` WITH GRANT OPTION`,
 	}
 }

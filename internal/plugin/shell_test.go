@@ -212,9 +212,9 @@ func TestShellOnRealServer(t *testing.T) {
 		s.refuses(t, "ERROR 3032", "SELECT 1")
 		s.Query(t, "SET GLOBAL read_only = 0, GLOBAL offline_mode = 0")
 	})
-	t.Run("works with partial_revokes", func(t *testing.T) {
-		s.Query(t, "SET GLOBAL partial_revokes = 1;"+s.accounts)
-		s.succeeds(t, "CREATE DATABASE other; CREATE TABLE other.t (id INT PRIMARY KEY)")
+	t.Run("the accounts can be repaired under unusual settings", func(t *testing.T) {
+		s.Query(t, "SET GLOBAL partial_revokes = 1, GLOBAL max_prepared_stmt_count = 0; DROP USER `keelson-admin`@localhost;"+s.accounts)
+		s.succeeds(t, "SELECT * FROM t")
 	})
 }
 
