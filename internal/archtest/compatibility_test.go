@@ -113,7 +113,7 @@ func drawReleaseCommits(t *testing.T, page *strings.Builder) {
 func answer(from, to string) string {
 	errs := validation.ValidateUpdate(clusterOf(from), clusterOf(to))
 	if len(errs) == 0 {
-		return "Allowed, and applied when each pod is recreated; " + shown(version.EvidenceNone)
+		return "Allowed, and applied by a rolling update; " + shown(version.EvidenceNone)
 	}
 	return "Rejected: " + errs[0].Detail
 }

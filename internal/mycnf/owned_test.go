@@ -192,9 +192,8 @@ them, unless the variable is [owned by the operator](#variables-that-the-operato
 const pageOwned = `
 ## Changing a setting
 
-- A change takes effect when an instance restarts. The condition ` + "`UpToDate`" + ` with reason ` + "`RestartPending`" + ` lists the
-  instances that still need a restart.
-- mysqld does not start with an unknown variable. The condition then reports the error.
+- A change is applied by a [rolling update](../updates.md). If mysqld does not start with it, it is rolled back, and the
+  condition ` + "`UpToDate`" + ` reports the error.
 - A component's variable, such as ` + "`validate_password.policy`" + `, takes effect only where the component is installed. Run
   ` + "`INSTALL COMPONENT`" + ` on each instance, because it is not replicated.
 - ` + "`SET GLOBAL`" + ` and ` + "`SET PERSIST`" + ` last until the next restart (` + "`persisted_globals_load=OFF`" + `), so every instance starts

@@ -7,8 +7,7 @@ metadata:
   annotations:
     # The release date. The generator would write the current time, so the bundle would not be reproducible.
     createdAt: "2026-12-26T00:00:00Z"
-    # Level 1 of 5. "Seamless Upgrades" requires rolling restarts and MySQL series upgrades, which are not supported
-    # yet.
+    # Level 1 of 5. "Seamless Upgrades" requires MySQL series upgrades, which are not supported yet.
     capabilities: Basic Install
     categories: Database
     certified: "false"
@@ -58,13 +57,13 @@ spec:
       encryption and scheduled restore drills.
     * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
       cluster, with nothing but the bucket.
+    * **Rolling updates.** A change is tested on one replica first, and is rolled back automatically if it fails.
     * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
     * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
     * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
 
     ## Limitations
 
-    * **No rolling restarts.** A setting that needs a restart takes effect when you restart the instances one at a time.
     * Scale-in and upgrades between MySQL series are rejected.
 
     The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
@@ -95,7 +94,7 @@ spec:
     ## Upgrades
 
     Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
-    Use manual approval, and restart the instances before the next upgrade.
+    The operator holds back its next upgrade until the instances have been restarted, so automatic approval is safe.
 
     ## Links
 
