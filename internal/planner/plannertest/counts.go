@@ -14,6 +14,10 @@ type Counts struct {
 	Plans, Acts int
 
 	Acknowledged, Unknown, Failovers, Switchovers, Rewinds, Clones, Refusals, RefusedOrders, Losses int
+
+	// DeletedVolumes and RetainedVolumes count what scale-in did with PVCs, and Reversals the scale-ins that were ended
+	// by raising the count again.
+	DeletedVolumes, RetainedVolumes, Reversals int
 }
 
 // Plus returns the sum of both counts.
@@ -24,6 +28,8 @@ func (c Counts) Plus(o Counts) Counts {
 		Failovers: c.Failovers + o.Failovers, Switchovers: c.Switchovers + o.Switchovers,
 		Rewinds: c.Rewinds + o.Rewinds, Clones: c.Clones + o.Clones,
 		Refusals: c.Refusals + o.Refusals, RefusedOrders: c.RefusedOrders + o.RefusedOrders, Losses: c.Losses + o.Losses,
+		DeletedVolumes: c.DeletedVolumes + o.DeletedVolumes, RetainedVolumes: c.RetainedVolumes + o.RetainedVolumes,
+		Reversals: c.Reversals + o.Reversals,
 	}
 }
 

@@ -15,6 +15,8 @@
 // copy is not overwritten (I6), and no GTID is generated twice (I10). After the faults end, the cluster must become
 // healthy or report what is missing.
 //
+// Scale-in runs the real decisions of package scaling beside the planner (scale.go).
+//
 // Run plays a random scenario, Minimise removes what a failure does not need, and Script plays a scripted scenario.
 //
 // A GTID set is modeled as one counter per source, because every instance receives a source's transactions in order.

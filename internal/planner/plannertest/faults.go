@@ -124,6 +124,8 @@ func userActions() []faultKind {
 		{"accept loss", 2, faultContext.acceptLoss, nil},
 		{"fence", 4, func(x faultContext) { x.a.Fence(true) }, func(x faultContext) { x.a.Fence(false) }},
 		{"add instance", 1, func(x faultContext) { x.w.Grow(min(7, len(x.w.Instances)+1)) }, nil},
+		// It has no weight, so that only Scenario.WithScaling adds it and the other scenarios keep their seeds.
+		{"scale", 0, func(x faultContext) { x.w.ScaleTo(1 + x.f.B) }, nil},
 		{"change minInSync", 1, func(x faultContext) {
 			x.w.Spec.MinInSync = 1 + x.f.B%x.w.Spec.Replicas
 			x.w.objectsChanged()
@@ -169,7 +171,7 @@ func (w *World) inject(f Fault) {
 
 func (w *World) target(ordinal int) *Instance {
 	if ordinal != onPrimary {
-		return w.Instances[ordinal%len(w.Instances)]
+		return w.Instances[ordinal%min(len(w.Instances), w.setReplicas())]
 	}
 	if i := w.find(w.HA.Primary); i != nil {
 		return i

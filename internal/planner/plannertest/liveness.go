@@ -39,8 +39,8 @@ func (w *World) endFaults() {
 // healthy reports whether the primary accepts clients and every instance is in sync.
 func (w *World) healthy() bool {
 	p := w.find(w.HA.Primary)
-	return p != nil && w.HA.Opened && w.HA.Step == "" && p.server != nil && p.server.open &&
-		!slices.ContainsFunc(w.Instances, func(i *Instance) bool { return !i.inSync() && !i.keptErrant() })
+	return p != nil && w.HA.Opened && w.HA.Step == "" && p.server != nil && p.server.open && w.scaled() &&
+		!slices.ContainsFunc(w.Instances[:min(len(w.Instances), w.setReplicas())], func(i *Instance) bool { return !i.inSync() && !i.keptErrant() })
 }
 
 func (i *Instance) inSync() bool {
@@ -109,8 +109,8 @@ func (w *World) refusalJustified() bool {
 		broken = broken || i.disk.applierError != "" || i.server != nil && i.server.needsClone
 		doubtful = doubtful || !i.intact()
 	}
-	needed := !w.Spec.Preferred && w.Spec.MinInSync >= len(w.Instances)
-	return needed && broken || !w.ledger.authoritative && (w.destroyed || doubtful) ||
+	needed := !w.Spec.Preferred && w.Spec.MinInSync >= min(len(w.Instances), w.setReplicas())
+	return needed && broken || !w.ledger.authoritative && (w.destroyed || doubtful || w.hasPVCWithoutPod()) ||
 		!slices.ContainsFunc(w.Instances, (*Instance).intactMember)
 }
 
@@ -123,5 +123,5 @@ func (i *Instance) intactMember() bool {
 // why describes the decision that an operator would make now.
 func (w *World) why() string {
 	d := planner.Plan(w.View())
-	return fmt.Sprintf("%s %q; stored is %s", d.Reason, d.Because, briefHA(w.HA))
+	return fmt.Sprintf("%s %q; stored is %s%s", d.Reason, d.Because, briefHA(w.HA), w.whyScaling())
 }

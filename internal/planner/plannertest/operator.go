@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/scaling"
 )
 
 // Operator is one operator process. Two may act as the leader at once.
@@ -22,8 +23,9 @@ type Operator struct {
 	// Ahead is the skew of its wall clock, which it uses for stored times. Heartbeat ages use a monotonic clock.
 	Ahead time.Duration
 
-	ha      planner.HA // cached copy
-	version int        // resourceVersion of the cached copy
+	ha      planner.HA    // cached copy
+	scaling scaling.State // cached copy
+	version int           // resourceVersion of the cached copies
 	seen    map[*Instance]*observation
 	busy    bool
 	again   bool // something changed while it was busy
@@ -76,17 +78,19 @@ func (o *Operator) Start() {
 	o.wake(o.w.between(10*time.Millisecond, 500*time.Millisecond))
 }
 
-func (o *Operator) read() { o.ha, o.version = o.w.HA.Clone(), o.w.version }
+func (o *Operator) read() {
+	o.ha, o.scaling, o.version = o.w.HA.Clone(), o.w.scalingState(), o.w.version
+}
 
 // watch delivers a status write to the cache after a delay.
 func (o *Operator) watch() {
 	if !o.up {
 		return
 	}
-	ha, version := o.w.HA, o.w.version
+	ha, state, version := o.w.HA, o.w.scalingState(), o.w.version
 	o.later(o.w.between(time.Millisecond, 20*time.Millisecond)+o.Lag, func() {
 		if version > o.version {
-			o.ha, o.version = ha.Clone(), version
+			o.ha, o.scaling, o.version = ha.Clone(), state, version
 			o.wake(o.w.soon())
 		}
 	})
@@ -230,7 +234,7 @@ func (o *Operator) observe(i *Instance) observation {
 func (o *Operator) pass() {
 	v := o.w.view(o.ha, o.observe)
 	v.Now = v.Now.Add(o.Ahead)
-	v = o.w.Bug.view(v)
+	v = o.w.Bug.view(o.scale(v))
 	d := o.w.Bug.decision(v, planner.Plan(v))
 	o.plans++
 	o.last = d

@@ -10,6 +10,9 @@ import (
 
 // createPod models the StatefulSet controller and the kubelet. It also creates a missing PVC.
 func (i *Instance) createPod() {
+	if i.Ordinal >= i.w.setReplicas() {
+		return
+	}
 	i.pod, i.pvc, i.deleting = true, true, false
 	i.pods++
 	i.boot++

@@ -11,6 +11,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/scaling"
 )
 
 // World is one cluster with its network, operators and clients. Its behavior depends only on its seed.
@@ -29,6 +30,8 @@ type World struct {
 	rng   *rand.Rand
 	net   network
 
+	// scale is nil until ScaleTo is called.
+	scale *scaleModel
 	// version is the resourceVersion of what is stored.
 	version int
 	// ghosts are instances on partitioned nodes that keep running although Kubernetes has replaced them.
@@ -166,6 +169,9 @@ func (w *World) failf(format string, args ...any) {
 func (w *World) Store(ha planner.HA) {
 	w.HA = ha
 	w.ledger.authoritative = false
+	if w.scale != nil && !ha.Bootstrapped {
+		w.scale.state = scaling.State{}
+	}
 	w.stored()
 }
 
