@@ -47,6 +47,11 @@ const (
 	//   - True: the annotation mysql.keelson.dev/paused is "true". Reason PausedByUser.
 	//   - False: the operator is reconciling the cluster. Reason NotPaused.
 	ConditionPaused ConditionType = "Paused"
+	// ConditionHibernated indicates whether the cluster is hibernated. It is absent until spec.hibernate is first set.
+	//   - True: all pods have stopped. Reason Hibernated.
+	//   - False: the pods are being stopped (Hibernating) or started (Waking), hibernation cannot begin
+	//     (HibernationBlocked), or it is not requested (Awake).
+	ConditionHibernated ConditionType = "Hibernated"
 	// ConditionDegraded indicates a problem that needs attention, even if the cluster is Ready.
 	//   - True: the first of these that applies. A PVC in use was deleted (VolumeClaimDeleted); a cluster of several
 	//     instances is not Durable (that condition's reason); an instance is not Ready (InstancesNotReady); mysqld is hung
@@ -124,8 +129,8 @@ const (
 	// ReasonWaitingForStatefulSet means that the StatefulSet controller has not observed the latest pod template yet.
 	ReasonWaitingForStatefulSet Reason = "WaitingForStatefulSet"
 	// ReasonStorageGrowRefused means that the StorageClass does not allow volume expansion. Set allowVolumeExpansion on it
-	// if its driver supports that, or free space on the volumes. storage.size cannot be lowered again, but storage.maxSize
-	// can be removed.
+	// if its driver supports that, or free space on the volumes. Alternatively, revert storage.size, remove
+	// storage.maxSize, or change storage.storageClassName.
 	ReasonStorageGrowRefused Reason = "StorageGrowRefused"
 	// ReasonSeriesRefused means that an image or the spec has another MySQL series than the cluster's data. Instances
 	// refuse to start with it, so the data is not changed. Revert spec.image or spec.version.
@@ -142,6 +147,30 @@ const (
 	ReasonExpiring Reason = "Expiring"
 	// ReasonCertificateInvalid means that the CA Secret is unusable. Delete it to have a new CA created.
 	ReasonCertificateInvalid Reason = "Invalid"
+	// ReasonScalingIn means that the cluster has more instances than spec.replicas. They are removed one at a time while
+	// the remaining instances are in sync. The message says what the operator is doing or waiting for.
+	ReasonScalingIn Reason = "ScalingIn"
+	// ReasonReplacingVolumes means that instances are being re-cloned onto new PVCs, one at a time. The message says what
+	// the operator is doing or waiting for.
+	ReasonReplacingVolumes Reason = "ReplacingVolumes"
+	// ReasonStorageChangeRefused means that volumes are not replaced, for example because the data would not fit or the
+	// StorageClass does not exist. Fix the cause in the message, or revert spec.storage.
+	ReasonStorageChangeRefused Reason = "StorageChangeRefused"
+	// ReasonHibernating means that spec.hibernate is true and the instances are being stopped.
+	ReasonHibernating Reason = "Hibernating"
+	// ReasonHibernationBlocked means that spec.hibernate is true, but stopping the instances is not safe yet. The message
+	// says why.
+	ReasonHibernationBlocked Reason = "HibernationBlocked"
+	// ReasonHibernated means that the pods are stopped and the PVCs are retained. Set spec.hibernate to false to start
+	// them again.
+	ReasonHibernated Reason = "Hibernated"
+	// ReasonWaking means that the instances are starting after hibernation.
+	ReasonWaking Reason = "Waking"
+	// ReasonAwake means that the cluster is not hibernated.
+	ReasonAwake Reason = "Awake"
+	// ReasonDeletionProtected means that the cluster or one of its PVCs was deleted while spec.deletionProtection is
+	// true, and that the operator holds back the deletion. Set the field to false to let it proceed.
+	ReasonDeletionProtected Reason = "DeletionProtected"
 	// ReasonPausedByUser means that the annotation mysql.keelson.dev/paused is "true". Remove it to resume reconciliation.
 	ReasonPausedByUser Reason = "PausedByUser"
 	// ReasonNotPaused means that the operator is reconciling the cluster.

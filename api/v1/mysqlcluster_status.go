@@ -10,8 +10,8 @@ type MySQLClusterStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
-	// the conditions for automation.
+	// phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable, Hibernating,
+	// Hibernated, Waking or Deleting. Use the conditions for automation.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase",order=1,xDescriptors={"urn:alm:descriptor:io.kubernetes.phase"}
@@ -59,6 +59,10 @@ type MySQLClusterStatus struct {
 	// rollout is the progress of the latest change to the instances' version, settings or pods. Do not edit it.
 	// +optional
 	Rollout *RolloutStatus `json:"rollout,omitempty"`
+
+	// scaling is the progress of scale-in, volume replacement and hibernation. Do not edit it.
+	// +optional
+	Scaling *ScalingStatus `json:"scaling,omitempty"`
 
 	// backup summarizes the backups and the recoverable range.
 	// +optional

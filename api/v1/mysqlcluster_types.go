@@ -60,13 +60,12 @@ const DefaultReplicas int32 = 3
 // +kubebuilder:validation:XValidation:rule="(has(oldSelf.image) && oldSelf.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? oldSelf.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(oldSelf.version) ? oldSelf.version.substring(0, 3) : '?') == '?' || (has(self.image) && self.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? self.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(self.version) ? self.version.substring(0, 3) : '?') == '?' || (has(self.image) && self.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? self.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(self.version) ? self.version.substring(0, 3) : '?') == (has(oldSelf.image) && oldSelf.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? oldSelf.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(oldSelf.version) ? oldSelf.version.substring(0, 3) : '?')",message="changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump",messageExpression="'%s: changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump'.format([(has(self.image) && self.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? 'image ' + self.image : 'version ' + self.version)])"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.bootstrap) || (has(self.bootstrap) && self.bootstrap == oldSelf.bootstrap)",message="bootstrap cannot be changed after the cluster is created; create databases and users with SQL",fieldPath=".bootstrap"
 type MySQLClusterSpec struct {
-	// replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-	// decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+	// replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+	// their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
 	// loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
 	// guarantees and their exceptions.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9
-	// +kubebuilder:validation:XValidation:rule="self >= oldSelf",message="replicas cannot be lowered yet: scale-in is not supported; keep the instances, or create a smaller cluster with another name and import a dump"
 	// +kubebuilder:default=3
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Instances",order=1,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:podCount"}

@@ -62,12 +62,11 @@ type MySQLClusterList struct {
 // +kubebuilder:validation:XValidation:rule="has(self.version) || (oldSelf.hasValue() && !has(oldSelf.value().version))",optionalOldSelf=true,message="set spec.version (for example 9.7.4, which means docker.io/library/mysql:9.7.4)",reason="FieldValueRequired",fieldPath=".version"
 // +kubebuilder:validation:XValidation:rule="!has(self.version) || !has(oldSelf.version) || self.version.substring(0, 3) == oldSelf.version.substring(0, 3)",message="changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump",messageExpression="'%s: changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump'.format([self.version])",fieldPath=".version"
 type MySQLClusterSpec struct {
-	// replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-	// decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+	// replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+	// their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
 	// loses two, writes stop until a second instance is in sync again.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9
-	// +kubebuilder:validation:XValidation:rule="self >= oldSelf",message="replicas cannot be lowered yet: scale-in is not supported; keep the instances, or create a smaller cluster with another name and import a dump"
 	// +kubebuilder:default=3
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Instances",order=1,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:podCount"}
@@ -87,9 +86,8 @@ type MySQLClusterSpec struct {
 	// The rules reject three-digit exponents before parsing, because Kubernetes takes hours to parse 1e-999999999.
 
 	// storageSize is the size of each instance's volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-	// StorageClass allows expansion, but not decreased.
+	// StorageClass allows expansion. If it is decreased, the instances are re-cloned onto smaller volumes.
 	// +kubebuilder:validation:XValidation:rule="!string(self).matches('[eE][+-]?[0-9]{3}') && quantity(string(self)).compareTo(quantity('512Mi')) >= 0 && quantity(string(self)).compareTo(quantity('1Pi')) <= 0",message="storage size must be between 512Mi and 1Pi, for example 10Gi"
-	// +kubebuilder:validation:XValidation:rule="string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0",message="storage size cannot shrink: create a new cluster with the smaller size and import a dump"
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Size of each volume",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	StorageSize resource.Quantity `json:"storageSize,omitzero"`

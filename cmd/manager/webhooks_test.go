@@ -237,13 +237,13 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 	})
 	t.Run("the scale subresource keeps to the rules without being asked about", func(t *testing.T) {
 		scaled := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "db"}}
-		down := client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"replicas":1}}`))
-		if err := alice.SubResource("scale").Patch(t.Context(), scaled, down); err == nil || !strings.Contains(err.Error(), "replicas cannot be lowered yet") {
+		tooMany := client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"replicas":10}}`))
+		if err := alice.SubResource("scale").Patch(t.Context(), scaled, tooMany); err == nil || !strings.Contains(err.Error(), "less than or equal to 9") {
 			t.Errorf("the API server answered %v, want a refusal", err)
 		}
 	})
 
-	t.Run("a size that the volumes cannot have is refused, since it could not be set back", func(t *testing.T) {
+	t.Run("a size that the volumes cannot have is refused", func(t *testing.T) {
 		rigid := rigidVolume(t, admin, namespace, "db")
 		db := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "db"}}
 		grow := client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"storage":{"size":"20Gi"}}}`))

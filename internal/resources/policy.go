@@ -37,7 +37,10 @@ func evictable(cluster *mysqlv1.MySQLCluster) int32 {
 	if cluster.Spec.Replication.DataDurability == mysqlv1.DurabilityPreferred {
 		need = 1
 	}
-	if ha != nil && ha.Bootstrapped && Replicas(cluster) > need && len(ha.InSync) <= int(need) {
+	if ha != nil && Instances(cluster) > Replicas(cluster) {
+		need = max(need, ha.MinInSync) // a scale-in that is waiting keeps the earlier default
+	}
+	if ha != nil && ha.Bootstrapped && Instances(cluster) > need && len(ha.InSync) <= int(need) {
 		return 0
 	}
 	return 1

@@ -94,7 +94,7 @@ func Alerts(in Input) []Alert {
 // PrometheusRule returns the PrometheusRule with the cluster's alerts.
 func PrometheusRule(in Input) *unstructured.Unstructured {
 	var rules []any
-	for _, a := range Alerts(in) {
+	for _, a := range withoutAbsenceAlerts(in.Cluster, Alerts(in)) {
 		rules = append(rules, map[string]any{
 			"alert": a.Name, "expr": a.Expr, "for": a.For,
 			// Aggregating expressions drop the instance labels, so add the cluster's here.

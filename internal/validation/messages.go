@@ -26,9 +26,6 @@ const (
 
 	messageSeriesChange    = "changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump"
 	messageBootstrapChange = "bootstrap cannot be changed after the cluster is created; create databases and users with SQL"
-	messageReplicasDown    = "replicas cannot be lowered yet: scale-in is not supported; keep the instances, or create a smaller cluster with another name and import a dump"
-	messageStorageShrink   = "storage size cannot shrink: create a new cluster with the smaller size and import a dump"
-	messageStorageClass    = "changing storageClassName of an existing cluster is not supported yet; create a new cluster with the other StorageClass"
 )
 
 // Messages that only this package uses.

@@ -12,17 +12,8 @@ import (
 // validateTransition rejects changes that are not supported on an existing cluster. The CRD has the same rules.
 func validateTransition(old, updated *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
-	if replicasOf(updated) < replicasOf(old) {
-		errs = append(errs, field.Invalid(path.Child("replicas"), replicasOf(updated), messageReplicasDown))
-	}
 	if was, is := Series(old), Series(updated); was != "" && is != "" && was != is {
 		errs = append(errs, field.Invalid(seriesPath(updated, path), is, messageSeriesChange))
-	}
-	if updated.Storage.Size.Cmp(old.Storage.Size) < 0 {
-		errs = append(errs, field.Invalid(path.Child("storage", "size"), updated.Storage.Size.String(), messageStorageShrink))
-	}
-	if !equality.Semantic.DeepEqual(old.Storage.StorageClassName, updated.Storage.StorageClassName) {
-		errs = append(errs, field.Forbidden(path.Child("storage", "storageClassName"), messageStorageClass))
 	}
 	if old.Bootstrap != nil && !equality.Semantic.DeepEqual(old.Bootstrap, updated.Bootstrap) {
 		errs = append(errs, field.Forbidden(path.Child("bootstrap"), messageBootstrapChange))
@@ -35,4 +26,17 @@ func seriesPath(s *mysqlv1.MySQLClusterSpec, path *field.Path) *field.Path {
 		return path.Child("image")
 	}
 	return path.Child("version")
+}
+
+const warningReplacement = "spec.storage: every instance will be re-cloned onto a new volume, the primary last; " +
+	"the UpToDate condition reports the progress, or that the data would not fit"
+
+// StorageWarnings warns that an update replaces the volumes, because a smaller size may be a typo.
+func StorageWarnings(old, updated *mysqlv1.MySQLCluster) []string {
+	before, after := old.Spec.Storage, updated.Spec.Storage
+	moves := after.StorageClassName != nil && !equality.Semantic.DeepEqual(before.StorageClassName, after.StorageClassName)
+	if moves || after.Size.Cmp(before.Size) < 0 {
+		return []string{warningReplacement}
+	}
+	return nil
 }

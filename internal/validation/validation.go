@@ -127,8 +127,8 @@ func replicasOf(s *mysqlv1.MySQLClusterSpec) int32 {
 	return *s.Replicas
 }
 
-// validateStorage catches typos: 10 instead of 10Gi would request ten bytes, and a huge size could not be reverted
-// because volumes do not shrink.
+// validateStorage catches typos: 10 instead of 10Gi would request ten bytes, and a huge size could be reverted only
+// by replacing every volume.
 func validateStorage(s *mysqlv1.StorageSpec, path *field.Path) field.ErrorList {
 	if s.Size.CmpInt64(512<<20) < 0 || s.Size.CmpInt64(1<<50) > 0 {
 		return field.ErrorList{field.Invalid(path.Child("size"), s.Size.String(), messageStorageSize)}

@@ -152,11 +152,8 @@ func createRows() map[string]row {
 
 func updateRows() map[string]row {
 	return map[string]row{
-		"fewer instances":       {func(s *spec) { s.Replicas = new(int32(2)) }, "spec.replicas", messageReplicasDown},
 		"another series":        {func(s *spec) { s.Version = "8.4.6" }, "spec.version", messageSeriesChange},
 		"an image of another":   {func(s *spec) { s.Image = "mysql:8.4.6" }, "spec.image", messageSeriesChange},
-		"smaller volumes":       {func(s *spec) { s.Storage.Size = resource.MustParse("9Gi") }, "spec.storage.size", messageStorageShrink},
-		"another storage class": {func(s *spec) { s.Storage.StorageClassName = new("fast") }, "spec.storage.storageClassName", messageStorageClass},
 		"another database":      {func(s *spec) { s.Bootstrap.InitDB.Database = "other" }, "spec.bootstrap", messageBootstrapChange},
 		"no bootstrap any more": {func(s *spec) { s.Bootstrap = nil }, "spec.bootstrap", messageBootstrapChange},
 	}

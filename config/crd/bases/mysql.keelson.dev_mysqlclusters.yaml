@@ -2119,19 +2119,14 @@ spec:
               replicas:
                 default: 3
                 description: |-
-                  replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-                  decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+                  replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+                  their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
                   loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
                   guarantees and their exceptions.
                 format: int32
                 maximum: 9
                 minimum: 1
                 type: integer
-                x-kubernetes-validations:
-                - message: 'replicas cannot be lowered yet: scale-in is not supported;
-                    keep the instances, or create a smaller cluster with another name
-                    and import a dump'
-                  rule: self >= oldSelf
               replication:
                 description: replication configures write durability and replica lag.
                 properties:
@@ -2319,8 +2314,8 @@ spec:
                     - type: string
                     description: |-
                       maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
-                      must be between size and 1Pi, and the StorageClass must allow expansion. Volumes never shrink. If it is unset, a
-                      volume grows only when size is increased.
+                      must be between size and 1Pi, and the StorageClass must allow expansion. If it is unset, a volume grows only when size
+                      is increased.
                     pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -2333,7 +2328,8 @@ spec:
                     - type: string
                     description: |-
                       size is the requested size of each volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-                      StorageClass allows expansion, but not decreased.
+                      StorageClass allows expansion. If it is decreased, the instances are re-cloned onto smaller volumes one at a time,
+                      provided that the data fits.
                     pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -2342,14 +2338,10 @@ spec:
                       rule: '!string(self).matches(''[eE][+-]?[0-9]{3}'') && quantity(string(self)).compareTo(quantity(''512Mi''))
                         >= 0 && quantity(string(self)).compareTo(quantity(''1Pi''))
                         <= 0'
-                    - message: 'storage size cannot shrink: create a new cluster with
-                        the smaller size and import a dump'
-                      rule: string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf)))
-                        >= 0
                   storageClassName:
                     description: |-
-                      storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. It cannot be
-                      changed later.
+                      storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. If it is
+                      changed to another name, the instances are re-cloned onto new volumes one at a time.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -2357,15 +2349,6 @@ spec:
                 - size
                 type: object
                 x-kubernetes-validations:
-                - fieldPath: .storageClassName
-                  message: changing storageClassName of an existing cluster is not
-                    supported yet; create a new cluster with the other StorageClass
-                  messageExpression: '''%s: changing storageClassName of an existing
-                    cluster is not supported yet; create a new cluster with the other
-                    StorageClass''.format([(has(self.storageClassName) ? self.storageClassName
-                    : ''none'')])'
-                  rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                    && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
                 - fieldPath: .maxSize
                   message: 'storage.maxSize may not be smaller than storage.size:
                     it is the limit for automatic expansion'
@@ -3016,8 +2999,8 @@ spec:
                 type: object
               phase:
                 description: |-
-                  phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
-                  the conditions for automation.
+                  phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable, Hibernating,
+                  Hibernated, Waking or Deleting. Use the conditions for automation.
                 maxLength: 32
                 type: string
               primary:
@@ -3364,6 +3347,77 @@ spec:
                     maxLength: 32
                     type: string
                 type: object
+              scaling:
+                description: scaling is the progress of scale-in, volume replacement
+                  and hibernation. Do not edit it.
+                properties:
+                  closedGTIDSet:
+                    description: closedGTIDSet is the executed GTID set of the primary
+                      after it was closed for hibernation.
+                    maxLength: 65536
+                    type: string
+                  instance:
+                    description: instance is the instance that the step applies to.
+                    maxLength: 64
+                    type: string
+                  replicas:
+                    description: replicas is the number of instances during a scale-in
+                      or hibernation. It is unset if spec.replicas applies.
+                    format: int32
+                    type: integer
+                  retain:
+                    description: retain is the reason why the PVC of the removed instance
+                      is retained. If it is empty, the PVC is deleted.
+                    maxLength: 256
+                    type: string
+                  step:
+                    description: |-
+                      step is the step in progress, or empty. An instance leaves the in-sync set (Evacuating), is stopped (Fencing), and
+                      then is removed (Removing) or gets a new PVC (Replacing). Hibernation has the steps Closing, Stopping, Hibernated
+                      and Waking.
+                    maxLength: 32
+                    type: string
+                  stepTime:
+                    description: stepTime is when the step began.
+                    format: date-time
+                    type: string
+                  storage:
+                    description: storage is what the operator has seen of spec.storage.
+                      Volumes are replaced only after a change to it.
+                    properties:
+                      classChanged:
+                        description: classChanged is true if storageClassName has
+                          changed since the cluster was created.
+                        type: boolean
+                      generation:
+                        description: generation is the generation of the MySQLCluster
+                          that last lowered the size or changed the StorageClass.
+                        format: int64
+                        type: integer
+                      shrinkFromBytes:
+                        description: shrinkFromBytes is the size before it was lowered.
+                          It is set until all larger volumes have been replaced.
+                        format: int64
+                        type: integer
+                      sizeBytes:
+                        description: sizeBytes is the last value of spec.storage.size.
+                        format: int64
+                        type: integer
+                      storageClassName:
+                        description: storageClassName is the last value of spec.storage.storageClassName.
+                        maxLength: 253
+                        type: string
+                    type: object
+                  surge:
+                    description: surge is true while a temporary additional instance
+                      keeps the cluster writable during a volume replacement.
+                    type: boolean
+                  volumeUID:
+                    description: volumeUID is the UID of the instance's PVC. The step
+                      deletes no other PVC.
+                    maxLength: 64
+                    type: string
+                type: object
               selector:
                 description: selector selects the instances' pods (for /scale).
                 maxLength: 512
@@ -3467,25 +3521,20 @@ spec:
               replicas:
                 default: 3
                 description: |-
-                  replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-                  decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
+                  replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+                  their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
                   loses two, writes stop until a second instance is in sync again.
                 format: int32
                 maximum: 9
                 minimum: 1
                 type: integer
-                x-kubernetes-validations:
-                - message: 'replicas cannot be lowered yet: scale-in is not supported;
-                    keep the instances, or create a smaller cluster with another name
-                    and import a dump'
-                  rule: self >= oldSelf
               storageSize:
                 anyOf:
                 - type: integer
                 - type: string
                 description: |-
                   storageSize is the size of each instance's volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-                  StorageClass allows expansion, but not decreased.
+                  StorageClass allows expansion. If it is decreased, the instances are re-cloned onto smaller volumes.
                 pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
@@ -3494,10 +3543,6 @@ spec:
                   rule: '!string(self).matches(''[eE][+-]?[0-9]{3}'') && quantity(string(self)).compareTo(quantity(''512Mi''))
                     >= 0 && quantity(string(self)).compareTo(quantity(''1Pi'')) <=
                     0'
-                - message: 'storage size cannot shrink: create a new cluster with
-                    the smaller size and import a dump'
-                  rule: string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf)))
-                    >= 0
               version:
                 description: |-
                   version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image

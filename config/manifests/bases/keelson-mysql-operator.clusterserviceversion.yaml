@@ -64,7 +64,7 @@ spec:
 
     ## Limitations
 
-    * Scale-in and upgrades between MySQL series are rejected.
+    * Upgrades between MySQL series are rejected.
 
     The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
     cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.

@@ -21,6 +21,9 @@ func WaitForCluster(c *mysqlv1.MySQLCluster) string {
 	if restore := c.Status.Restore; restore != nil && slices.Contains(replacing, restore.Step) {
 		return fmt.Sprintf("MySQLCluster %s is being restored", c.Name)
 	}
+	if c.Status.ScalingStep().Hibernates() {
+		return fmt.Sprintf("MySQLCluster %s is hibernated", c.Name)
+	}
 	available := meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionAvailable))
 	if ha := c.Status.HA; ha == nil || !ha.Bootstrapped || !ha.Opened || !available {
 		return fmt.Sprintf("MySQLCluster %s has no primary that accepts writes", c.Name)

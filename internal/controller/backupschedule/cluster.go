@@ -30,11 +30,12 @@ func (r *Reconciler) reconcileCluster(ctx context.Context, s *state) error {
 	runs := spec.BackupsOf(&list, key.Name).TriggeredBy(naming.TriggerSchedule).Where(func(b *mysqlv1.MySQLBackup) bool {
 		return b.Annotations[naming.AnnotationSchedule] == s.object.Name
 	})
-	s.summarize(runs)
 	cluster := &mysqlv1.MySQLCluster{}
 	if err := r.Client.Get(ctx, key, cluster); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("get MySQLCluster %s: %w", key.Name, err)
 	}
+	s.hibernated = cluster.Status.ScalingStep().Hibernates()
+	s.summarize(runs)
 	settings, _ := spec.ForCluster(cluster)
 	next := newBackup(s, settings)
 	var err error
@@ -93,7 +94,7 @@ func (s *state) summarize(runs spec.Backups) {
 		status.LastBackupStatus = last.Status.Phase
 	}
 	switch late := runs.Overdue(s.now); {
-	case late != nil:
+	case late != nil && !s.hibernated:
 		s.set(t, mysqlv1.ReasonBackupOverdue,
 			fmt.Sprintf("MySQLBackup %s has not finished in time: %s", late.Name, spec.Complete(late).Message))
 	case last == nil:

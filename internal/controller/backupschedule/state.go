@@ -24,6 +24,9 @@ const (
 
 // state is a schedule whose status one reconcile changes. Its methods do no I/O.
 type state struct {
+	// hibernated is true while the cluster is hibernated, which suspends the schedule.
+	hibernated bool
+
 	object *mysqlv1.MySQLBackupSchedule
 	now    time.Time
 	// schedule is usable only if invalid is nil.
@@ -56,7 +59,7 @@ func validate(object *mysqlv1.MySQLBackupSchedule) (spec.Schedule, error) {
 	return spec.ParseSchedule(object.Spec.Schedule, object.Spec.TimeZone)
 }
 
-func (s *state) active() bool { return s.invalid == nil && !s.object.Spec.Suspend }
+func (s *state) active() bool { return s.invalid == nil && !s.object.Spec.Suspend && !s.hibernated }
 
 func (s *state) planned() time.Time { return spec.TimeOf(s.object.Status.NextBackupTime) }
 
@@ -104,6 +107,8 @@ func (s *state) finish() {
 		s.set(t, mysqlv1.ReasonInvalidSpec, s.invalid.Error())
 	case s.object.Spec.Suspend:
 		s.set(t, mysqlv1.ReasonSuspended, "spec.suspend is true")
+	case s.hibernated:
+		s.set(t, mysqlv1.ReasonSuspended, "the cluster is hibernated")
 	case s.missingSecrets != "":
 		s.set(t, mysqlv1.ReasonSecretMissing, s.missingSecrets)
 		s.checkIn(waitInterval)

@@ -38,7 +38,7 @@ func (r *Reconciler) findArchiver(ctx context.Context, s *state) (*appsv1.Deploy
 // reconcileArchiver runs the archiver while the cluster has a timeline. That includes the restore steps Closing and
 // Stopping, in which the last binlogs are archived.
 func (r *Reconciler) reconcileArchiver(ctx context.Context, s *state) error {
-	if !s.archives() || s.timeline() == "" {
+	if !s.archives() || s.timeline() == "" || s.stopped() {
 		deployment, err := r.findArchiver(ctx, s)
 		if deployment != nil && deployment.DeletionTimestamp == nil {
 			_, err = kube.DeleteExact(ctx, r.Client, deployment)
@@ -60,7 +60,7 @@ func (r *Reconciler) reconcileArchiver(ctx context.Context, s *state) error {
 
 func (r *Reconciler) observeArchiver(ctx context.Context, s *state) error {
 	s.archiver = taskpod.Observation{Waiting: "the cluster has no data yet"}
-	if !s.archives() || s.timeline() == "" {
+	if !s.archives() || s.timeline() == "" || s.stopped() {
 		return nil
 	}
 	deployment, err := r.findArchiver(ctx, s)

@@ -67,7 +67,7 @@ func (r *Reconciler) createBackup(ctx context.Context, s *state, backup *mysqlv1
 func (s *state) planNextRun() {
 	planned := spec.TimeOf(s.status.NextScheduleTime)
 	switch {
-	case s.schedule == nil:
+	case s.schedule == nil || s.hibernates():
 		s.status.NextScheduleTime = nil
 	case !s.schedule.Due(planned, s.now):
 		next := s.schedule.Next(s.now)

@@ -78,7 +78,7 @@ func (s *state) lastFailure() *mysqlv1.MySQLBackup {
 
 func (s *state) overdue() string {
 	own := s.ownBackups()
-	if late := own.Overdue(s.now); late != nil {
+	if late := own.Overdue(s.now); late != nil && !s.hibernates() {
 		return fmt.Sprintf("MySQLBackup %s has not finished in time: %s", late.Name, spec.Complete(late).Message)
 	}
 	planned := spec.TimeOf(s.status.NextScheduleTime)
@@ -90,6 +90,13 @@ func (s *state) overdue() string {
 }
 
 func (s *state) binlogsArchived() kube.Condition {
+	if c, applies := s.archivedForHibernation(); applies {
+		return c
+	}
+	return s.archiverCondition()
+}
+
+func (s *state) archiverCondition() kube.Condition {
 	const t = mysqlv1.ConditionBinlogsArchived
 	if reason, message := s.blocked(); message != "" {
 		return isFalse(t, reason, message)

@@ -9,13 +9,12 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -58,11 +57,11 @@ func (s *state) holdRequest() *wire.HoldRequest {
 // holdBinlogs sends a hold periodically, and a release until every instance has accepted it. An unreachable instance is
 // not an error: it keeps its stored hold, and the cluster controller reports it.
 func (r *Reconciler) holdBinlogs(ctx context.Context, s *state) {
-	if r.Instances == nil {
+	if r.Instances == nil || s.stopped() {
 		return
 	}
 	request, key := s.holdRequest(), client.ObjectKeyFromObject(s.cluster)
-	target := holdTarget{s.cluster.UID, ptr.Deref(s.cluster.Spec.Replicas, mysqlv1.DefaultReplicas), request.GetEnabled()}
+	target := holdTarget{s.cluster.UID, resources.Instances(s.cluster), request.GetEnabled()}
 	value, _ := r.holdsSent.Load(key)
 	last, _ := value.(sentHold)
 	settled := func() bool { return last.target == target && !target.enabled && last.delivered }

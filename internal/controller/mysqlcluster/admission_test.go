@@ -166,12 +166,6 @@ func TestUnsupportedUpdateIsRejectedWithAMessage(t *testing.T) {
 		change func(*mysqlv1.MySQLCluster)
 		want   string
 	}{
-		"fewer instances": {
-			func(c *mysqlv1.MySQLCluster) { c.Spec.Replicas = new(int32(1)) }, "replicas cannot be lowered yet",
-		},
-		"less storage": {
-			func(c *mysqlv1.MySQLCluster) { c.Spec.Storage.Size = resource.MustParse("5Gi") }, "storage size cannot shrink",
-		},
 		"another series": {
 			func(c *mysqlv1.MySQLCluster) { c.Spec.Version = "8.4.6" }, "version 8.4.6: changing the MySQL series of an existing cluster",
 		},
@@ -183,9 +177,6 @@ func TestUnsupportedUpdateIsRejectedWithAMessage(t *testing.T) {
 				c.Spec.Version, c.Spec.Image = "", "registry.example:5000/a/mysql-server:8.4-own@sha256:00"
 			},
 			"changing the MySQL series",
-		},
-		"another StorageClass": {
-			func(c *mysqlv1.MySQLCluster) { c.Spec.Storage.StorageClassName = new("other") }, "spec.storage.storageClassName: Invalid value: other: changing storageClassName of an existing cluster is not supported yet",
 		},
 		"another bootstrap": {
 			func(c *mysqlv1.MySQLCluster) {

@@ -74,6 +74,8 @@ func (r *Reconciler) topology() []step {
 	return []step{
 		{"traffic", r.reconcileTraffic},
 		{"labels", r.reconcileLabels},
+		{"volumes", r.reconcilePVCMetadata},
+		{"scaling", r.reconcileScaling},
 		{"pods", r.reconcilePods},
 		{"request", r.clearAnsweredRequest},
 		{"versions", r.pruneManagedFields},
@@ -148,6 +150,9 @@ func (r *Reconciler) reconcileHA(ctx context.Context, s *scope) kube.Outcome {
 		return kube.Wait(kube.SoonInterval, mysqlv1.ReasonPrimaryUnreachable)
 	}
 	if out, held := r.holdForRestore(ctx, s); held {
+		return out
+	}
+	if out, held := r.holdForHibernation(ctx, s); held {
 		return out
 	}
 	out := r.planAndApply(ctx, s)

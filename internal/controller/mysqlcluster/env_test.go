@@ -373,6 +373,7 @@ func (e *env) kubernetes() bool {
 	}
 	revision := revisionOf(set)
 	changed := e.updateSet(set, revision)
+	changed = e.scaleInPods(set) || changed
 	for i := range int(*set.Spec.Replicas) {
 		name := naming.Instance(e.key.Name, i)
 		claim := e.ensureClaim(set, name)

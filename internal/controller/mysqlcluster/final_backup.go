@@ -36,6 +36,12 @@ const (
 // reconcileDeletion applies the deletion policy. It returns done = false while the cluster must keep running for its
 // final backup.
 func (r *Reconciler) reconcileDeletion(ctx context.Context, s *scope) (out kube.Outcome, done bool) {
+	if s.cluster.Spec.DeletionProtection {
+		return s.holdDeletion()
+	}
+	if err := r.writePVCMetadata(ctx, s); err != nil {
+		return kube.Retry(err), true
+	}
 	policy := s.cluster.Spec.DeletionPolicy
 	if policy == mysqlv1.DeletionBackupThenDelete {
 		var err error
@@ -126,6 +132,8 @@ func finalBackupFailure(c *mysqlv1.MySQLCluster, set *appsv1.StatefulSet, backup
 		return fmt.Sprintf("MySQLBackup %s failed: %s", backup.Name, complete.Message)
 	case instancesAreDeleted(c, set):
 		return "the instances are already being deleted, as they are in a foreground deletion or with their namespace"
+	case c.Status.ScalingStep().Hibernates():
+		return "the cluster is hibernated"
 	case !haOf(c).Bootstrapped:
 		return "the cluster has no data yet"
 	case startIsOverdue(backup, c.DeletionTimestamp.Time, now):

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
 // firstSeen records when this operator first saw each instance's current pod, or its absence. The API cannot provide
@@ -57,7 +56,7 @@ func (f *firstSeen) forget(cluster types.NamespacedName) {
 // from a larger cluster gets no entry, because no report is expected from it.
 func (s *scope) podUIDs() map[string]types.UID {
 	out := map[string]types.UID{}
-	for i := range int(resources.Replicas(s.cluster)) {
+	for i := range s.instanceCount() {
 		out[naming.Instance(s.cluster.Name, i)] = ""
 	}
 	for name, pod := range s.pods {

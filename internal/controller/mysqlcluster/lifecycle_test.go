@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
-	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -334,27 +333,6 @@ func TestReplicasUpJoinByClone(t *testing.T) {
 }
 
 // `kubectl scale` must not bypass the rule on replicas.
-func TestScaleWorksUpwardsOnly(t *testing.T) {
-	t.Parallel()
-	e := readyCluster(t, 1)
-	e.sim.grow(3)
-	scale := func(replicas int32) error {
-		live := &autoscalingv1.Scale{}
-		e.must(e.api.SubResource("scale").Get(t.Context(), e.get(), live))
-		if live.Status.Replicas != e.get().Status.Replicas || live.Status.Selector == "" {
-			t.Errorf("scale tells %+v, want the %d pods and their selector", live.Status, e.get().Status.Replicas)
-		}
-		live.Spec.Replicas = replicas
-		return e.api.SubResource("scale").Update(t.Context(), e.get(), client.WithSubResourceBody(live))
-	}
-	e.must(scale(3))
-	e.mustSettle()
-	if n := len(e.get().Status.HA.InSync); n != 3 {
-		t.Errorf("%d instances are in sync, want 3", n)
-	}
-	mustRefuse(t, scale(1), "replicas cannot be lowered yet")
-}
-
 // A pause in the middle of a primary change would leave the cluster without a primary.
 func TestPauseLetsPrimaryChangeFinish(t *testing.T) {
 	t.Parallel()

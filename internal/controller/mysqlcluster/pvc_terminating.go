@@ -18,7 +18,7 @@ const whyPVCTerminating = "its PVC is being deleted and will be removed with its
 // keeps the PVC for as long as the pod exists, possibly for weeks, and removes it with the pod.
 func (s *scope) hasTerminatingPVC(name string) bool {
 	claim, pod := s.claims[name], s.pods[name]
-	return claim != nil && claim.DeletionTimestamp != nil && pod != nil && pod.DeletionTimestamp == nil
+	return claim != nil && claim.DeletionTimestamp != nil && pod != nil && pod.DeletionTimestamp == nil && !s.isBeingReplaced(name)
 }
 
 func (s *scope) withTerminatingPVC() []string {

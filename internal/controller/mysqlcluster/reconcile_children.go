@@ -64,6 +64,7 @@ func (r *Reconciler) reconcileStatefulSet(ctx context.Context, s *scope) kube.Ou
 	if s.set != nil && s.set.DeletionTimestamp != nil {
 		return kube.Wait(kube.DeletionInterval, mysqlv1.ReasonDeleting)
 	}
+	s.in.Replicas = s.setReplicas()
 	want, err := resources.StatefulSet(s.in, s.set)
 	if err != nil {
 		return kube.Stop(err, mysqlv1.ReasonInvalidSpec)

@@ -16,7 +16,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -86,7 +85,7 @@ func rolloutView(s *scope) rollout.View {
 		wire.State_STATE_INITIALIZING, wire.State_STATE_CLONING, wire.State_STATE_STARTING, wire.State_STATE_RUNNING,
 	}
 	for _, name := range s.names() {
-		if n, _ := naming.Ordinal(s.cluster.Name, name); s.pods[name] == nil && n >= int(resources.Replicas(s.cluster)) {
+		if n, _ := naming.Ordinal(s.cluster.Name, name); s.pods[name] == nil && n >= s.instanceCount() {
 			continue // only a PVC is left
 		}
 		reported := s.observations[name]

@@ -6,20 +6,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -30,9 +28,10 @@ import (
 // size that each one needs. A PVC that is already larger, such as a retained one, is left unchanged.
 func (r *Reconciler) reconcileStorage(ctx context.Context, s *scope) kube.Outcome {
 	failed := errors.Join(r.adoptPVCs(ctx, s), r.confirmPVCs(ctx, s))
+	replaced := s.outdatedVolumes()
 	for _, name := range s.names() {
 		claim := s.claims[name]
-		if claim == nil || claim.DeletionTimestamp != nil {
+		if claim == nil || claim.DeletionTimestamp != nil || slices.Contains(replaced, name) {
 			continue
 		}
 		if err := r.growClaim(ctx, s, claim, s.wantedSize(name, claim)); err != nil {
@@ -59,8 +58,8 @@ func (s *scope) wantedSize(instance string, claim *corev1.PersistentVolumeClaim)
 	}
 	// The StatefulSet creates PVCs with the cluster's original size. A clone target needs room for the current data.
 	if state := reported.GetState(); state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING {
-		if others := s.newVolumeSize(); others.Cmp(want) > 0 {
-			return others
+		if others := s.newVolume().Size; others > want.Value() {
+			return *resource.NewQuantity(others, resource.BinarySI)
 		}
 	}
 	// A file system larger than its PVC is the node's own or a shared one, and its usage is not only ours. It may also
@@ -126,48 +125,51 @@ func describeExpansion(claim *corev1.PersistentVolumeClaim, from, to resource.Qu
 	return strings.Join(parts, " ")
 }
 
-// createPVCs creates the PVCs of new instances if the StatefulSet would create them too small. Its volumeClaimTemplates
-// are immutable and keep the cluster's original size. Recreating the StatefulSet with orphaned pods is not safe: if
-// that happens twice in quick succession, the garbage collector can delete all pods.
+// createPVCs creates the PVCs of new instances if the StatefulSet would create them with another size or StorageClass.
+// Its volumeClaimTemplates are immutable and keep the cluster's original settings. Recreating the StatefulSet with
+// orphaned pods is not safe: if that happens twice in quick succession, the garbage collector can delete all pods.
 //
-// Nothing is created if the volumes cannot be expanded, because one larger volume would hide the problem until the
-// smaller ones are full.
+// No larger PVC is created if the volumes cannot be expanded, because one larger volume would hide the problem until
+// the smaller ones are full.
 func (r *Reconciler) createPVCs(ctx context.Context, s *scope) error {
-	size := s.newVolumeSize()
-	if s.set == nil || s.found.growRefused != "" || size.Cmp(templateSize(s.set)) <= 0 {
-		return nil
-	}
 	var failed error
-	for i := range int(resources.Replicas(s.cluster)) {
+	for i := range s.instanceCount() {
 		name := naming.Instance(s.cluster.Name, i)
-		if s.claims[name] != nil {
+		if s.set == nil || s.claims[name] != nil {
 			continue
 		}
-		claim := &corev1.PersistentVolumeClaim{
-			ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: naming.PVC(name), Labels: resources.Labels(s.cluster)},
-			Spec:       claimTemplate(s.set).Spec,
-		}
-		claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: size}
-		// A PVC that already exists, without the label or just created by the StatefulSet, is found by the next reconcile.
-		if err := r.Client.Create(ctx, claim, client.FieldOwner(naming.OwnerCluster)); err != nil && !apierrors.IsAlreadyExists(err) {
-			failed = errors.Join(failed, fmt.Errorf("create PVC %s: %w", claim.Name, err))
+		volume, template := s.newVolume(), templateSize(s.set)
+		largest := s.largestVolume()
+		if volume.Generation != 0 || s.found.growRefused == "" && largest.Cmp(template) > 0 {
+			failed = errors.Join(failed, r.createPVC(ctx, s, name))
 		}
 	}
 	return failed
 }
 
-// newVolumeSize returns the largest actual size of the cluster's volumes, so that a clone fits. This may be less than
+// outdatedVolumes returns the instances whose volume is about to be replaced because of its StorageClass, and is
+// therefore not expanded. A volume that is to shrink may still have to grow while its data does not fit.
+func (s *scope) outdatedVolumes() []string {
+	storage := s.scalingState().Storage
+	changed := storage.ClassChanged || storage.Size > 0 && storage.Class != ptr.Deref(s.cluster.Spec.Storage.StorageClassName, "")
+	if !changed || storage.ShrinkFrom > 0 {
+		return nil
+	}
+	return scalingView(s, observedView(s)).Outdated()
+}
+
+// largestVolume returns the largest actual size of the cluster's volumes, so that a clone fits. This may be less than
 // storage.size: if the driver cannot expand to that size, it cannot provision it either, and no instance could be added
 // or re-cloned. The new volume is then expanded with the others. Capacity beyond a PVC's request is ignored, because a
 // PVC for 100Gi may be bound to the only disk of 368Gi.
-func (s *scope) newVolumeSize() resource.Quantity {
+func (s *scope) largestVolume() resource.Quantity {
 	var largest resource.Quantity
 	for _, claim := range s.claims {
 		has, asked := claim.Status.Capacity[corev1.ResourceStorage], claim.Spec.Resources.Requests[corev1.ResourceStorage]
 		if has.Cmp(asked) > 0 {
 			has = asked
 		}
-		if has.Cmp(largest) > 0 {
+		if has.Cmp(largest) > 0 && claim.Annotations[naming.AnnotationRetained] == "" {
 			largest = has
 		}
 	}

@@ -56,7 +56,7 @@ func needsUserAction(reason mysqlv1.Reason) bool {
 	return slices.Contains([]mysqlv1.Reason{
 		mysqlv1.ReasonImagePullFailed, mysqlv1.ReasonPodUnschedulable, mysqlv1.ReasonContainerFailing, mysqlv1.ReasonInvalidSpec,
 		mysqlv1.ReasonApplyFailed, mysqlv1.ReasonStorageGrowRefused, mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonExpiring, mysqlv1.ReasonCertificateInvalid,
-		mysqlv1.ReasonRestoreFailed, mysqlv1.ReasonRolledBack, mysqlv1.ReasonPreflightFailed, mysqlv1.ReasonRolloutStalled,
+		mysqlv1.ReasonRestoreFailed, mysqlv1.ReasonStorageChangeRefused, mysqlv1.ReasonRolledBack, mysqlv1.ReasonPreflightFailed, mysqlv1.ReasonRolloutStalled,
 	}, reason)
 }
 
@@ -89,7 +89,7 @@ func conditionEvent(was, is metav1.Condition) []events.Event {
 	passing := was.Reason == string(mysqlv1.ReasonWaitingForStatefulSet)
 	wasTrue := was.Status == metav1.ConditionTrue || passing
 	switch {
-	case reason == mysqlv1.ReasonWaitingForStatefulSet:
+	case reason == mysqlv1.ReasonWaitingForStatefulSet || isRequested(reason):
 		return nil
 	case is.Status == metav1.ConditionTrue && !wasTrue && was.Status != "":
 		return []events.Event{events.ConditionTrue(t, reason, is.Message)}

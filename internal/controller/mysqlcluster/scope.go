@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/scaling"
 )
 
 // scope holds the state of one reconcile of one cluster. load and observe populate it. Later steps read it and record
@@ -53,6 +54,7 @@ type secrets struct {
 // found holds the results of the steps, for the report.
 type found struct {
 	decision      planner.Decision
+	scaling       scaling.Step
 	events        []events.Event // actions taken in this reconcile
 	failed        []string       // one message for each step that failed
 	growing       []string       // PVCs that are being expanded
@@ -86,7 +88,7 @@ func (s *scope) connecting() bool {
 // names returns the instance names by ordinal: the desired instances, and any others that have a PVC or a pod.
 func (s *scope) names() []string {
 	ordinals := map[int]bool{}
-	for i := range int(resources.Replicas(s.cluster)) {
+	for i := range s.instanceCount() {
 		ordinals[i] = true
 	}
 	add := func(instance string) {
@@ -98,7 +100,9 @@ func (s *scope) names() []string {
 		add(name)
 	}
 	for name := range s.claims {
-		add(name)
+		if !s.isRetained(name) {
+			add(name)
+		}
 	}
 	list := make([]int, 0, len(ordinals))
 	for n := range ordinals {

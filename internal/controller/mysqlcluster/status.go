@@ -36,10 +36,10 @@ const stateUnreachable = "Unreachable"
 // buildStatus computes the whole status except ha.
 func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 	f := gatherFacts(s)
-	list := status.Conditions(f)
+	list := s.withScaling(status.Conditions(f))
 	out := mysqlv1.MySQLClusterStatus{
 		ObservedGeneration: s.cluster.Generation,
-		Phase:              status.Phase(f, list),
+		Phase:              s.scalingPhase(status.Phase(f, list)),
 		Replicas:           int32(len(s.pods)), //nolint:gosec // a handful
 		ReadyReplicas:      int32(f.Ready),     //nolint:gosec // a handful
 		Selector:           labels.SelectorFromSet(resources.Selector(s.cluster)).String(),
@@ -137,6 +137,9 @@ func addHealthFacts(f *status.Facts, s *scope, name string) {
 
 // instanceWhy describes an instance's current and recent problems, or returns "".
 func instanceWhy(s *scope, name string) string {
+	if s.pods[name] == nil && s.scalingState().Stopped() {
+		return "hibernated"
+	}
 	parts := []string{"", currentProblem(s, name), outOfMemory(s.pods[name], s.observations[name].Snapshot, s.now)}
 	if s.hasTerminatingPVC(name) {
 		parts[0] = whyPVCTerminating
@@ -315,7 +318,7 @@ func sameStatus(a, b mysqlv1.MySQLClusterStatus) bool {
 	a, b = *a.DeepCopy(), *b.DeepCopy()
 	for _, st := range []*mysqlv1.MySQLClusterStatus{&a, &b} {
 		st.HA, st.Decisions, st.Rollout = nil, nil, nil
-		st.Backup, st.Restore, st.Origin = nil, nil, nil
+		st.Backup, st.Restore, st.Origin, st.Scaling = nil, nil, nil, nil
 		// The order of the list depends on which field owner wrote last.
 		slices.SortFunc(st.Conditions, func(x, y metav1.Condition) int { return strings.Compare(x.Type, y.Type) })
 		for i := range st.Instances {

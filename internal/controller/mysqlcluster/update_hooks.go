@@ -36,6 +36,7 @@ func (r *Reconciler) updateHooks() updateHooks {
 		// Upgrades between series.
 
 		// Other voluntary disruptions.
+		busy: scalingBusy, stopped: scalingStopped,
 	}
 }
 

@@ -15,10 +15,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/scaling"
 )
 
-// buildView builds the planner's only input from the observed state.
-func buildView(s *scope) planner.View {
+// buildView builds the planner's only input: the observed state, and what internal/scaling asks of the planner.
+func buildView(s *scope) planner.View { return scaling.Adjust(scalingView(s, observedView(s))) }
+
+func observedView(s *scope) planner.View {
 	view := planner.View{
 		Now:             s.now,
 		Spec:            viewSpec(s.cluster),

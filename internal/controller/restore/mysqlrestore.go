@@ -72,6 +72,8 @@ func refusal(cluster *mysqlv1.MySQLCluster) (result report, refused bool) {
 		return failure("another restore of %s is in progress; wait for it and try again", cluster.Name), true
 	case status.HA == nil || !status.HA.Bootstrapped:
 		return failure("%s has no data to replace; to restore into a new cluster, use spec.bootstrap.recovery", cluster.Name), true
+	case cluster.Spec.Hibernate || status.ScalingStep().Hibernates():
+		return failure("%s is hibernated; set spec.hibernate to false and try again", cluster.Name), true
 	case cluster.Annotations[naming.AnnotationPaused] == "true":
 		return failure("%s is paused; remove the annotation %s and try again", cluster.Name, naming.AnnotationPaused), true
 	}

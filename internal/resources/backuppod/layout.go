@@ -187,7 +187,7 @@ func taskCluster(c *mysqlv1.MySQLCluster) *task.Cluster {
 	if origin := c.Status.Origin; origin != nil {
 		cluster.Database, cluster.Owner = cmp.Or(origin.Database, app.Database), cmp.Or(origin.Owner, app.Owner)
 	}
-	for ordinal := range int(resources.Replicas(c)) {
+	for ordinal := range int(resources.Instances(c)) {
 		name := naming.Instance(c.Name, ordinal)
 		cluster.Instances = append(cluster.Instances, task.Instance{
 			Name:        name,

@@ -111,15 +111,12 @@ func TestInvalidV1alpha1SpecGetsV1Messages(t *testing.T) {
 		"a name that no Service can have": {
 			create: func(c *mysqlv1alpha1.MySQLCluster) { c.Name = "1db" }, want: "must be a DNS label that begins with a letter",
 		},
+		"fewer instances and less storage are accepted": {change: func(c *mysqlv1alpha1.MySQLCluster) {
+			c.Spec.Replicas, c.Spec.StorageSize = new(int32(1)), resource.MustParse("5Gi")
+		}},
 		"more of all is accepted": {change: func(c *mysqlv1alpha1.MySQLCluster) {
 			c.Spec.Replicas, c.Spec.Version, c.Spec.StorageSize = new(int32(5)), "9.7.5", resource.MustParse("20Gi")
 		}},
-		"fewer instances": {
-			change: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Replicas = new(int32(1)) }, want: "replicas cannot be lowered yet",
-		},
-		"less storage": {
-			change: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.StorageSize = resource.MustParse("5Gi") }, want: "storage size cannot shrink",
-		},
 		"another series": {
 			change: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "8.4.6" }, want: "spec.version: Invalid value: 8.4.6: changing the MySQL series of an existing cluster",
 		},

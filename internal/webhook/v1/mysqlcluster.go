@@ -49,7 +49,7 @@ func SetupMySQLCluster(mgr ctrl.Manager, c clock.PassiveClock) error {
 // The rule matches no subresource, so the operator's status writes never wait for a webhook. A write to scale changes
 // only spec.replicas, which the CRD's own rules cover.
 //
-// +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqlcluster,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlclusters,verbs=create;update,versions=v1,name=validate.mysqlclusters.mysql.keelson.dev,admissionReviewVersions=v1
+// +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqlcluster,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlclusters,verbs=create;update;delete,versions=v1,name=validate.mysqlclusters.mysql.keelson.dev,admissionReviewVersions=v1
 
 // Validator returns the errors and warnings of internal/validation.
 type Validator struct {
@@ -73,15 +73,17 @@ func (v Validator) ValidateCreate(ctx context.Context, cluster *mysqlv1.MySQLClu
 // ValidateUpdate validates an update and returns the warnings that it introduces.
 func (v Validator) ValidateUpdate(ctx context.Context, old, updated *mysqlv1.MySQLCluster) (admission.Warnings, error) {
 	errs := validation.ValidateUpdate(old, updated)
-	if before, after := old.Spec.Storage, updated.Spec.Storage; len(errs) == 0 {
+	// With another StorageClass the existing volumes are replaced, so they need not be expandable.
+	before, after := old.Spec.Storage, updated.Spec.Storage
+	if len(errs) == 0 && (after.StorageClassName == nil || ptr.Equal(before.StorageClassName, after.StorageClassName)) {
 		errs = append(v.validateExpansion(ctx, "size", &before.Size, &after.Size, updated), v.validateExpansion(ctx, "maxSize", before.MaxSize, after.MaxSize, updated)...)
 	}
-	return validation.NewWarnings(old, updated), refuse(updated.Name, errs)
+	return append(validation.NewWarnings(old, updated), validation.StorageWarnings(old, updated)...), refuse(updated.Name, errs)
 }
 
-// validateExpansion rejects a larger size if the volumes cannot be expanded. storage.size cannot be lowered again, so
-// the cluster would report StorageGrowRefused permanently, and an ineffective maxSize would be noticed only when the
-// volumes are full. If the check cannot be made now, the controller reports the problem later.
+// validateExpansion rejects a larger size if the volumes cannot be expanded. The cluster would report
+// StorageGrowRefused, and an ineffective maxSize would be noticed only when the volumes are full. If the check cannot be
+// made now, the controller reports the problem later.
 func (v Validator) validateExpansion(ctx context.Context, name string, from, to *resource.Quantity, cluster *mysqlv1.MySQLCluster) field.ErrorList {
 	if to == nil || from != nil && to.Cmp(*from) <= 0 {
 		return nil
@@ -104,9 +106,15 @@ func (v Validator) validateExpansion(ctx context.Context, name string, from, to 
 	return nil
 }
 
-// ValidateDelete allows every deletion. The webhook is not registered for deletes.
-func (Validator) ValidateDelete(context.Context, *mysqlv1.MySQLCluster) (admission.Warnings, error) {
-	return nil, nil
+// ValidateDelete rejects the deletion of a protected cluster. The message also appears in the conditions of a namespace
+// that is being deleted, so it names the namespace.
+func (Validator) ValidateDelete(_ context.Context, cluster *mysqlv1.MySQLCluster) (admission.Warnings, error) {
+	if !cluster.Spec.DeletionProtection {
+		return nil, nil
+	}
+	return nil, apierrors.NewForbidden(mysqlv1.GroupVersion.WithResource("mysqlclusters").GroupResource(), cluster.Name, fmt.Errorf(
+		`spec.deletionProtection is true; to allow the deletion, run: kubectl patch mysqlcluster %s -n %s --type merge `+
+			`-p '{"spec":{"deletionProtection":false}}'`, cluster.Name, cluster.Namespace))
 }
 
 // refuse returns an Invalid error in the same format as the CRD's, or nil.

@@ -69,3 +69,30 @@ func TestAcceptedRisksAreNotRepeated(t *testing.T) {
 		t.Errorf("ValidateUpdate() = %v, %v, want one warning, of spec.deletionPolicy", warnings, err)
 	}
 }
+
+func TestDeletionProtectionRejectsDeleteWithRemedy(t *testing.T) {
+	cluster := newCluster("1Gi")
+	if _, err := newValidator().ValidateDelete(t.Context(), cluster); err != nil {
+		t.Errorf("ValidateDelete() = %v, want no error without protection", err)
+	}
+	cluster.Spec.DeletionProtection = true
+	_, err := newValidator().ValidateDelete(t.Context(), cluster)
+	if !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), `"deletionProtection":false`) {
+		t.Errorf("ValidateDelete() = %v, want a refusal that says how to allow the deletion", err)
+	}
+}
+
+func TestStorageChangeIsAcceptedWithWarning(t *testing.T) {
+	for name, change := range map[string]func(*mysqlv1.StorageSpec){
+		"smaller":       func(s *mysqlv1.StorageSpec) { s.Size = resource.MustParse("512Mi") },
+		"another class": func(s *mysqlv1.StorageSpec) { s.Size, s.StorageClassName = resource.MustParse("2Gi"), new("other") },
+	} {
+		old := newCluster("1Gi")
+		updated := old.DeepCopy()
+		change(&updated.Spec.Storage)
+		warnings, err := newValidator().ValidateUpdate(t.Context(), old, updated)
+		if err != nil || len(warnings) != 1 || !strings.Contains(warnings[0], "re-cloned") {
+			t.Errorf("%s: ValidateUpdate() = %v, %v, want one warning about the re-clone", name, warnings, err)
+		}
+	}
+}

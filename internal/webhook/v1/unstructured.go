@@ -48,9 +48,11 @@ func (j unstructuredValidator) ValidateUpdate(ctx context.Context, old, updated 
 	return j.Validator.ValidateUpdate(ctx, before, cluster)
 }
 
-// ValidateDelete allows every deletion.
-func (unstructuredValidator) ValidateDelete(context.Context, *unstructured.Unstructured) (admission.Warnings, error) {
-	return nil, nil
+// ValidateDelete reads only spec.deletionProtection, so that an object with an unreadable spec can be deleted.
+func (j unstructuredValidator) ValidateDelete(ctx context.Context, object *unstructured.Unstructured) (admission.Warnings, error) {
+	cluster := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: object.GetNamespace(), Name: object.GetName()}}
+	cluster.Spec.DeletionProtection, _, _ = unstructured.NestedBool(object.Object, "spec", "deletionProtection")
+	return j.Validator.ValidateDelete(ctx, cluster)
 }
 
 // read decodes the fields that a Validator uses.

@@ -64,7 +64,7 @@ func readyCondition(f Facts, available, durable kube.Condition) kube.Condition {
 	case len(f.NotReady) > 0:
 		return no(t, mysqlv1.ReasonInstancesNotReady, notReadyMessage(f))
 	}
-	return yes(t, mysqlv1.ReasonAllInstancesReady, fmt.Sprintf("%d of %d instances are Ready", f.Ready, f.Replicas))
+	return yes(t, mysqlv1.ReasonAllInstancesReady, fmt.Sprintf("%d of %d instances are Ready", f.Ready, max(f.Ready, f.Replicas)))
 }
 
 func notReadyMessage(f Facts) string {

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package clusterbackup
+
+import (
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+)
+
+func TestHibernationReportsWhetherArchiveIsComplete(t *testing.T) {
+	const source = "3e11fa47-71ca-11e1-9e33-c80aa9429562"
+	for name, test := range map[string]struct {
+		step     mysqlv1.ScalingStep
+		archived string
+		want     metav1.ConditionStatus // empty if the reason must not be Hibernated
+	}{
+		"the archive is behind":        {mysqlv1.ScalingClosing, ":1-4", ""},
+		"the archive is complete":      {mysqlv1.ScalingClosing, ":1-5", metav1.ConditionTrue},
+		"the instances stopped before": {mysqlv1.ScalingHibernated, ":1-4", metav1.ConditionUnknown},
+	} {
+		cluster := &mysqlv1.MySQLCluster{}
+		cluster.Spec.Backup = &mysqlv1.BackupSpec{StoragePath: "s3://backups/db", Schedule: "0 2 * * *"}
+		cluster.Status.Scaling = &mysqlv1.ScalingStatus{Step: test.step, ClosedGTIDSet: new(source + ":1-5")}
+		s := newState(cluster, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
+		s.archiver.Status.Archive = &task.ArchiveStatus{GTIDSet: source + test.archived}
+		got := s.binlogsArchived()
+		if hibernated := got.Reason == mysqlv1.ReasonHibernated; hibernated != (test.want != "") || hibernated && got.Status != test.want {
+			t.Errorf("%s: BinlogsArchived is %+v, want %q", name, got, test.want)
+		}
+		if s.planNextRun(); s.status.NextScheduleTime != nil || s.mayStartWork() {
+			t.Errorf("%s: a backup is planned for %v", name, s.status.NextScheduleTime)
+		}
+	}
+}

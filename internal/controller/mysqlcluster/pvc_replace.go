@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/scaling"
+)
+
+const (
+	// finalizerInUse is Kubernetes' finalizer on a PVC that a scheduled pod uses.
+	finalizerInUse = "kubernetes.io/pvc-protection"
+	// handoverDelay is how long a deleted PVC is kept after its pod is gone. The StatefulSet controller retries to create
+	// the pod with a growing backoff, and would otherwise often be first to create the next PVC from its old template.
+	handoverDelay = 2 * time.Second
+)
+
+// requestReclone asks for a new volume for an instance. The request ends with the PVC, so repeating it is harmless
+// until the instance has a new one.
+func (r *Reconciler) requestReclone(ctx context.Context, s *scope, instance string) error {
+	claim := s.claims[instance]
+	if claim == nil || claim.Annotations[naming.AnnotationReclone] == "true" {
+		return nil
+	}
+	marked := claim.DeepCopy()
+	metav1.SetMetaDataAnnotation(&marked.ObjectMeta, naming.AnnotationReclone, "true")
+	return r.patchPVC(ctx, s, instance, marked)
+}
+
+// patchPVC writes a changed copy of an instance's PVC, and makes it the one that later steps see.
+func (r *Reconciler) patchPVC(ctx context.Context, s *scope, instance string, changed *corev1.PersistentVolumeClaim) error {
+	if err := kube.PatchExact(ctx, r.Client, s.claims[instance], changed, naming.OwnerCluster); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	s.claims[instance] = changed
+	return nil
+}
+
+// isBeingReplaced reports whether the operator is replacing the instance's current PVC.
+func (s *scope) isBeingReplaced(name string) bool {
+	state, claim := s.scalingState(), s.claims[name]
+	return state.Phase == scaling.Replacing && claim != nil && string(claim.UID) == state.VolumeUID
+}
+
+// replacePVC takes the next step towards a new PVC. A finalizer keeps the old one until the operator is ready to create
+// its successor. If the StatefulSet controller is faster after all, its PVC is outdated and is replaced in turn.
+func (r *Reconciler) replacePVC(ctx context.Context, s *scope) error {
+	name := s.scalingState().Instance
+	claim, pod := s.claims[name], s.pods[name]
+	switch {
+	case claim == nil:
+		return r.createPVC(ctx, s, name)
+	case claim.DeletionTimestamp == nil:
+		if err := r.deleteHeldPVC(ctx, s, name); err != nil {
+			return err
+		}
+		return r.deleteRunningPod(ctx, pod)
+	case controllerutil.ContainsFinalizer(claim, finalizerInUse) || pod != nil && pod.Spec.NodeName != "":
+		return r.deleteRunningPod(ctx, pod)
+	case s.now.Sub(s.seen[name].since) < handoverDelay:
+		return nil
+	}
+	if released := claim.DeepCopy(); controllerutil.RemoveFinalizer(released, naming.FinalizerReplacement) {
+		if err := r.patchPVC(ctx, s, name, released); err != nil {
+			return err
+		}
+	}
+	return r.createPVC(ctx, s, name)
+}
+
+func (r *Reconciler) deleteHeldPVC(ctx context.Context, s *scope, name string) error {
+	if held := s.claims[name].DeepCopy(); controllerutil.AddFinalizer(held, naming.FinalizerReplacement) {
+		if err := r.patchPVC(ctx, s, name, held); err != nil {
+			return err
+		}
+	}
+	_, err := kube.DeleteExact(ctx, r.Client, s.claims[name])
+	return err
+}
+
+func (r *Reconciler) deleteRunningPod(ctx context.Context, pod *corev1.Pod) error {
+	if pod == nil || pod.DeletionTimestamp != nil {
+		return nil
+	}
+	_, err := kube.DeleteExact(ctx, r.Client, pod)
+	return err
+}
+
+// newVolume returns the settings for a new PVC.
+func (s *scope) newVolume() scaling.NewVolume {
+	largest := s.largestVolume()
+	return scalingView(s, observedView(s)).NewVolume(largest.Value())
+}
+
+// createPVC creates an instance's PVC from the StatefulSet's template and the current storage settings.
+func (r *Reconciler) createPVC(ctx context.Context, s *scope, name string) error {
+	if s.set == nil {
+		return errors.New("create PVC " + naming.PVC(name) + ": the StatefulSet does not exist")
+	}
+	volume := s.newVolume()
+	claim := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: naming.PVC(name), Labels: resources.Labels(s.cluster)},
+		Spec:       claimTemplate(s.set).Spec,
+	}
+	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(volume.Size, resource.BinarySI)}
+	if volume.ClassChanged {
+		claim.Spec.StorageClassName = s.cluster.Spec.Storage.StorageClassName
+	}
+	if volume.Generation != 0 {
+		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, naming.AnnotationStorageGeneration, strconv.FormatInt(volume.Generation, 10))
+	}
+	// A PVC that already exists, without the label or just created by the StatefulSet, is found by the next reconcile.
+	if err := client.IgnoreAlreadyExists(r.Client.Create(ctx, claim, client.FieldOwner(naming.OwnerCluster))); err != nil {
+		return fmt.Errorf("create PVC %s: %w", claim.Name, err)
+	}
+	return nil
+}
