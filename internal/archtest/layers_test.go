@@ -45,6 +45,7 @@ var layers = []row{
 	{path: "internal/gtid", layer: layerVocabulary, ban: outside, why: "pure"},
 	{path: "internal/naming", layer: layerVocabulary, ban: []string{"sigs.k8s.io/controller-runtime", "database/sql", "net/http"}, why: "names and values only"},
 	{path: "internal/version", layer: layerVocabulary, ban: []string{"sigs.k8s.io/controller-runtime", "database/sql", "net/http"}, why: "names and values only"},
+	{path: "internal/timezone", layer: layerVocabulary, ban: outside, why: "the content of MySQL's time zone tables"},
 	{path: "internal/wire", layer: layerVocabulary, ban: []string{"k8s.io/", "sigs.k8s.io/", "database/sql"}, why: "the protocol between operator and instances"},
 
 	{path: "internal/planner", layer: layerDecisions, may: []string{"internal/gtid", "internal/version"}, ban: outside, why: "decides, never acts"},
@@ -56,13 +57,13 @@ var layers = []row{
 	{path: "internal/backup/plan", layer: layerDecisions, may: []string{"internal/gtid", "internal/version"}, ban: outside, why: "decides, never acts"},
 	{path: "internal/backup/spec", layer: layerDecisions, may: []string{"api", "internal/naming"}, ban: clients, why: "interprets backup settings"},
 	{path: "internal/autopilot/advise", layer: layerDecisions, may: []string{"internal/gtid", "internal/version"}, ban: outside, why: "proposes, never acts"},
-	{path: "internal/validation", layer: layerDecisions, may: []string{"api", "internal/revision", "internal/gtid", "internal/mycnf", "internal/version", "internal/naming", "internal/backup/spec"}, ban: clients, why: "specs in, errors out"},
+	{path: "internal/validation", layer: layerDecisions, may: []string{"api", "internal/revision", "internal/gtid", "internal/mycnf", "internal/version", "internal/timezone", "internal/naming", "internal/backup/spec"}, ban: clients, why: "specs in, errors out"},
 	{path: "internal/conversion", layer: layerDecisions, may: []string{"api", "internal/naming", "internal/validation"}, ban: clients, why: "converts between API versions"},
 
 	{path: "internal/mysql", layer: layerAdapters, may: []string{"internal/gtid", "internal/version"}, ban: kubernetes, why: "client for one mysqld"},
 	{path: "internal/pki", layer: layerAdapters, may: []string{"internal/naming"}, ban: []string{"k8s.io/"}, why: "issues and verifies certificates"},
 	{path: "internal/objectstore", layer: layerAdapters, ban: kubernetes, why: "client for one bucket"},
-	{path: "internal/backup", layer: layerAdapters, may: []string{"internal/backup", "internal/mysql", "internal/objectstore", "internal/gtid", "internal/wire", "internal/naming", "internal/pki", "internal/version"}, ban: kubernetes, why: "moves data between mysqld and a bucket"},
+	{path: "internal/backup", layer: layerAdapters, may: []string{"internal/backup", "internal/mysql", "internal/objectstore", "internal/gtid", "internal/wire", "internal/naming", "internal/pki", "internal/version", "internal/timezone"}, ban: kubernetes, why: "moves data between mysqld and a bucket"},
 	{path: "internal/resources", layer: layerAdapters, may: []string{"api", "internal/revision", "internal/naming", "internal/mycnf", "internal/version"}, ban: []string{"sigs.k8s.io/controller-runtime", "k8s.io/client-go/dynamic", "k8s.io/client-go/tools/cache"}, why: "builds desired objects, never sends them"},
 	{path: "internal/resources/backuppod", layer: layerAdapters, may: []string{"api", "internal/revision", "internal/naming", "internal/gtid", "internal/resources", "internal/backup/plan", "internal/backup/spec", "internal/backup/task"}, ban: []string{"sigs.k8s.io/controller-runtime"}, why: "builds backup pods, never sends them"},
 	{path: "internal/kube", layer: layerAdapters, may: []string{"api", "internal/naming"}, ban: []string{self("internal/planner"), self("internal/mysql")}, why: "Kubernetes client helpers; no MySQL"},
@@ -72,7 +73,7 @@ var layers = []row{
 	{path: "internal/events", layer: layerAdapters, may: []string{"api", "internal/naming", "internal/kube", "internal/planner", "internal/wire", "internal/gtid"}, ban: []string{self("internal/mysql"), self("internal/controller")}, why: "emits Kubernetes events"},
 	{path: "internal/metrics", layer: layerAdapters, may: []string{"internal/naming"}, ban: []string{"k8s.io/client-go", "sigs.k8s.io/controller-runtime"}, why: "shared by operator and instance"},
 
-	{path: "internal/instance", layer: layerOrchestration, may: []string{"internal/wire", "internal/gtid", "internal/mysql", "internal/mycnf", "internal/backup", "internal/objectstore", "internal/naming", "internal/version", "internal/metrics", "internal/pki"}, ban: []string{self("api"), self("internal/kube"), self("internal/controller"), self("internal/planner"), self("internal/webhook"), "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}, why: "has no access to the API server"},
+	{path: "internal/instance", layer: layerOrchestration, may: []string{"internal/wire", "internal/gtid", "internal/mysql", "internal/mycnf", "internal/backup", "internal/objectstore", "internal/naming", "internal/version", "internal/timezone", "internal/metrics", "internal/pki"}, ban: []string{self("api"), self("internal/kube"), self("internal/controller"), self("internal/planner"), self("internal/webhook"), "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}, why: "has no access to the API server"},
 	{path: "internal/instance/client", layer: layerOrchestration, may: []string{"internal/wire", "internal/naming"}, ban: []string{self("internal/mysql"), self("internal/instance/supervisor")}, why: "the operator's gRPC client"},
 	{path: "internal/autopilot", layer: layerOrchestration, may: []string{"internal/autopilot/advise", "api", "internal/naming", "internal/kube", "internal/events", "internal/audit"}, ban: []string{self("internal/mysql"), self("internal/controller")}, why: "acts through the API, as a user does"},
 	{path: "internal/controller/*", layer: layerOrchestration, may: []string{"api", "internal/revision", "internal/gtid", "internal/naming", "internal/version", "internal/wire", "internal/planner", "internal/scaling", "internal/rollout", "internal/mycnf", "internal/backup/plan", "internal/autopilot/advise", "internal/validation", "internal/conversion", "internal/pki", "internal/objectstore", "internal/resources", "internal/kube", "internal/olm", "internal/audit", "internal/events", "internal/metrics", "internal/instance/client", "internal/backup/spec", "internal/backup/task"}, ban: drivers, why: "never opens a SQL connection"},
