@@ -19,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
@@ -59,6 +60,7 @@ func runInstance(args []string) error {
 func instanceComponents(paths layout.Paths, namespace, cluster string) component.Set {
 	return component.Set{
 		binloghold.New(paths),
+		numbering.New(paths),
 		querylog.New(paths),
 		scheduler.New(paths, namespace+"/"+cluster),
 	}

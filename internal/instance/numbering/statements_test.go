@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package numbering
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+)
+
+func TestNoteFindsTablesWhoseRowsWereNumbered(t *testing.T) {
+	const number = "ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY"
+	for statements, want := range map[string]string{
+		number: "app.t",
+		"/* tool */ alter table `a``b` . \"c d\" add id serial":            "a`b.c d",
+		"-- x\n/*!40000 ALTER TABLE größe MODIFY id INT AUTO_INCREMENT */": "app.größe",
+		"ALTER TABLE t AUTO_INCREMENT = 5":                                 "",
+		"ALTER TABLE t AUTO_INCREMENT 5":                                   "",
+		"ALTER TABLE t ADD `serial` INT COMMENT 'it\\'s AUTO_INCREMENT'":   "",
+		"CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY)":               "",
+		"ALTER TABLE":                                       "",
+		number + ", RENAME TO b.u":                          "app.t b.u",
+		number + ";ALTER TABLE t RENAME u":                  "app.t app.u",
+		number + ";ALTER TABLE t RENAME COLUMN a TO b":      "app.t",
+		number + ";RENAME TABLE live TO old, app.t TO live": "app.t app.live",
+	} {
+		var pending []table
+		for text := range strings.SplitSeq(statements, ";") {
+			pending = note(pending, binlog.Statement{GTID: "u:1", Schema: "app", Text: text})
+		}
+		var got []string
+		for _, p := range pending {
+			got = append(got, p.Schema+"."+p.Name)
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("after %q, pending are %q, want %q", statements, got, want)
+		}
+	}
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package binlog
+
+import (
+	"encoding/binary"
+	"fmt"
+	"os"
+)
+
+// Statement is a query event.
+type Statement struct {
+	GTID string
+	// Schema is the session's default database.
+	Schema string
+	Text   string
+}
+
+// Follower reads the statements of one binlog file while the server writes it. The zero value starts at the beginning.
+// The file must have checksums.
+type Follower struct {
+	offset int64
+	gtid   GTID
+}
+
+// Read calls visit for each statement that was completed since the last call. Row events are skipped.
+func (f *Follower) Read(path string, visit func(Statement)) error {
+	file, err := os.Open(path) //nolint:gosec // a file of our own datadir
+	if err != nil {
+		return err
+	}
+	defer func() { _ = file.Close() }() // only read
+	f.offset = max(f.offset, int64(len(Magic)))
+	r, err := newReader(file)
+	if err != nil || r.size <= f.offset {
+		return err
+	}
+	if _, err := file.Seek(f.offset, 0); err != nil {
+		return err
+	}
+	for r.left -= f.offset; r.left >= headerSize; f.offset = r.size - r.left {
+		if complete, err := f.event(r, visit); err != nil || !complete {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f *Follower) event(r *reader, visit func(Statement)) (complete bool, err error) {
+	header, err := r.read(headerSize)
+	if err != nil {
+		return false, err
+	}
+	kind, body := header[4], int64(binary.LittleEndian.Uint32(header[9:]))-headerSize
+	if body < checksumSize || body > r.left {
+		return false, nil
+	}
+	if !wanted(kind) || body > maxBody {
+		return true, r.skip(body)
+	}
+	data, err := r.read(int(body))
+	if err == nil {
+		err = f.decode(kind, data[:len(data)-checksumSize], visit)
+	}
+	if err != nil {
+		return false, fmt.Errorf("read the event at %d: %w", f.offset, err)
+	}
+	return true, nil
+}
+
+func (f *Follower) decode(kind eventType, data []byte, visit func(Statement)) error {
+	switch kind {
+	case eventGTID, eventTagged:
+		decode := decodeGTID
+		if kind == eventTagged {
+			decode = decodeTagged
+		}
+		i, err := decode(data)
+		f.gtid = GTID{UUID: i.uuid, Tag: i.tag, Number: i.number}
+		return err
+	case eventQuery:
+		text, _, err := decodeQuery(data)
+		if err != nil || text == "BEGIN" {
+			return err
+		}
+		// The schema and a zero byte precede the statement; see decodeQuery.
+		end := len(data) - len(text) - 1
+		visit(Statement{GTID: f.gtid.String(), Schema: string(data[end-int(data[8]) : end]), Text: text})
+	}
+	return nil
+}
