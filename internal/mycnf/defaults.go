@@ -41,7 +41,7 @@ func defaults(in Input) []option {
 	out := []option{
 		size("innodb_buffer_pool_size", pool.bytes),
 		number("innodb_buffer_pool_instances", pool.instances),
-		size("innodb_redo_log_capacity", clamp(roundDown(limit/4, 64*miB), 128*miB, 4*giB)),
+		size("innodb_redo_log_capacity", redoCapacity(limit, in.VolumeSize)),
 		size("innodb_log_buffer_size", clamp(roundDown(limit/64, miB), 8*miB, 64*miB)),
 		number("max_connections", connections),
 		number("max_user_connections", maxUserConnections(in.Settings, connections)),
@@ -52,8 +52,7 @@ func defaults(in Input) []option {
 	}
 	out = append(out, containerAware(in.Version)...)
 	return append(
-		out,
-		size("max_binlog_size", maxBinlogSize),
+		append(out, diskLimits(in.VolumeSize)...),
 		number("binlog_expire_logs_seconds", binlogDays*24*60*60),
 		number("replica_parallel_workers", 4),
 		// A STOP REPLICA that waits for a long statement blocks other sessions, for a year by default.
@@ -62,10 +61,6 @@ func defaults(in Input) []option {
 		// Without this, an application without SUPER cannot create triggers or functions, and importing a dump that has one
 		// fails with error 1419. The check protects only statement-based replication, which is not used.
 		option{"log_bin_trust_function_creators", "ON"},
-		// InnoDB orders a table without a key by insertion, which differs between instances. Adding an auto-increment column
-		// later would number the rows differently, and updates by that number would hit other rows on the replicas (ADR
-		// 0028).
-		option{"sql_generate_invisible_primary_key", "ON"},
 		option{"log_error_services", "log_filter_internal;log_sink_internal"}, // parsed by the manager
 		number("log_error_verbosity", 2),
 	)

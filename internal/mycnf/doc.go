@@ -4,7 +4,8 @@
 //
 // Where an option goes matters for data safety:
 //
-//   - Render writes my.cnf: the sizes derived from the memory limit, overridden by the user's mysql.config.
+//   - Render writes my.cnf: the sizes derived from the memory limit and the volume, overridden by the user's
+//     settings, which Merge collects from mysql.config and mysql.myCnf.
 //   - SafetyFlags returns the command line, with every option that data safety depends on. SET PERSIST overrides
 //     my.cnf but not the command line, and a crashed primary must not restart writable (HA rule C5).
 //

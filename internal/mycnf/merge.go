@@ -114,6 +114,8 @@ func (e Entry) check() Problem {
 		p.Message, p.Tolerated = e.inFile(MessageOwned, ownedInFile(e.Name)), stored
 	case !LogsEnough(e.Name, e.Value):
 		p.Message, p.Tolerated = MessageLog, stored
+	default:
+		p.Message = checkFixed(e.Name, e.Value)
 	}
 	return p
 }

@@ -82,13 +82,14 @@ func TestOptionFileIsReadAsMysqldReadsIt(t *testing.T) {
 	} {
 		text := "[mysqld]\n  init-connect  =  " + value + "  \n"
 		write(t, file, text)
-		out, err := mysqld.Command(t.Context(), mysqld.Bin(t), "--defaults-file="+file, "--print-defaults").Output()
+		out, err := mysqld.Command(t.Context(), mysqld.Bin(t), "--defaults-file="+file, "--verbose", "--help").Output()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := Merge(nil, text)["init_connect"]; !strings.Contains(string(out), "--init-connect="+got+" \n") &&
-			!strings.Contains(string(out), "--init-connect="+got+" --") {
-			t.Errorf("%s is read as %q, but mysqld prints %q", value, got, out)
+		_, rest, _ := strings.Cut(string(out), "\ninit-connect ")
+		want, _, _ := strings.Cut(strings.TrimLeft(rest, " "), "\n")
+		if got := Merge(nil, text)["init_connect"]; got != want {
+			t.Errorf("%s is read as %q, but mysqld reads %q", value, got, want)
 		}
 	}
 }

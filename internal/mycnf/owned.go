@@ -24,10 +24,10 @@ const (
 	reasonInstrumentation = "The instance manager finds sessions, locks and waiting commits in performance_schema. Without it, a replica that is not a member could keep acknowledging."
 	reasonNetwork         = "Services, certificates and the instance manager's connections depend on these settings. Every network account requires TLS."
 	reasonFiles           = "The instance manager controls the volume layout. Files in other locations would be lost or missed by a clone."
-	reasonFormat          = "These settings are fixed when the data directory is initialized, and must be equal on all instances."
+	reasonFormat          = "The system tablespace must have the same files on all instances and on the servers that back them up."
 	reasonMemory          = "Sizes are derived from the container's memory limit, not from the node's memory."
 	reasonMode            = "These options change how mysqld is run, which the instance manager controls."
-	reasonOption          = "These prefixes modify other options. Set the variable itself instead."
+	reasonOption          = "These prefixes modify other options. In mysql.config, set the variable itself instead. mysql.myCnf accepts all but maximum_."
 )
 
 // OwnedKeys returns every owned key. This is the only list: validation, the CEL rules of the API, and
@@ -70,7 +70,7 @@ func ownedGroups() []ownedGroup {
 		{reasonFiles, `datadir tmpdir basedir chroot lc_messages_dir character_sets_dir pid_file user secure_file_priv log_error
 			log_error_services replica_load_tmpdir slave_load_tmpdir innodb_data_home_dir innodb_directories innodb_log_group_home_dir
 			innodb_undo_directory innodb_doublewrite_dir innodb_temp_tablespaces_dir innodb_tmpdir`},
-		{reasonFormat, `lower_case_table_names innodb_page_size innodb_data_file_path`},
+		{reasonFormat, `innodb_data_file_path`},
 		{reasonMemory, `innodb_dedicated_server container_aware server_memory`},
 		{reasonMode, `initialize initialize_insecure upgrade validate_config daemonize console gdb help verbose version bootstrap
 			defaults_file defaults_extra_file defaults_group_suffix no_defaults print_defaults login_path no_login_paths`},

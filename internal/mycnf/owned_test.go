@@ -31,6 +31,7 @@ func TestOwned(t *testing.T) {
 		"an ordinary variable":                  {"max_connections", false},
 		"one that begins like an owned one":     {"log_bin_trust_function_creators", false},
 		"one that begins like an owned one (2)": {"port_open_timeout", false},
+		"what initialization takes":             {"lower_case_table_names", false},
 		"the size of the buffer pool":           {"innodb_buffer_pool_size", false},
 		"a component's variable":                {"validate_password.length", false},
 		"nothing":                               {"", false},
@@ -158,6 +159,7 @@ func page() string {
 		b.WriteString(" |\n")
 	}
 	b.WriteString("\n`container_aware` is set only for MySQL 9.7; 8.4 does not have it.\n")
+	b.WriteString(pageByVolume())
 	b.WriteString(pageOwned)
 	for _, g := range ownedGroups() {
 		b.WriteString("\n" + g.reason + "\n\n> ")
@@ -168,10 +170,33 @@ func page() string {
 	return b.String()
 }
 
+func pageByVolume() string {
+	var b strings.Builder
+	b.WriteString("\nThe size of the data volume at the start of mysqld sets these upper bounds:\n\n" +
+		"| | 512Mi | 1Gi | 10Gi | 100Gi |\n|---|---|---|---|---|\n")
+	var columns [][]option
+	for _, volume := range []int64{512 * miB, giB, 10 * giB, 100 * giB} {
+		columns = append(columns, append(diskLimits(volume), size("innodb_redo_log_capacity", redoCapacity(64*giB, volume))))
+	}
+	for i, o := range columns[0] {
+		b.WriteString("| `" + o.name + "`")
+		for _, c := range columns {
+			b.WriteString(" | " + c[i].value)
+		}
+		b.WriteString(" |\n")
+	}
+	b.WriteString("\nThese defaults depend on [the release that created the data](../configuration.md#defaults-of-clusters-from-release-020):\n\n" +
+		"| | 0.3.0 and later | 0.2.0 and earlier |\n|---|---|---|\n")
+	for _, d := range GenerationDefaults(Settings{}) {
+		b.WriteString("| `" + d.Name + "` | " + d.Current + " | " + d.Legacy + " |\n")
+	}
+	return b.String()
+}
+
 const pageHead = `<!-- Written by go test ./internal/mycnf -run TestReferencePage -update; do not edit. -->
 # MySQL settings
 
-` + "`spec.mysql.config`" + ` sets system variables of mysqld. Write their names in lower case with underscores:
+` + "`spec.mysql.config`" + ` sets system variables of mysqld. Write their names in lower case, with underscores or dashes:
 
 ` + "```yaml" + `
 spec:
@@ -204,6 +229,7 @@ const pageOwned = `
 
 ## Variables that the operator owns
 
-These variables are rejected in the spec. One that an earlier release accepted is omitted from ` + "`my.cnf`" + `. A ` + "`*`" + ` matches
+These variables are rejected in the spec, unless they have the value that every instance has anyway, such as
+binlog_format=ROW. One that an earlier release accepted is omitted from ` + "`my.cnf`" + `. A ` + "`*`" + ` matches
 the rest of a name.
 `

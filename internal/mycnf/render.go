@@ -18,6 +18,8 @@ type Input struct {
 	Version version.MySQL
 	// MemoryLimit of the container in bytes; 0 when there is none.
 	MemoryLimit int64
+	// VolumeSize is the size of the data volume in bytes; 0 when it is unknown.
+	VolumeSize int64
 }
 
 // option is one line of my.cnf.

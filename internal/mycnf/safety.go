@@ -94,9 +94,12 @@ func ScratchFlags(p Paths) []string {
 }
 
 // small keeps a server without clients within the smallest memory limit that validation accepts. With the server's
-// defaults it needs 545 MiB, and a clone would be OOM-killed under a limit that is enough for normal operation.
+// defaults it needs 545 MiB, and a clone would be OOM-killed under a limit that is enough for normal operation. It also
+// fits the smallest volume beside the clone, and starts on a node that has used up fs.aio-max-nr.
 func small() []option {
 	return []option{
+		{"innodb_use_native_aio", "OFF"},
+		{"innodb_redo_log_capacity", "32M"},
 		{"innodb_buffer_pool_size", "64M"},
 		{"innodb_log_buffer_size", "8M"},
 		{"max_connections", "10"},

@@ -148,6 +148,9 @@ func TestScratchServer(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("scratch server mismatch (-want +got):\n%s", diff)
 	}
+	if got := server.Query(t, "SELECT @@innodb_use_native_aio"); got != "0" {
+		t.Error("the scratch server uses native AIO, so it would not start on a node that has used up fs.aio-max-nr")
+	}
 	if resident := server.ResidentMiB(t); resident >= 512 {
 		t.Errorf("the scratch server has %d MiB resident, which does not fit into the smallest limit that is accepted, 512Mi", resident)
 	}

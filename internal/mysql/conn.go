@@ -67,6 +67,8 @@ func session() map[string]string {
 	return map[string]string{
 		"autocommit": "1", "completion_type": "NO_CHAIN", "max_execution_time": "0", "sql_mode": "''", "transaction_read_only": "0",
 		"sql_log_off": "1", // polling would fill the general query log
+		// Other values rename the threads and states that we look for.
+		"terminology_use_previous": "NONE",
 	}
 }
 

@@ -38,7 +38,9 @@ type InitialData struct {
 // binlog, because no GTID may exist before the cluster does (I9).
 func InitializeFile(f InitialData) string {
 	var b strings.Builder
-	for _, statement := range slices.Concat(f.own(), f.application(), []string{`DROP USER IF EXISTS 'root'@'localhost'`}) {
+	// The initializing session ignores the option, and the application's database would get the built-in collation.
+	b.WriteString("SET SESSION collation_server = @@GLOBAL.collation_server;\n")
+	for _, statement := range slices.Concat(f.own(), f.application(), RecordGeneration(), []string{`DROP USER IF EXISTS 'root'@'localhost'`}) {
 		b.WriteString(statement + ";\n")
 	}
 	return b.String()

@@ -48,3 +48,12 @@ func configHash(cluster *mysqlv1.MySQLCluster) (string, error) {
 	sum := sha256.Sum256(text)
 	return hex.EncodeToString(sum[:enough]), nil
 }
+
+// FixedSettings returns the settings that every server needs that opens or clones the cluster's data.
+func FixedSettings(cluster *mysqlv1.MySQLCluster) map[string]string {
+	fixed := mycnf.Fixed(mycnf.Merge(cluster.Spec.MySQL.Config, cluster.Spec.MySQL.MyCnf))
+	if len(fixed) == 0 {
+		return nil
+	}
+	return fixed
+}

@@ -12,8 +12,6 @@ const (
 	messageStorageSize      = "storage size must be between 512Mi and 1Pi, for example 10Gi"
 	messageMaxSizeTooLarge  = "storage.maxSize must be at most 1Pi, for example 100Gi"
 	messageMaxSizeBelowSize = "storage.maxSize may not be smaller than storage.size: it is the limit for automatic expansion"
-	messageConfigKey        = "each key of mysql.config must be a MySQL system variable name in lower case with underscores, at most 80 characters"
-	messageConfigValue      = "each value of mysql.config must be one line of at most 1024 characters"
 	messageDatabase         = "database may not be a MySQL system schema"
 	messageOwner            = "owner may not be root or begin with 'keelson' or 'mysql': those accounts are reserved"
 	messageLabels           = "the label prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved for the operator"

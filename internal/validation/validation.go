@@ -3,7 +3,6 @@
 package validation
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -14,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -29,7 +27,7 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 		validateDurations(&c.Spec, spec),
 		validateUpdateStrategy(&c.Spec.UpdateStrategy, spec.Child("updateStrategy")),
 		validateResources(&c.Spec.Resources, spec.Child("resources")),
-		validateConfig(c.Spec.MySQL.Config, spec.Child("mysql", "config")),
+		validateConfig(&c.Spec.MySQL, spec.Child("mysql")),
 		validateBootstrap(c.Spec.Bootstrap, spec.Child("bootstrap")),
 		validatePullSecrets(&c.Spec, spec.Child("imagePullSecrets")),
 		validatePodTemplate(c.Name, c.Spec.PodTemplate, spec.Child("podTemplate")),
@@ -39,7 +37,8 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 
 // ValidateCreate returns the errors in a new cluster.
 func ValidateCreate(c *mysqlv1.MySQLCluster) field.ErrorList {
-	return slices.Concat(validateAdmitted(c), validateBackupField(c), validateVariables(&c.Spec))
+	return slices.Concat(validateAdmitted(c), validateBackupField(c), validateVariables(&c.Spec),
+		validateDefaultZone(&c.Spec.MySQL, field.NewPath("spec", "mysql")))
 }
 
 // validateAdmitted applies the rules for every new or changed spec.
@@ -47,7 +46,7 @@ func validateAdmitted(c *mysqlv1.MySQLCluster) field.ErrorList {
 	spec := field.NewPath("spec")
 	return slices.Concat(
 		Validate(c),
-		validateSettings(c.Spec.MySQL.Config, spec.Child("mysql", "config")),
+		validateSettings(&c.Spec.MySQL, spec.Child("mysql")),
 		validateStorage(&c.Spec.Storage, spec.Child("storage")),
 		validateTexts(&c.Spec, spec),
 		validateGrace(c.Spec.PodTemplate, spec.Child("podTemplate")),
@@ -74,6 +73,7 @@ func ValidateUpdate(old, updated *mysqlv1.MySQLCluster) field.ErrorList {
 		return nil
 	}
 	return slices.Concat(
+		validateSettingsChange(&old.Spec.MySQL, &updated.Spec.MySQL, field.NewPath("spec", "mysql")),
 		validateAdmitted(updated),
 		Introduced(ValidateClusterBackup(old), validateBackupField(updated)),
 		Introduced(validateVariables(&old.Spec), validateVariables(&updated.Spec)),
@@ -141,39 +141,6 @@ func validateStorage(s *mysqlv1.StorageSpec, path *field.Path) field.ErrorList {
 		return field.ErrorList{field.Invalid(path.Child("maxSize"), most.String(), messageMaxSizeBelowSize)}
 	}
 	return nil
-}
-
-func validateConfig(config map[string]string, path *field.Path) field.ErrorList {
-	var errs field.ErrorList
-	if len(config) > 128 {
-		errs = append(errs, field.Invalid(path, len(config), messageConfigCount))
-	}
-	for _, key := range slices.Sorted(maps.Keys(config)) {
-		path := path.Key(key)
-		switch {
-		case mycnf.Owned(key): // see validateSettings
-		case !mycnf.ValidKey(key):
-			errs = append(errs, field.Invalid(path, config[key], messageConfigKey))
-		case !mycnf.ValidValue(config[key]):
-			errs = append(errs, field.Invalid(path, config[key], messageConfigValue))
-		}
-	}
-	return errs
-}
-
-// validateSettings rejects settings that an earlier release may have accepted. It is not part of Validate, which would
-// stop the operator from updating such a cluster after an upgrade. The owned keys are omitted from its my.cnf instead.
-func validateSettings(config map[string]string, path *field.Path) field.ErrorList {
-	var errs field.ErrorList
-	for _, key := range slices.Sorted(maps.Keys(config)) {
-		switch {
-		case mycnf.Owned(key):
-			errs = append(errs, field.Invalid(path.Key(key), config[key], mycnf.MessageOwned))
-		case !mycnf.LogsEnough(key, config[key]):
-			errs = append(errs, field.Invalid(path.Key(key), config[key], mycnf.MessageLog))
-		}
-	}
-	return errs
 }
 
 func validatePullSecrets(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorList {

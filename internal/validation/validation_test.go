@@ -116,10 +116,9 @@ func createRows() map[string]row {
 		"a silenced engine":                {config("log_error_suppression_list", "MY-010055,MY-012985"), "spec.mysql.config[log_error_suppression_list]", mycnf.MessageLog},
 		"an engine silenced by its symbol": {config("log_error_suppression_list", "ER_IB_MSG_1160"), "spec.mysql.config[log_error_suppression_list]", mycnf.MessageLog},
 		"an owned key behind a prefix":     {config("loose_log_bin", "x"), "spec.mysql.config[loose_log_bin]", mycnf.MessageOwned},
-		"a key with a dash":                {config("max-connections", "5"), "spec.mysql.config[max-connections]", messageConfigKey},
-		"a key in upper case":              {config("Max_connections", "5"), "spec.mysql.config[Max_connections]", messageConfigKey},
-		"a value of two lines":             {config("init_connect", "a\nb"), "spec.mysql.config[init_connect]", messageConfigValue},
-		"a value that is too long":         {config("init_connect", strings.Repeat("x", 1025)), "spec.mysql.config[init_connect]", messageConfigValue},
+		"a key in upper case":              {config("Max_connections", "5"), "spec.mysql.config[Max_connections]", mycnf.MessageKey},
+		"a value of two lines":             {config("init_connect", "a\nb"), "spec.mysql.config[init_connect]", mycnf.MessageValue},
+		"a value that is too long":         {config("init_connect", strings.Repeat("x", 1025)), "spec.mysql.config[init_connect]", mycnf.MessageValue},
 		"too many keys": {func(s *spec) {
 			for i := range 129 {
 				s.MySQL.Config["component.x"+strconv.Itoa(i)] = ""
@@ -156,6 +155,7 @@ func updateRows() map[string]row {
 		"an image of another":   {func(s *spec) { s.Image = "mysql:8.4.6" }, "spec.image", messageSeriesChange},
 		"another database":      {func(s *spec) { s.Bootstrap.InitDB.Database = "other" }, "spec.bootstrap", messageBootstrapChange},
 		"no bootstrap any more": {func(s *spec) { s.Bootstrap = nil }, "spec.bootstrap", messageBootstrapChange},
+		"another page size":     {func(s *spec) { s.MySQL.MyCnf = "innodb_page_size=8K" }, "spec.mysql", messageFixedSettings},
 	}
 }
 

@@ -484,19 +484,19 @@ spec:
                     additionalProperties:
                       type: string
                     description: |-
-                      config sets up to 128 system variables in my.cnf, for example max_connections: "500". Variables that the operator
-                      owns are rejected, because data safety depends on them; see docs/reference/config.md. A change takes effect when an
-                      instance is restarted. Until then the UpToDate condition has the reason RestartPending and names the instances.
+                      config sets up to 128 system variables in my.cnf, for example max_connections: "500". Names may have dashes or
+                      underscores. A variable that the operator owns is rejected unless it has the operator's own value, because data
+                      safety depends on it; see docs/reference/config.md. lower_case_table_names and innodb_page_size cannot be changed
+                      after the cluster is created. The UpToDate condition reports whether a change has reached all instances.
                     maxProperties: 128
                     type: object
                     x-kubernetes-validations:
                     - message: each key of mysql.config must be a MySQL system variable
-                        name in lower case with underscores, at most 80 characters
+                        name in lower case, at most 80 characters
                       messageExpression: '''%s: each key of mysql.config must be a
-                        MySQL system variable name in lower case with underscores,
-                        at most 80 characters''.format([self.filter(k, !k.matches(''^[a-z][a-z0-9_.]*$'')
-                        || size(k) > 80)])'
-                      rule: self.all(k, k.matches('^[a-z][a-z0-9_.]*$') && size(k)
+                        MySQL system variable name in lower case, at most 80 characters''.format([self.filter(k,
+                        !k.matches(''^[a-z][a-z0-9_.-]*$'') || size(k) > 80)])'
+                      rule: self.all(k, k.matches('^[a-z][a-z0-9_.-]*$') && size(k)
                         <= 80)
                     - message: 'mysql.config has a key that the operator owns (such
                         as server_id, gtid_mode, log_bin, read_only, datadir, port,
@@ -508,91 +508,161 @@ spec:
                         port, ssl_*, plugin_load, rpl_semi_sync_*): remove it, because
                         data safety depends on it; docs/reference/config.md lists
                         all such keys''.format([[''server_id'', ''server_id_bits'',
-                        ''server_uuid'', ''gtid_mode'', ''enforce_gtid_consistency'',
-                        ''gtid_next'', ''gtid_purged'', ''log_replica_updates'', ''log_slave_updates'',
-                        ''sql_log_bin'', ''binlog_format'', ''binlog_gtid_simple_recovery'',
-                        ''binlog_do_db'', ''binlog_ignore_db'', ''replica_skip_errors'',
-                        ''slave_skip_errors'', ''replica_exec_mode'', ''slave_exec_mode'',
-                        ''init_replica'', ''init_slave'', ''replica_preserve_commit_order'',
-                        ''slave_preserve_commit_order'', ''replica_parallel_type'',
-                        ''slave_parallel_type'', ''disabled_storage_engines'', ''tc_heuristic_recover'',
-                        ''log_bin'', ''sync_binlog'', ''binlog_error_action'', ''binlog_order_commits'',
-                        ''innodb_flush_log_at_trx_commit'', ''innodb_doublewrite'',
-                        ''innodb_flush_method'', ''innodb_force_recovery'', ''innodb_read_only'',
-                        ''log_bin_index'', ''binlog_checksum'', ''binlog_encryption'',
-                        ''relay_log'', ''relay_log_index'', ''relay_log_purge'', ''relay_log_recovery'',
-                        ''relay_log_space_limit'', ''read_only'', ''super_read_only'',
-                        ''offline_mode'', ''init_file'', ''persisted_globals_load'',
-                        ''replication_sender_observe_commit_only'', ''replica_net_timeout'',
-                        ''slave_net_timeout'', ''early_plugin_load'', ''clone'', ''clone_valid_donor_list'',
-                        ''performance_schema'', ''performance_schema_instrument'',
+                        ''server_uuid'', ''gtid_next'', ''gtid_purged'', ''sql_log_bin'',
+                        ''binlog_do_db'', ''binlog_ignore_db'', ''init_replica'',
+                        ''init_slave'', ''tc_heuristic_recover'', ''read_only'', ''super_read_only'',
+                        ''offline_mode'', ''init_file'', ''early_plugin_load'', ''clone'',
+                        ''clone_valid_donor_list'', ''performance_schema_instrument'',
                         ''performance_schema_consumer_global_instrumentation'', ''performance_schema_max_thread_classes'',
                         ''performance_schema_max_thread_instances'', ''performance_schema_setup_actors_size'',
                         ''performance_schema_max_metadata_locks'', ''performance_schema_max_stage_classes'',
-                        ''thread_handling'', ''port'', ''socket'', ''protocol_compression_algorithms'',
-                        ''bind_address'', ''create_admin_listener_thread'', ''mysqlx'',
-                        ''require_secure_transport'', ''ssl_cipher'', ''ssl_ca'',
-                        ''ssl_capath'', ''ssl_cert'', ''ssl_key'', ''ssl_crl'', ''ssl_crlpath'',
-                        ''tls_certificates_enforced_validation'', ''auto_generate_certs'',
+                        ''socket'', ''protocol_compression_algorithms'', ''create_admin_listener_thread'',
+                        ''ssl_cipher'', ''ssl_ca'', ''ssl_capath'', ''ssl_cert'',
+                        ''ssl_key'', ''ssl_crl'', ''ssl_crlpath'', ''tls_certificates_enforced_validation'',
                         ''caching_sha2_password_auto_generate_rsa_keys'', ''caching_sha2_password_storage_format'',
                         ''caching_sha2_password_enforce_storage_format'', ''mandatory_roles'',
-                        ''datadir'', ''tmpdir'', ''basedir'', ''chroot'', ''lc_messages_dir'',
-                        ''character_sets_dir'', ''pid_file'', ''user'', ''secure_file_priv'',
-                        ''log_error'', ''log_error_services'', ''replica_load_tmpdir'',
-                        ''slave_load_tmpdir'', ''innodb_data_home_dir'', ''innodb_directories'',
-                        ''innodb_log_group_home_dir'', ''innodb_undo_directory'',
-                        ''innodb_doublewrite_dir'', ''innodb_temp_tablespaces_dir'',
-                        ''innodb_tmpdir'', ''lower_case_table_names'', ''innodb_page_size'',
-                        ''innodb_data_file_path'', ''innodb_dedicated_server'', ''container_aware'',
-                        ''server_memory'', ''initialize'', ''initialize_insecure'',
+                        ''datadir'', ''basedir'', ''chroot'', ''lc_messages_dir'',
+                        ''character_sets_dir'', ''pid_file'', ''user'', ''log_error'',
+                        ''log_error_services'', ''replica_load_tmpdir'', ''slave_load_tmpdir'',
+                        ''innodb_data_home_dir'', ''innodb_directories'', ''innodb_log_group_home_dir'',
+                        ''innodb_undo_directory'', ''innodb_doublewrite_dir'', ''innodb_temp_tablespaces_dir'',
+                        ''innodb_tmpdir'', ''server_memory'', ''initialize'', ''initialize_insecure'',
                         ''upgrade'', ''validate_config'', ''daemonize'', ''console'',
                         ''gdb'', ''help'', ''verbose'', ''version'', ''bootstrap'',
                         ''defaults_file'', ''defaults_extra_file'', ''defaults_group_suffix'',
                         ''no_defaults'', ''print_defaults'', ''login_path'', ''no_login_paths''].filter(k,
-                        k in self)])'
+                        k in self) + [''bind_address''].filter(k, k in self && !(self[k]
+                        in [''*'', ''0.0.0.0''])) + [''tmpdir''].filter(k, k in self
+                        && !(self[k] in [''/TMP'', ''/tmp''])) + [''auto_generate_certs'',
+                        ''binlog_encryption'', ''innodb_dedicated_server'', ''innodb_read_only'',
+                        ''mysqlx'', ''persisted_globals_load'', ''relay_log_recovery'',
+                        ''replica_skip_errors'', ''replication_sender_observe_commit_only'',
+                        ''skip_networking'', ''skip_show_database'', ''slave_skip_errors''].filter(k,
+                        k in self && !(self[k] in [''0'', ''FALSE'', ''False'', ''OFF'',
+                        ''Off'', ''false'', ''off''])) + [''innodb_force_recovery'',
+                        ''relay_log_space_limit''].filter(k, k in self && !(self[k]
+                        in [''0''])) + [''log_bin''].filter(k, k in self && !(self[k]
+                        in [''1'', ''BINLOG'', ''Binlog'', ''ON'', ''On'', ''TRUE'',
+                        ''True'', ''binlog'', ''on'', ''true''])) + [''binlog_gtid_simple_recovery'',
+                        ''binlog_order_commits'', ''container_aware'', ''enforce_gtid_consistency'',
+                        ''gtid_mode'', ''innodb_doublewrite'', ''log_replica_updates'',
+                        ''log_slave_updates'', ''performance_schema'', ''relay_log_purge'',
+                        ''replica_preserve_commit_order'', ''require_secure_transport'',
+                        ''rpl_semi_sync_source_wait_no_replica'', ''skip_external_locking'',
+                        ''skip_name_resolve'', ''skip_replica_start'', ''skip_slave_start'',
+                        ''slave_preserve_commit_order''].filter(k, k in self && !(self[k]
+                        in [''1'', ''ON'', ''On'', ''TRUE'', ''True'', ''on'', ''true'']))
+                        + [''innodb_flush_log_at_trx_commit'', ''sync_binlog''].filter(k,
+                        k in self && !(self[k] in [''1''])) + [''replica_net_timeout'',
+                        ''slave_net_timeout''].filter(k, k in self && !(self[k] in
+                        [''3''])) + [''port''].filter(k, k in self && !(self[k] in
+                        [''3306''])) + [''binlog_error_action''].filter(k, k in self
+                        && !(self[k] in [''ABORT_SERVER'', ''Abort_server'', ''abort_server'']))
+                        + [''rpl_semi_sync_source_wait_point''].filter(k, k in self
+                        && !(self[k] in [''AFTER_SYNC'', ''After_sync'', ''after_sync'']))
+                        + [''log_bin_index''].filter(k, k in self && !(self[k] in
+                        [''BINLOG.INDEX'', ''Binlog.index'', ''binlog.index''])) +
+                        [''binlog_checksum''].filter(k, k in self && !(self[k] in
+                        [''CRC32'', ''Crc32'', ''crc32''])) + [''innodb_data_file_path''].filter(k,
+                        k in self && !(self[k] in [''IBDATA1:12M:AUTOEXTEND'', ''Ibdata1:12m:autoextend'',
+                        ''ibdata1:12M:autoextend'', ''ibdata1:12m:autoextend'']))
+                        + [''replica_parallel_type'', ''slave_parallel_type''].filter(k,
+                        k in self && !(self[k] in [''LOGICAL_CLOCK'', ''Logical_clock'',
+                        ''logical_clock''])) + [''disabled_storage_engines''].filter(k,
+                        k in self && !(self[k] in [''MYISAM,MRG_MYISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE'',
+                        ''MyISAM,MRG_MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE'',
+                        ''Myisam,mrg_myisam,blackhole,federated,archive,memory,csv,example'',
+                        ''myisam,mrg_myisam,blackhole,federated,archive,memory,csv,example'']))
+                        + [''secure_file_priv''].filter(k, k in self && !(self[k]
+                        in [''NULL'', ''Null'', ''null''])) + [''thread_handling''].filter(k,
+                        k in self && !(self[k] in [''ONE-THREAD-PER-CONNECTION'',
+                        ''One-thread-per-connection'', ''one-thread-per-connection'']))
+                        + [''innodb_flush_method''].filter(k, k in self && !(self[k]
+                        in [''O_DIRECT'', ''O_direct'', ''o_direct''])) + [''relay_log''].filter(k,
+                        k in self && !(self[k] in [''RELAY'', ''Relay'', ''relay'']))
+                        + [''relay_log_index''].filter(k, k in self && !(self[k] in
+                        [''RELAY.INDEX'', ''Relay.index'', ''relay.index''])) + [''binlog_format''].filter(k,
+                        k in self && !(self[k] in [''ROW'', ''Row'', ''row''])) +
+                        [''replica_exec_mode'', ''slave_exec_mode''].filter(k, k in
+                        self && !(self[k] in [''STRICT'', ''Strict'', ''strict'']))])'
                       rule: '![''server_id'', ''server_id_bits'', ''server_uuid'',
-                        ''gtid_mode'', ''enforce_gtid_consistency'', ''gtid_next'',
-                        ''gtid_purged'', ''log_replica_updates'', ''log_slave_updates'',
-                        ''sql_log_bin'', ''binlog_format'', ''binlog_gtid_simple_recovery'',
-                        ''binlog_do_db'', ''binlog_ignore_db'', ''replica_skip_errors'',
-                        ''slave_skip_errors'', ''replica_exec_mode'', ''slave_exec_mode'',
-                        ''init_replica'', ''init_slave'', ''replica_preserve_commit_order'',
-                        ''slave_preserve_commit_order'', ''replica_parallel_type'',
-                        ''slave_parallel_type'', ''disabled_storage_engines'', ''tc_heuristic_recover'',
-                        ''log_bin'', ''sync_binlog'', ''binlog_error_action'', ''binlog_order_commits'',
-                        ''innodb_flush_log_at_trx_commit'', ''innodb_doublewrite'',
-                        ''innodb_flush_method'', ''innodb_force_recovery'', ''innodb_read_only'',
-                        ''log_bin_index'', ''binlog_checksum'', ''binlog_encryption'',
-                        ''relay_log'', ''relay_log_index'', ''relay_log_purge'', ''relay_log_recovery'',
-                        ''relay_log_space_limit'', ''read_only'', ''super_read_only'',
-                        ''offline_mode'', ''init_file'', ''persisted_globals_load'',
-                        ''replication_sender_observe_commit_only'', ''replica_net_timeout'',
-                        ''slave_net_timeout'', ''early_plugin_load'', ''clone'', ''clone_valid_donor_list'',
-                        ''performance_schema'', ''performance_schema_instrument'',
-                        ''performance_schema_consumer_global_instrumentation'', ''performance_schema_max_thread_classes'',
-                        ''performance_schema_max_thread_instances'', ''performance_schema_setup_actors_size'',
-                        ''performance_schema_max_metadata_locks'', ''performance_schema_max_stage_classes'',
-                        ''thread_handling'', ''port'', ''socket'', ''protocol_compression_algorithms'',
-                        ''bind_address'', ''create_admin_listener_thread'', ''mysqlx'',
-                        ''require_secure_transport'', ''ssl_cipher'', ''ssl_ca'',
+                        ''gtid_next'', ''gtid_purged'', ''sql_log_bin'', ''binlog_do_db'',
+                        ''binlog_ignore_db'', ''init_replica'', ''init_slave'', ''tc_heuristic_recover'',
+                        ''read_only'', ''super_read_only'', ''offline_mode'', ''init_file'',
+                        ''early_plugin_load'', ''clone'', ''clone_valid_donor_list'',
+                        ''performance_schema_instrument'', ''performance_schema_consumer_global_instrumentation'',
+                        ''performance_schema_max_thread_classes'', ''performance_schema_max_thread_instances'',
+                        ''performance_schema_setup_actors_size'', ''performance_schema_max_metadata_locks'',
+                        ''performance_schema_max_stage_classes'', ''socket'', ''protocol_compression_algorithms'',
+                        ''create_admin_listener_thread'', ''ssl_cipher'', ''ssl_ca'',
                         ''ssl_capath'', ''ssl_cert'', ''ssl_key'', ''ssl_crl'', ''ssl_crlpath'',
-                        ''tls_certificates_enforced_validation'', ''auto_generate_certs'',
-                        ''caching_sha2_password_auto_generate_rsa_keys'', ''caching_sha2_password_storage_format'',
-                        ''caching_sha2_password_enforce_storage_format'', ''mandatory_roles'',
-                        ''datadir'', ''tmpdir'', ''basedir'', ''chroot'', ''lc_messages_dir'',
-                        ''character_sets_dir'', ''pid_file'', ''user'', ''secure_file_priv'',
-                        ''log_error'', ''log_error_services'', ''replica_load_tmpdir'',
+                        ''tls_certificates_enforced_validation'', ''caching_sha2_password_auto_generate_rsa_keys'',
+                        ''caching_sha2_password_storage_format'', ''caching_sha2_password_enforce_storage_format'',
+                        ''mandatory_roles'', ''datadir'', ''basedir'', ''chroot'',
+                        ''lc_messages_dir'', ''character_sets_dir'', ''pid_file'',
+                        ''user'', ''log_error'', ''log_error_services'', ''replica_load_tmpdir'',
                         ''slave_load_tmpdir'', ''innodb_data_home_dir'', ''innodb_directories'',
                         ''innodb_log_group_home_dir'', ''innodb_undo_directory'',
                         ''innodb_doublewrite_dir'', ''innodb_temp_tablespaces_dir'',
-                        ''innodb_tmpdir'', ''lower_case_table_names'', ''innodb_page_size'',
-                        ''innodb_data_file_path'', ''innodb_dedicated_server'', ''container_aware'',
-                        ''server_memory'', ''initialize'', ''initialize_insecure'',
+                        ''innodb_tmpdir'', ''server_memory'', ''initialize'', ''initialize_insecure'',
                         ''upgrade'', ''validate_config'', ''daemonize'', ''console'',
                         ''gdb'', ''help'', ''verbose'', ''version'', ''bootstrap'',
                         ''defaults_file'', ''defaults_extra_file'', ''defaults_group_suffix'',
                         ''no_defaults'', ''print_defaults'', ''login_path'', ''no_login_paths''].exists(k,
-                        k in self)'
+                        k in self) && ![''bind_address''].exists(k, k in self && !(self[k]
+                        in [''*'', ''0.0.0.0''])) && ![''tmpdir''].exists(k, k in
+                        self && !(self[k] in [''/TMP'', ''/tmp''])) && ![''auto_generate_certs'',
+                        ''binlog_encryption'', ''innodb_dedicated_server'', ''innodb_read_only'',
+                        ''mysqlx'', ''persisted_globals_load'', ''relay_log_recovery'',
+                        ''replica_skip_errors'', ''replication_sender_observe_commit_only'',
+                        ''skip_networking'', ''skip_show_database'', ''slave_skip_errors''].exists(k,
+                        k in self && !(self[k] in [''0'', ''FALSE'', ''False'', ''OFF'',
+                        ''Off'', ''false'', ''off''])) && ![''innodb_force_recovery'',
+                        ''relay_log_space_limit''].exists(k, k in self && !(self[k]
+                        in [''0''])) && ![''log_bin''].exists(k, k in self && !(self[k]
+                        in [''1'', ''BINLOG'', ''Binlog'', ''ON'', ''On'', ''TRUE'',
+                        ''True'', ''binlog'', ''on'', ''true''])) && ![''binlog_gtid_simple_recovery'',
+                        ''binlog_order_commits'', ''container_aware'', ''enforce_gtid_consistency'',
+                        ''gtid_mode'', ''innodb_doublewrite'', ''log_replica_updates'',
+                        ''log_slave_updates'', ''performance_schema'', ''relay_log_purge'',
+                        ''replica_preserve_commit_order'', ''require_secure_transport'',
+                        ''rpl_semi_sync_source_wait_no_replica'', ''skip_external_locking'',
+                        ''skip_name_resolve'', ''skip_replica_start'', ''skip_slave_start'',
+                        ''slave_preserve_commit_order''].exists(k, k in self && !(self[k]
+                        in [''1'', ''ON'', ''On'', ''TRUE'', ''True'', ''on'', ''true'']))
+                        && ![''innodb_flush_log_at_trx_commit'', ''sync_binlog''].exists(k,
+                        k in self && !(self[k] in [''1''])) && ![''replica_net_timeout'',
+                        ''slave_net_timeout''].exists(k, k in self && !(self[k] in
+                        [''3''])) && ![''port''].exists(k, k in self && !(self[k]
+                        in [''3306''])) && ![''binlog_error_action''].exists(k, k
+                        in self && !(self[k] in [''ABORT_SERVER'', ''Abort_server'',
+                        ''abort_server''])) && ![''rpl_semi_sync_source_wait_point''].exists(k,
+                        k in self && !(self[k] in [''AFTER_SYNC'', ''After_sync'',
+                        ''after_sync''])) && ![''log_bin_index''].exists(k, k in self
+                        && !(self[k] in [''BINLOG.INDEX'', ''Binlog.index'', ''binlog.index'']))
+                        && ![''binlog_checksum''].exists(k, k in self && !(self[k]
+                        in [''CRC32'', ''Crc32'', ''crc32''])) && ![''innodb_data_file_path''].exists(k,
+                        k in self && !(self[k] in [''IBDATA1:12M:AUTOEXTEND'', ''Ibdata1:12m:autoextend'',
+                        ''ibdata1:12M:autoextend'', ''ibdata1:12m:autoextend'']))
+                        && ![''replica_parallel_type'', ''slave_parallel_type''].exists(k,
+                        k in self && !(self[k] in [''LOGICAL_CLOCK'', ''Logical_clock'',
+                        ''logical_clock''])) && ![''disabled_storage_engines''].exists(k,
+                        k in self && !(self[k] in [''MYISAM,MRG_MYISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE'',
+                        ''MyISAM,MRG_MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE'',
+                        ''Myisam,mrg_myisam,blackhole,federated,archive,memory,csv,example'',
+                        ''myisam,mrg_myisam,blackhole,federated,archive,memory,csv,example'']))
+                        && ![''secure_file_priv''].exists(k, k in self && !(self[k]
+                        in [''NULL'', ''Null'', ''null''])) && ![''thread_handling''].exists(k,
+                        k in self && !(self[k] in [''ONE-THREAD-PER-CONNECTION'',
+                        ''One-thread-per-connection'', ''one-thread-per-connection'']))
+                        && ![''innodb_flush_method''].exists(k, k in self && !(self[k]
+                        in [''O_DIRECT'', ''O_direct'', ''o_direct''])) && ![''relay_log''].exists(k,
+                        k in self && !(self[k] in [''RELAY'', ''Relay'', ''relay'']))
+                        && ![''relay_log_index''].exists(k, k in self && !(self[k]
+                        in [''RELAY.INDEX'', ''Relay.index'', ''relay.index''])) &&
+                        ![''binlog_format''].exists(k, k in self && !(self[k] in [''ROW'',
+                        ''Row'', ''row''])) && ![''replica_exec_mode'', ''slave_exec_mode''].exists(k,
+                        k in self && !(self[k] in [''STRICT'', ''Strict'', ''strict'']))'
                     - message: 'mysql.config has a key that the operator owns (such
                         as server_id, gtid_mode, log_bin, read_only, datadir, port,
                         ssl_*, plugin_load, rpl_semi_sync_*): remove it, because data
@@ -605,11 +675,17 @@ spec:
                         all such keys''.format([self.filter(k, [''replicate_'', ''rpl_semi_sync_'',
                         ''plugin_'', ''clone_ssl_'', ''group_replication_'', ''admin_'',
                         ''mysqlx_'', ''report_'', ''loose_'', ''skip_'', ''enable_'',
-                        ''disable_'', ''maximum_''].exists(p, k.startsWith(p)))])'
+                        ''disable_'', ''maximum_''].exists(p, k.startsWith(p)) &&
+                        !(k in [''skip_networking'', ''skip_show_database'', ''rpl_semi_sync_source_wait_no_replica'',
+                        ''skip_external_locking'', ''skip_name_resolve'', ''skip_replica_start'',
+                        ''skip_slave_start'', ''rpl_semi_sync_source_wait_point'']))])'
                       rule: self.all(k, !['replicate_', 'rpl_semi_sync_', 'plugin_',
                         'clone_ssl_', 'group_replication_', 'admin_', 'mysqlx_', 'report_',
                         'loose_', 'skip_', 'enable_', 'disable_', 'maximum_'].exists(p,
-                        k.startsWith(p)))
+                        k.startsWith(p)) || k in ['skip_networking', 'skip_show_database',
+                        'rpl_semi_sync_source_wait_no_replica', 'skip_external_locking',
+                        'skip_name_resolve', 'skip_replica_start', 'skip_slave_start',
+                        'rpl_semi_sync_source_wait_point'])
                     - message: each value of mysql.config must be one line of at most
                         1024 characters
                       messageExpression: '''%s: each value of mysql.config must be
@@ -629,8 +705,9 @@ spec:
                         in ['2', '3']) && (!('log_error_suppression_list' in self)
                         || !self['log_error_suppression_list'].matches('12985|_1160'))
                   myCnf:
-                    description: myCnf is the text of a MySQL option file. Its server
-                      options are added to config.
+                    description: |-
+                      myCnf is the text of a MySQL option file. The options in its groups [mysqld] and [server] are added to config, and
+                      follow the same rules. A variable that is set twice, here or in config, is rejected.
                     maxLength: 32768
                     minLength: 1
                     type: string
@@ -2512,6 +2589,31 @@ spec:
                 databases and users with SQL
               rule: '!has(oldSelf.bootstrap) || (has(self.bootstrap) && self.bootstrap
                 == oldSelf.bootstrap)'
+            - fieldPath: .mysql
+              message: lower_case_table_names and innodb_page_size cannot be changed
+                after the cluster is created, because they are stored in the data;
+                keep them, or create a new cluster and import a dump
+              rule: 'has(self.mysql) && has(self.mysql.myCnf) || has(oldSelf.mysql)
+                && has(oldSelf.mysql.myCnf) || (!has(self.mysql) || !has(self.mysql.config)
+                ? ''0'' : ''lower_case_table_names'' in self.mysql.config ? self.mysql.config[''lower_case_table_names'']
+                : ''lower-case-table-names'' in self.mysql.config ? self.mysql.config[''lower-case-table-names'']
+                : ''0'') == (!has(oldSelf.mysql) || !has(oldSelf.mysql.config) ? ''0''
+                : ''lower_case_table_names'' in oldSelf.mysql.config ? oldSelf.mysql.config[''lower_case_table_names'']
+                : ''lower-case-table-names'' in oldSelf.mysql.config ? oldSelf.mysql.config[''lower-case-table-names'']
+                : ''0'') && ((!has(self.mysql) || !has(self.mysql.config) ? ''16K''
+                : ''innodb_page_size'' in self.mysql.config ? self.mysql.config[''innodb_page_size'']
+                : ''innodb-page-size'' in self.mysql.config ? self.mysql.config[''innodb-page-size'']
+                : ''16K'') == (!has(oldSelf.mysql) || !has(oldSelf.mysql.config) ?
+                ''16K'' : ''innodb_page_size'' in oldSelf.mysql.config ? oldSelf.mysql.config[''innodb_page_size'']
+                : ''innodb-page-size'' in oldSelf.mysql.config ? oldSelf.mysql.config[''innodb-page-size'']
+                : ''16K'') || (!has(self.mysql) || !has(self.mysql.config) ? ''16K''
+                : ''innodb_page_size'' in self.mysql.config ? self.mysql.config[''innodb_page_size'']
+                : ''innodb-page-size'' in self.mysql.config ? self.mysql.config[''innodb-page-size'']
+                : ''16K'') in [''16K'', ''16k'', ''16384''] && (!has(oldSelf.mysql)
+                || !has(oldSelf.mysql.config) ? ''16K'' : ''innodb_page_size'' in
+                oldSelf.mysql.config ? oldSelf.mysql.config[''innodb_page_size'']
+                : ''innodb-page-size'' in oldSelf.mysql.config ? oldSelf.mysql.config[''innodb-page-size'']
+                : ''16K'') in [''16K'', ''16k'', ''16384''])'
           status:
             default:
               observedGeneration: -1

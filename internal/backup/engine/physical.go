@@ -54,13 +54,14 @@ func (b clusterBackup) clone(ctx context.Context, directory string, manifest *pl
 		return err
 	}
 	scratch := filepath.Join(b.Task.WorkDir, "recipient")
-	if err := b.Programs.Initialize(ctx, scratch, "--innodb-redo-log-capacity=8M"); err != nil {
+	flags := append(b.clusterFlags(), "--innodb-redo-log-capacity=8M")
+	if err := b.Programs.Initialize(ctx, scratch, flags...); err != nil {
 		return err
 	}
 	// A recipient must have every plugin that is active on the donor.
-	recipient, err := b.Programs.Start(ctx, scratch, "--innodb-redo-log-capacity=8M",
+	recipient, err := b.Programs.Start(ctx, scratch, append(flags,
 		"--plugin-load-add=mysql_clone.so;semisync_source.so;semisync_replica.so",
-		"--clone-ssl-ca="+credentials.CAFile, "--clone-ssl-cert="+credentials.CertFile, "--clone-ssl-key="+credentials.KeyFile)
+		"--clone-ssl-ca="+credentials.CAFile, "--clone-ssl-cert="+credentials.CertFile, "--clone-ssl-key="+credentials.KeyFile)...)
 	if err != nil {
 		return err
 	}

@@ -98,7 +98,7 @@ func (r Runner) planRestore(ctx context.Context, repo *repository.Repository) (p
 			return chosen, err
 		}
 	}
-	return chosen, nil
+	return chosen, r.checkSettings(chosen.Backups[0])
 }
 
 // checkSeries refuses another series, because a backup of a cluster includes the system tables. The dump of an
@@ -133,7 +133,7 @@ func (w restoration) build(ctx context.Context) (*tempserver.Server, error) {
 	}
 	w.begin(task.StageReplaying, 0)
 	server, err := w.Programs.Start(ctx, w.directory,
-		slices.Concat(tempserver.LoadFlags(), replay.ServerFlags(), settingFlags(w.plan.Backups[0]), donorFlags)...)
+		slices.Concat(tempserver.LoadFlags(), replay.ServerFlags(), w.dataFlags(), donorFlags, []string{disabledEngines})...)
 	if err != nil {
 		return nil, err
 	}
@@ -162,10 +162,10 @@ func (w restoration) download(ctx context.Context, backup plan.Manifest, consume
 }
 
 func (w restoration) loadDump(ctx context.Context, backup plan.Manifest) error {
-	if err := w.Programs.Initialize(ctx, w.directory, settingFlags(backup)...); err != nil {
+	if err := w.Programs.Initialize(ctx, w.directory, w.dataFlags()...); err != nil {
 		return err
 	}
-	server, err := w.Programs.Start(ctx, w.directory, append(tempserver.LoadFlags(), settingFlags(backup)...)...)
+	server, err := w.Programs.Start(ctx, w.directory, append(tempserver.LoadFlags(), w.dataFlags()...)...)
 	if err != nil {
 		return err
 	}
@@ -247,6 +247,9 @@ func (w restoration) addBinlogs(ctx context.Context, log *replay.Log) error {
 }
 
 func (w restoration) replay(ctx context.Context, server *tempserver.Server, log *replay.Log) error {
+	if err := w.prepareData(ctx, server.DB); err != nil {
+		return err
+	}
 	if log != nil {
 		err := log.Apply(ctx, server.DB, func(done, total int64) {
 			w.Report.Update(func(s *task.Status) { s.Bytes, s.Total = done, total })

@@ -89,6 +89,8 @@ type Cluster struct {
 	// Database and Owner are the application's. A backup records them; a restore uses them if the backup has none.
 	Database string `json:"database,omitempty"`
 	Owner    string `json:"owner,omitempty"`
+	// Settings are lower_case_table_names and innodb_page_size, where they differ from the server's defaults.
+	Settings map[string]string `json:"settings,omitempty"`
 }
 
 // Instance is the address of one instance.

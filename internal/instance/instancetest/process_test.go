@@ -21,6 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
@@ -80,6 +81,7 @@ func runManager(file string) error {
 	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Timeouts
 	cfg.Components = component.Set{
 		binloghold.New(cfg.Paths),
+		numbering.New(cfg.Paths),
 		querylog.New(cfg.Paths),
 		scheduler.New(cfg.Paths, cmp.Or(s.EventsOwner, s.Namespace+"/"+s.Cluster)),
 	}

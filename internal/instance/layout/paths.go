@@ -22,6 +22,7 @@ type Paths struct {
 	App      string // Secret of the application's owner
 	TLS      string // Secret with the certificates of all instances
 	Mysqld   string // the executable
+	Cgroup   string // the container's cgroup file system; empty outside a container
 }
 
 // Pod returns the paths in a pod.
@@ -29,6 +30,7 @@ func Pod() Paths {
 	return Paths{
 		Data: naming.PathData, Run: naming.PathRun, Tmp: naming.PathTmp, Config: naming.PathConfig,
 		Internal: naming.PathInternal, App: naming.PathApp, TLS: naming.PathTLS, Mysqld: "mysqld",
+		Cgroup: "/sys/fs/cgroup",
 	}
 }
 

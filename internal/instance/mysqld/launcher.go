@@ -35,7 +35,7 @@ type Launcher struct {
 	// BindAddress, Port and AdminPort are where mysqld listens.
 	BindAddress     string
 	Port, AdminPort int
-	MemoryLimit     int64
+	MemoryLimit     int64 // used if the container's cgroup has no limit
 	Version         version.MySQL
 	// Extra options are added to every start. Tests that run as root need --user.
 	Extra []string
@@ -104,14 +104,21 @@ func (l *Launcher) prepare(c layout.Credentials, id Identity) error {
 	if err != nil {
 		return err
 	}
-	cnf, err := mycnf.Render(mycnf.Input{Settings: settings, Version: l.Version, MemoryLimit: l.MemoryLimit})
+	settings, statements, err := splitSettings(settings)
+	if err != nil {
+		return err
+	}
+	cnf, err := mycnf.Render(mycnf.Input{
+		Settings: settings, Version: l.Version,
+		MemoryLimit: MemoryLimit(l.Paths, l.MemoryLimit), VolumeSize: VolumeSize(l.Paths),
+	})
 	if err != nil {
 		return err
 	}
 	if err := os.WriteFile(l.Paths.MyCnf(), cnf, fileMode); err != nil {
 		return fmt.Errorf("write my.cnf: %w", err)
 	}
-	if err := os.WriteFile(l.Paths.InitFile(), []byte(mysql.InitFile(Accounts(c))), fileMode); err != nil {
+	if err := os.WriteFile(l.Paths.InitFile(), []byte(mysql.InitFile(Accounts(c))+statements), fileMode); err != nil {
 		return fmt.Errorf("write init file: %w", err)
 	}
 	return errors.Join(numberBinlogs(l.Paths.Datadir()), WriteAuto(l.Paths.Datadir(), id))
@@ -143,9 +150,14 @@ func (l *Launcher) paths(datadir, socket, initFile string) mycnf.Paths {
 
 // StartScratch starts the scratch server on its own datadir.
 func (l *Launcher) StartScratch() (*Server, error) {
+	settings, err := l.settings()
+	if err != nil {
+		return nil, err
+	}
 	paths := l.paths(l.Paths.Scratch(), l.Paths.ScratchSocket(), "")
 	paths.PIDFile = l.Paths.ScratchSocket() + ".pid"
-	return l.start(mycnf.ScratchFlags(paths), mysql.Config{Socket: l.Paths.ScratchSocket(), User: "root"})
+	flags := append(mycnf.ScratchFlags(paths), mycnf.FixedFlags(settings)...)
+	return l.start(flags, mysql.Config{Socket: l.Paths.ScratchSocket(), User: "root"})
 }
 
 func (l *Launcher) start(args []string, config mysql.Config) (*Server, error) {
@@ -170,7 +182,11 @@ func (l *Launcher) start(args []string, config mysql.Config) (*Server, error) {
 
 // Initialize creates a datadir in dir and runs the statements in first. Canceling ctx kills mysqld.
 func (l *Launcher) Initialize(ctx context.Context, dir, first string) error {
-	args := mycnf.InitializeFlags(l.paths(dir, "", ""))
+	settings, err := l.settings()
+	if err != nil {
+		return err
+	}
+	args := slices.Concat(mycnf.InitializeFlags(l.paths(dir, "", "")), mycnf.FixedFlags(settings), mycnf.CollationFlags(settings))
 	if first != "" {
 		path := l.Paths.InitFile()
 		if err := os.WriteFile(path, []byte(first), fileMode); err != nil {

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqld
+
+import (
+	"maps"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/timezone"
+)
+
+// splitSettings returns the settings for my.cnf, and the part of the init file that applies those that depend on the
+// data. The init file runs before the server accepts connections, and writes no binlog.
+func splitSettings(s mycnf.Settings) (forFile mycnf.Settings, initFile string, err error) {
+	zones, err := timezone.Statements()
+	if err != nil {
+		return s, "", err
+	}
+	statements := []string{mysql.CreateGenerationTable}
+	for _, d := range mycnf.GenerationDefaults(s) {
+		statements = append(statements, mysql.SetByGeneration(d.Name, d.Current, d.Legacy))
+	}
+	statements = append(statements, zones...)
+	// mysqld resolves the option before it runs the init file, and would not start while the tables are empty.
+	const option = "default_time_zone"
+	if zone, _ := mycnf.Value(s.Config, option); timezone.Known(zone) {
+		statements = append(statements, mysql.SetTimeZone(zone))
+		s.Config = maps.Clone(s.Config)
+		delete(s.Config, option)
+		delete(s.Config, "loose_"+option)
+	}
+	return s, strings.Join(statements, ";\n") + ";\n", nil
+}
