@@ -18,8 +18,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance"
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
-	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
+	"github.com/keelson-dev/mysql-operator/internal/instance/online"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
@@ -49,6 +49,9 @@ func runInstance(args []string) error {
 	if err := restore.SetAside(ctx, cfg.Paths, os.Getenv(naming.EnvRestoreReplaces), cfg.Log); err != nil {
 		return err
 	}
+	if err := online.Restore(cfg.Paths, os.Getenv(naming.EnvPodUID)); err != nil {
+		cfg.Log.Error(err, "Starting with the settings that the pod was created with")
+	}
 	m, err := instance.New(ctx, cfg, sup)
 	if err != nil {
 		return err
@@ -57,12 +60,14 @@ func runInstance(args []string) error {
 }
 
 // instanceComponents constructs the components that run beside the manager's loop. Register new ones here.
-func instanceComponents(paths layout.Paths, namespace, cluster string) component.Set {
+func instanceComponents(cfg instance.Config) component.Set {
+	paths := cfg.Paths
 	return component.Set{
 		binloghold.New(paths),
 		numbering.New(paths),
+		online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit}),
 		querylog.New(paths),
-		scheduler.New(paths, namespace+"/"+cluster),
+		scheduler.New(paths, cfg.Namespace+"/"+cfg.Cluster),
 	}
 }
 
@@ -77,12 +82,12 @@ func instanceConfig() (instance.Config, error) {
 		return instance.Config{}, fmt.Errorf("%s is not an instance of cluster %s", name, cluster)
 	}
 	cfg := instance.PodConfig(namespace, cluster, name)
-	cfg.Version, cfg.Components = version, instanceComponents(cfg.Paths, namespace, cluster)
 	limit := os.Getenv(naming.EnvMemoryLimit)
 	var errs [2]error
 	if limit != "" {
 		cfg.MemoryLimit, errs[0] = strconv.ParseInt(limit, 10, 64)
 	}
+	cfg.Version, cfg.Components = version, instanceComponents(cfg)
 	cfg.BootID, errs[1] = instance.ReadBootID(os.Getenv(naming.EnvPodUID))
 	return cfg, errors.Join(errs[:]...)
 }

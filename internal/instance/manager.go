@@ -311,7 +311,9 @@ func (m *Manager) Run(ctx context.Context) error {
 	m.tasks.Go(func() {
 		observer := m.peers.Observer()
 		defer func() { _ = observer.Close() }() // the components have stopped
-		m.cfg.Components.Run(services, component.Host{Paths: m.cfg.Paths, Latest: m.hub.Latest, Ask: observer.AskRaw, Log: m.log})
+		m.cfg.Components.Run(services, component.Host{
+			Paths: m.cfg.Paths, Latest: m.hub.Latest, Ask: observer.AskRaw, ReportDrift: m.hub.ReportDrift, Log: m.log,
+		})
 	})
 	next := time.NewTimer(passInterval)
 	defer next.Stop()

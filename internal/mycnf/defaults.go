@@ -24,7 +24,7 @@ const (
 	// ReservedConnections is the number of connections that no single account can use up. The instance manager needs
 	// mysql.Connections of them, members must log in to acknowledge, and the commits that wait for them keep their
 	// connections. The server itself reserves only one.
-	ReservedConnections = 16
+	ReservedConnections = 17
 	// assumedLimit is used when there is no memory limit. It is small, because no more is guaranteed.
 	assumedLimit = giB
 )

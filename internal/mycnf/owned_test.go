@@ -217,12 +217,15 @@ them, unless the variable is [owned by the operator](#variables-that-the-operato
 const pageOwned = `
 ## Changing a setting
 
-- A change is applied by a [rolling update](../updates.md). If mysqld does not start with it, it is rolled back, and the
-  condition ` + "`UpToDate`" + ` reports the error.
+- A change is applied by a [rolling update](../updates.md), [without a restart](../updates.md#dynamic-variables) if the variable is
+  dynamic. If mysqld refuses it, it is rolled back, and the condition ` + "`UpToDate`" + ` reports the error.
+- Admission rejects a variable that the series has removed or does not accept in an option file, and a buffer pool that does
+  not fit into the memory limit. An unknown name is rejected too, but only causes a warning with a custom image or with a patch
+  release after 8.0.32, 8.4.2 or 9.7.4. Variables of plugins and components, and options with the prefix loose, are not checked.
 - A component's variable, such as ` + "`validate_password.policy`" + `, takes effect only where the component is installed. Run
   ` + "`INSTALL COMPONENT`" + ` on each instance, because it is not replicated.
-- ` + "`SET GLOBAL`" + ` and ` + "`SET PERSIST`" + ` last until the next restart (` + "`persisted_globals_load=OFF`" + `), so every instance starts
-  with the settings of the spec, also after a re-clone.
+- ` + "`SET GLOBAL`" + ` and ` + "`SET PERSIST`" + ` are reverted for the dynamic variables that the spec or a default sets. Otherwise they
+  last until the next restart (` + "`persisted_globals_load=OFF`" + `), so every instance starts with the settings of the spec.
 - The instance manager reverts changes to durability settings, such as ` + "`sync_binlog`" + `, within a second or two.
 - ` + "`log_error_verbosity`" + ` must be 2 or 3, and ` + "`log_error_suppression_list`" + ` must not contain MY-012985. The operator needs
   that warning to detect a stalled storage engine and fail over.

@@ -57,6 +57,10 @@ func examples() map[string]proto.Message {
 			},
 			Hang: &wire.Hang{Kind: wire.HangKind_HANG_KIND_COMMIT, Milliseconds: 4000, Why: "nobody can log in"},
 		},
+		"snapshot-drift": &wire.Snapshot{
+			Instance: "db-0", State: wire.State_STATE_RUNNING,
+			Drift: &wire.Drift{RevertedAtMilliseconds: 1767225600000, Variables: []string{`wait_timeout from "1" to "60"`}},
+		},
 		"snapshot-full": &wire.Snapshot{
 			Instance: "db-0", State: wire.State_STATE_RUNNING, Volume: &wire.Volume{SizeBytes: 10 << 30, UsedBytes: 10 << 30, Slow: true},
 			Hang: &wire.Hang{Kind: wire.HangKind_HANG_KIND_DISK, Milliseconds: 3000, Why: "the volume takes no writes: no space left on device", Full: true},

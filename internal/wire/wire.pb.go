@@ -987,6 +987,7 @@ type Snapshot struct {
 	OutOfMemoryAt int64   `protobuf:"varint,26,opt,name=out_of_memory_at,json=outOfMemoryAt,proto3" json:"out_of_memory_at,omitempty"`
 	Volume        *Volume `protobuf:"bytes,27,opt,name=volume,proto3" json:"volume,omitempty"`                               // absent until first measured
 	BackupLease   bool    `protobuf:"varint,28,opt,name=backup_lease,json=backupLease,proto3" json:"backup_lease,omitempty"` // with lending: the recipient is a backup, which an instance that needs a clone pre-empts
+	Drift         *Drift  `protobuf:"bytes,32,opt,name=drift,proto3" json:"drift,omitempty"`                                 // the latest; absent if there was none since the manager started
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1203,6 +1204,66 @@ func (x *Snapshot) GetBackupLease() bool {
 	return false
 }
 
+func (x *Snapshot) GetDrift() *Drift {
+	if x != nil {
+		return x.Drift
+	}
+	return nil
+}
+
+// Drift describes manual changes of variables that the instance has reverted.
+type Drift struct {
+	state                  protoimpl.MessageState `protogen:"open.v1"`
+	RevertedAtMilliseconds int64                  `protobuf:"varint,1,opt,name=reverted_at_milliseconds,json=revertedAtMilliseconds,proto3" json:"reverted_at_milliseconds,omitempty"` // Unix time
+	Variables              []string               `protobuf:"bytes,2,rep,name=variables,proto3" json:"variables,omitempty"`                                                            // each with the manual and the restored value
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
+}
+
+func (x *Drift) Reset() {
+	*x = Drift{}
+	mi := &file_wire_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Drift) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Drift) ProtoMessage() {}
+
+func (x *Drift) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Drift.ProtoReflect.Descriptor instead.
+func (*Drift) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Drift) GetRevertedAtMilliseconds() int64 {
+	if x != nil {
+		return x.RevertedAtMilliseconds
+	}
+	return 0
+}
+
+func (x *Drift) GetVariables() []string {
+	if x != nil {
+		return x.Variables
+	}
+	return nil
+}
+
 // Volume describes the file system of the data volume.
 type Volume struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1215,7 +1276,7 @@ type Volume struct {
 
 func (x *Volume) Reset() {
 	*x = Volume{}
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1227,7 +1288,7 @@ func (x *Volume) String() string {
 func (*Volume) ProtoMessage() {}
 
 func (x *Volume) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1240,7 +1301,7 @@ func (x *Volume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Volume.ProtoReflect.Descriptor instead.
 func (*Volume) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{10}
+	return file_wire_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Volume) GetSizeBytes() int64 {
@@ -1277,7 +1338,7 @@ type Hang struct {
 
 func (x *Hang) Reset() {
 	*x = Hang{}
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1289,7 +1350,7 @@ func (x *Hang) String() string {
 func (*Hang) ProtoMessage() {}
 
 func (x *Hang) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1302,7 +1363,7 @@ func (x *Hang) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hang.ProtoReflect.Descriptor instead.
 func (*Hang) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{11}
+	return file_wire_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Hang) GetKind() HangKind {
@@ -1365,7 +1426,7 @@ type Marker struct {
 
 func (x *Marker) Reset() {
 	*x = Marker{}
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1377,7 +1438,7 @@ func (x *Marker) String() string {
 func (*Marker) ProtoMessage() {}
 
 func (x *Marker) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1390,7 +1451,7 @@ func (x *Marker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marker.ProtoReflect.Descriptor instead.
 func (*Marker) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{12}
+	return file_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Marker) GetClusterUid() string {
@@ -1531,7 +1592,7 @@ type GTIDs struct {
 
 func (x *GTIDs) Reset() {
 	*x = GTIDs{}
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1543,7 +1604,7 @@ func (x *GTIDs) String() string {
 func (*GTIDs) ProtoMessage() {}
 
 func (x *GTIDs) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1556,7 +1617,7 @@ func (x *GTIDs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GTIDs.ProtoReflect.Descriptor instead.
 func (*GTIDs) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{13}
+	return file_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *GTIDs) GetExecuted() string {
@@ -1632,7 +1693,7 @@ type Server struct {
 
 func (x *Server) Reset() {
 	*x = Server{}
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1644,7 +1705,7 @@ func (x *Server) String() string {
 func (*Server) ProtoMessage() {}
 
 func (x *Server) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1657,7 +1718,7 @@ func (x *Server) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Server.ProtoReflect.Descriptor instead.
 func (*Server) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{14}
+	return file_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Server) GetStartId() string {
@@ -1868,7 +1929,7 @@ type Hearsay struct {
 
 func (x *Hearsay) Reset() {
 	*x = Hearsay{}
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1880,7 +1941,7 @@ func (x *Hearsay) String() string {
 func (*Hearsay) ProtoMessage() {}
 
 func (x *Hearsay) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1893,7 +1954,7 @@ func (x *Hearsay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hearsay.ProtoReflect.Descriptor instead.
 func (*Hearsay) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{15}
+	return file_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Hearsay) GetLacking() []string {
@@ -1922,7 +1983,7 @@ type CloneProgress struct {
 
 func (x *CloneProgress) Reset() {
 	*x = CloneProgress{}
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1934,7 +1995,7 @@ func (x *CloneProgress) String() string {
 func (*CloneProgress) ProtoMessage() {}
 
 func (x *CloneProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1947,7 +2008,7 @@ func (x *CloneProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloneProgress.ProtoReflect.Descriptor instead.
 func (*CloneProgress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{16}
+	return file_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *CloneProgress) GetDonor() string {
@@ -1987,7 +2048,7 @@ type AskRequest struct {
 
 func (x *AskRequest) Reset() {
 	*x = AskRequest{}
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1999,7 +2060,7 @@ func (x *AskRequest) String() string {
 func (*AskRequest) ProtoMessage() {}
 
 func (x *AskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2012,7 +2073,7 @@ func (x *AskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRequest.ProtoReflect.Descriptor instead.
 func (*AskRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{17}
+	return file_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *AskRequest) GetInstance() string {
@@ -2038,7 +2099,7 @@ type AskReply struct {
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2050,7 +2111,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2063,7 +2124,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{18}
+	return file_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AskReply) GetInstance() string {
@@ -2117,7 +2178,7 @@ type LendCloneRequest struct {
 
 func (x *LendCloneRequest) Reset() {
 	*x = LendCloneRequest{}
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2129,7 +2190,7 @@ func (x *LendCloneRequest) String() string {
 func (*LendCloneRequest) ProtoMessage() {}
 
 func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2142,7 +2203,7 @@ func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneRequest.ProtoReflect.Descriptor instead.
 func (*LendCloneRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{19}
+	return file_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *LendCloneRequest) GetRecipient() string {
@@ -2163,7 +2224,7 @@ type LendCloneReply struct {
 
 func (x *LendCloneReply) Reset() {
 	*x = LendCloneReply{}
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2175,7 +2236,7 @@ func (x *LendCloneReply) String() string {
 func (*LendCloneReply) ProtoMessage() {}
 
 func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2188,7 +2249,7 @@ func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneReply.ProtoReflect.Descriptor instead.
 func (*LendCloneReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20}
+	return file_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *LendCloneReply) GetReady() bool {
@@ -2215,7 +2276,7 @@ type CommitEmptyRequest struct {
 
 func (x *CommitEmptyRequest) Reset() {
 	*x = CommitEmptyRequest{}
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2227,7 +2288,7 @@ func (x *CommitEmptyRequest) String() string {
 func (*CommitEmptyRequest) ProtoMessage() {}
 
 func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2240,7 +2301,7 @@ func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyRequest.ProtoReflect.Descriptor instead.
 func (*CommitEmptyRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{21}
+	return file_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *CommitEmptyRequest) GetClusterUid() string {
@@ -2265,7 +2326,7 @@ type CommitEmptyReply struct {
 
 func (x *CommitEmptyReply) Reset() {
 	*x = CommitEmptyReply{}
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2277,7 +2338,7 @@ func (x *CommitEmptyReply) String() string {
 func (*CommitEmptyReply) ProtoMessage() {}
 
 func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2290,7 +2351,7 @@ func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyReply.ProtoReflect.Descriptor instead.
 func (*CommitEmptyReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{22}
+	return file_wire_proto_rawDescGZIP(), []int{23}
 }
 
 var File_wire_proto protoreflect.FileDescriptor
@@ -2360,7 +2421,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x05drain\x18\x0f \x01(\bR\x05drain\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xc7\a\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xf5\a\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -2389,8 +2450,12 @@ const file_wire_proto_rawDesc = "" +
 	"\x04hang\x18\x19 \x01(\v2\x15.keelson.wire.v1.HangR\x04hang\x12'\n" +
 	"\x10out_of_memory_at\x18\x1a \x01(\x03R\routOfMemoryAt\x12/\n" +
 	"\x06volume\x18\x1b \x01(\v2\x17.keelson.wire.v1.VolumeR\x06volume\x12!\n" +
-	"\fbackup_lease\x18\x1c \x01(\bR\vbackupLeaseB\t\n" +
-	"\a_errant\"Z\n" +
+	"\fbackup_lease\x18\x1c \x01(\bR\vbackupLease\x12,\n" +
+	"\x05drift\x18  \x01(\v2\x16.keelson.wire.v1.DriftR\x05driftB\t\n" +
+	"\a_errant\"_\n" +
+	"\x05Drift\x128\n" +
+	"\x18reverted_at_milliseconds\x18\x01 \x01(\x03R\x16revertedAtMilliseconds\x12\x1c\n" +
+	"\tvariables\x18\x02 \x03(\tR\tvariables\"Z\n" +
 	"\x06Volume\x12\x1d\n" +
 	"\n" +
 	"size_bytes\x18\x01 \x01(\x03R\tsizeBytes\x12\x1d\n" +
@@ -2547,7 +2612,7 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_wire_proto_goTypes = []any{
 	(Role)(0),                  // 0: keelson.wire.v1.Role
 	(State)(0),                 // 1: keelson.wire.v1.State
@@ -2563,24 +2628,25 @@ var file_wire_proto_goTypes = []any{
 	(*RoleOrder)(nil),          // 11: keelson.wire.v1.RoleOrder
 	(*RewindOrder)(nil),        // 12: keelson.wire.v1.RewindOrder
 	(*Snapshot)(nil),           // 13: keelson.wire.v1.Snapshot
-	(*Volume)(nil),             // 14: keelson.wire.v1.Volume
-	(*Hang)(nil),               // 15: keelson.wire.v1.Hang
-	(*Marker)(nil),             // 16: keelson.wire.v1.Marker
-	(*GTIDs)(nil),              // 17: keelson.wire.v1.GTIDs
-	(*Server)(nil),             // 18: keelson.wire.v1.Server
-	(*Hearsay)(nil),            // 19: keelson.wire.v1.Hearsay
-	(*CloneProgress)(nil),      // 20: keelson.wire.v1.CloneProgress
-	(*AskRequest)(nil),         // 21: keelson.wire.v1.AskRequest
-	(*AskReply)(nil),           // 22: keelson.wire.v1.AskReply
-	(*LendCloneRequest)(nil),   // 23: keelson.wire.v1.LendCloneRequest
-	(*LendCloneReply)(nil),     // 24: keelson.wire.v1.LendCloneReply
-	(*CommitEmptyRequest)(nil), // 25: keelson.wire.v1.CommitEmptyRequest
-	(*CommitEmptyReply)(nil),   // 26: keelson.wire.v1.CommitEmptyReply
-	nil,                        // 27: keelson.wire.v1.Order.AddressesEntry
-	nil,                        // 28: keelson.wire.v1.LendCloneReply.SettingsEntry
+	(*Drift)(nil),              // 14: keelson.wire.v1.Drift
+	(*Volume)(nil),             // 15: keelson.wire.v1.Volume
+	(*Hang)(nil),               // 16: keelson.wire.v1.Hang
+	(*Marker)(nil),             // 17: keelson.wire.v1.Marker
+	(*GTIDs)(nil),              // 18: keelson.wire.v1.GTIDs
+	(*Server)(nil),             // 19: keelson.wire.v1.Server
+	(*Hearsay)(nil),            // 20: keelson.wire.v1.Hearsay
+	(*CloneProgress)(nil),      // 21: keelson.wire.v1.CloneProgress
+	(*AskRequest)(nil),         // 22: keelson.wire.v1.AskRequest
+	(*AskReply)(nil),           // 23: keelson.wire.v1.AskReply
+	(*LendCloneRequest)(nil),   // 24: keelson.wire.v1.LendCloneRequest
+	(*LendCloneReply)(nil),     // 25: keelson.wire.v1.LendCloneReply
+	(*CommitEmptyRequest)(nil), // 26: keelson.wire.v1.CommitEmptyRequest
+	(*CommitEmptyReply)(nil),   // 27: keelson.wire.v1.CommitEmptyReply
+	nil,                        // 28: keelson.wire.v1.Order.AddressesEntry
+	nil,                        // 29: keelson.wire.v1.LendCloneReply.SettingsEntry
 }
 var file_wire_proto_depIdxs = []int32{
-	27, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
+	28, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
 	13, // 1: keelson.wire.v1.OrderReply.snapshot:type_name -> keelson.wire.v1.Snapshot
 	5,  // 2: keelson.wire.v1.InitializeOrder.order:type_name -> keelson.wire.v1.Order
 	9,  // 3: keelson.wire.v1.InitializeOrder.restore:type_name -> keelson.wire.v1.RestoreSource
@@ -2592,42 +2658,43 @@ var file_wire_proto_depIdxs = []int32{
 	7,  // 9: keelson.wire.v1.RoleOrder.replaces:type_name -> keelson.wire.v1.Member
 	5,  // 10: keelson.wire.v1.RewindOrder.order:type_name -> keelson.wire.v1.Order
 	1,  // 11: keelson.wire.v1.Snapshot.state:type_name -> keelson.wire.v1.State
-	16, // 12: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
-	17, // 13: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
-	18, // 14: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
-	20, // 15: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
-	15, // 16: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
-	14, // 17: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
-	2,  // 18: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
-	0,  // 19: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
-	7,  // 20: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
-	7,  // 21: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
-	19, // 22: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
-	3,  // 23: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
-	16, // 24: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
-	17, // 25: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
-	28, // 26: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
-	4,  // 27: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
-	8,  // 28: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
-	10, // 29: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
-	11, // 30: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
-	12, // 31: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
-	21, // 32: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
-	23, // 33: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
-	25, // 34: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
-	13, // 35: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
-	6,  // 36: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
-	6,  // 37: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
-	6,  // 38: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
-	6,  // 39: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
-	22, // 40: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
-	24, // 41: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
-	26, // 42: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
-	35, // [35:43] is the sub-list for method output_type
-	27, // [27:35] is the sub-list for method input_type
-	27, // [27:27] is the sub-list for extension type_name
-	27, // [27:27] is the sub-list for extension extendee
-	0,  // [0:27] is the sub-list for field type_name
+	17, // 12: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
+	18, // 13: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
+	19, // 14: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
+	21, // 15: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
+	16, // 16: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
+	15, // 17: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
+	14, // 18: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
+	2,  // 19: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
+	0,  // 20: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
+	7,  // 21: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
+	7,  // 22: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
+	20, // 23: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
+	3,  // 24: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
+	17, // 25: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
+	18, // 26: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
+	29, // 27: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
+	4,  // 28: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
+	8,  // 29: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
+	10, // 30: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
+	11, // 31: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
+	12, // 32: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
+	22, // 33: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
+	24, // 34: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
+	26, // 35: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
+	13, // 36: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
+	6,  // 37: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
+	6,  // 38: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
+	6,  // 39: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
+	6,  // 40: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
+	23, // 41: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
+	25, // 42: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
+	27, // 43: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
+	36, // [36:44] is the sub-list for method output_type
+	28, // [28:36] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -2642,7 +2709,7 @@ func file_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -26,6 +26,8 @@ type Host struct {
 	Latest func() (*wire.Snapshot, <-chan struct{})
 	Ask    func(ctx context.Context, instance string) (*wire.AskReply, error)
 	Log    logr.Logger
+
+	ReportDrift func(*wire.Drift)
 }
 
 // Run runs all components until ctx is canceled, and then waits for them for at most stopTimeout. It returns no error,
@@ -56,7 +58,7 @@ func supervise(ctx context.Context, r Registration, host Host, connections *budg
 	for {
 		started := time.Now()
 		dbs := &pools{paths: host.Paths, budget: connections}
-		err := runOnce(ctx, r.Component, Env{Latest: host.Latest, OpenDB: dbs.open, Ask: host.Ask, Log: log})
+		err := runOnce(ctx, r.Component, Env{Latest: host.Latest, OpenDB: dbs.open, Ask: host.Ask, ReportDrift: host.ReportDrift, Log: log})
 		dbs.close()
 		if err == nil {
 			return

@@ -22,6 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
+	"github.com/keelson-dev/mysql-operator/internal/instance/online"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
@@ -42,6 +43,8 @@ type setup struct {
 	Timeouts instance.Timeouts
 	// Sealed makes everything but the three volumes read-only for the process, as in the pod.
 	Sealed bool
+	// PodUID enables online settings. Without it, a test can keep what it changes with SET GLOBAL.
+	PodUID string
 	// EventsOwner replaces the cluster's name in the record of scheduled events.
 	EventsOwner string
 }
@@ -84,6 +87,12 @@ func runManager(file string) error {
 		numbering.New(cfg.Paths),
 		querylog.New(cfg.Paths),
 		scheduler.New(cfg.Paths, cmp.Or(s.EventsOwner, s.Namespace+"/"+s.Cluster)),
+	}
+	if s.PodUID != "" {
+		cfg.Components = append(cfg.Components, online.New(online.Config{Paths: s.Paths, PodUID: s.PodUID, MemoryLimit: cfg.MemoryLimit}))
+		if err := online.Restore(s.Paths, s.PodUID); err != nil {
+			return err
+		}
 	}
 	cfg.Log = logr.FromSlogHandler(slog.NewJSONHandler(os.Stdout, &slog.HandlerOptions{Level: slog.Level(-2)}))
 	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM) //nolint:forbidigo // child process

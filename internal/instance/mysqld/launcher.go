@@ -108,10 +108,7 @@ func (l *Launcher) prepare(c layout.Credentials, id Identity) error {
 	if err != nil {
 		return err
 	}
-	cnf, err := mycnf.Render(mycnf.Input{
-		Settings: settings, Version: l.Version,
-		MemoryLimit: MemoryLimit(l.Paths, l.MemoryLimit), VolumeSize: VolumeSize(l.Paths),
-	})
+	cnf, err := mycnf.Render(ConfigInput(l.Paths, settings, l.Version, l.MemoryLimit))
 	if err != nil {
 		return err
 	}

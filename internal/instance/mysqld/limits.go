@@ -11,7 +11,19 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/version"
 )
+
+// ConfigInput returns what my.cnf depends on at this moment. declared is the memory size in the container's environment.
+func ConfigInput(p layout.Paths, settings mycnf.Settings, v version.MySQL, declared int64) mycnf.Input {
+	memory := MemoryLimit(p, declared)
+	if settings.Memory > 0 {
+		// While a pod is resized, the smaller of its old and its new size applies.
+		memory = min(settings.Memory, MemoryLimit(p, settings.Memory))
+	}
+	return mycnf.Input{Settings: settings, Version: v, MemoryLimit: memory, VolumeSize: VolumeSize(p)}
+}
 
 // MemoryLimit returns the limit that the kernel enforces on the container, or declared if there is none. The spec does
 // not show a limit that a LimitRange or a mutating webhook has set.

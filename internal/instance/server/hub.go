@@ -19,6 +19,8 @@ type Hub struct {
 	readers int
 	// left is when the last reader disconnected, or when the hub was created.
 	left time.Time
+	// drift is added to every snapshot.
+	drift *wire.Drift
 }
 
 // NewHub returns a hub with a first snapshot.
@@ -43,7 +45,13 @@ func (h *Hub) Amend(change func(*wire.Snapshot)) {
 	h.publish(s)
 }
 
+// ReportDrift adds reverted variables to the latest snapshot and to all later ones.
+func (h *Hub) ReportDrift(drift *wire.Drift) {
+	h.Amend(func(*wire.Snapshot) { h.drift = drift })
+}
+
 func (h *Hub) publish(s *wire.Snapshot) {
+	s.Drift = h.drift
 	s.Sequence = h.latest.GetSequence()
 	if proto.Equal(s, h.latest) {
 		return

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package client
+
+import (
+	"context"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// settingsTimeout is short, because the instance answers from memory and a failover would wait for the call.
+const settingsTimeout = time.Second
+
+// ApplySettings asks an instance to change its settings without a restart. A manager of release 0.2.0 lacks the
+// service, and is reported as needing a restart.
+func (p *Pool) ApplySettings(ctx context.Context, key Key, request *wire.SettingsRequest) (*wire.SettingsReply, error) {
+	l := p.link(key)
+	if l == nil {
+		return nil, ErrUnknown
+	}
+	l.mu.Lock()
+	conn := l.conn
+	l.mu.Unlock()
+	if conn == nil {
+		return nil, status.Errorf(codes.Unavailable, "no connection to %s", key.Instance)
+	}
+	ctx, cancel := context.WithTimeout(ctx, settingsTimeout)
+	defer cancel()
+	reply, err := wire.NewSettingsClient(conn).Apply(ctx, request)
+	if status.Code(err) == codes.Unimplemented {
+		return &wire.SettingsReply{
+			State: wire.SettingsState_SETTINGS_STATE_NEEDS_RESTART, Message: "its instance manager cannot change settings online",
+		}, nil
+	}
+	return reply, err
+}
