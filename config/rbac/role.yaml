@@ -52,6 +52,12 @@ rules:
   - patch
   - watch
 - apiGroups:
+  - ""
+  resources:
+  - pods/resize
+  verbs:
+  - patch
+- apiGroups:
   - apiextensions.k8s.io
   resourceNames:
   - mysqlbackups.mysql.keelson.dev

@@ -117,7 +117,7 @@ func TestRollingUpdates(t *testing.T) {
 		{"a static variable", staticVariableRollsOut},
 		// Admission cannot know the variables of plugins.
 		{"an unknown variable", rollsBack("audit_log_policy", withVariable("audit_log_policy", "ALL"))},
-		{"a value that fails at start", rollsBack("no_such_engine", withVariable("default_tmp_storage_engine", "no_such_engine"))},
+		{"a value that fails at start", rollsBack("no_such_charset", withVariable("character_set_server", "no_such_charset"))},
 		{"a missing image", rollsBack("Image", func(s *mysqlv1.MySQLClusterSpec) { s.Image = "docker.io/library/no-such-image:" + env.Version })},
 		{"an image without mysqld", rollsBack("mysqld", func(s *mysqlv1.MySQLClusterSpec) { s.Image = operatorImageName(t) })},
 		{"a crash-looping container", rollsBack("CrashLoopBackOff", withCrashingSidecar)},

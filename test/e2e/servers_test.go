@@ -347,10 +347,16 @@ func sameNames(a, b []string) bool {
 // connections.
 func connectionsExhausted(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	p := c.Status.HA.Primary
-	before := mustLocal(t, c.Namespace, p, "SELECT @@max_connections")
 	used, err := strconv.Atoi(mustLocal(t, c.Namespace, p, "SELECT variable_value FROM performance_schema.global_status WHERE variable_name = 'Threads_connected'"))
 	must(t, err)
-	mustLocal(t, c.Namespace, p, fmt.Sprint("SET GLOBAL max_connections = ", used+8))
+	configure := func(config map[string]string) {
+		followRollout(t, c, mysqlv1.ReasonAllUpToDate, func() {
+			changeSpec(t, c, func(s *mysqlv1.MySQLClusterSpec) {
+				s.MySQL.Config, s.UpdateStrategy.Soak = config, &metav1.Duration{Duration: time.Second}
+			})
+		})
+	}
+	configure(map[string]string{"max_connections": strconv.Itoa(used + 8), "max_user_connections": "0"})
 	crowd := make(chan error, 1)
 	go func() {
 		// The sessions last longer than any failure detection timeout.
@@ -368,7 +374,7 @@ func connectionsExhausted(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	if now := read(t, c); now.Status.HA.Revision != c.Status.HA.Revision {
 		t.Errorf("the operator stored a decision: %+v, before %+v", now.Status.HA, c.Status.HA)
 	}
-	mustLocal(t, c.Namespace, p, "SET GLOBAL max_connections = "+before)
+	configure(c.Spec.MySQL.Config)
 }
 
 // stalledEngine simulates an InnoDB stall, during which mysqld answers queries and aborts only after ten minutes.

@@ -45,6 +45,7 @@ type Reconciler struct {
 	credentials credentials
 	haCache     haCache
 	firstSeen   firstSeen
+	drift       recordedDrift
 }
 
 // step is one step of a reconcile. Its name is the phase in the logs.
@@ -77,6 +78,7 @@ func (r *Reconciler) topology() []step {
 		{"volumes", r.reconcilePVCMetadata},
 		{"scaling", r.reconcileScaling},
 		{"pods", r.reconcilePods},
+		{"drift", r.reportDrift},
 		{"request", r.clearAnsweredRequest},
 		{"versions", r.pruneManagedFields},
 	}

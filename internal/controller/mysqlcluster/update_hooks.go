@@ -32,6 +32,7 @@ type updateHooks struct {
 func (r *Reconciler) updateHooks() updateHooks {
 	return updateHooks{
 		// Updates without a restart.
+		canApplyOnline: r.canApplyOnline, applyOnline: r.applyOnline,
 
 		// Upgrades between series.
 

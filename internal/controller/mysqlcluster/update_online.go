@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	ctrlclient "sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resize"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/version"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// onlineMargin is how long before the deadline of an update an unfinished online change gives way to a restart. At the
+// deadline it would be rolled back, although a restart can apply it.
+const onlineMargin = 15 * time.Second
+
+// settingsApplier is implemented by Instances that can change the settings of a running mysqld.
+type settingsApplier interface {
+	ApplySettings(ctx context.Context, key client.Key, request *wire.SettingsRequest) (*wire.SettingsReply, error)
+}
+
+// ApplySettings asks an instance to change its settings without a restart. It takes at most a second.
+func (p *Pool) ApplySettings(ctx context.Context, key client.Key, request *wire.SettingsRequest) (*wire.SettingsReply, error) {
+	return p.pool.ApplySettings(ctx, key, request)
+}
+
+// canApplyOnline implements the hook of that name. The instance and Kubernetes may still refuse.
+func (r *Reconciler) canApplyOnline(s *scope, instance string, from, to revision.Revision) bool {
+	_, supported := r.Instances.(settingsApplier)
+	reported, pod := s.observations[instance].Snapshot, s.pods[instance]
+	release, err := version.ParseMySQL(reported.GetMysqlVersion())
+	if !supported || pod == nil || err != nil || reported.GetState() != wire.State_STATE_RUNNING {
+		return false
+	}
+	merged := func(r revision.Revision) map[string]string {
+		return mycnf.Merge(r.Spec.MySQL.Config, r.Spec.MySQL.MyCnf)
+	}
+	return len(mycnf.RestartKeys(release.Series(), merged(from), merged(to))) == 0 &&
+		(!revision.Diff(from, to).Resources || resize.Possible(pod, from.Spec.Resources, to.Spec.Resources))
+}
+
+// applyOnline implements the hook of that name.
+func (r *Reconciler) applyOnline(ctx context.Context, s *scope, instance string, from, to revision.Revision) (result rollout.OnlineResult, err error) {
+	// An unfinished change may have been replaced by another with the same resources, so from alone does not show whether
+	// the pod has them. The pod is not compared with the spec, because a mutating webhook may have changed it.
+	good, _ := revision.Stored(s.cluster, s.progress().LastGood)
+	if revision.Diff(from, to).Resources || revision.Diff(good, to).Resources {
+		result, err = r.resizeInstance(ctx, s, instance, to)
+	} else {
+		result, err = r.applySettings(ctx, s, instance, to, 0)
+	}
+	deadline := s.progress().Deadline
+	if err == nil && result.State == rollout.OnlineInProgress && !deadline.IsZero() && deadline.Sub(s.now) < onlineMargin {
+		result = rollout.OnlineResult{State: rollout.OnlineNeedsRestart, Message: "timed out: " + result.Message}
+	}
+	if result.State == rollout.OnlineNeedsRestart {
+		s.found.events = append(s.found.events, events.RestartNeeded(instance, result.Message))
+	}
+	return result, err
+}
+
+// resizeInstance takes the next step toward the resources and the settings of a revision.
+func (r *Reconciler) resizeInstance(ctx context.Context, s *scope, instance string, to revision.Revision) (rollout.OnlineResult, error) {
+	pod := s.pods[instance]
+	target := resize.Target(pod, to.Spec.Resources)
+	step := resize.Next(pod, target, s.now)
+	switch step.Action {
+	case resize.ActionNone:
+		return r.applySettings(ctx, s, instance, to, resize.Memory(target))
+	case resize.ActionWait:
+		return rollout.OnlineResult{Message: step.Message}, nil
+	case resize.ActionRestart:
+		return rollout.OnlineResult{State: rollout.OnlineNeedsRestart, Message: step.Message}, nil
+	case resize.ActionPatch:
+	}
+	if step.ServerFirst {
+		// Without the dry run, the buffer pool would shrink for a resize that Kubernetes then refuses.
+		result, err := r.resizePod(ctx, pod, target, ctrlclient.DryRunAll)
+		if err != nil || result.State != rollout.OnlineInProgress {
+			return result, err
+		}
+		if result, err = r.applySettings(ctx, s, instance, to, resize.Memory(target)); err != nil || result.State != rollout.OnlineDone {
+			return result, err
+		}
+	}
+	logr.FromContextOrDiscard(ctx).Info("Resizing pod", naming.LogInstance, instance)
+	return r.resizePod(ctx, pod, target)
+}
+
+// +kubebuilder:rbac:groups="",resources=pods/resize,verbs=patch
+
+// resizePod asks Kubernetes to change the resources of a pod's mysql container.
+func (r *Reconciler) resizePod(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, options ...ctrlclient.SubResourcePatchOption) (rollout.OnlineResult, error) {
+	resized := pod.DeepCopy()
+	for i := range resized.Spec.Containers {
+		if c := &resized.Spec.Containers[i]; c.Name == naming.ContainerMySQL {
+			c.Resources = target
+		}
+	}
+	options = append(options, ctrlclient.FieldOwner(naming.OwnerCluster))
+	err := r.Client.SubResource("resize").Patch(ctx, resized, ctrlclient.StrategicMergeFrom(pod), options...)
+	switch {
+	case err == nil:
+		return rollout.OnlineResult{Message: "resizing the pod"}, nil
+	case apierrors.IsInvalid(err), apierrors.IsForbidden(err), apierrors.IsNotFound(err), apierrors.IsBadRequest(err):
+		return rollout.OnlineResult{State: rollout.OnlineNeedsRestart, Message: "Kubernetes refused to resize the pod: " + err.Error()}, nil
+	}
+	return rollout.OnlineResult{}, fmt.Errorf("resize pod: %w", err)
+}
+
+// applySettings sends the settings of a revision to an instance. memory is the size for mysqld, or 0 to keep it.
+func (r *Reconciler) applySettings(ctx context.Context, s *scope, instance string, to revision.Revision, memory int64) (rollout.OnlineResult, error) {
+	applier, supported := r.Instances.(settingsApplier)
+	if !supported {
+		return rollout.OnlineResult{State: rollout.OnlineNeedsRestart, Message: "settings cannot be changed online"}, nil
+	}
+	if !s.observations[instance].isRecent(s.now) {
+		return rollout.OnlineResult{Message: "the instance is unreachable"}, nil // a call would delay a failover
+	}
+	text, err := resources.SettingsFile(to.Apply(s.cluster))
+	if err != nil {
+		return rollout.OnlineResult{}, err
+	}
+	key := client.Key{Namespace: s.cluster.Namespace, Cluster: s.cluster.Name, Instance: instance}
+	reply, err := applier.ApplySettings(ctx, key, &wire.SettingsRequest{Settings: string(text), MemoryBytes: memory})
+	if err != nil {
+		return rollout.OnlineResult{}, fmt.Errorf("apply settings: %w", err)
+	}
+	states := map[wire.SettingsState]rollout.OnlineState{
+		wire.SettingsState_SETTINGS_STATE_IN_PROGRESS:   rollout.OnlineInProgress,
+		wire.SettingsState_SETTINGS_STATE_APPLIED:       rollout.OnlineDone,
+		wire.SettingsState_SETTINGS_STATE_NEEDS_RESTART: rollout.OnlineNeedsRestart,
+		wire.SettingsState_SETTINGS_STATE_REFUSED:       rollout.OnlineFailed,
+	}
+	return rollout.OnlineResult{State: states[reply.GetState()], Message: reply.GetMessage()}, nil
+}
