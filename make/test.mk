@@ -37,6 +37,23 @@ test-mysql: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run only the tests that use a
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
 	$(call gotest,mysql-$(MYSQL_SERIES),.,-shuffle=on -timeout 40m $(if $(TESTS),-run '$(TESTS)') $(MYSQL_TESTED))
 
+# OLDEST_KUBERNETES is conda-forge's release of the oldest supported Kubernetes version.
+OLDEST_KUBERNETES := 1.30.3
+OLDEST_APISERVER := $(KEELSON_CACHE)/components/kube-apiserver-$(OLDEST_KUBERNETES)/kube-apiserver
+
+$(OLDEST_APISERVER):
+	@command -v micromamba >/dev/null || { echo "NOT RUN: Kubernetes $(OLDEST_KUBERNETES) comes from conda-forge; install micromamba (https://mamba.readthedocs.io)" >&2; exit 1; }
+	mkdir -p $(@D); work=$$(mktemp -d $(@D)/building.XXXXXX); trap 'rm -rf "$$work"' EXIT; \
+	micromamba create --yes --quiet --override-channels --channel conda-forge --root-prefix "$$work/mamba" \
+		--prefix "$$work/environment" kubernetes-server=$(OLDEST_KUBERNETES); \
+	mv "$$work/environment/bin/kube-apiserver" $@
+
+.PHONY: test-oldest-kubernetes
+test-oldest-kubernetes: $(OLDEST_APISERVER) $(TOOL_gotestsum) ## Apply the CRDs and samples to the oldest supported API server (needs micromamba).
+	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; \
+	export KUBEBUILDER_ASSETS="$$assets" TEST_ASSET_KUBE_APISERVER='$(OLDEST_APISERVER)'; \
+	$(call gotest,oldest-kubernetes,.,-count=1 ./internal/testing/kubeapi -args -oldest)
+
 .PHONY: test-modules
 test-modules: $(TOOL_gotestsum) ## Run the tests of the Go modules under test/.
 	$(foreach module,$(filter-out .,$(MODULES)),( $(call gotest,$(notdir $(module)),$(module),-race -shuffle=on -timeout 30m ./...) );)

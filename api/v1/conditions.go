@@ -10,7 +10,7 @@ const (
 	//   - True: the cluster is Available and Durable, and all desired instances are Ready. A single instance need not be
 	//     Durable. Reason AllInstancesReady.
 	//   - False: one of these does not hold. Deleting takes precedence, then pod startup failures (ImagePullFailed,
-	//     PodUnschedulable, ContainerFailing), because they need user action, then the planner's reasons.
+	//     PodRefused, PodUnschedulable, ContainerFailing), because they need user action, then the planner's reasons.
 	//   - Unknown: never.
 	ConditionReady ConditionType = "Ready"
 	// ConditionAvailable indicates whether the cluster accepts writes.
@@ -176,8 +176,11 @@ const (
 	// ReasonNotPaused means that the operator is reconciling the cluster.
 	ReasonNotPaused Reason = "NotPaused"
 	// ReasonImagePullFailed means that an image cannot be pulled. Correct spec.version, spec.image or
-	// spec.imagePullSecrets.
+	// spec.imagePullSecrets, which must also give access to the operator's image.
 	ReasonImagePullFailed Reason = "ImagePullFailed"
+	// ReasonPodRefused means that the API server refuses to create a pod or its PVC, for example because of Pod Security,
+	// a ResourceQuota or a LimitRange. The message quotes the refusal. Change the spec or the namespace's policy.
+	ReasonPodRefused Reason = "PodRefused"
 	// ReasonPodUnschedulable means that a pod cannot be scheduled. The message is the scheduler's.
 	ReasonPodUnschedulable Reason = "PodUnschedulable"
 	// ReasonContainerFailing means that a container cannot start or is crash-looping. The message gives the cause.

@@ -9,13 +9,15 @@ import (
 
 // PodTemplateSpec overrides parts of the instances' pods.
 type PodTemplateSpec struct {
-	// labels are added to the pods. The prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved.
+	// labels are added to the pods, and take precedence over inheritedMetadata. The prefix mysql.keelson.dev/ and the keys
+	// app.kubernetes.io/name, app.kubernetes.io/component and app.kubernetes.io/managed-by are reserved.
 	// +kubebuilder:validation:MaxProperties=32
-	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('mysql.keelson.dev/') && !k.startsWith('app.kubernetes.io/'))",message="the label prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved for the operator",messageExpression="'%s: the label prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved for the operator'.format([self.filter(k, k.startsWith('mysql.keelson.dev/') || k.startsWith('app.kubernetes.io/'))])"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('mysql.keelson.dev/') || k in ['app.kubernetes.io/name', 'app.kubernetes.io/component', 'app.kubernetes.io/managed-by'])",message="the label prefix mysql.keelson.dev/ and the labels app.kubernetes.io/name, component and managed-by are reserved for the operator",messageExpression="'%s: the label prefix mysql.keelson.dev/ and the labels app.kubernetes.io/name, component and managed-by are reserved for the operator'.format([self.filter(k, k.startsWith('mysql.keelson.dev/') || k in ['app.kubernetes.io/name', 'app.kubernetes.io/component', 'app.kubernetes.io/managed-by'])])"
 	// +optional
 	Labels map[string]string `json:"labels,omitempty"`
 
-	// annotations are added to the pods. The prefix mysql.keelson.dev/ is reserved.
+	// annotations are added to the pods, and take precedence over inheritedMetadata. The prefix mysql.keelson.dev/ is
+	// reserved.
 	// +kubebuilder:validation:MaxProperties=32
 	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('mysql.keelson.dev/'))",message="the annotation prefix mysql.keelson.dev/ is reserved for the operator",messageExpression="'%s: the annotation prefix mysql.keelson.dev/ is reserved for the operator'.format([self.filter(k, k.startsWith('mysql.keelson.dev/'))])"
 	// +optional
@@ -26,7 +28,8 @@ type PodTemplateSpec struct {
 	// cannot be replaced. The exception is the volume tmp, which holds mysqld's temporary files on the node's disk by
 	// default, and may be set to an ephemeral volume or another emptyDir. References to the Secrets <name>-ca, <name>-tls
 	// and <name>-internal are rejected. Apart from that, setting this field is as powerful as creating pods in the
-	// namespace.
+	// namespace. An unprivileged added container defaults to allowPrivilegeEscalation: false and to dropping all
+	// capabilities, as the restricted Pod Security Standard requires.
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Schemaless
 	// +optional
@@ -64,15 +67,21 @@ type PlacementSpec struct {
 	RequireSeparateNodes bool `json:"requireSeparateNodes,omitempty"`
 }
 
-// InheritedMetadata is added to every object that the operator creates for a cluster.
+// InheritedMetadata is added to every object that the operator creates for a cluster, including pods, PVCs, Secrets and
+// backup objects. A change applies to existing objects without restarting an instance, and a key that is removed here
+// is removed from them.
 type InheritedMetadata struct {
-	// labels are added to the objects.
+	// labels are added to the objects. Reserved are the prefix mysql.keelson.dev/, the keys app.kubernetes.io/name,
+	// app.kubernetes.io/component and app.kubernetes.io/managed-by, and the keys that Kubernetes sets on pods.
 	// +kubebuilder:validation:MaxProperties=32
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('mysql.keelson.dev/') || k in ['app.kubernetes.io/name', 'app.kubernetes.io/component', 'app.kubernetes.io/managed-by'])",message="the label prefix mysql.keelson.dev/ and the labels app.kubernetes.io/name, component and managed-by are reserved for the operator",messageExpression="'%s: the label prefix mysql.keelson.dev/ and the labels app.kubernetes.io/name, component and managed-by are reserved for the operator'.format([self.filter(k, k.startsWith('mysql.keelson.dev/') || k in ['app.kubernetes.io/name', 'app.kubernetes.io/component', 'app.kubernetes.io/managed-by'])])"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('batch.kubernetes.io/') || k in ['statefulset.kubernetes.io/pod-name', 'apps.kubernetes.io/pod-index', 'controller-revision-hash', 'pod-template-hash', 'controller-uid', 'job-name'])",message="Kubernetes sets this label on pods and selects them by it: choose another key",messageExpression="'%s: Kubernetes sets this label on pods and selects them by it: choose another key'.format([self.filter(k, k.startsWith('batch.kubernetes.io/') || k in ['statefulset.kubernetes.io/pod-name', 'apps.kubernetes.io/pod-index', 'controller-revision-hash', 'pod-template-hash', 'controller-uid', 'job-name'])])"
 	// +optional
 	Labels map[string]string `json:"labels,omitempty"`
 
-	// annotations are added to the objects.
+	// annotations are added to the objects. The prefix mysql.keelson.dev/ is reserved.
 	// +kubebuilder:validation:MaxProperties=32
+	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('mysql.keelson.dev/'))",message="the annotation prefix mysql.keelson.dev/ is reserved for the operator",messageExpression="'%s: the annotation prefix mysql.keelson.dev/ is reserved for the operator'.format([self.filter(k, k.startsWith('mysql.keelson.dev/'))])"
 	// +optional
 	Annotations map[string]string `json:"annotations,omitempty"`
 }

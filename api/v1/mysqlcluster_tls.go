@@ -9,7 +9,9 @@ type TLSSpec struct {
 	// +optional
 	Required *bool `json:"required,omitempty"`
 
-	// extraDNSNames are added to the server certificate, so that clients can verify it under other names.
+	// extraDNSNames are added to the server certificate, so that clients can verify it under other names, for example
+	// db.example.com or *.db.example.com. A change reissues the certificates, and the instances load them within about two
+	// minutes without a restart.
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:items:MaxLength=253
 	// +listType=set

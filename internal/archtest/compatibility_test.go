@@ -24,6 +24,7 @@ const platforms = `
 |---|---|
 | MySQL 9.7 from Debian, MySQL 8.4 from conda-forge | **tested** |
 | The official MySQL image. The operator needs mysqld, mysql and mysqldump on PATH, usable by any non-root user | *not tested* |
+| The CRDs and samples on a Kubernetes 1.30.3 API server | **tested** |
 | cgroup v1 | **tested** |
 | cgroup v2 | *not tested* |
 | OLM 0.46.0 with opm 1.73.0 and operator-sdk 1.42.2: scorecard, installation, upgrade from 0.1.0 to 0.2.0, removal and reinstallation under load | **tested** |

@@ -14,7 +14,7 @@ const (
 	messageMaxSizeBelowSize = "storage.maxSize may not be smaller than storage.size: it is the limit for automatic expansion"
 	messageDatabase         = "database may not be a MySQL system schema"
 	messageOwner            = "owner may not be root or begin with 'keelson' or 'mysql': those accounts are reserved"
-	messageLabels           = "the label prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved for the operator"
+	messageLabels           = "the label prefix mysql.keelson.dev/ and the labels app.kubernetes.io/name, component and managed-by are reserved for the operator"
 	messageAnnotations      = "the annotation prefix mysql.keelson.dev/ is reserved for the operator"
 
 	messageMaxAckDelay       = "maxAckDelay must be between 2s and 1h, for example 5s"

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -22,17 +21,17 @@ func validatePodTemplate(cluster string, p *mysqlv1.PodTemplateSpec, path *field
 		return nil
 	}
 	return slices.Concat(
-		validateKeys(p.Labels, path.Child("labels"), messageLabels, naming.Group+"/", "app.kubernetes.io/"),
-		validateKeys(p.Annotations, path.Child("annotations"), messageAnnotations, naming.Group+"/"),
+		validateKeys(p.Labels, path.Child("labels"), messageLabels, naming.IsOperatorLabel),
+		validateKeys(p.Annotations, path.Child("annotations"), messageAnnotations, naming.IsOperatorKey),
 		validatePodSpec(p.Spec, path.Child("spec")),
 		validateSecrets(cluster, p.Spec, path.Child("spec")),
 	)
 }
 
-func validateKeys(m map[string]string, path *field.Path, message string, reserved ...string) field.ErrorList {
+func validateKeys(m map[string]string, path *field.Path, message string, reserved func(string) bool) field.ErrorList {
 	var errs field.ErrorList
 	for _, key := range slices.Sorted(maps.Keys(m)) {
-		if slices.ContainsFunc(reserved, func(prefix string) bool { return strings.HasPrefix(key, prefix) }) {
+		if reserved(key) {
 			errs = append(errs, field.Forbidden(path.Key(key), message))
 		}
 	}

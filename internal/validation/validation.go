@@ -29,6 +29,7 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 		validateResources(&c.Spec.Resources, spec.Child("resources")),
 		validateConfig(&c.Spec.MySQL, spec.Child("mysql")),
 		validateBootstrap(c.Spec.Bootstrap, spec.Child("bootstrap")),
+		validateObjects(&c.Spec, spec),
 		validatePullSecrets(&c.Spec, spec.Child("imagePullSecrets")),
 		validatePodTemplate(c.Name, c.Spec.PodTemplate, spec.Child("podTemplate")),
 		validatePolicy(c.Spec.DeletionPolicy, spec.Child("deletionPolicy")),

@@ -301,7 +301,7 @@ func TestMessagesMatchCELRules(t *testing.T) {
 		source = append(source, text...)
 	}
 	said := map[string]bool{messageName: true, messageNameLength: true}
-	for _, rows := range []map[string]row{createRows(), updateRows()} {
+	for _, rows := range []map[string]row{createRows(), objectRows(), updateRows()} {
 		for _, r := range rows {
 			said[r.want] = true
 		}

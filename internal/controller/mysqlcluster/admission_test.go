@@ -96,7 +96,7 @@ func TestInvalidSpecIsRejectedWithAMessage(t *testing.T) {
 			func(c *mysqlv1.MySQLCluster) {
 				c.Spec.PodTemplate = &mysqlv1.PodTemplateSpec{Labels: map[string]string{"app.kubernetes.io/name": "shop"}}
 			},
-			`spec.podTemplate.labels: Invalid value: ["app.kubernetes.io/name"]: the label prefixes`,
+			`spec.podTemplate.labels: Invalid value: ["app.kubernetes.io/name"]: the label prefix`,
 		},
 		"a replica that may not lag at all": {
 			func(c *mysqlv1.MySQLCluster) { c.Spec.Replication.MaxLag = new(metav1.Duration{}) },

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kubeapi_test
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/discovery"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/keelson-dev/mysql-operator/internal/version"
+)
+
+var oldest = flag.Bool("oldest", false, "fail unless the API server has the oldest supported version")
+
+// The server installs the CRDs when it starts, which fails if it cannot compile a rule within its cost budget.
+// `make test-oldest-kubernetes` runs this test on the oldest supported version.
+func TestSamplesAreAccepted(t *testing.T) {
+	info, err := discovery.NewDiscoveryClientForConfigOrDie(server.Config(t)).ServerVersion()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if *oldest && !strings.HasPrefix(info.GitVersion, "v"+version.OldestKubernetes+".") {
+		t.Fatalf("the API server has version %s, want %s", info.GitVersion, version.OldestKubernetes)
+	}
+	samples, err := filepath.Glob("../../../config/samples/mysql_*.yaml")
+	if err != nil || len(samples) == 0 {
+		t.Fatalf("found no samples: %v", err)
+	}
+	c, namespace := server.Client(t), server.Namespace(t)
+	for _, path := range samples {
+		t.Run(filepath.Base(path), func(t *testing.T) {
+			object := readObject(t, path)
+			object.SetNamespace(namespace)
+			if err := c.Create(t.Context(), object, client.FieldValidation("Strict")); err != nil {
+				t.Fatal(err)
+			}
+			// Only an update evaluates the rules that use oldSelf.
+			object.SetLabels(map[string]string{"updated": "true"})
+			if err := c.Update(t.Context(), object); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+// A message expression that fails at run time is silently replaced by the plain message.
+func TestRulesNameTheInvalidValue(t *testing.T) {
+	cluster := newCluster(t, "reserved")
+	cluster.Spec.InheritedMetadata.Labels = map[string]string{"app.kubernetes.io/name": "a", "app.kubernetes.io/part-of": "b"}
+	err := server.Client(t).Create(t.Context(), cluster)
+	if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), `["app.kubernetes.io/name"]: the label prefix`) {
+		t.Errorf("Create() = %v, want a refusal that names only the reserved label", err)
+	}
+}
+
+func readObject(t *testing.T, path string) *unstructured.Unstructured {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	object := &unstructured.Unstructured{}
+	if err := yaml.Unmarshal(text, object); err != nil {
+		t.Fatal(err)
+	}
+	return object
+}
