@@ -19,7 +19,7 @@ import (
 // startElected starts an operator that only takes part in leader election. The returned function stops it.
 func startElected(t *testing.T, namespace string) (mgr ctrl.Manager, stop func()) {
 	t.Helper()
-	options := &operatorOptions{leaderElection: true, podNamespace: namespace, metricsAddress: "0", probeAddress: "0"}
+	options := &operatorOptions{leaderElection: true, lease: defaultLease(), podNamespace: namespace, metricsAddress: "0", probeAddress: "0"}
 	mgr, err := newManager(t.Context(), server.Config(t), options, &pki.Store{})
 	if err != nil {
 		t.Fatal(err)

@@ -36,18 +36,6 @@ import (
 // leaderElectionID names the Lease. It must be the same in all releases, or two leaders would run during an upgrade.
 const leaderElectionID = "mysql-operator.keelson.dev"
 
-// Leader election timing. If the leader's node fails, no failover happens and no failed replica is removed from the
-// in-sync set until the standby takes over, so the defaults (15, 10 and 2 seconds) are too slow. Two simultaneous
-// leaders are safe, because each decision is a compare-and-swap.
-const (
-	leaseDuration = 6 * time.Second
-	// renewDeadline is nearly as long as the Lease. A leader that exits on every brief API server outage would soon be in
-	// CrashLoopBackOff.
-	renewDeadline = 5 * time.Second
-	// electionRetry is how often the leader renews the Lease, and roughly how often the standby checks it.
-	electionRetry = time.Second
-)
-
 // runOperator is `manager operator`.
 func runOperator(args []string) error {
 	options, err := parseOperatorOptions(args, os.Getenv)
@@ -146,9 +134,9 @@ func newManager(ctx context.Context, config *rest.Config, options *operatorOptio
 		LeaderElectionID:       leaderElectionID,
 		// Empty outside a pod.
 		LeaderElectionNamespace: options.podNamespace,
-		LeaseDuration:           new(leaseDuration),
-		RenewDeadline:           new(renewDeadline),
-		RetryPeriod:             new(electionRetry),
+		LeaseDuration:           new(options.lease.duration),
+		RenewDeadline:           new(options.lease.renewDeadline),
+		RetryPeriod:             new(options.lease.retryPeriod),
 		// The process exits when the manager stops, so the Lease can be released immediately and the standby need not wait
 		// for it to expire.
 		LeaderElectionReleaseOnCancel: true,
@@ -180,6 +168,9 @@ func synced(informers cache.Informers) healthz.Checker {
 }
 
 func startOperator(ctx context.Context, config *rest.Config, options *operatorOptions) error {
+	if err := awaitAPIServer(ctx, config, options.probeAddress); err != nil || ctx.Err() != nil {
+		return err
+	}
 	served := &pki.Store{} // the webhook serving certificate
 	mgr, err := newManager(ctx, config, options, served)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"go.uber.org/zap/zapcore"
 	"golang.org/x/time/rate"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/filters"
@@ -19,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/keelson-dev/mysql-operator/internal/olm"
+	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
 // operatorOptions holds the flags and environment variables of `manager operator`.
@@ -28,6 +30,8 @@ type operatorOptions struct {
 	metricsCertPath string
 	probeAddress    string
 	leaderElection  bool
+	lease           leaseTimes
+	clusterDomain   string
 	enableHTTP2     bool
 	webhookPort     int
 	webhookCertPath string
@@ -68,6 +72,9 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 	namespaces := flags.String("watch-namespace", getenv("WATCH_NAMESPACE"), "Comma-separated namespaces to watch; empty means all. Defaults to WATCH_NAMESPACE.")
 	flags.StringVar(&o.mysqlRepository, "mysql-repository", "docker.io/library/mysql", "Image repository in which spec.version is a tag.")
 	flags.StringVar(&o.operatorImage, "operator-image", getenv("OPERATOR_IMAGE"), "Operator image from which instance pods copy the manager binary. Defaults to OPERATOR_IMAGE, or else the image of the operator's pod.")
+	if err := o.bindInfrastructureFlags(flags, getenv); err != nil {
+		return nil, err
+	}
 	o.logging.TimeEncoder = zapcore.RFC3339NanoTimeEncoder // a failover takes less than a second
 	o.logging.BindFlags(flags)
 	if err := flags.Parse(args); err != nil {
@@ -78,7 +85,37 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 	}
 	o.watchNamespaces = parseNamespaces(*namespaces)
 
-	return o, o.validate()
+	o.clusterDomain = strings.ToLower(strings.TrimSuffix(o.clusterDomain, "."))
+
+	return o, errors.Join(o.validate(), o.lease.validate(), validateClusterDomain(o.clusterDomain))
+}
+
+// bindInfrastructureFlags adds the flags that depend on the Kubernetes cluster. Their defaults come from environment
+// variables, because OLM cannot set flags.
+func (o *operatorOptions) bindInfrastructureFlags(flags *flag.FlagSet, getenv func(string) string) error {
+	lease := defaultLease()
+	flags.DurationVar(&o.lease.duration, "leader-elect-lease-duration", lease.duration, "How long the standby waits after the leader's last renewal before it takes over. Defaults to LEADER_ELECT_LEASE_DURATION.")
+	flags.DurationVar(&o.lease.renewDeadline, "leader-elect-renew-deadline", lease.renewDeadline, "How long the leader tries to renew the Lease before it exits. Defaults to LEADER_ELECT_RENEW_DEADLINE.")
+	flags.DurationVar(&o.lease.retryPeriod, "leader-elect-retry-period", lease.retryPeriod, "Interval between attempts to acquire or renew the Lease. Defaults to LEADER_ELECT_RETRY_PERIOD.")
+	flags.StringVar(&o.clusterDomain, "cluster-domain", pki.DefaultClusterDomain, "DNS domain of the Kubernetes cluster, for the names in server certificates. Defaults to CLUSTER_DOMAIN.")
+	for _, name := range []string{"leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period", "cluster-domain"} {
+		variable := strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
+		if value := getenv(variable); value != "" {
+			if err := flags.Set(name, value); err != nil {
+				return fmt.Errorf("%s=%s must be a duration such as 15s: %w", variable, value, err)
+			}
+		}
+	}
+
+	return nil
+}
+
+func validateClusterDomain(domain string) error {
+	if len(validation.IsDNS1123Subdomain(domain)) > 0 {
+		return fmt.Errorf("--cluster-domain must be a DNS name such as cluster.local, not %q", domain)
+	}
+
+	return nil
 }
 
 func (o *operatorOptions) validate() error {

@@ -69,6 +69,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 			MySQLRepository:   options.mysqlRepository,
 			MySQLImages:       relatedMySQLImages(os.Environ()),
 			OperatorNamespace: options.podNamespace,
+			ClusterDomain:     options.clusterDomain,
 			AssignsUsers:      features.AssignsUsers(),
 		},
 		Monitoring: features.HasPodMonitors,

@@ -34,6 +34,9 @@ func edits(replicas int32, release string) []edit {
 		{values, scopeToggle, "", "the operator watches nodes, which a Role cannot allow"},
 		{values, keepToggle, "", "deleting the CRDs deletes every database"},
 		{monitor, "    bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token\n", monitorToken, "OpenShift refuses a monitor that reads files"},
+		{values, "  ## Health probes.\n", flagValues + "  ## Health probes.\n", "users who set manager.args can lose --leader-elect"},
+		{manager, extraArguments, flagArguments + extraArguments, "these values become flags"},
+		{values, "  ## Image pull secrets\n", pullSecretsComment, "instance pods cannot use the operator's pull secrets"},
 		{values, rolesOff, rolesOn, "the user-facing roles are part of the manifests"},
 	}
 }
@@ -59,6 +62,36 @@ func knownConditions() map[string]bool {
 }
 
 const (
+	flagValues = `  ## DNS domain of the Kubernetes cluster, for the names in server certificates (default: cluster.local)
+  ##
+  clusterDomain: ""
+
+  ## Leader election (defaults: 6s, 5s and 1s). With longer times the leader survives longer API server outages,
+  ## and the standby takes over later.
+  ##
+  leaderElection:
+    leaseDuration: ""
+    renewDeadline: ""
+    retryPeriod: ""
+
+`
+	extraArguments = "        {{- range .Values.manager.args }}\n"
+	flagArguments  = `        {{- with .Values.manager.clusterDomain }}
+        - --cluster-domain={{ . }}
+        {{- end }}
+        {{- with (.Values.manager.leaderElection).leaseDuration }}
+        - --leader-elect-lease-duration={{ . }}
+        {{- end }}
+        {{- with (.Values.manager.leaderElection).renewDeadline }}
+        - --leader-elect-renew-deadline={{ . }}
+        {{- end }}
+        {{- with (.Values.manager.leaderElection).retryPeriod }}
+        - --leader-elect-retry-period={{ . }}
+        {{- end }}
+`
+	pullSecretsComment = `  ## Image pull secrets of the operator's pods. Instance and backup pods pull this image too, in their own
+  ## namespace: give each MySQLCluster a pull secret in spec.imagePullSecrets.
+`
 	monitorToken = `    authorization:
       credentials:
         name: {{ include "mysql-operator.resourceName" (dict "suffix" "metrics-reader" "context" $) }}

@@ -150,11 +150,16 @@ type Client struct {
 	uncached client.Reader
 	read     *lru.Cache            // maps owned to extracted
 	attempts *cache.LRUExpireCache // recent attempts
+	// namespaces maps a name to the result of NamespaceAssignsUsers.
+	namespaces *cache.LRUExpireCache
 }
 
 // NewClient returns a Client that reads and writes through c, and uses uncached for objects missing from the cache.
 func NewClient(c client.Client, uncached client.Reader) *Client {
-	return &Client{Client: c, uncached: uncached, read: lru.New(cacheSize), attempts: cache.NewLRUExpireCache(cacheSize)}
+	return &Client{
+		Client: c, uncached: uncached, read: lru.New(cacheSize),
+		attempts: cache.NewLRUExpireCache(cacheSize), namespaces: cache.NewLRUExpireCache(cacheSize),
+	}
 }
 
 // Find gets an object from the cache, or from the API server if it is not cached. The cache holds only labeled objects,

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -22,6 +23,33 @@ func DeleteExact(ctx context.Context, c client.Client, object client.Object, opt
 		return false, fmt.Errorf("delete %T %s: %w", object, object.GetName(), err)
 	}
 	return true, nil
+}
+
+// DeleteOwned reads the named object into object, and deletes it if owner controls it.
+func DeleteOwned(ctx context.Context, c client.Client, owner client.Object, name string, object client.Object) error {
+	err := c.Get(ctx, client.ObjectKey{Namespace: owner.GetNamespace(), Name: name}, object)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("get %T %s: %w", object, name, err)
+	}
+	if !metav1.IsControlledBy(object, owner) || object.GetDeletionTimestamp() != nil {
+		return nil
+	}
+	_, err = DeleteExact(ctx, c, object)
+	return err
+}
+
+// PatchMetadata patches an object if change, which gets a copy, reports that it has changed its labels or annotations.
+// An object that is deleted in the meantime is not an error.
+func PatchMetadata(ctx context.Context, c client.Client, object client.Object, change func(metav1.Object) bool, options ...client.PatchOption) error {
+	after, ok := object.DeepCopyObject().(client.Object)
+	if !ok || object.GetDeletionTimestamp() != nil || !change(after) {
+		return nil
+	}
+	patch := client.MergeFromWithOptions(object, client.MergeFromWithOptimisticLock{})
+	if err := c.Patch(ctx, after, patch, options...); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("patch the metadata of %T %s: %w", object, object.GetName(), err)
+	}
+	return nil
 }
 
 // PatchExact patches the difference between before and after, if the resourceVersion is unchanged. Use it for objects

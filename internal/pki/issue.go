@@ -3,6 +3,7 @@
 package pki
 
 import (
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -122,17 +123,38 @@ func (r Request) describes(cert *x509.Certificate) bool {
 	return err == nil && id == r.Identity && cert.Subject.String() == r.subject().String()
 }
 
-// InstanceRequest returns the request for an instance: its identity, and the DNS names of the instance and the
-// cluster's Services, inside and outside the namespace.
+// DefaultClusterDomain is the DNS domain of most Kubernetes clusters.
+const DefaultClusterDomain = "cluster.local"
+
+// ServerNames configures the DNS names in an instance's certificate.
+type ServerNames struct {
+	// ClusterDomain defaults to DefaultClusterDomain.
+	ClusterDomain string
+	// Extra are added to the names of the instance and the Services.
+	Extra []string
+}
+
+// InstanceRequest returns the request for an instance with the default names.
 func InstanceRequest(namespace, cluster, instance string) Request {
+	return ServerNames{}.Request(namespace, cluster, instance)
+}
+
+// Request returns the request for an instance: its identity, and the DNS names of the instance and the cluster's
+// Services, inside and outside the namespace. The order of the extra names does not change the request.
+func (n ServerNames) Request(namespace, cluster, instance string) Request {
 	var names []string
 	add := func(host string) {
-		names = append(names, host, host+".cluster.local")
+		names = append(names, host, host+"."+cmp.Or(n.ClusterDomain, DefaultClusterDomain))
 	}
 	add(naming.InstanceHost(namespace, cluster, instance))
 	for _, service := range []string{naming.ServiceRW(cluster), naming.ServiceRO(cluster), naming.ServiceR(cluster)} {
 		names = append(names, service, service+"."+namespace)
 		add(naming.ServiceHost(namespace, service))
+	}
+	for _, name := range slices.Sorted(slices.Values(n.Extra)) {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
 	}
 	return Request{
 		Identity: Identity{Namespace: namespace, Cluster: cluster, Role: naming.IdentityInstance, Instance: instance},

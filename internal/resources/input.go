@@ -25,6 +25,8 @@ type Platform struct {
 	MySQLImages map[string]string
 	// OperatorNamespace is the namespace of the operator's pods. It is empty if the operator runs outside the cluster.
 	OperatorNamespace string
+	// ClusterDomain is the DNS domain of the Kubernetes cluster. Empty means cluster.local.
+	ClusterDomain string
 	// AssignsUsers is true if the platform assigns UIDs per namespace and rejects pods that set one, as OpenShift's
 	// SecurityContextConstraints do.
 	AssignsUsers bool

@@ -27,6 +27,7 @@ func monitoringObject(in Input, kind, name string, spec map[string]any) *unstruc
 	out.SetName(name)
 	out.SetNamespace(in.Cluster.Namespace)
 	out.SetLabels(Labels(in.Cluster))
+	Inherited(in.Cluster).SetOn(out)
 	_ = unstructured.SetNestedSlice(out.Object, []any{map[string]any{
 		"apiVersion":         *owner.APIVersion,
 		"kind":               *owner.Kind,

@@ -98,7 +98,11 @@ func TestObjectsOfACluster(t *testing.T) {
 			for _, service := range Services(in) {
 				objects = append(objects, service)
 			}
-			objects = append(objects, PodDisruptionBudget(in), ServiceAccount(in), NetworkPolicy(in), PodMonitor(in).Object, PrometheusRule(in).Object)
+			policy, err := NetworkPolicy(in)
+			if err != nil {
+				t.Fatal(err)
+			}
+			objects = append(objects, PodDisruptionBudget(in), ServiceAccount(in), policy, PodMonitor(in).Object, PrometheusRule(in).Object)
 			compareGolden(t, name, objects...)
 		})
 	}

@@ -25,7 +25,7 @@ func RetainedSecret(in Input, name string, data map[string][]byte) *corev1ac.Sec
 }
 
 func secret(in Input, name string, data map[string][]byte) *corev1ac.SecretApplyConfiguration {
-	return corev1ac.Secret(name, in.Cluster.Namespace).
+	return Inherit(in.Cluster, corev1ac.Secret(name, in.Cluster.Namespace)).
 		WithLabels(Labels(in.Cluster)).
 		WithType(corev1.SecretTypeOpaque).
 		WithData(data)

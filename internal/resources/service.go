@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -16,10 +17,23 @@ func Services(in Input) []*corev1ac.ServiceApplyConfiguration {
 	traffic[naming.LabelTraffic] = naming.TrafficRO
 	return []*corev1ac.ServiceApplyConfiguration{
 		headless(in),
-		writes(in),
-		service(in, naming.ServiceRO(name), traffic),
+		expose(writes(in), in.Cluster.Spec.Services.RW),
+		expose(service(in, naming.ServiceRO(name), traffic), in.Cluster.Spec.Services.RO),
 		service(in, naming.ServiceR(name), Selector(in.Cluster)),
 	}
+}
+
+// expose applies spec.services. Unless the spec has a node port, none is applied, so the API server keeps the one that
+// it has allocated.
+func expose(s *corev1ac.ServiceApplyConfiguration, given mysqlv1.ServiceSpec) *corev1ac.ServiceApplyConfiguration {
+	if given.Type != "" {
+		s.Spec.WithType(given.Type)
+	}
+	if given.NodePort != 0 {
+		s.Spec.Ports[0].WithNodePort(given.NodePort)
+	}
+	s.Spec.WithLoadBalancerSourceRanges(given.LoadBalancerSourceRanges...)
+	return s.WithAnnotations(given.Annotations)
 }
 
 // writes returns the -rw Service without a selector; the traffic step sets it to the primary. Readiness is ignored: no
@@ -31,7 +45,7 @@ func writes(in Input) *corev1ac.ServiceApplyConfiguration {
 }
 
 func service(in Input, name string, selector map[string]string) *corev1ac.ServiceApplyConfiguration {
-	return corev1ac.Service(name, in.Cluster.Namespace).
+	return Inherit(in.Cluster, corev1ac.Service(name, in.Cluster.Namespace)).
 		WithLabels(Labels(in.Cluster)).
 		WithOwnerReferences(Owner(in.Cluster)).
 		WithSpec(corev1ac.ServiceSpec().
@@ -43,7 +57,7 @@ func service(in Input, name string, selector map[string]string) *corev1ac.Servic
 // headless gives every instance a DNS name even if it is not Ready, because instances connect to each other before
 // then.
 func headless(in Input) *corev1ac.ServiceApplyConfiguration {
-	return corev1ac.Service(naming.Headless(in.Cluster.Name), in.Cluster.Namespace).
+	return Inherit(in.Cluster, corev1ac.Service(naming.Headless(in.Cluster.Name), in.Cluster.Namespace)).
 		WithLabels(Labels(in.Cluster)).
 		WithOwnerReferences(Owner(in.Cluster)).
 		WithSpec(corev1ac.ServiceSpec().

@@ -92,7 +92,7 @@ func (r *Reconciler) activeJob(ctx context.Context, backup *mysqlv1.MySQLBackup,
 // finds the Job under the same name.
 func (r *Reconciler) startJob(ctx context.Context, s *state, cluster *mysqlv1.MySQLCluster) error {
 	pod, invalidCluster := attemptPod(s.backup, resources.Input{Cluster: cluster, Platform: r.Platform})
-	if err := r.SizeWorkVolume(ctx, &pod); err != nil {
+	if err := r.Prepare(ctx, &pod); err != nil {
 		return err
 	}
 	job, invalidPod := backuppod.Job(pod)

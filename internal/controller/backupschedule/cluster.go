@@ -17,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 )
 
@@ -38,6 +39,7 @@ func (r *Reconciler) reconcileCluster(ctx context.Context, s *state) error {
 	s.summarize(runs)
 	settings, _ := spec.ForCluster(cluster)
 	next := newBackup(s, settings)
+	resources.Inherited(cluster).SetOn(next)
 	var err error
 	s.missingSecrets, err = taskpod.MissingSecrets(ctx, r.Uncached, key.Namespace, backuppod.RequiredSecrets(backuppod.Pod{
 		Paths:  spec.BackupPaths(next.Spec, settings.StoragePath),

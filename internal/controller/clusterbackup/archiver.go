@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
@@ -48,7 +49,7 @@ func (r *Reconciler) reconcileArchiver(ctx context.Context, s *state) error {
 	if s.invalidStorage != nil || s.restartRequired != "" {
 		return nil //nolint:nilerr // The conditions report the cause, and a running archiver keeps its settings.
 	}
-	want, err := backuppod.Archiver(r.input(s))
+	want, err := r.desiredArchiver(ctx, s)
 	if err == nil {
 		_, _, err = kube.Apply(ctx, r.Client, naming.OwnerBackup, kube.Deployments(), want)
 	}
@@ -56,6 +57,16 @@ func (r *Reconciler) reconcileArchiver(ctx context.Context, s *state) error {
 		s.archiver.Waiting = err.Error()
 	}
 	return err
+}
+
+func (r *Reconciler) desiredArchiver(ctx context.Context, s *state) (want *appsv1ac.DeploymentApplyConfiguration, err error) {
+	in := r.input(s)
+	if in.Platform.AssignsUsers {
+		if in.Platform.AssignsUsers, err = r.Client.NamespaceAssignsUsers(ctx, s.cluster.Namespace); err != nil {
+			return nil, err
+		}
+	}
+	return backuppod.Archiver(in)
 }
 
 func (r *Reconciler) observeArchiver(ctx context.Context, s *state) error {

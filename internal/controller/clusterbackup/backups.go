@@ -53,6 +53,7 @@ func (r *Reconciler) reconcileBackups(ctx context.Context, s *state) error {
 
 func (r *Reconciler) createBackup(ctx context.Context, s *state, backup *mysqlv1.MySQLBackup, cause string) error {
 	backup.Spec.RetentionDays = s.settings.RetentionDays
+	resources.Inherited(s.cluster).SetOn(backup)
 	err := r.Client.Create(ctx, backup, client.FieldOwner(naming.OwnerBackup))
 	if err == nil {
 		s.events = append(s.events, events.BackupCreated(backup.Name, cause))

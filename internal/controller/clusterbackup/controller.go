@@ -149,6 +149,7 @@ func (r *Reconciler) run(ctx context.Context, s *state) error {
 	if !s.paused {
 		for _, step := range []func(context.Context, *state) error{
 			r.reconcileNetworkPolicy, r.reconcilePVC, r.reconcileArchiver, r.reconcileBackups, r.startDrill,
+			r.reconcileMetadata,
 		} {
 			err = errors.Join(err, step(ctx, s))
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,7 +24,7 @@ import (
 
 // +kubebuilder:rbac:groups="",resources=secrets,verbs=create;get;list;patch;watch
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=create;get;patch
-// +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=create;get;list;patch;watch
+// +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=create;delete;get;list;patch;watch
 
 // reconcileSecret writes the credentials of backup pods. Every cluster has them, because a MySQLBackup or a restore
 // does not require spec.backup. In a paused cluster an existing certificate is still renewed.
@@ -71,6 +72,9 @@ func renew(issuer pki.CA, bundle []byte, live *corev1.Secret, s *state) (pki.Pai
 }
 
 func (r *Reconciler) reconcileNetworkPolicy(ctx context.Context, s *state) error {
+	if !resources.WantsNetworkPolicies(s.cluster) {
+		return kube.DeleteOwned(ctx, r.Client, s.cluster, naming.BackupNetworkPolicy(s.cluster.Name), &networkingv1.NetworkPolicy{})
+	}
 	_, _, err := kube.Apply(ctx, r.Client, naming.OwnerBackup, kube.NetworkPolicies(), backuppod.NetworkPolicy(r.input(s)))
 	return err
 }

@@ -65,8 +65,10 @@ func (r *Reconciler) children() []step {
 		{"services", r.reconcileServices},
 		{"policies", r.reconcilePolicies},
 		{"storage", r.reconcileStorage},
+		{"refusals", r.findRefusedPods},
 		{"statefulset", r.reconcileStatefulSet},
 		{"monitoring", r.reconcileMonitoring},
+		{"metadata", r.reconcileMetadata},
 	}
 }
 

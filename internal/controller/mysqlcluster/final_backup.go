@@ -21,6 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
 // +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlbackups,verbs=create;delete;get
@@ -157,6 +158,7 @@ func (r *Reconciler) createFinalBackup(ctx context.Context, s *scope, name strin
 	settings, _ := spec.ForCluster(s.cluster)
 	backup := spec.NewBackup(s.cluster.Namespace, name, s.cluster.Name, naming.TriggerFinal)
 	backup.Spec.RetentionDays = settings.RetentionDays
+	resources.Inherited(s.cluster).SetOn(backup)
 	switch err := r.Client.Create(ctx, backup, client.FieldOwner(naming.OwnerCluster)); {
 	case apierrors.IsForbidden(err) || apierrors.IsInvalid(err):
 		return err.Error(), nil

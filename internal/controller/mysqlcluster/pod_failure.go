@@ -11,6 +11,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -56,7 +57,7 @@ func containerFailure(c corev1.ContainerStatus) status.Problem {
 	}
 	switch waiting.Reason {
 	case "ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "RegistryUnavailable", "ImageInspectError":
-		return status.Problem{Reason: mysqlv1.ReasonImagePullFailed, Message: containerMessage(c.Name, waiting.Reason, waiting.Message)}
+		return status.Problem{Reason: mysqlv1.ReasonImagePullFailed, Message: pullMessage(c.Name, waiting)}
 	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
 		return status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: containerMessage(c.Name, waiting.Reason, waiting.Message)}
 	case "CrashLoopBackOff":
@@ -64,6 +65,20 @@ func containerFailure(c corev1.ContainerStatus) status.Problem {
 		return status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: containerMessage(c.Name, waiting.Reason, describeExit(c.LastTerminationState.Terminated))}
 	}
 	return status.Problem{}
+}
+
+// maxPullMessage leaves room for the remedy in a condition message.
+const maxPullMessage = 700
+
+// pullMessage describes a failed image pull. The operator's own pull secret is in another namespace, so instance pods
+// cannot use it.
+func pullMessage(container string, waiting *corev1.ContainerStateWaiting) string {
+	text := containerMessage(container, waiting.Reason, waiting.Message)
+	if container != naming.ContainerInstall {
+		return text
+	}
+	return kube.Truncate(text, maxPullMessage) + "; this is the operator's image: if its registry is private, " +
+		"create a pull secret in the cluster's namespace and add it to spec.imagePullSecrets"
 }
 
 func describeExit(t *corev1.ContainerStateTerminated) string {

@@ -124,6 +124,7 @@ func (r *Reconciler) createPVC(ctx context.Context, s *scope, name string) error
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, naming.AnnotationStorageGeneration, strconv.FormatInt(volume.Generation, 10))
 	}
 	// A PVC that already exists, without the label or just created by the StatefulSet, is found by the next reconcile.
+	resources.Inherited(s.cluster).SetOn(claim)
 	if err := client.IgnoreAlreadyExists(r.Client.Create(ctx, claim, client.FieldOwner(naming.OwnerCluster))); err != nil {
 		return fmt.Errorf("create PVC %s: %w", claim.Name, err)
 	}

@@ -84,7 +84,7 @@ func issueAll(s *scope, instances []string, live *corev1.Secret) (data map[strin
 	data = map[string][]byte{naming.KeyCACert: s.secrets.clusterCA.bundle}
 	for _, name := range instances {
 		pair := pki.Pair{CertPEM: live.Data[naming.CertKey(name)], KeyPEM: live.Data[naming.PrivateKey(name)]}
-		request := pki.InstanceRequest(s.cluster.Namespace, s.cluster.Name, name)
+		request := certificateRequest(s, name, pair)
 		if s.secrets.clusterCA.ca.StaleAmong(s.secrets.clusterCA.bundle, pair, request, s.now) != "" {
 			if pair, err = s.secrets.clusterCA.ca.Issue(request, s.now); err != nil {
 				return nil, nil, fmt.Errorf("issue certificate of %s: %w", name, err)
@@ -94,6 +94,21 @@ func issueAll(s *scope, instances []string, live *corev1.Secret) (data map[strin
 		data[naming.CertKey(name)], data[naming.PrivateKey(name)] = pair.CertPEM, pair.KeyPEM
 	}
 	return data, issued, nil
+}
+
+// certificateRequest describes the certificate of an instance. A cluster that is paused or has an invalid spec keeps
+// the names in its current certificate. Otherwise an invalid name would prevent every renewal.
+func certificateRequest(s *scope, instance string, current pki.Pair) pki.Request {
+	names := pki.ServerNames{ClusterDomain: s.in.Platform.ClusterDomain}
+	if s.mayChange() {
+		names.Extra = s.cluster.Spec.TLS.ExtraDNSNames
+		return names.Request(s.cluster.Namespace, s.cluster.Name, instance)
+	}
+	request := names.Request(s.cluster.Namespace, s.cluster.Name, instance)
+	if cert, err := pki.ParseCertificate(current.CertPEM); err == nil {
+		request.DNSNames = cert.DNSNames
+	}
+	return request
 }
 
 // bundleOf returns the trust bundle: the current CA, and the previous CA until the rotation is complete. The previous

@@ -8,13 +8,17 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
@@ -28,7 +32,7 @@ func (r *Reconciler) reconcileConfig(ctx context.Context, s *scope) kube.Outcome
 	if err != nil {
 		return kube.Retry(err)
 	}
-	_, _, err = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.ConfigMaps(), want)
+	_, _, err = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.ConfigMaps(), resources.Inherit(s.cluster, want))
 	return kube.From(err)
 }
 
@@ -38,23 +42,46 @@ func (r *Reconciler) reconcileConfig(ctx context.Context, s *scope) kube.Outcome
 func (r *Reconciler) reconcileServices(ctx context.Context, s *scope) kube.Outcome {
 	var failed error
 	for _, want := range resources.Services(s.in) {
-		_, _, err := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.Services(), want)
+		live, wrote, err := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.Services(), want)
+		if wrote && hadForeignType(live, ptr.Deref(want.Spec.Type, "")) {
+			s.found.events = append(s.found.events, events.ServiceTypeReverted(live.Name, string(live.Spec.Type)))
+		}
 		failed = errors.Join(failed, err)
 	}
 	return kube.From(failed)
 }
 
+// hadForeignType reports whether a user had changed the type of a Service directly, and not through the spec.
+func hadForeignType(before *corev1.Service, applied corev1.ServiceType) bool {
+	if before.Name == "" || before.Spec.Type == applied {
+		return false
+	}
+	owned, err := kube.Services().Extract(before, naming.OwnerCluster)
+	return err == nil && (owned.Spec == nil || owned.Spec.Type == nil)
+}
+
 // +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=create;get;list;patch;watch
-// +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=create;get;list;patch;watch
+// +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=create;delete;get;list;patch;watch
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=create;get;list;patch;watch
 
 // reconcilePolicies writes the ServiceAccount, the NetworkPolicy and the PodDisruptionBudget.
 func (r *Reconciler) reconcilePolicies(ctx context.Context, s *scope) kube.Outcome {
 	s.in.BlockEviction = s.blocksEviction()
 	_, _, account := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.ServiceAccounts(), resources.ServiceAccount(s.in))
-	_, _, policy := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.NetworkPolicies(), resources.NetworkPolicy(s.in))
+	policy := r.reconcileNetworkPolicy(ctx, s)
 	_, _, budget := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.PodDisruptionBudgets(), resources.PodDisruptionBudget(s.in))
 	return kube.From(errors.Join(account, policy, budget))
+}
+
+func (r *Reconciler) reconcileNetworkPolicy(ctx context.Context, s *scope) error {
+	if !resources.WantsNetworkPolicies(s.cluster) {
+		return kube.DeleteOwned(ctx, r.Client, s.cluster, naming.NetworkPolicy(s.cluster.Name), &networkingv1.NetworkPolicy{})
+	}
+	want, err := resources.NetworkPolicy(s.in)
+	if err == nil {
+		_, _, err = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.NetworkPolicies(), want)
+	}
+	return err
 }
 
 // +kubebuilder:rbac:groups=apps,resources=statefulsets,verbs=create;get;list;patch;watch
@@ -65,7 +92,14 @@ func (r *Reconciler) reconcileStatefulSet(ctx context.Context, s *scope) kube.Ou
 		return kube.Wait(kube.DeletionInterval, mysqlv1.ReasonDeleting)
 	}
 	s.in.Replicas = s.setReplicas()
-	want, err := resources.StatefulSet(s.in, s.set)
+	if s.in.Platform.AssignsUsers {
+		assigns, err := r.Client.NamespaceAssignsUsers(ctx, s.cluster.Namespace)
+		if err != nil {
+			return kube.Retry(err)
+		}
+		s.in.Platform.AssignsUsers = assigns
+	}
+	want, err := desiredStatefulSet(s)
 	if err != nil {
 		return kube.Stop(err, mysqlv1.ReasonInvalidSpec)
 	}
@@ -86,6 +120,29 @@ func (r *Reconciler) reconcileStatefulSet(ctx context.Context, s *scope) kube.Ou
 	return kube.Done()
 }
 
+// desiredStatefulSet builds the StatefulSet, including the parts that depend on the existing pods.
+func desiredStatefulSet(s *scope) (*appsv1ac.StatefulSetApplyConfiguration, error) {
+	want, err := resources.StatefulSet(s.in, s.set)
+	if err != nil {
+		return nil, err
+	}
+	var existing []*corev1.PodSpec
+	for _, pod := range s.pods {
+		existing = append(existing, &pod.Spec)
+	}
+	if s.set == nil {
+		resources.InheritInPVCTemplates(s.cluster, want)
+	} else {
+		existing = append(existing, &s.set.Spec.Template.Spec)
+	}
+	resources.SecureAddedContainers(want.Spec.Template.Spec, existing)
+	live := s.set
+	if len(s.found.refusedPods) > 0 {
+		live = nil // an admission policy may require a label that is not in the template yet
+	}
+	return want, resources.InheritInPodTemplate(s.cluster, resources.Inherit(s.cluster, want), live)
+}
+
 // +kubebuilder:rbac:groups=monitoring.coreos.com,resources=podmonitors,verbs=create;get;list;patch;watch
 // +kubebuilder:rbac:groups=monitoring.coreos.com,resources=prometheusrules,verbs=create;get;list;patch;watch
 
@@ -94,15 +151,15 @@ func (r *Reconciler) reconcileStatefulSet(ctx context.Context, s *scope) kube.Ou
 func (r *Reconciler) reconcileMonitoring(ctx context.Context, s *scope) kube.Outcome {
 	var failed error
 	if r.Monitoring() {
-		failed = r.applyMonitoring(ctx, resources.PodMonitor(s.in))
+		failed = r.applyMonitoring(ctx, s, resources.PodMonitor(s.in))
 	}
 	if r.Alerting() && s.ha().Opened {
-		failed = errors.Join(failed, r.applyMonitoring(ctx, resources.PrometheusRule(s.in)))
+		failed = errors.Join(failed, r.applyMonitoring(ctx, s, resources.PrometheusRule(s.in)))
 	}
 	return kube.From(failed)
 }
 
-func (r *Reconciler) applyMonitoring(ctx context.Context, want *unstructured.Unstructured) error {
+func (r *Reconciler) applyMonitoring(ctx context.Context, s *scope, want *unstructured.Unstructured) error {
 	live := &unstructured.Unstructured{}
 	live.SetGroupVersionKind(want.GroupVersionKind())
 	switch err := r.Client.Find(ctx, client.ObjectKeyFromObject(want), live); {
@@ -110,7 +167,7 @@ func (r *Reconciler) applyMonitoring(ctx context.Context, want *unstructured.Uns
 		if !kube.IsManaged(live, naming.OwnerCluster) {
 			return kube.TakenError{Kind: want.GetKind(), Name: want.GetName()}
 		}
-		if sameMonitor(want, live) {
+		if sameMonitor(want, live) && !resources.Inherited(s.cluster).SetOn(live) {
 			return nil
 		}
 	case !apierrors.IsNotFound(err):

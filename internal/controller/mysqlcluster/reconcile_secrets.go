@@ -127,6 +127,7 @@ func (r *Reconciler) createSecret(ctx context.Context, s *scope, name string, da
 		Type:       corev1.SecretTypeOpaque,
 		Data:       data,
 	}
+	resources.Inherited(s.cluster).SetOn(secret)
 	if err := r.Client.Create(ctx, secret, client.FieldOwner(naming.OwnerCluster)); err != nil {
 		return fmt.Errorf("create Secret %s: %w", name, err)
 	}

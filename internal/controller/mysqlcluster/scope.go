@@ -67,6 +67,8 @@ type found struct {
 	planned       bool   // the planner ran, so decision is set
 	connecting    bool   // the reconcile returned early to wait for streams
 	fastPath      bool   // the reconcile skipped everything except HA
+
+	refusedPods map[string]string // why the API server refuses the pod, by instance
 }
 
 // connecting reports whether the first connection attempt to an instance with a role is still in progress. Without this

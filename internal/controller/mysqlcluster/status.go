@@ -88,7 +88,7 @@ func gatherFacts(s *scope) status.Facts {
 		} else if i < f.Replicas {
 			f.NotReady = append(f.NotReady, name)
 		}
-		if o := podFailure(pod); o.Message != "" && f.PodFailure.Message == "" {
+		if o := s.startupFailure(name); o.Message != "" && f.PodFailure.Message == "" {
 			f.PodFailure = status.Problem{Reason: o.Reason, Message: name + ": " + o.Message}
 		}
 		if pod != nil && isOutdated(s.set, pod) {
@@ -172,11 +172,11 @@ func currentProblem(s *scope, name string) string {
 	reported := s.observations[name]
 	refused := s.found.decision.Refused[name]
 	fence := wantsFence(s.cluster, name)
-	switch o := podFailure(pod); {
-	case pod == nil:
-		return "its pod does not exist; if this persists, check `kubectl describe statefulset " + s.cluster.Name + "`"
+	switch o := s.startupFailure(name); {
 	case o.Message != "":
 		return o.Message
+	case pod == nil:
+		return "its pod does not exist; if this persists, check `kubectl describe statefulset " + s.cluster.Name + "`"
 	case unreachableMessage(pod, reported) != "":
 		return unreachableMessage(pod, reported)
 	case hangMessage(reported.Snapshot) != "":

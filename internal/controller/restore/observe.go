@@ -94,7 +94,7 @@ func (r *Reconciler) runJob(ctx context.Context, cluster *mysqlv1.MySQLCluster) 
 		failed.Status.Permanent = true
 		return failed, nil
 	}
-	if err := r.Tasks.SizeWorkVolume(ctx, &pod); err != nil {
+	if err := r.Tasks.Prepare(ctx, &pod); err != nil {
 		return taskpod.Observation{}, err
 	}
 	return r.Tasks.StartPod(ctx, pod)

@@ -48,7 +48,7 @@ func (r Runner) Start(ctx context.Context, job *batchv1.Job) (Observation, error
 
 // StartPod builds a Job and starts it. Invalid settings and missing Secrets result in a failed observation.
 func (r Runner) StartPod(ctx context.Context, pod backuppod.Pod) (Observation, error) {
-	if err := r.SizeWorkVolume(ctx, &pod); err != nil {
+	if err := r.Prepare(ctx, &pod); err != nil {
 		return Observation{}, err
 	}
 	job, invalid := backuppod.Job(pod)
@@ -62,8 +62,19 @@ func (r Runner) StartPod(ctx context.Context, pod backuppod.Pod) (Observation, e
 	return r.Start(ctx, job)
 }
 
-// SizeWorkVolume sets the InstanceSize of a pod from the PVCs of its cluster.
-func (r Runner) SizeWorkVolume(ctx context.Context, pod *backuppod.Pod) error {
+// Prepare completes a pod with what depends on other objects: the size of its work volume, and whether its namespace
+// assigns it a UID.
+func (r Runner) Prepare(ctx context.Context, pod *backuppod.Pod) (err error) {
+	if pod.Platform.AssignsUsers {
+		if pod.Platform.AssignsUsers, err = r.Client.NamespaceAssignsUsers(ctx, pod.Namespace); err != nil {
+			return err
+		}
+	}
+	return r.sizeWorkVolume(ctx, pod)
+}
+
+// sizeWorkVolume sets the InstanceSize of a pod from the PVCs of its cluster.
+func (r Runner) sizeWorkVolume(ctx context.Context, pod *backuppod.Pod) error {
 	if pod.Cluster == nil {
 		return nil
 	}

@@ -133,7 +133,17 @@ func containerFailure(container corev1.ContainerStatus) string {
 		}
 	}
 	if waiting := container.State.Waiting; waiting != nil && waiting.Message != "" {
-		return waiting.Reason + ": " + waiting.Message
+		return waiting.Reason + ": " + waiting.Message + pullAdvice(waiting.Reason)
 	}
 	return ""
+}
+
+// pullAdvice returns the remedy for a failed image pull, or "". The operator's own pull secret is in another namespace,
+// so backup pods cannot use it.
+func pullAdvice(reason string) string {
+	if reason != "ErrImagePull" && reason != "ImagePullBackOff" {
+		return ""
+	}
+	return "; for a private registry, including that of the operator's image, add a pull secret to spec.imagePullSecrets " +
+		"of the MySQLCluster or to the pod's ServiceAccount"
 }

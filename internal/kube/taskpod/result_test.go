@@ -65,9 +65,9 @@ func TestStartupFailureNamesTheCause(t *testing.T) {
 		return podIn(corev1.PodPending, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}})
 	}
 	for want, pod := range map[string]*corev1.Pod{
-		"the pod cannot be scheduled: no PVC": unschedulable,
-		"ErrImagePull: not found":             waiting("ErrImagePull", "not found"),
-		"":                                    waiting("PodInitializing", ""),
+		"the pod cannot be scheduled: no PVC":                  unschedulable,
+		"ErrImagePull: not found" + pullAdvice("ErrImagePull"): waiting("ErrImagePull", "not found"),
+		"": waiting("PodInitializing", ""),
 	} {
 		if got := startupFailure(pod); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -235,7 +235,7 @@ func (p Pod) workVolume() corev1.VolumeSource {
 		return emptyDir()
 	}
 	template := &corev1.PersistentVolumeClaimTemplate{
-		ObjectMeta: metav1.ObjectMeta{Labels: p.labels()}, Spec: pvcSpec(p.Cluster, size),
+		ObjectMeta: inherit(p.Cluster, metav1.ObjectMeta{Labels: p.labels()}), Spec: pvcSpec(p.Cluster, size),
 	}
 	return corev1.VolumeSource{Ephemeral: &corev1.EphemeralVolumeSource{VolumeClaimTemplate: template}}
 }

@@ -94,9 +94,15 @@ func (p Pod) labels() map[string]string {
 }
 
 func (p Pod) objectMeta() metav1.ObjectMeta {
-	return metav1.ObjectMeta{
+	return inherit(p.Cluster, metav1.ObjectMeta{
 		Name: p.Name, Namespace: p.Namespace, Labels: p.labels(), OwnerReferences: []metav1.OwnerReference{p.Owner},
-	}
+	})
+}
+
+// inherit adds the cluster's spec.inheritedMetadata. The cluster may be nil.
+func inherit(cluster *mysqlv1.MySQLCluster, meta metav1.ObjectMeta) metav1.ObjectMeta {
+	resources.Inherited(cluster).SetOn(&meta)
+	return meta
 }
 
 // needsMySQL reports whether the task runs programs of the MySQL image.
@@ -142,7 +148,7 @@ func (p Pod) template() (corev1.PodTemplateSpec, error) {
 	for _, pvc := range files.pvcs {
 		labels[naming.LabelUsesPVC(pvc)] = "true"
 	}
-	return corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: pod}, nil
+	return corev1.PodTemplateSpec{ObjectMeta: inherit(p.Cluster, metav1.ObjectMeta{Labels: labels}), Spec: pod}, nil
 }
 
 func (p Pod) mysqlImage() string {

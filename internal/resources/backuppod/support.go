@@ -24,7 +24,7 @@ func DefaultPVC(c *mysqlv1.MySQLCluster) *corev1.PersistentVolumeClaim {
 	labels := Selector(c.Name)
 	labels[naming.LabelAppManagedBy] = naming.AppManagedBy
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: naming.BackupPVC(c.Name), Namespace: c.Namespace, Labels: labels},
+		ObjectMeta: inherit(c, metav1.ObjectMeta{Name: naming.BackupPVC(c.Name), Namespace: c.Namespace, Labels: labels}),
 		Spec:       pvcSpec(c, *settings.VolumeSize),
 	}
 }
@@ -41,7 +41,7 @@ func NetworkPolicy(in resources.Input) *networkingv1ac.NetworkPolicyApplyConfigu
 	}
 	clone := ingressRule(naming.PortMySQL).
 		WithFrom(networkingv1ac.NetworkPolicyPeer().WithPodSelector(matching(resources.Selector(in.Cluster))))
-	return networkingv1ac.NetworkPolicy(naming.BackupNetworkPolicy(in.Cluster.Name), in.Cluster.Namespace).
+	return resources.Inherit(in.Cluster, networkingv1ac.NetworkPolicy(naming.BackupNetworkPolicy(in.Cluster.Name), in.Cluster.Namespace)).
 		WithLabels(resources.Labels(in.Cluster)).
 		WithOwnerReferences(resources.Owner(in.Cluster)).
 		WithSpec(networkingv1ac.NetworkPolicySpec().

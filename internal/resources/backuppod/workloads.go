@@ -116,7 +116,7 @@ func Archiver(in resources.Input) (*appsv1ac.DeploymentApplyConfiguration, error
 		return nil, fmt.Errorf("convert the pod template of %s: %w", p.Name, err)
 	}
 	// The operator's cache selects the Deployment by naming.LabelCluster. Its pods do not inherit that label.
-	return appsv1ac.Deployment(p.Name, p.Namespace).
+	return resources.Inherit(in.Cluster, appsv1ac.Deployment(p.Name, p.Namespace)).
 		WithLabels(resources.Selector(in.Cluster)).
 		WithLabels(p.labels()).
 		WithOwnerReferences(resources.Owner(in.Cluster)).
