@@ -467,15 +467,47 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: annotations are added to the objects.
+                    description: annotations are added to the objects. The prefix
+                      mysql.keelson.dev/ is reserved.
                     maxProperties: 32
                     type: object
+                    x-kubernetes-validations:
+                    - message: the annotation prefix mysql.keelson.dev/ is reserved
+                        for the operator
+                      messageExpression: '''%s: the annotation prefix mysql.keelson.dev/
+                        is reserved for the operator''.format([self.filter(k, k.startsWith(''mysql.keelson.dev/''))])'
+                      rule: self.all(k, !k.startsWith('mysql.keelson.dev/'))
                   labels:
                     additionalProperties:
                       type: string
-                    description: labels are added to the objects.
+                    description: |-
+                      labels are added to the objects. Reserved are the prefix mysql.keelson.dev/, the keys app.kubernetes.io/name,
+                      app.kubernetes.io/component and app.kubernetes.io/managed-by, and the keys that Kubernetes sets on pods.
                     maxProperties: 32
                     type: object
+                    x-kubernetes-validations:
+                    - message: the label prefix mysql.keelson.dev/ and the labels
+                        app.kubernetes.io/name, component and managed-by are reserved
+                        for the operator
+                      messageExpression: '''%s: the label prefix mysql.keelson.dev/
+                        and the labels app.kubernetes.io/name, component and managed-by
+                        are reserved for the operator''.format([self.filter(k, k.startsWith(''mysql.keelson.dev/'')
+                        || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/managed-by''])])'
+                      rule: '!self.exists(k, k.startsWith(''mysql.keelson.dev/'')
+                        || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/managed-by''])'
+                    - message: 'Kubernetes sets this label on pods and selects them
+                        by it: choose another key'
+                      messageExpression: '''%s: Kubernetes sets this label on pods
+                        and selects them by it: choose another key''.format([self.filter(k,
+                        k.startsWith(''batch.kubernetes.io/'') || k in [''statefulset.kubernetes.io/pod-name'',
+                        ''apps.kubernetes.io/pod-index'', ''controller-revision-hash'',
+                        ''pod-template-hash'', ''controller-uid'', ''job-name''])])'
+                      rule: '!self.exists(k, k.startsWith(''batch.kubernetes.io/'')
+                        || k in [''statefulset.kubernetes.io/pod-name'', ''apps.kubernetes.io/pod-index'',
+                        ''controller-revision-hash'', ''pod-template-hash'', ''controller-uid'',
+                        ''job-name''])'
                 type: object
               mysql:
                 description: mysql configures the MySQL server.
@@ -716,8 +748,9 @@ spec:
                 description: networkPolicy configures who may connect to the instances.
                 properties:
                   clients:
-                    description: clients lists the peers that may connect to MySQL.
-                      If it is unset, all may.
+                    description: |-
+                      clients lists the peers that may connect to MySQL (port 3306), as in the from field of a NetworkPolicy. If it is
+                      unset, all may.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -851,15 +884,17 @@ spec:
                           x-kubernetes-map-type: atomic
                       type: object
                     maxItems: 32
+                    minItems: 1
                     type: array
                     x-kubernetes-list-type: atomic
                   enabled:
-                    description: enabled determines whether the operator creates the
-                      NetworkPolicy. The default is true.
+                    description: |-
+                      enabled determines whether the operator creates NetworkPolicies for the instances and the backup pods. The default
+                      is true. With false, it deletes them.
                     type: boolean
                   metrics:
-                    description: metrics lists the peers that may scrape metrics.
-                      If it is unset, all may.
+                    description: metrics lists the peers that may scrape the instances'
+                      metrics (port 9104). If it is unset, all may.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -993,9 +1028,16 @@ spec:
                           x-kubernetes-map-type: atomic
                       type: object
                     maxItems: 32
+                    minItems: 1
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .enabled
+                  message: 'clients and metrics have no effect while the NetworkPolicy
+                    is disabled: remove them, or set enabled to true'
+                  rule: '!has(self.enabled) || self.enabled || (!has(self.clients)
+                    && !has(self.metrics))'
               placement:
                 description: placement configures pod scheduling.
                 properties:
@@ -2159,8 +2201,9 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: annotations are added to the pods. The prefix mysql.keelson.dev/
-                      is reserved.
+                    description: |-
+                      annotations are added to the pods, and take precedence over inheritedMetadata. The prefix mysql.keelson.dev/ is
+                      reserved.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
@@ -2172,17 +2215,23 @@ spec:
                   labels:
                     additionalProperties:
                       type: string
-                    description: labels are added to the pods. The prefixes mysql.keelson.dev/
-                      and app.kubernetes.io/ are reserved.
+                    description: |-
+                      labels are added to the pods, and take precedence over inheritedMetadata. The prefix mysql.keelson.dev/ and the keys
+                      app.kubernetes.io/name, app.kubernetes.io/component and app.kubernetes.io/managed-by are reserved.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: the label prefixes mysql.keelson.dev/ and app.kubernetes.io/
-                        are reserved for the operator
-                      messageExpression: '''%s: the label prefixes mysql.keelson.dev/
-                        and app.kubernetes.io/ are reserved for the operator''.format([self.filter(k,
-                        k.startsWith(''mysql.keelson.dev/'') || k.startsWith(''app.kubernetes.io/''))])'
-                      rule: self.all(k, !k.startsWith('mysql.keelson.dev/') && !k.startsWith('app.kubernetes.io/'))
+                    - message: the label prefix mysql.keelson.dev/ and the labels
+                        app.kubernetes.io/name, component and managed-by are reserved
+                        for the operator
+                      messageExpression: '''%s: the label prefix mysql.keelson.dev/
+                        and the labels app.kubernetes.io/name, component and managed-by
+                        are reserved for the operator''.format([self.filter(k, k.startsWith(''mysql.keelson.dev/'')
+                        || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/managed-by''])])'
+                      rule: '!self.exists(k, k.startsWith(''mysql.keelson.dev/'')
+                        || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/managed-by''])'
                   spec:
                     description: |-
                       spec is a PodSpec that is applied to the operator's as a strategic merge patch. Use an existing container name to
@@ -2190,7 +2239,8 @@ spec:
                       cannot be replaced. The exception is the volume tmp, which holds mysqld's temporary files on the node's disk by
                       default, and may be set to an ephemeral volume or another emptyDir. References to the Secrets <name>-ca, <name>-tls
                       and <name>-internal are rejected. Apart from that, setting this field is as powerful as creating pods in the
-                      namespace.
+                      namespace. An unprivileged added container defaults to allowPrivilegeEscalation: false and to dropping all
+                      capabilities, as the restricted Pod Security Standard requires.
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
               replicas:
@@ -2332,18 +2382,36 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: annotations are added to the Service.
+                        description: |-
+                          annotations are added to the Service, for example to configure a cloud load balancer. They take precedence over
+                          inheritedMetadata. The prefix mysql.keelson.dev/ is reserved.
                         maxProperties: 32
                         type: object
+                        x-kubernetes-validations:
+                        - message: the annotation prefix mysql.keelson.dev/ is reserved
+                            for the operator
+                          messageExpression: '''%s: the annotation prefix mysql.keelson.dev/
+                            is reserved for the operator''.format([self.filter(k,
+                            k.startsWith(''mysql.keelson.dev/''))])'
+                          rule: self.all(k, !k.startsWith('mysql.keelson.dev/'))
                       loadBalancerSourceRanges:
-                        description: loadBalancerSourceRanges lists the CIDRs that
-                          may connect through a LoadBalancer.
+                        description: |-
+                          loadBalancerSourceRanges lists the CIDRs that may connect through the load balancer, for example 203.0.113.0/24. If
+                          it is empty, all addresses may.
                         items:
                           maxLength: 64
                           type: string
                         maxItems: 64
                         type: array
                         x-kubernetes-list-type: atomic
+                      nodePort:
+                        description: |-
+                          nodePort is the port on each node for the types NodePort and LoadBalancer. If it is unset, Kubernetes allocates one,
+                          which stays the same until the Service is deleted or changed to ClusterIP.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
                       type:
                         description: type is ClusterIP (the default), NodePort or
                           LoadBalancer.
@@ -2353,6 +2421,16 @@ spec:
                         - LoadBalancer
                         type: string
                     type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .loadBalancerSourceRanges
+                      message: loadBalancerSourceRanges requires type LoadBalancer;
+                        for other types, restrict clients with networkPolicy.clients
+                      rule: '!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges)
+                        == 0 || (has(self.type) && self.type == ''LoadBalancer'')'
+                    - fieldPath: .nodePort
+                      message: nodePort requires type NodePort or LoadBalancer
+                      rule: '!has(self.nodePort) || (has(self.type) && self.type !=
+                        ''ClusterIP'')'
                   rw:
                     description: rw configures the Service <name>-rw, which selects
                       the primary.
@@ -2360,18 +2438,36 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: annotations are added to the Service.
+                        description: |-
+                          annotations are added to the Service, for example to configure a cloud load balancer. They take precedence over
+                          inheritedMetadata. The prefix mysql.keelson.dev/ is reserved.
                         maxProperties: 32
                         type: object
+                        x-kubernetes-validations:
+                        - message: the annotation prefix mysql.keelson.dev/ is reserved
+                            for the operator
+                          messageExpression: '''%s: the annotation prefix mysql.keelson.dev/
+                            is reserved for the operator''.format([self.filter(k,
+                            k.startsWith(''mysql.keelson.dev/''))])'
+                          rule: self.all(k, !k.startsWith('mysql.keelson.dev/'))
                       loadBalancerSourceRanges:
-                        description: loadBalancerSourceRanges lists the CIDRs that
-                          may connect through a LoadBalancer.
+                        description: |-
+                          loadBalancerSourceRanges lists the CIDRs that may connect through the load balancer, for example 203.0.113.0/24. If
+                          it is empty, all addresses may.
                         items:
                           maxLength: 64
                           type: string
                         maxItems: 64
                         type: array
                         x-kubernetes-list-type: atomic
+                      nodePort:
+                        description: |-
+                          nodePort is the port on each node for the types NodePort and LoadBalancer. If it is unset, Kubernetes allocates one,
+                          which stays the same until the Service is deleted or changed to ClusterIP.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
                       type:
                         description: type is ClusterIP (the default), NodePort or
                           LoadBalancer.
@@ -2381,6 +2477,16 @@ spec:
                         - LoadBalancer
                         type: string
                     type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .loadBalancerSourceRanges
+                      message: loadBalancerSourceRanges requires type LoadBalancer;
+                        for other types, restrict clients with networkPolicy.clients
+                      rule: '!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges)
+                        == 0 || (has(self.type) && self.type == ''LoadBalancer'')'
+                    - fieldPath: .nodePort
+                      message: nodePort requires type NodePort or LoadBalancer
+                      rule: '!has(self.nodePort) || (has(self.type) && self.type !=
+                        ''ClusterIP'')'
                 type: object
               storage:
                 description: storage configures the data volume of each instance.
@@ -2453,8 +2559,10 @@ spec:
                 description: tls configures TLS for client connections.
                 properties:
                   extraDNSNames:
-                    description: extraDNSNames are added to the server certificate,
-                      so that clients can verify it under other names.
+                    description: |-
+                      extraDNSNames are added to the server certificate, so that clients can verify it under other names, for example
+                      db.example.com or *.db.example.com. A change reissues the certificates, and the instances load them within about two
+                      minutes without a restart.
                     items:
                       maxLength: 253
                       type: string
