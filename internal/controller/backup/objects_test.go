@@ -11,6 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/backup"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterbackup"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -65,7 +67,8 @@ func TestDisabledNetworkPolicyOfBackupPodsIsDeleted(t *testing.T) {
 
 func TestBackupPodsHaveAUserInANamespaceWithoutAUIDRange(t *testing.T) {
 	e := newEnv(t)
-	e.backups.Platform.AssignsUsers, e.clusters.Platform.AssignsUsers = true, true
+	e.backups.(*backup.Reconciler).Platform.AssignsUsers = true
+	e.clusters.(*clusterbackup.Reconciler).Platform.AssignsUsers = true
 	e.newCluster(&mysqlv1.BackupSpec{})
 	e.round()
 	job, _ := e.job()
