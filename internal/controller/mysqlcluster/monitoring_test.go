@@ -59,11 +59,11 @@ func TestMonitoringIsCreatedOnceItsAPIsExist(t *testing.T) {
 		group := spec["groups"].([]any)[0].(map[string]any)
 		group["rules"] = append(group["rules"].([]any), map[string]any{"alert": "OfAnEarlierRelease", "expr": "vector(1)"})
 	})
-	for _, inherited := range []map[string]string{{"release": "prometheus"}, nil} {
+	for _, inherited := range []map[string]string{{"team": "db"}, nil} {
 		e.inherit(inherited)
 		for _, object := range []*unstructured.Unstructured{monitor.DeepCopy(), rule.DeepCopy()} {
 			e.must(e.api.Get(t.Context(), client.ObjectKeyFromObject(object), object))
-			checkInherited(t, object, inherited, "release")
+			checkInherited(t, object, inherited, "team")
 		}
 	}
 	t.Cleanup(func() {
