@@ -107,6 +107,7 @@ func windowOpens(window *mysqlv1.MaintenanceWindow, now time.Time) time.Time {
 func addUpdateFacts(s *scope, hooks updateHooks, i *rollout.Instance) {
 	pod, p := s.pods[i.Name], s.progress()
 	if pod == nil {
+		i.Problem = s.found.refusedPods[i.Name]
 		return
 	}
 	if reported := s.observations[i.Name].Snapshot; i.Reachable && isReportOf(reported, pod) {
