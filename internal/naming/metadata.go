@@ -14,9 +14,6 @@ const (
 	AnnotationInheritedAnnotations = Group + "/inherited-annotations"
 )
 
-// AnnotationTemplateHash is set on the StatefulSet. It is the hash of the pod template without inherited metadata.
-const AnnotationTemplateHash = Group + "/template-hash"
-
 // IsOperatorKey reports whether a label or annotation key has the operator's prefix.
 func IsOperatorKey(key string) bool { return strings.HasPrefix(key, Group+"/") }
 

@@ -3,16 +3,14 @@
 package resources
 
 import (
-	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -133,21 +131,9 @@ func InheritInPVCTemplates(cluster *mysqlv1.MySQLCluster, want *appsv1ac.Statefu
 	}
 }
 
-// InheritInPodTemplate adds spec.inheritedMetadata to the pod template. While the rest of the template equals that of
-// live, which may be nil, it keeps the metadata of live. Otherwise a new label would mark every pod as needing a
+// InheritInPodTemplate adds spec.inheritedMetadata to the pod template, except for the keys that it already has. Call
+// it after StatefulSet has computed the template's hash. Otherwise a new label would mark every pod as needing a
 // restart, although the operator updates the pods in place.
-func InheritInPodTemplate(cluster *mysqlv1.MySQLCluster, want *appsv1ac.StatefulSetApplyConfiguration, live *appsv1.StatefulSet) error {
-	template := want.Spec.Template
-	text, err := json.Marshal(template)
-	if err != nil {
-		return fmt.Errorf("write pod template: %w", err)
-	}
-	hash := naming.ShortHash(string(text))
-	want.WithAnnotations(map[string]string{naming.AnnotationTemplateHash: hash})
-	m := Inherited(cluster).without(template.Labels, template.Annotations)
-	if live != nil && live.Annotations[naming.AnnotationTemplateHash] == hash {
-		m = inheritedBy(&live.Spec.Template)
-	}
-	addToTemplate(m, template)
-	return nil
+func InheritInPodTemplate(cluster *mysqlv1.MySQLCluster, template *corev1ac.PodTemplateSpecApplyConfiguration) {
+	addToTemplate(Inherited(cluster).without(template.Labels, template.Annotations), template)
 }

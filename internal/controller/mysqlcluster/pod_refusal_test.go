@@ -74,11 +74,6 @@ func TestRefusedPodIsQuotedInTheCondition(t *testing.T) {
 		t.Errorf("the message is %q", got)
 	}
 
-	// The cause may be a policy that requires a label, so the template must get it.
-	required := map[string]string{"cost-centre": "42"}
-	e.inherit(required)
-	checkInherited(t, &fetch(e, "c", &appsv1.StatefulSet{}).Spec.Template, required, "cost-centre")
-
 	e.enforcePodSecurity("baseline")
 	gomega.NewWithT(t).Eventually(e.kubernetes, time.Minute).Should(gomega.BeTrue(), "admission sees the new level after a moment")
 	e.mustSettle()

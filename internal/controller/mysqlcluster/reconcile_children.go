@@ -136,11 +136,8 @@ func desiredStatefulSet(s *scope) (*appsv1ac.StatefulSetApplyConfiguration, erro
 		existing = append(existing, &s.set.Spec.Template.Spec)
 	}
 	resources.SecureAddedContainers(want.Spec.Template.Spec, existing)
-	live := s.set
-	if len(s.found.refusedPods) > 0 {
-		live = nil // an admission policy may require a label that is not in the template yet
-	}
-	return want, resources.InheritInPodTemplate(s.cluster, resources.Inherit(s.cluster, want), live)
+	resources.InheritInPodTemplate(s.cluster, want.Spec.Template)
+	return resources.Inherit(s.cluster, want), nil
 }
 
 // +kubebuilder:rbac:groups=monitoring.coreos.com,resources=podmonitors,verbs=create;get;list;patch;watch
