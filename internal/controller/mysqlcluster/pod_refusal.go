@@ -19,9 +19,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// refusalInterval is how long a pod may be missing before the operator looks for the cause, and how often it looks
-// again. Events are not watched, and an ordinary restart must not cause requests for them.
-const refusalInterval = 5 * time.Second
+// missingPodInterval is how long a pod may be missing before the operator looks for the cause, and how often it
+// looks again. Events are not watched, and an ordinary restart must not cause requests for them.
+const missingPodInterval = 5 * time.Second
 
 // Reasons of the StatefulSet controller's events.
 const (
@@ -36,8 +36,8 @@ const (
 func (r *Reconciler) findRefusedPods(ctx context.Context, s *scope) kube.Outcome {
 	out, overdue := kube.Done(), []string(nil)
 	for _, name := range s.missingPods() {
-		out = kube.Wait(refusalInterval, mysqlv1.ReasonInstancesNotReady)
-		if s.now.Sub(s.seen[name].since) >= refusalInterval {
+		out = kube.Wait(missingPodInterval, mysqlv1.ReasonInstancesNotReady)
+		if s.now.Sub(s.seen[name].since) >= missingPodInterval {
 			overdue = append(overdue, name)
 		}
 	}

@@ -68,7 +68,7 @@ func TestRefusedPodIsQuotedInTheCondition(t *testing.T) {
 		InvolvedObject: corev1.ObjectReference{Kind: "StatefulSet", Namespace: set.Namespace, Name: set.Name, UID: set.UID},
 		Type:           corev1.EventTypeWarning, Reason: reasonFailedCreate, Message: refusal,
 	})
-	e.clock.SetTime(e.clock.Now().Add(refusalInterval))
+	e.clock.SetTime(e.clock.Now().Add(missingPodInterval))
 	e.mustSettle()
 	if got := e.mustBe(mysqlv1.ConditionReady, metav1.ConditionFalse, mysqlv1.ReasonPodRefused).Message; got != "c-0: "+refusal {
 		t.Errorf("the message is %q", got)
