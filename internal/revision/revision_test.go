@@ -24,7 +24,7 @@ func full() *mysqlv1.MySQLCluster {
 
 // If this name changes, an operator upgrade restarts the instances of existing clusters.
 func TestNameIsStable(t *testing.T) {
-	if got, want := Of(full()).Name, "NAME"; got != want {
+	if got, want := Of(full()).Name, "781a617d17"; got != want {
 		t.Errorf("name = %s, want %s; encoded as %s", got, want, Of(full()).Status().Spec)
 	}
 }

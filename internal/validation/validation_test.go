@@ -96,6 +96,15 @@ func createRows() map[string]row {
 		"an impatient maxAckDelay": {
 			func(s *spec) { s.Replication.MaxAckDelay = duration(2*time.Second - 1) }, "spec.replication.maxAckDelay", messageMaxAckDelay,
 		},
+		"a negative soak": {func(s *spec) { s.UpdateStrategy.Soak = duration(-1) }, "spec.updateStrategy.soak", messageSoak},
+		"an update timeout of a second": {
+			func(s *spec) { s.UpdateStrategy.Timeout = duration(time.Second) }, "spec.updateStrategy.timeout", messageUpdateTimeout,
+		},
+		"a window of a second": {
+			func(s *spec) {
+				s.UpdateStrategy.Window = &mysqlv1.MaintenanceWindow{Schedule: "@daily", Duration: *duration(time.Second)}
+			}, "spec.updateStrategy.window.duration", messageWindowDuration,
+		},
 		"a negative delay":                 {func(s *spec) { s.Failover.Delay = duration(-1) }, "spec.failover.delay", messageFailoverDelay},
 		"a delay of two hours":             {func(s *spec) { s.Failover.Delay = duration(2 * time.Hour) }, "spec.failover.delay", messageFailoverDelay},
 		"a timeout of nothing":             {func(s *spec) { s.Switchover.Timeout = duration(0) }, "spec.switchover.timeout", messageSwitchoverTimeout},

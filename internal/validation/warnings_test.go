@@ -66,6 +66,7 @@ func TestWarnings(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			before, cluster := &mysqlv1.MySQLCluster{Spec: *calm()}, &mysqlv1.MySQLCluster{Spec: *calm()}
+			cluster.Spec.UpdateStrategy.Mode = mysqlv1.UpdateManual // the warnings about restarts have their own test
 			test.change(&cluster.Spec)
 			got := Warnings(cluster)
 			if diff := cmp.Diff(test.want, got); diff != "" {

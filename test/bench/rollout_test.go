@@ -50,9 +50,9 @@ func (d *disruption) row() string {
 		ledger.Percentile(d.totals, 50).Round(100*time.Millisecond))
 }
 
-// TestRollout prints the longest write gap and the total time of a rolling restart of three instances. The baselines are
-// a requested switchover, and the StatefulSet controller's rolling update of plain semi-synchronous servers. The soak
-// is set to zero, because it only adds its length to the total.
+// TestRollout prints the longest write gap and the total time of a rolling restart of three instances. The baselines
+// are a requested switchover, and the StatefulSet controller's rolling update of plain semi-synchronous servers. The
+// soak is set to zero, because it only adds its length to the total.
 func TestRollout(t *testing.T) {
 	ns := namespace(t)
 	ours := keelson{cluster(t, ns, "ours", 3, func(s *mysqlv1.MySQLClusterSpec) { s.UpdateStrategy.Soak = &metav1.Duration{} })}
@@ -128,8 +128,7 @@ func restartableSemiSync(t *testing.T, ns string) plain {
 	must(t, env.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: p.name}, set))
 	changed := set.DeepCopy()
 	script := &changed.Spec.Template.Spec.Containers[0].Command[2]
-	// Persisted variables are read only without --no-defaults, and the default relay log name contains the host name,
-	// which is stable in a StatefulSet.
+	// With --no-defaults, mysqld would ignore the persisted variables.
 	*script = strings.NewReplacer("while true; do mysqld --no-defaults", "exec mysqld --defaults-file=/dev/null", "; sleep 1; done", "").Replace(*script)
 	must(t, env.Patch(t.Context(), changed, client.MergeFrom(set)))
 	awaitStatefulSet(t, p)

@@ -32,6 +32,7 @@ func TestConversionWebhookMayBeDown(t *testing.T) {
 	}
 
 	server.StopConverting(t)
+	e.edit(manual)
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.MySQL.Config = map[string]string{"max_connections": "500"} })
 	e.mustSettle()
 	e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending)

@@ -49,7 +49,10 @@ spec:
     metadata:
       annotations:
         mysql.keelson.dev/config-hash: 494ab875790e6837
+        mysql.keelson.dev/revision: 98db65895b
         mysql.keelson.dev/serves-backups: "true"
+        mysql.keelson.dev/settings: '{"version":"9.7.4","config":{"a_first":"1","max_connections":"500"}}'
+        mysql.keelson.dev/template-hash: b673e70b18c067df
         note: mine
       labels:
         app.kubernetes.io/component: database
@@ -250,9 +253,13 @@ spec:
         name: bin
       - emptyDir: {}
         name: tmp
-      - configMap:
+      - downwardAPI:
           defaultMode: 292
-          name: db-config
+          items:
+          - fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.annotations['mysql.keelson.dev/settings']
+            path: settings.json
         name: config
       - name: internal
         secret:
@@ -552,8 +559,7 @@ spec:
       annotations:
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlclusternotwritable
         summary: No instance of shop/db is known to accept writes.
-      expr: (max(mysql_instance_open{job="shop/db"} unless mysql_instance_hung{job="shop/db"}
-        == 1) or vector(0)) == 0
+      expr: (max(mysql_instance_open{job="shop/db"}) or vector(0)) == 0
       for: 1m
       labels:
         cluster: db
@@ -599,29 +605,6 @@ spec:
           }} left.
       expr: mysql_instance_disk_free_bytes{job="shop/db"} / mysql_instance_disk_size_bytes{job="shop/db"}
         < 0.15
-      for: 5m
-      labels:
-        cluster: db
-        namespace: shop
-        severity: warning
-    - alert: MySQLNeededBinlogsPurged
-      annotations:
-        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlneededbinlogspurged
-        summary: '{{ $labels.pod }} of shop/db ran out of space and purged binlogs
-          that a replica or the archive still needed.'
-      expr: increase(mysql_instance_needed_binlogs_purged_total{job="shop/db"}[1h])
-        > 0
-      for: 0m
-      labels:
-        cluster: db
-        namespace: shop
-        severity: warning
-    - alert: MySQLEventsNotRunning
-      annotations:
-        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqleventsnotrunning
-        summary: '{{ $value }} scheduled events of shop/db do not run, because their
-          state on the previous primary is unknown.'
-      expr: mysql_instance_unrecorded_events{job="shop/db"} > 0
       for: 5m
       labels:
         cluster: db
