@@ -17,8 +17,11 @@ IMAGE_DIR ?= $(CURDIR)/dist/images
 # IMAGES are the archives that cluster-load loads. It is a shell pattern, so that it also matches archives that the same
 # make run has just written.
 IMAGES ?= $(IMAGE_DIR)/*.tar
-# MYSQL_SERIES is 9.7 (Debian's build) or 8.4 (conda-forge's build, which needs micromamba).
+# MYSQL_SERIES is 9.7 (Debian's build), or 8.4, 8.0 or a version such as 8.0.33 (conda-forge's builds, which need
+# micromamba).
 MYSQL_SERIES ?= 9.7
+# MYSQL_VERSIONS are the conda-forge builds that cluster-load-mysql loads. The upgrade tests need these.
+MYSQL_VERSIONS ?= 8.0.32 8.0.33 8.4.0 8.4.2
 export MYSQL_IMAGE PAUSE_IMAGE
 
 ##@ Development cluster
@@ -73,6 +76,14 @@ cluster-load-s3: $(TOOL_versitygw)
 	@$(DEVIMAGES) s3 --binary '$(TOOL_versitygw)' --image '$(S3_IMAGE)' --out '$(ROOT)/_output/s3.tar' >&2
 	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$(ROOT)/_output/s3.tar' >&2
 	@echo '$(S3_IMAGE)'
+
+# The archives stay in the cache. Prints the versions.
+.PHONY: cluster-load-mysql
+cluster-load-mysql: ## Load the images of MYSQL_VERSIONS="8.0.32 …" into the cluster's registry; needs micromamba.
+	@for version in $(MYSQL_VERSIONS); do \
+		archive="$$($(DEVIMAGES) mysql --series "$$version")" && $(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load "$$archive" >&2 || exit 1; \
+	done
+	@echo '$(MYSQL_VERSIONS)'
 
 .PHONY: images
 images: images-operator ## Build the operator and MySQL images as OCI archives in dist/images, without Docker.

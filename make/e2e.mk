@@ -24,6 +24,13 @@ quickstart: ## Create a replicated MySQL cluster from scratch (KUBECONTEXT=… I
 e2e-core: $(TOOL_gotestsum) ## Run the core end-to-end tests.
 	$(call on_cluster,$(call gotest,e2e-core,.,-tags e2e -count=1 -timeout 30m -run "^TestCore" ./test/e2e))
 
+# hack/on-cluster loads the other MySQL versions only for these targets.
+e2e e2e-upgrade: export LOAD_MYSQL_VERSIONS = 1
+
+.PHONY: e2e-upgrade
+e2e-upgrade: $(TOOL_gotestsum) ## Run the end-to-end tests that change the MySQL version; needs micromamba.
+	$(call on_cluster,$(call gotest,e2e-upgrade,.,-tags e2e -count=1 -timeout 60m -run "^TestUpgrade" ./test/e2e))
+
 .PHONY: e2e
 e2e: $(if $(E2E_KUBECONFIG),,test-devcluster) $(TOOL_gotestsum) ## Run all end-to-end tests, and first test-devcluster if the development cluster is used.
 	$(call on_cluster,$(call gotest,e2e,.,-tags e2e -count=1 -timeout 150m ./test/e2e))

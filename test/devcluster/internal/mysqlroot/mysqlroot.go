@@ -4,12 +4,14 @@ package mysqlroot
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,11 +24,12 @@ import (
 const (
 	// Series is the series that the Debian tree must contain. Samples and tests are written for it.
 	Series = "9.7"
-	// LTS is the previous series. It is no longer in Debian, so it comes from conda-forge.
-	LTS = "8.4"
-	// SeriesUsage explains a flag that takes one of them.
-	SeriesUsage = "series of MySQL: " + Series + " from Debian, or " + LTS + " from conda-forge"
+	// SeriesUsage explains a flag that takes a series or a version.
+	SeriesUsage = "MySQL " + Series + " from Debian, or 8.4, 8.0 or one of their versions (such as 8.0.32) from conda-forge"
 )
+
+// condaRequest matches the series that Debian no longer has, and their versions.
+var condaRequest = regexp.MustCompile(`^8\.[04](\.[0-9]+)?$`)
 
 // suite is the only suite of Debian that has MySQL.
 const suite = "sid"
@@ -46,13 +49,13 @@ type Tree struct {
 // Source configures how a tree is built.
 type Source struct {
 	Cache      string    // directory of the cache
-	Series     string    // Series or LTS; empty: Series
+	Series     string    // see SeriesUsage; empty: Series
 	AptSources string    // directory of apt's configuration, usually /etc/apt
 	Progress   io.Writer // one line per step
 }
 
-// Ensure returns the newest cached tree of the series, and builds one if there is none. Concurrent callers wait for one
-// build.
+// Ensure returns the cached tree of the version, or the newest of the series, and builds one if there is none.
+// Concurrent callers wait for one build.
 func (s Source) Ensure(ctx context.Context) (Tree, error) {
 	base := filepath.Join(s.Cache, "mysql")
 	if err := os.MkdirAll(base, 0o755); err != nil {
@@ -63,13 +66,13 @@ func (s Source) Ensure(ctx context.Context) (Tree, error) {
 		return Tree{}, err
 	}
 	defer unlock()
-	switch s.Series {
-	case "", Series:
+	switch {
+	case s.Series == "" || s.Series == Series:
 		return s.ensure(ctx, base, Series, s.build)
-	case LTS:
-		return s.ensure(ctx, base, LTS, s.buildLTS)
+	case condaRequest.MatchString(s.Series):
+		return s.ensure(ctx, base, cmp.Or(defaultVersions()[s.Series], s.Series), s.buildConda)
 	}
-	return Tree{}, fmt.Errorf("%w: %s is neither %s nor %s", ErrSeries, s.Series, Series, LTS)
+	return Tree{}, fmt.Errorf("%w: %s; use %s", ErrSeries, s.Series, SeriesUsage)
 }
 
 func (s Source) ensure(ctx context.Context, base, series string, build func(ctx context.Context, base string) (Tree, error)) (Tree, error) {
@@ -123,13 +126,17 @@ func keep(work string, t Tree) (Tree, error) {
 
 func at(base, version string) Tree {
 	dir, maker := filepath.Join(base, version), "Debian"
-	if strings.HasPrefix(version, LTS+".") {
+	if condaRequest.MatchString(version) {
 		maker = "conda-forge"
 	}
 	return Tree{Version: version, Root: filepath.Join(dir, "root"), Maker: maker, Bin: filepath.Join(dir, "mysql-bin")}
 }
 
+// newest returns the cached tree of a version, or the newest one of a series.
 func newest(base, series string) (Tree, bool) {
+	if _, err := os.Stat(at(base, series).Root); err == nil {
+		return at(base, series), true
+	}
 	dirs, _ := filepath.Glob(filepath.Join(base, series+".*", "root"))
 	if len(dirs) == 0 {
 		return Tree{}, false

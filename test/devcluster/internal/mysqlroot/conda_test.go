@@ -11,15 +11,28 @@ import (
 
 func TestEnsureRejectsUnknownSeries(t *testing.T) {
 	t.Parallel()
-	if _, err := (Source{Cache: t.TempDir(), Series: "8.0"}).Ensure(t.Context()); !errors.Is(err, ErrSeries) {
+	if _, err := (Source{Cache: t.TempDir(), Series: "5.7"}).Ensure(t.Context()); !errors.Is(err, ErrSeries) {
 		t.Errorf("Ensure() = %v, want ErrSeries", err)
 	}
 }
 
-func TestLTSNeedsMicromamba(t *testing.T) {
+func TestCondaTreeNeedsMicromamba(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
-	if _, err := (Source{Cache: t.TempDir(), Series: LTS}).Ensure(t.Context()); !errors.Is(err, ErrNoMicromamba) {
+	if _, err := (Source{Cache: t.TempDir(), Series: "8.0.32"}).Ensure(t.Context()); !errors.Is(err, ErrNoMicromamba) {
 		t.Errorf("Ensure() = %v, want ErrNoMicromamba", err)
+	}
+}
+
+func TestEnsureSelectsExactVersion(t *testing.T) {
+	t.Parallel()
+	cache := t.TempDir()
+	for _, version := range []string{"8.0.32", "8.0.33", "8.4.0", "8.4.2"} {
+		write(t, cache, "mysql/"+version+"/root/file")
+	}
+	for request, want := range map[string]string{"8.0": "8.0.32", "8.0.33": "8.0.33", "8.4.0": "8.4.0", "8.4": "8.4.2"} {
+		if tree, err := (Source{Cache: cache, Series: request}).Ensure(t.Context()); err != nil || tree.Version != want {
+			t.Errorf("Ensure(%s) = %s, %v; want %s", request, tree.Version, err, want)
+		}
 	}
 }
 
