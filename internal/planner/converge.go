@@ -245,13 +245,18 @@ func (c *convergence) donor(recipient Instance) (string, bool) {
 		for _, i := range c.v.Instances {
 			// The clone must include everything the primary has purged. After a dump is imported with GTID_PURGED, only the
 			// primary has those GTIDs, and replicas would otherwise be cloned from each other forever.
-			if i.Name != recipient.Name && mayDonate(c.v, i) && i.held().Contains(sets.Purged) {
+			if i.Name != recipient.Name && i.clonesTo(recipient) && mayDonate(c.v, i) && i.held().Contains(sets.Purged) {
 				return i.Name, true
 			}
 		}
 	}
 	_, running := c.report.Server.Get()
-	return c.primary.Name, running && c.report.State == StateRunning && applied(c.report)
+	return c.primary.Name, running && c.report.State == StateRunning && applied(c.report) && c.primary.clonesTo(recipient)
+}
+
+// clonesTo reports whether the recipient can receive a clone of the instance.
+func (i Instance) clonesTo(recipient Instance) bool {
+	return i.CloneGroup == "" || recipient.CloneGroup == "" || i.CloneGroup == recipient.CloneGroup
 }
 
 // maxDonorLag is the highest replication lag that a clone donor may have.

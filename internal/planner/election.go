@@ -113,6 +113,7 @@ func rankCandidates(v View, answers []Instance) []Instance {
 			-cmp.Compare(a.held().Count(), b.held().Count()),
 			compareBool(a.farBehind(maxFailoverLag), b.farBehind(maxFailoverLag)),
 			-compareBool(a.Name == v.HA.Target, b.Name == v.HA.Target),
+			compareBool(a.LastResort, b.LastResort),
 			compareBool(a.evacuationWanted(), b.evacuationWanted()),
 			cmp.Compare(a.backlog(), b.backlog()),
 			cmp.Compare(a.Ordinal, b.Ordinal),

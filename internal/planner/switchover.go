@@ -154,7 +154,8 @@ func switchoverTargets(v View, primary Report) (targets []Instance, refused map[
 		return refused[i.Name] != ""
 	})
 	slices.SortFunc(targets, func(a, b Instance) int {
-		return cmp.Or(compareBool(a.Leaving, b.Leaving), compareBool(a.isDonor(), b.isDonor()), cmp.Compare(a.backlog(), b.backlog()), cmp.Compare(a.Ordinal, b.Ordinal))
+		return cmp.Or(compareBool(a.Leaving, b.Leaving), compareBool(a.LastResort, b.LastResort),
+			compareBool(a.isDonor(), b.isDonor()), cmp.Compare(a.backlog(), b.backlog()), cmp.Compare(a.Ordinal, b.Ordinal))
 	})
 	return targets, refused
 }

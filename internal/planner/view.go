@@ -193,6 +193,10 @@ type Instance struct {
 	// Gone is true if mysqld cannot be running: the pod does not exist and its volume is detached, or the node is marked
 	// out of service.
 	Gone bool
+	// LastResort is true if an equally good candidate should become the primary instead.
+	LastResort bool
+	// CloneGroup is equal for instances that can be cloned from each other. Empty matches every group.
+	CloneGroup string
 }
 
 // State mirrors wire.State.
