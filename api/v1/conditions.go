@@ -132,8 +132,8 @@ const (
 	// if its driver supports that, or free space on the volumes. Alternatively, revert storage.size, remove
 	// storage.maxSize, or change storage.storageClassName.
 	ReasonStorageGrowRefused Reason = "StorageGrowRefused"
-	// ReasonSeriesRefused means that an image or the spec has another MySQL series than the cluster's data. Instances
-	// refuse to start with it, so the data is not changed. Revert spec.image or spec.version.
+	// ReasonSeriesRefused means that an instance's image has a MySQL version that cannot be used with its data. The
+	// instance refuses to start with it, so the data is not changed. Revert spec.image or spec.version.
 	ReasonSeriesRefused Reason = "SeriesRefused"
 	// ReasonInvalidSpec means that the spec is invalid. The message says what to change.
 	ReasonInvalidSpec Reason = "InvalidSpec"

@@ -64,6 +64,10 @@ type MySQLClusterStatus struct {
 	// +optional
 	Scaling *ScalingStatus `json:"scaling,omitempty"`
 
+	// mysql is the version of the cluster's data. It is unset until the primary has started.
+	// +optional
+	MySQL *MySQLStatus `json:"mysql,omitempty"`
+
 	// backup summarizes the backups and the recoverable range.
 	// +optional
 	Backup *ClusterBackupStatus `json:"backup,omitempty"`

@@ -60,7 +60,7 @@ type MySQLClusterList struct {
 //
 // +kubebuilder:validation:XValidation:rule="has(self.storageSize)",message="set spec.storageSize (for example 10Gi)",reason="FieldValueRequired",fieldPath=".storageSize"
 // +kubebuilder:validation:XValidation:rule="has(self.version) || (oldSelf.hasValue() && !has(oldSelf.value().version))",optionalOldSelf=true,message="set spec.version (for example 9.7.4, which means docker.io/library/mysql:9.7.4)",reason="FieldValueRequired",fieldPath=".version"
-// +kubebuilder:validation:XValidation:rule="!has(self.version) || !has(oldSelf.version) || self.version.substring(0, 3) == oldSelf.version.substring(0, 3)",message="changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump",messageExpression="'%s: changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump'.format([self.version])",fieldPath=".version"
+// +kubebuilder:validation:XValidation:rule="!has(self.version) || !has(oldSelf.version) || !(self.version.startsWith('9.7.') && oldSelf.version.startsWith('8.0.') || self.version.startsWith('8.0.') && oldSelf.version.startsWith('9.7.'))",message="the MySQL series can be changed only one step at a time: 8.0, 8.4, 9.7",fieldPath=".version"
 type MySQLClusterSpec struct {
 	// replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
 	// their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
@@ -72,13 +72,13 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Instances",order=1,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:podCount"}
 	Replicas *int32 `json:"replicas,omitempty"`
 
-	// version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
-	// docker.io/library/mysql:<version>, unless the operator is configured with another repository. The series of an
-	// existing cluster cannot be changed. The field is unset only if the v1 object has an image instead; setting it
+	// version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
+	// docker.io/library/mysql:<version>, unless the operator is configured with another repository. An existing cluster
+	// can be upgraded one series at a time. The field is unset only if the v1 object has an image instead; setting it
 	// replaces that image.
 	// +kubebuilder:validation:MaxLength=16
-	// +kubebuilder:validation:XValidation:rule="!self.startsWith('8.0.') && self != '8.0'",message="MySQL 8.0 is at its end of life and not supported: use a version of series 8.4 or 9.7"
-	// +kubebuilder:validation:XValidation:rule="self.startsWith('8.0') || self.matches('^(8[.]4|9[.]7)[.][0-9]+$')",message="version must be a full version of a supported series, 8.4.x or 9.7.x, for example 9.7.4"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^8[.]0[.]([12]?[0-9]|3[01])$')",message="MySQL 8.0 is supported from 8.0.32: use a later version"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(8[.]0|8[.]4|9[.]7)[.][0-9]+$')",message="version must be a full version of a supported series, 8.0.x, 8.4.x or 9.7.x, for example 9.7.4"
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="MySQL version",order=2,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	Version string `json:"version,omitempty"`

@@ -266,8 +266,8 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 	})
 
 	flatKey := client.ObjectKey{Namespace: namespace, Name: "flat"}
-	t.Run("a flat manifest is admitted, unless it asks for MySQL 8.0", func(t *testing.T) {
-		if err := alice.Create(t.Context(), flat(t, namespace, "8.0.32")); !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "MySQL 8.0 is at its end of life") {
+	t.Run("a flat manifest is admitted, unless its MySQL is too old", func(t *testing.T) {
+		if err := alice.Create(t.Context(), flat(t, namespace, "8.0.31")); !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "supported from 8.0.32") {
 			t.Errorf("the API server answered %v, want a refusal that says why", err)
 		}
 		if err := alice.Create(t.Context(), flat(t, namespace, "8.4.6")); err != nil {
@@ -317,9 +317,9 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 		}
 	})
 	t.Run("without an operator a cluster can be changed, and the CRD rules apply", func(t *testing.T) {
-		cluster.Spec.Version = "8.0.36"
+		cluster.Spec.Version = "8.0.31"
 		if err := alice.Update(t.Context(), cluster); !apierrors.IsInvalid(err) {
-			t.Errorf("MySQL 8.0 was answered with %v, want a refusal", err)
+			t.Errorf("MySQL 8.0.31 was answered with %v, want a refusal", err)
 		}
 		cluster.Spec.Version = "9.7.5"
 		if err := alice.Update(t.Context(), cluster); err != nil {

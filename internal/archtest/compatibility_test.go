@@ -22,7 +22,7 @@ const platforms = `
 
 | Component | Status |
 |---|---|
-| MySQL 9.7 from Debian, MySQL 8.4 from conda-forge | **tested** |
+| MySQL 9.7 from Debian, MySQL 8.0 and 8.4 from conda-forge | **tested** |
 | The official MySQL image. The operator needs mysqld, mysql and mysqldump on PATH, usable by any non-root user | *not tested* |
 | The CRDs and samples on a Kubernetes 1.30.3 API server | **tested** |
 | cgroup v1 | **tested** |
@@ -88,11 +88,13 @@ func drawOperatorUpgrades(page *strings.Builder, releases []version.Release) {
 func drawMySQLUpgrades(page *strings.Builder) {
 	page.WriteString("\n## MySQL version changes\n\n| From | To | Result |\n|---|---|---|\n")
 	for _, change := range []struct{ what, from, to string }{
-		{"a newer version of the same series", "9.7.4", "9.7.5"},
-		{"an older version of the same series", "9.7.5", "9.7.4"},
-		{"the next series", "8.4.6", "9.7.4"},
-		{"the previous series", "9.7.4", "8.4.6"},
-		{"MySQL 8.0", "8.4.6", "8.0.44"},
+		{"a newer version of the same series", "8.4.0", "8.4.2"},
+		{"an older version of the same series", "8.4.2", "8.4.0"},
+		{"a version before 8.0.35", "8.0.33", "8.0.32"},
+		{"the next series", "8.0.32", "8.4.2"},
+		{"the next series", "8.4.2", "9.7.4"},
+		{"a skipped series", "8.0.32", "9.7.4"},
+		{"the previous series", "9.7.4", "8.4.2"},
 	} {
 		fmt.Fprintf(page, "| %s | %s, %s | %s |\n", change.from, change.to, change.what, answer(change.from, change.to))
 	}
@@ -123,6 +125,7 @@ func clusterOf(mysql string) *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
 		ObjectMeta: metav1.ObjectMeta{Name: "db"},
 		Spec:       mysqlv1.MySQLClusterSpec{Version: mysql, Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}},
+		Status:     mysqlv1.MySQLClusterStatus{MySQL: &mysqlv1.MySQLStatus{Version: mysql}},
 	}
 }
 

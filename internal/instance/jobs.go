@@ -132,7 +132,7 @@ func (m *Manager) initialize(order *wire.InitializeOrder) work {
 func (m *Manager) markInitialized(base string) error {
 	return m.store.Update(func(r marker.Record) (marker.Record, error) {
 		r.Initialized, r.Base, r.BootID, r.Clean = true, &base, m.cfg.BootID, false
-		r.Series = m.launcher.Version.Series()
+		r.Series, r.Version = m.launcher.Version.Series(), m.launcher.Version.String()
 		return r, nil
 	})
 }

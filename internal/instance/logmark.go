@@ -28,7 +28,10 @@ func (m *Manager) markLogs(ctx context.Context) {
 	}
 	m.logs.at = time.Now()
 	file, err := m.server.DB.BinlogFile(ctx)
-	if err != nil || file == "" {
+	if err != nil {
+		m.log.Error(err, "Failed to read the name of the current binlog file")
+	}
+	if file == "" {
 		return
 	}
 	// Read the status after the file name, so that everything in earlier files is either executed or owned.

@@ -29,6 +29,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/settings"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
+	"github.com/keelson-dev/mysql-operator/internal/instance/upgrade"
 	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -234,17 +235,13 @@ func (m *Manager) findVersion(ctx context.Context) {
 	m.unusable.Store(nil)
 }
 
-// checkSeries rejects a mysqld of a different series than the data. MySQL 9.7 irreversibly upgrades an 8.4 datadir at
-// startup, after which the other instances could neither replicate nor clone from it.
+// checkSeries rejects a mysqld that does not match the data, until the operator decides (see package upgrade).
 func (m *Manager) checkSeries(v version.MySQL) error {
 	if m.store == nil {
 		return nil
 	}
 	rec, _ := m.store.Get()
-	if !rec.Initialized || rec.Series == "" || rec.Series == v.Series() {
-		return nil
-	}
-	return fmt.Errorf("the data belongs to MySQL %s, but the image contains %s: %s to that series", rec.Series, v, naming.AdviceSeriesBack)
+	return upgrade.Check(rec, v)
 }
 
 // quarantineReason explains why the instance accepts no orders, or returns "".

@@ -51,6 +51,7 @@ func defaults(in Input) []option {
 		size("temptable_max_ram", clamp(roundDown(limit/32, miB), 16*miB, giB)),
 	}
 	out = append(out, containerAware(in.Version)...)
+	out = append(out, defaults80(in.Version)...)
 	return append(
 		append(out, diskLimits(in.VolumeSize)...),
 		number("binlog_expire_logs_seconds", binlogDays*24*60*60),

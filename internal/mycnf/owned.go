@@ -56,7 +56,7 @@ func ownedGroups() []ownedGroup {
 		{reasonDurable, `log_bin sync_binlog binlog_error_action binlog_order_commits innodb_flush_log_at_trx_commit
 			innodb_doublewrite innodb_flush_method innodb_force_recovery innodb_read_only`},
 		{reasonLogs, `log_bin_index binlog_checksum binlog_encryption relay_log relay_log_index relay_log_purge relay_log_recovery
-			relay_log_space_limit`},
+			relay_log_space_limit master_info_repository relay_log_info_repository`},
 		{reasonClosed, `read_only super_read_only offline_mode init_file persisted_globals_load`},
 		{reasonAck, `rpl_semi_sync_* replication_sender_observe_commit_only replica_net_timeout slave_net_timeout plugin_*
 			early_plugin_load clone clone_ssl_* clone_valid_donor_list group_replication_*`},
@@ -64,7 +64,7 @@ func ownedGroups() []ownedGroup {
 			performance_schema_max_thread_classes performance_schema_max_thread_instances performance_schema_setup_actors_size
 			performance_schema_max_metadata_locks performance_schema_max_stage_classes thread_handling`},
 		{reasonNetwork, `port socket protocol_compression_algorithms bind_address admin_* create_admin_listener_thread mysqlx mysqlx_* report_*
-			require_secure_transport ssl_cipher ssl_ca ssl_capath ssl_cert ssl_key ssl_crl ssl_crlpath tls_certificates_enforced_validation
+			require_secure_transport ssl ssl_cipher ssl_ca ssl_capath ssl_cert ssl_key ssl_crl ssl_crlpath tls_certificates_enforced_validation
 			auto_generate_certs caching_sha2_password_auto_generate_rsa_keys
 			caching_sha2_password_storage_format caching_sha2_password_enforce_storage_format mandatory_roles`},
 		{reasonFiles, `datadir tmpdir basedir chroot lc_messages_dir character_sets_dir pid_file user secure_file_priv log_error

@@ -98,7 +98,11 @@ func TestOwnedKeysExist(t *testing.T) {
 	elsewhere := strings.Fields(`server_uuid gtid_next gtid_purged sql_log_bin rpl_semi_sync_ group_replication_ clone_ssl_
 		clone_valid_donor_list clone bootstrap slave_exec_mode login_path no_login_paths defaults_extra_file plugin_`)
 	// The list is one for all series.
-	if mysqld.Version(t).Series() == "8.4" {
+	elsewhere = append(elsewhere, "master_info_repository", "relay_log_info_repository", "ssl") // only in 8.0
+	if mysqld.Version(t).Series() == "8.0" {
+		elsewhere = append(elsewhere, "tls_certificates_enforced_validation")
+	}
+	if mysqld.Version(t).Major == 8 {
 		elsewhere = append(elsewhere, "container_aware", "server_memory", "caching_sha2_password_storage_format", "caching_sha2_password_enforce_storage_format")
 	} else {
 		elsewhere = append(elsewhere, "replica_parallel_type", "slave_parallel_type")

@@ -39,6 +39,7 @@ func renderCases() map[string]Input {
 		"8.4-1GiB":        {Version: v84(), MemoryLimit: giB},
 		"8.4-user":        {Version: v84(), MemoryLimit: 4 * giB, Settings: Settings{Version: "8.4.6", Config: user}},
 		"9.7-other-pool":  {Version: v97(), MemoryLimit: 4 * giB, Settings: Settings{Config: map[string]string{"innodb_buffer_pool_size": "1G"}}},
+		"8.0-1GiB":        {Version: version.MySQL{Major: 8, Patch: 32}, MemoryLimit: giB},
 	}
 }
 
@@ -59,12 +60,15 @@ func TestRender(t *testing.T) {
 	golden.NoOrphans(t, "testdata", wanted)
 }
 
-// The real mysqld validates the golden files. The options for 8.4 are a subset of those for 9.7, so 9.7 checks all
-// files; `make test-mysql MYSQL_SERIES=8.4` checks the 8.4 files with 8.4.
+// The real mysqld validates the golden files. The options for 8.4 are a subset of those for 9.7, so 9.7 checks
+// both. `make test-mysql MYSQL_SERIES=8.0` checks the 8.0 files.
 func TestGoldenFilesAreAcceptedByMysqld(t *testing.T) {
 	bin, reader := mysqld.Bin(t), mysqld.Version(t)
 	cases := renderCases()
-	maps.DeleteFunc(cases, func(_ string, in Input) bool { return in.Version.Series() > reader.Series() })
+	maps.DeleteFunc(cases, func(_ string, in Input) bool {
+		series := in.Version.Series()
+		return series > reader.Series() || series == version.Series80 && series != reader.Series()
+	})
 	for name := range cases {
 		t.Run(name, func(t *testing.T) {
 			file, err := filepath.Abs(goldenFile(name))
@@ -112,7 +116,7 @@ func TestRenderRefuses(t *testing.T) {
 		"an empty key":                        {Input{Version: v97(), Settings: config("", "")}, ErrSetting},
 		"a mysqld of another series":          {Input{Version: v84(), Settings: Settings{Version: "9.7.4"}}, ErrSeries},
 		"a version that is none":              {Input{Version: v97(), Settings: Settings{Version: "nine"}}, version.ErrSyntax},
-		"a mysqld past its end of life":       {Input{Version: version.MySQL{Major: 8, Patch: 44}}, version.ErrUnsupported},
+		"a mysqld that is too old":            {Input{Version: version.MySQL{Major: 8, Patch: 31}}, version.ErrUnsupported},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if out, err := Render(c.in); !errors.Is(err, c.want) {

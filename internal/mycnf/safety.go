@@ -147,8 +147,8 @@ func network(s Server) []option {
 			option{"admin_ssl_ca", s.Paths.TLSCA},
 			option{"admin_ssl_cert", s.Paths.TLSCert},
 			option{"admin_ssl_key", s.Paths.TLSKey},
-			// A bad certificate fails the start or the reload, instead of disabling TLS.
-			option{"tls_certificates_enforced_validation", "ON"},
+			// A bad certificate fails the start or the reload, instead of disabling TLS. MySQL 8.0 lacks the option.
+			option{"loose_tls_certificates_enforced_validation", "ON"},
 		)
 	}
 	if s.ReportHost != "" {

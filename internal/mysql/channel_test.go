@@ -36,4 +36,8 @@ func TestReceiverErrorOmitsAttemptCounter(t *testing.T) {
 	if got := withoutAttempt(text); got != want {
 		t.Errorf("got %q", got)
 	}
+	const text80 = "error connecting to master 'a@b:3306' - retry-time: 1 retries: 7 message: Can't connect"
+	if got := withoutAttempt(text80); got != "error connecting to master 'a@b:3306' - message: Can't connect" {
+		t.Errorf("got %q for MySQL 8.0", got)
+	}
 }

@@ -27,6 +27,7 @@ var (
 // Server error numbers.
 const (
 	erAccessDenied      = 1045
+	erParse             = 1064
 	erReadOnly          = 1290
 	erReadOnlyMode      = 1836
 	erLockWaitTimeout   = 1205

@@ -265,8 +265,9 @@ func gatherChannel(ctx context.Context, conn *sql.Conn, st *Status) error {
 }
 
 // attempt matches the retry counter in an error message. It changes every second, which would update the cluster's
-// status each time.
-var attempt = regexp.MustCompile(` ?This was attempt \d+/\d+,? with a delay of \d+ seconds between attempts\.`)
+// status each time. The second form is that of early versions of MySQL 8.0.
+var attempt = regexp.MustCompile(
+	` ?This was attempt \d+/\d+,? with a delay of \d+ seconds between attempts\.| retry-time: \d+ +retries: \d+`)
 
 func withoutAttempt(text string) string { return attempt.ReplaceAllString(text, "") }
 
@@ -307,7 +308,11 @@ func (s *Server) BinlogFile(ctx context.Context) (file string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	var rest [4]sql.NullString
-	err = s.db.QueryRowContext(ctx, `SHOW BINARY LOG STATUS`).Scan(&file, &rest[0], &rest[1], &rest[2], &rest[3])
+	into := []any{&file, &rest[0], &rest[1], &rest[2], &rest[3]}
+	err = s.db.QueryRowContext(ctx, `SHOW BINARY LOG STATUS`).Scan(into...)
+	if isNumber(err, erParse) { // MySQL 8.0
+		err = s.db.QueryRowContext(ctx, `SHOW MASTER STATUS`).Scan(into...)
+	}
 	if errors.Is(err, sql.ErrNoRows) {
 		return "", nil
 	}

@@ -22,23 +22,25 @@ func validateVersion(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorL
 			errs = append(errs, field.Invalid(path.Child("version"), s.Version, message))
 		}
 	}
+	v, exact := version.ParseImage(s.Image)
 	switch series := imageSeries(s.Image); {
-	case series == "8.0":
-		errs = append(errs, field.Invalid(path.Child("image"), s.Image, messageImageEndOfLife))
-	case series != "" && !slices.Contains(version.SupportedSeries(), series):
+	case series == "":
+	case !slices.Contains(version.SupportedSeries(), series):
 		errs = append(errs, field.Invalid(path.Child("image"), s.Image, messageImageSeries))
+	case exact && version.Supported(v) != nil:
+		errs = append(errs, field.Invalid(path.Child("image"), s.Image, version.MessageTooOld))
 	}
 	return errs
 }
 
-// versionMessage returns why a version is rejected. "8.0" gets the same end-of-life message as a full 8.0 version.
+// versionMessage returns why a version is rejected, or "".
 func versionMessage(text string) string {
-	if text == "8.0" || strings.HasPrefix(text, "8.0.") {
-		return version.MessageEndOfLife
-	}
 	v, err := version.ParseMySQL(text)
-	if err != nil || v.String() != text || version.Supported(v) != nil {
+	if err != nil || v.String() != text {
 		return version.MessageUnknownSeries
+	}
+	if err := version.Supported(v); err != nil {
+		return err.Error()
 	}
 	return ""
 }

@@ -8,7 +8,6 @@ const (
 	messageName             = "the name of a MySQLCluster must be a DNS label that begins with a letter (a-z, 0-9 and '-'), because Service names are derived from it"
 	messageNoVersion        = "set spec.version (for example 9.7.4, which means docker.io/library/mysql:9.7.4) or spec.image"
 	messageMinInSync        = "replication.minInSync may not be greater than replicas: the primary would never accept writes"
-	messageImageEndOfLife   = "MySQL 8.0 is at its end of life and not supported: use an image of series 8.4 or 9.7"
 	messageStorageSize      = "storage size must be between 512Mi and 1Pi, for example 10Gi"
 	messageMaxSizeTooLarge  = "storage.maxSize must be at most 1Pi, for example 100Gi"
 	messageMaxSizeBelowSize = "storage.maxSize may not be smaller than storage.size: it is the limit for automatic expansion"
@@ -22,13 +21,13 @@ const (
 	messageFailoverDelay     = "delay must be between 0s and 1h, for example 10s"
 	messageSwitchoverTimeout = "timeout must be between 1s and 10m, for example 5s"
 
-	messageSeriesChange    = "changing the MySQL series of an existing cluster (between 8.4 and 9.7) is not supported yet; create a new cluster with the target series and import a dump"
+	messageSeriesChange    = "the MySQL series of a running cluster can be raised one step at a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be lowered below it"
 	messageBootstrapChange = "bootstrap cannot be changed after the cluster is created; create databases and users with SQL"
 )
 
 // Messages that only this package uses.
 const (
-	messageImageSeries       = "this MySQL series is not supported: use an image of series 8.4 or 9.7"
+	messageImageSeries       = "this MySQL series is not supported: use an image of series 8.0, 8.4 or 9.7"
 	messageCount             = "must be between 1 and 9"
 	messageConfigCount       = "mysql.config may have at most 128 keys"
 	messageIdentifier        = "must begin with a letter and contain only letters, digits and '_'"

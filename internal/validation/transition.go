@@ -12,20 +12,10 @@ import (
 // validateTransition rejects changes that are not supported on an existing cluster. The CRD has the same rules.
 func validateTransition(old, updated *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
-	if was, is := Series(old), Series(updated); was != "" && is != "" && was != is {
-		errs = append(errs, field.Invalid(seriesPath(updated, path), is, messageSeriesChange))
-	}
 	if old.Bootstrap != nil && !equality.Semantic.DeepEqual(old.Bootstrap, updated.Bootstrap) {
 		errs = append(errs, field.Forbidden(path.Child("bootstrap"), messageBootstrapChange))
 	}
 	return errs
-}
-
-func seriesPath(s *mysqlv1.MySQLClusterSpec, path *field.Path) *field.Path {
-	if imageSeries(s.Image) != "" {
-		return path.Child("image")
-	}
-	return path.Child("version")
 }
 
 const warningReplacement = "spec.storage: every instance will be re-cloned onto a new volume, the primary last; " +

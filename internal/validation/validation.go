@@ -78,6 +78,7 @@ func ValidateUpdate(old, updated *mysqlv1.MySQLCluster) field.ErrorList {
 		validateAdmitted(updated),
 		Introduced(ValidateClusterBackup(old), validateBackupField(updated)),
 		Introduced(validateVariables(&old.Spec), validateVariables(&updated.Spec)),
+		validateVersionChange(old, updated, field.NewPath("spec")),
 		validateTransition(&old.Spec, &updated.Spec, field.NewPath("spec")),
 	)
 }

@@ -70,13 +70,13 @@ func createRows() map[string]row {
 	}
 	return map[string]row{
 		"neither version nor image":       {ver(""), "spec.version", messageNoVersion},
-		"MySQL 8.0":                       {ver("8.0.44"), "spec.version", version.MessageEndOfLife},
-		"MySQL 8.0 without a patch":       {ver("8.0"), "spec.version", version.MessageEndOfLife},
+		"MySQL 8.0.31":                    {ver("8.0.31"), "spec.version", version.MessageTooOld},
+		"MySQL 8.0 without a patch":       {ver("8.0"), "spec.version", version.MessageUnknownSeries},
 		"an unknown series":               {ver("9.6.0"), "spec.version", version.MessageUnknownSeries},
 		"a series without a patch":        {ver("9.7"), "spec.version", version.MessageUnknownSeries},
 		"a version with a suffix":         {ver("9.7.4-debian"), "spec.version", version.MessageUnknownSeries},
-		"an image of MySQL 8.0":           {image("docker.io/library/mysql:8.0.44"), "spec.image", messageImageEndOfLife},
-		"an image of MySQL 8.0, suffixed": {image("mysql:8.0-debian"), "spec.image", messageImageEndOfLife},
+		"an image of MySQL 8.0":           {image("docker.io/library/mysql:8.0.31"), "spec.image", version.MessageTooOld},
+		"an image of MySQL 8.0, suffixed": {image("mysql:8.0.9-debian"), "spec.image", version.MessageTooOld},
 		"an image of an unknown series":   {image("registry:5000/mysql:9.6.0@sha256:00"), "spec.image", messageImageSeries},
 		"an image of a future series":     {image("mysql/mysql-server:10.1"), "spec.image", messageImageSeries},
 		"an image of three words":         {image("bad image name"), "spec.image", messageImage},
@@ -257,7 +257,7 @@ func TestExistingClustersMayGrow(t *testing.T) {
 // A cluster that a newer rule would refuse must still be able to lose its finalizer.
 func TestAnUnchangedSpecIsNeverRefused(t *testing.T) {
 	cluster := valid()
-	cluster.Spec.Version = "8.0.44"
+	cluster.Spec.Version = "8.0.31"
 	if errs := ValidateUpdate(cluster, cluster.DeepCopy()); len(errs) > 0 {
 		t.Errorf("ValidateUpdate() = %v, want nothing", errs)
 	}

@@ -24,14 +24,14 @@ const (
 	warningDelete     = "spec.deletionPolicy: Delete removes all data when the MySQLCluster is deleted; Retain keeps it"
 	warningMemory     = "spec.resources.limits.memory: without a limit, MySQL is sized for 1Gi regardless of the node's memory; set a limit"
 	warningImage      = "spec.image: a restarted instance may get another MySQL version; pin a version (for example :9.7.4) or a digest"
-	warningImageAlone = "spec.version: the image tag does not identify the MySQL series; set the version so that a series change is rejected"
+	warningImageAlone = "spec.version: the image tag does not identify the MySQL series; set the version, without which the series cannot be upgraded"
 	warningWithdrawn  = "spec.version: MySQL 8.4.1 was withdrawn because it crashes at startup with many tables; use a newer 8.4 release"
 )
 
 // Warnings returns the warnings for a cluster, in field order.
 func Warnings(c *mysqlv1.MySQLCluster) []string {
 	var out []string
-	for _, warning := range []string{warnOfInstances(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec), warnOfDeletion(&c.Spec)} {
+	for _, warning := range []string{warnOfInstances(&c.Spec), warnOfEndOfLife(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec), warnOfDeletion(&c.Spec)} {
 		if warning != "" {
 			out = append(out, warning)
 		}

@@ -53,7 +53,9 @@ func Releases() []Release {
 	return []Release{
 		{
 			Version: "0.3.0", Kubernetes: kubernetes, Replaces: []Edge{{"0.2.0", EvidenceNone}},
-			MySQL: []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}},
+			MySQL: []Tried{
+				{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}, {"8.0.32 and later", EvidenceNone},
+			},
 		},
 		{Version: "0.2.0", Kubernetes: kubernetes, MySQL: mysql, Replaces: []Edge{{"0.1.0", EvidenceRun}}},
 		{Version: "0.1.0", Kubernetes: kubernetes, MySQL: []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}}},

@@ -40,13 +40,12 @@ func TestReleasesFormOneChain(t *testing.T) {
 	}
 }
 
-// TestReleasesCoverSupportedSeries fails if a supported series is missing from the table.
+// TestReleasesCoverSupportedSeries fails if a supported series is missing from the newest release.
 func TestReleasesCoverSupportedSeries(t *testing.T) {
-	for _, r := range Releases() {
-		for _, series := range SupportedSeries() {
-			if !slices.ContainsFunc(r.MySQL, func(m Tried) bool { return strings.Contains(m.Versions, series+".") }) {
-				t.Errorf("release %s says nothing about MySQL %s", r.Version, series)
-			}
+	r := Releases()[0]
+	for _, series := range SupportedSeries() {
+		if !slices.ContainsFunc(r.MySQL, func(m Tried) bool { return strings.Contains(m.Versions, series+".") }) {
+			t.Errorf("release %s says nothing about MySQL %s", r.Version, series)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -67,7 +68,7 @@ func ParseImage(image string) (v MySQL, ok bool) {
 // String returns the version as it is written in spec.version.
 func (v MySQL) String() string { return fmt.Sprintf("%d.%d.%d", v.Major, v.Minor, v.Patch) }
 
-// Series returns the release series, for example "9.7". Within a series data files stay compatible.
+// Series returns the release series, for example "9.7".
 func (v MySQL) Series() string { return fmt.Sprintf("%d.%d", v.Major, v.Minor) }
 
 // Compare is negative when v is older than o, positive when it is newer.
@@ -76,23 +77,23 @@ func (v MySQL) Compare(o MySQL) int {
 }
 
 // SupportedSeries returns the series that this operator runs, oldest first.
-func SupportedSeries() []string { return []string{"8.4", "9.7"} }
+func SupportedSeries() []string { return []string{"8.0", "8.4", "9.7"} }
 
 // Messages for refused versions. The API's CEL rules use the same text.
 const (
-	MessageEndOfLife     = "MySQL 8.0 is at its end of life and not supported: use a version of series 8.4 or 9.7"
-	MessageUnknownSeries = "version must be a full version of a supported series, 8.4.x or 9.7.x, for example 9.7.4"
+	MessageTooOld        = "MySQL 8.0 is supported from 8.0.32: use a later version"
+	MessageUnknownSeries = "version must be a full version of a supported series, 8.0.x, 8.4.x or 9.7.x, for example 9.7.4"
 )
 
 // Supported returns nil for a supported version. Otherwise the error wraps ErrUnsupported and says what to use.
 func Supported(v MySQL) error {
-	switch v.Series() {
-	case "8.4", "9.7":
-		return nil
-	case "8.0":
-		return refusal(MessageEndOfLife)
+	switch {
+	case !slices.Contains(SupportedSeries(), v.Series()):
+		return refusal(MessageUnknownSeries)
+	case v.Series() == Series80 && v.Patch < oldestPatch80:
+		return refusal(MessageTooOld)
 	}
-	return refusal(MessageUnknownSeries)
+	return nil
 }
 
 // refusal is an error whose whole text is a message for the user.

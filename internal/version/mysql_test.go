@@ -99,7 +99,8 @@ func TestSupported(t *testing.T) {
 	}{
 		"the older LTS":       {version: MySQL{8, 4, 0}},
 		"the newer LTS":       {version: MySQL{9, 7, 4}},
-		"the end of life":     {version: MySQL{8, 0, 44}, want: MessageEndOfLife},
+		"the oldest 8.0":      {version: MySQL{8, 0, 32}},
+		"an older 8.0":        {version: MySQL{8, 0, 31}, want: MessageTooOld},
 		"an innovation":       {version: MySQL{9, 6, 0}, want: MessageUnknownSeries},
 		"a series to come":    {version: MySQL{10, 0, 0}, want: MessageUnknownSeries},
 		"a series long ago":   {version: MySQL{5, 7, 44}, want: MessageUnknownSeries},
@@ -123,7 +124,7 @@ func TestSupported(t *testing.T) {
 
 func TestEverySupportedSeriesIsSupported(t *testing.T) {
 	for _, series := range SupportedSeries() {
-		v, err := ParseMySQL(series + ".3")
+		v, err := ParseMySQL(series + ".40")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1419,7 +1419,9 @@ type Marker struct {
 	// acknowledged writes too.
 	Doubt bool `protobuf:"varint,17,opt,name=doubt,proto3" json:"doubt,omitempty"`
 	// hollow is true if transactions were skipped: their GTIDs are present, but their changes are missing.
-	Hollow        bool `protobuf:"varint,18,opt,name=hollow,proto3" json:"hollow,omitempty"`
+	Hollow bool `protobuf:"varint,18,opt,name=hollow,proto3" json:"hollow,omitempty"`
+	// version is the MySQL version that was last started on the datadir. Releases before 0.3.0 do not store it.
+	Version       string `protobuf:"bytes,19,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1578,6 +1580,13 @@ func (x *Marker) GetHollow() bool {
 		return x.Hollow
 	}
 	return false
+}
+
+func (x *Marker) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
 }
 
 type GTIDs struct {
@@ -2466,7 +2475,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04kind\x18\x01 \x01(\x0e2\x19.keelson.wire.v1.HangKindR\x04kind\x12\"\n" +
 	"\fmilliseconds\x18\x02 \x01(\x03R\fmilliseconds\x12\x10\n" +
 	"\x03why\x18\x03 \x01(\tR\x03why\x12\x12\n" +
-	"\x04full\x18\x04 \x01(\bR\x04full\"\xa4\x04\n" +
+	"\x04full\x18\x04 \x01(\bR\x04full\"\xbe\x04\n" +
 	"\x06Marker\x12\x1f\n" +
 	"\vcluster_uid\x18\x01 \x01(\tR\n" +
 	"clusterUid\x12 \n" +
@@ -2487,7 +2496,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x06series\x18\x0f \x01(\tR\x06series\x12\x14\n" +
 	"\x05drain\x18\x10 \x01(\bR\x05drain\x12\x14\n" +
 	"\x05doubt\x18\x11 \x01(\bR\x05doubt\x12\x16\n" +
-	"\x06hollow\x18\x12 \x01(\bR\x06hollow\"m\n" +
+	"\x06hollow\x18\x12 \x01(\bR\x06hollow\x12\x18\n" +
+	"\aversion\x18\x13 \x01(\tR\aversion\"m\n" +
 	"\x05GTIDs\x12\x1a\n" +
 	"\bexecuted\x18\x01 \x01(\tR\bexecuted\x12\x1a\n" +
 	"\breceived\x18\x02 \x01(\tR\breceived\x12\x14\n" +

@@ -100,7 +100,7 @@ func TestCoreBadInputIsRejected(t *testing.T) {
 		value any
 		want  string
 	}{
-		"MySQL 8.0":               {"spec.version", "8.0.40", "MySQL 8.0 is at its end of life"},
+		"MySQL 8.0.31":            {"spec.version", "8.0.31", "supported from 8.0.32"},
 		"an unknown series":       {"spec.version", "5.7.44", "supported series"},
 		"a key the operator owns": {"spec.mysql.config", map[string]any{"gtid_mode": "OFF"}, "the operator owns"},
 		"no replicas":             {"spec.replicas", int64(0), "greater than or equal to 1"},

@@ -74,6 +74,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.MySQLRestoreStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLSpec"):
 		return &apiv1.MySQLSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLStatus"):
+		return &apiv1.MySQLStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("NetworkPolicySpec"):
 		return &apiv1.NetworkPolicySpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ObjectReference"):

@@ -435,9 +435,8 @@ spec:
                 minLength: 1
                 type: string
                 x-kubernetes-validations:
-                - message: 'MySQL 8.0 is at its end of life and not supported: use
-                    an image of series 8.4 or 9.7'
-                  rule: '!self.matches(''^(.*/)?mysql:8[.]0([.][0-9]+)?([^0-9].*)?$'')'
+                - message: 'MySQL 8.0 is supported from 8.0.32: use a later version'
+                  rule: '!self.matches(''^(.*/)?mysql(-server)?:8[.]0[.]([12]?[0-9]|3[01])([^0-9].*)?$'')'
               imagePullSecrets:
                 description: imagePullSecrets lists up to 8 Secrets in the same namespace
                   for pulling the image.
@@ -2644,18 +2643,17 @@ spec:
                 type: object
               version:
                 description: |-
-                  version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+                  version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
                   docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
-                  image is required. The series of an existing cluster cannot be changed.
+                  image is required. An existing cluster can be upgraded one series at a time; see docs/upgrades.md.
                 maxLength: 16
                 type: string
                 x-kubernetes-validations:
-                - message: 'MySQL 8.0 is at its end of life and not supported: use
-                    a version of series 8.4 or 9.7'
-                  rule: '!self.startsWith(''8.0.'') && self != ''8.0'''
-                - message: version must be a full version of a supported series, 8.4.x
-                    or 9.7.x, for example 9.7.4
-                  rule: self.startsWith('8.0') || self.matches('^(8[.]4|9[.]7)[.][0-9]+$')
+                - message: 'MySQL 8.0 is supported from 8.0.32: use a later version'
+                  rule: '!self.matches(''^8[.]0[.]([12]?[0-9]|3[01])$'')'
+                - message: version must be a full version of a supported series, 8.0.x,
+                    8.4.x or 9.7.x, for example 9.7.4
+                  rule: self.matches('^(8[.]0|8[.]4|9[.]7)[.][0-9]+$')
             required:
             - storage
             type: object
@@ -2672,26 +2670,6 @@ spec:
                 replicas: the primary would never accept writes''.format([self.replication.minInSync])'
               rule: '!has(self.replication) || !has(self.replication.minInSync) ||
                 self.replication.minInSync <= self.replicas'
-            - message: changing the MySQL series of an existing cluster (between 8.4
-                and 9.7) is not supported yet; create a new cluster with the target
-                series and import a dump
-              messageExpression: '''%s: changing the MySQL series of an existing cluster
-                (between 8.4 and 9.7) is not supported yet; create a new cluster with
-                the target series and import a dump''.format([(has(self.image) &&
-                self.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'') ? ''image
-                '' + self.image : ''version '' + self.version)])'
-              rule: '(has(oldSelf.image) && oldSelf.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
-                ? oldSelf.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
-                : has(oldSelf.version) ? oldSelf.version.substring(0, 3) : ''?'')
-                == ''?'' || (has(self.image) && self.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
-                ? self.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
-                : has(self.version) ? self.version.substring(0, 3) : ''?'') == ''?''
-                || (has(self.image) && self.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
-                ? self.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
-                : has(self.version) ? self.version.substring(0, 3) : ''?'') == (has(oldSelf.image)
-                && oldSelf.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
-                ? oldSelf.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
-                : has(oldSelf.version) ? oldSelf.version.substring(0, 3) : ''?'')'
             - fieldPath: .bootstrap
               message: bootstrap cannot be changed after the cluster is created; create
                 databases and users with SQL
@@ -3163,6 +3141,26 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              mysql:
+                description: mysql is the version of the cluster's data. It is unset
+                  until the primary has started.
+                properties:
+                  image:
+                    description: image is its container image. Backups and restores
+                      use it, because the spec may request another version.
+                    maxLength: 1024
+                    type: string
+                  upgradeTime:
+                    description: upgradeTime is when the series last changed. Earlier
+                      backups can be restored only on the earlier series.
+                    format: date-time
+                    type: string
+                  version:
+                    description: version is its version. During an upgrade it changes
+                      with the switchover, after which there is no way back.
+                    maxLength: 32
+                    type: string
+                type: object
               observedGeneration:
                 description: observedGeneration is the generation of the spec that
                   this status describes.
@@ -3643,6 +3641,29 @@ spec:
         - message: the name of a MySQLCluster must be a DNS label that begins with
             a letter (a-z, 0-9 and '-'), because Service names are derived from it
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+        - fieldPath: .spec.version
+          message: the MySQL series of a running cluster can be raised one step at
+            a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be
+            lowered below it
+          rule: '(has(self.spec.image) && self.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ? self.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
+            : has(self.spec.version) ? self.spec.version.substring(0, 3) : ''?'')
+            == (has(oldSelf.spec.image) && oldSelf.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ? oldSelf.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
+            : has(oldSelf.spec.version) ? oldSelf.spec.version.substring(0, 3) : ''?'')
+            || (has(oldSelf.status) && has(oldSelf.status.mysql) && has(oldSelf.status.mysql.version)
+            ? (has(self.spec.image) && self.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ? self.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
+            : has(self.spec.version) ? self.spec.version.substring(0, 3) : ''?'')
+            in (oldSelf.status.mysql.version.startsWith(''8.0.'') ? [''?'', ''8.0'',
+            ''8.4''] : oldSelf.status.mysql.version.startsWith(''8.4.'') ? [''?'',
+            ''8.4'', ''9.7''] : [''?'', ''9.7'']) : (has(self.spec.image) && self.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ? self.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
+            : has(self.spec.version) ? self.spec.version.substring(0, 3) : ''?'')
+            == ''?'' || (has(oldSelf.spec.image) && oldSelf.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ? oldSelf.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
+            : has(oldSelf.spec.version) ? oldSelf.spec.version.substring(0, 3) : ''?'')
+            == ''?'')'
     served: true
     storage: true
     subresources:
@@ -3755,19 +3776,18 @@ spec:
                     0'
               version:
                 description: |-
-                  version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
-                  docker.io/library/mysql:<version>, unless the operator is configured with another repository. The series of an
-                  existing cluster cannot be changed. The field is unset only if the v1 object has an image instead; setting it
+                  version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
+                  docker.io/library/mysql:<version>, unless the operator is configured with another repository. An existing cluster
+                  can be upgraded one series at a time. The field is unset only if the v1 object has an image instead; setting it
                   replaces that image.
                 maxLength: 16
                 type: string
                 x-kubernetes-validations:
-                - message: 'MySQL 8.0 is at its end of life and not supported: use
-                    a version of series 8.4 or 9.7'
-                  rule: '!self.startsWith(''8.0.'') && self != ''8.0'''
-                - message: version must be a full version of a supported series, 8.4.x
-                    or 9.7.x, for example 9.7.4
-                  rule: self.startsWith('8.0') || self.matches('^(8[.]4|9[.]7)[.][0-9]+$')
+                - message: 'MySQL 8.0 is supported from 8.0.32: use a later version'
+                  rule: '!self.matches(''^8[.]0[.]([12]?[0-9]|3[01])$'')'
+                - message: version must be a full version of a supported series, 8.0.x,
+                    8.4.x or 9.7.x, for example 9.7.4
+                  rule: self.matches('^(8[.]0|8[.]4|9[.]7)[.][0-9]+$')
             type: object
             x-kubernetes-validations:
             - fieldPath: .storageSize
@@ -3780,14 +3800,11 @@ spec:
               reason: FieldValueRequired
               rule: has(self.version) || (oldSelf.hasValue() && !has(oldSelf.value().version))
             - fieldPath: .version
-              message: changing the MySQL series of an existing cluster (between 8.4
-                and 9.7) is not supported yet; create a new cluster with the target
-                series and import a dump
-              messageExpression: '''%s: changing the MySQL series of an existing cluster
-                (between 8.4 and 9.7) is not supported yet; create a new cluster with
-                the target series and import a dump''.format([self.version])'
-              rule: '!has(self.version) || !has(oldSelf.version) || self.version.substring(0,
-                3) == oldSelf.version.substring(0, 3)'
+              message: 'the MySQL series can be changed only one step at a time: 8.0,
+                8.4, 9.7'
+              rule: '!has(self.version) || !has(oldSelf.version) || !(self.version.startsWith(''9.7.'')
+                && oldSelf.version.startsWith(''8.0.'') || self.version.startsWith(''8.0.'')
+                && oldSelf.version.startsWith(''9.7.''))'
           status:
             description: status is the observed state of the cluster.
             properties:

@@ -101,8 +101,8 @@ func (r Runner) planRestore(ctx context.Context, repo *repository.Repository) (p
 	return chosen, r.checkSettings(chosen.Backups[0])
 }
 
-// checkSeries refuses another series, because a backup of a cluster includes the system tables. The dump of an
-// external server does not.
+// checkSeries refuses another series and a patch version that MySQL cannot downgrade to, because a backup of a cluster
+// includes the system tables. The dump of an external server does not.
 func checkSeries(backup plan.Manifest, own version.MySQL) error {
 	if backup.Timeline == task.ExternalTimeline {
 		return nil
@@ -111,7 +111,7 @@ func checkSeries(backup plan.Manifest, own version.MySQL) error {
 	if err != nil {
 		return fmt.Errorf("backup %s: %w", backup.ID, err)
 	}
-	if stored.Series() != own.Series() {
+	if !own.Opens(stored) {
 		return fmt.Errorf("backup %s is of MySQL %s and cannot be restored on MySQL %s; restore it into a cluster "+
 			"with version %s", backup.ID, stored, own, stored)
 	}

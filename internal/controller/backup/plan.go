@@ -71,7 +71,7 @@ func donors(c *mysqlv1.MySQLCluster) []string {
 	var inSync, others []string
 	for _, instance := range c.Status.Instances {
 		switch {
-		case !instance.Ready || instance.Name == c.Status.HA.Primary:
+		case !instance.Ready || instance.Name == c.Status.HA.Primary || !spec.MatchesData(c, instance):
 		case instance.InSync:
 			inSync = append(inSync, instance.Name)
 		default:

@@ -121,6 +121,8 @@ func (s *state) fullBackupNeeded() string {
 	switch {
 	case s.lastFull() == nil:
 		return "the storage path has no full backup of the current data"
+	case spec.PredatesUpgrade(s.cluster, s.lastFull()):
+		return "the newest full backup is of the MySQL series before the upgrade"
 	case s.hasGap():
 		return "the binlog archive has a gap"
 	}
@@ -141,8 +143,16 @@ func (s *state) hasGap() bool {
 // settingsKey changes with the timeline and with each setting that can make a backup fail, which restarts the retries.
 func (s *state) settingsKey() string {
 	set := s.settings
-	return naming.ShortHash(s.timeline(), string(set.StoragePath), string(set.Method), set.ServiceAccountName,
+	return naming.ShortHash(s.timeline()+s.upgradeKey(), string(set.StoragePath), string(set.Method), set.ServiceAccountName,
 		spec.S3Secret(set.StorageAccess), fmt.Sprint(set.EncryptionSecretRef), set.Resources.String())
+}
+
+// upgradeKey keeps the backup after an upgrade from counting as a retry. It is empty if there was no upgrade.
+func (s *state) upgradeKey() string {
+	if m := s.cluster.Status.MySQL; m != nil && m.UpgradeTime != nil {
+		return m.UpgradeTime.UTC().Format(time.RFC3339)
+	}
+	return ""
 }
 
 func (s *state) waitForReplicas() time.Duration {

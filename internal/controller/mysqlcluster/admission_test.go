@@ -40,13 +40,13 @@ func TestInvalidSpecIsRejectedWithAMessage(t *testing.T) {
 		change func(*mysqlv1.MySQLCluster)
 		want   string
 	}{
-		"MySQL 8.0": {
-			func(c *mysqlv1.MySQLCluster) { c.Spec.Version = "8.0.36" },
-			"MySQL 8.0 is at its end of life and not supported: use a version of series 8.4 or 9.7",
+		"MySQL 8.0.31": {
+			func(c *mysqlv1.MySQLCluster) { c.Spec.Version = "8.0.31" },
+			"MySQL 8.0 is supported from 8.0.32: use a later version",
 		},
-		"an image of MySQL 8.0": {
-			func(c *mysqlv1.MySQLCluster) { c.Spec.Version, c.Spec.Image = "", "docker.io/library/mysql:8.0" },
-			"use an image of series 8.4 or 9.7",
+		"an image of MySQL 8.0.31": {
+			func(c *mysqlv1.MySQLCluster) { c.Spec.Version, c.Spec.Image = "", "docker.io/library/mysql:8.0.31" },
+			"supported from 8.0.32",
 		},
 		"an unknown series": {
 			func(c *mysqlv1.MySQLCluster) { c.Spec.Version = "9.1.0" },
@@ -167,16 +167,16 @@ func TestUnsupportedUpdateIsRejectedWithAMessage(t *testing.T) {
 		want   string
 	}{
 		"another series": {
-			func(c *mysqlv1.MySQLCluster) { c.Spec.Version = "8.4.6" }, "version 8.4.6: changing the MySQL series of an existing cluster",
+			func(c *mysqlv1.MySQLCluster) { c.Spec.Version = "8.4.6" }, "one step at a time",
 		},
 		"another series by an image": {
-			func(c *mysqlv1.MySQLCluster) { c.Spec.Image = "mysql:8.4.6" }, "image mysql:8.4.6: changing the MySQL series of an existing cluster",
+			func(c *mysqlv1.MySQLCluster) { c.Spec.Image = "mysql:8.4.6" }, "one step at a time",
 		},
 		"another series by an image alone": {
 			func(c *mysqlv1.MySQLCluster) {
 				c.Spec.Version, c.Spec.Image = "", "registry.example:5000/a/mysql-server:8.4-own@sha256:00"
 			},
-			"changing the MySQL series",
+			"one step at a time",
 		},
 		"another bootstrap": {
 			func(c *mysqlv1.MySQLCluster) {
@@ -220,7 +220,7 @@ func TestSupportedUpdatesAreAccepted(t *testing.T) {
 	}
 }
 
-// A cluster with only an image must not be able to change its series either.
+// The rules for the series also apply to a cluster with only an image.
 func TestImageTagFixesTheSeries(t *testing.T) {
 	c := server.Client(t)
 	cluster := plain(server.Namespace(t))
@@ -229,7 +229,7 @@ func TestImageTagFixesTheSeries(t *testing.T) {
 		t.Fatal(err)
 	}
 	cluster.Spec.Version, cluster.Spec.Image = "8.4.6", ""
-	mustRefuse(t, c.Update(t.Context(), cluster), "changing the MySQL series")
+	mustRefuse(t, c.Update(t.Context(), cluster), "one step at a time")
 }
 
 // The operator validates what the API server stored, so their defaults must agree.

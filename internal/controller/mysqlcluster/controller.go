@@ -46,6 +46,7 @@ type Reconciler struct {
 	haCache     haCache
 	firstSeen   firstSeen
 	drift       recordedDrift
+	preflights  preflightCache
 }
 
 // step is one step of a reconcile. Its name is the phase in the logs.
@@ -79,6 +80,7 @@ func (r *Reconciler) topology() []step {
 		{"labels", r.reconcileLabels},
 		{"volumes", r.reconcilePVCMetadata},
 		{"scaling", r.reconcileScaling},
+		{"upgrade", r.reconcileVersions},
 		{"pods", r.reconcilePods},
 		{"drift", r.reportDrift},
 		{"request", r.clearAnsweredRequest},

@@ -295,14 +295,6 @@ func TestImageOfAnotherSeriesIsReported(t *testing.T) {
 	}
 	e.mustBe(mysqlv1.ConditionAvailable, metav1.ConditionTrue, mysqlv1.ReasonPrimaryOpen)
 
-	// The spec no longer identifies a series, so admission accepts any.
-	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Version, c.Spec.Image = "8.4.6", "" })
-	e.mustSettle()
-	c = e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonSeriesRefused)
-	if want := "the spec requests 8.4"; !strings.Contains(c.Message, want) {
-		t.Errorf("message is %q, want one that says %q", c.Message, want)
-	}
-
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Version, c.Spec.Image = "", "registry.example/own-mysql:good" })
 	e.mustSettle()
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)

@@ -113,7 +113,8 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 		WithReplicas(status.Replicas).
 		WithReadyReplicas(status.ReadyReplicas).
 		WithSelector(status.Selector).
-		WithPrimary(status.Primary)
+		WithPrimary(status.Primary).
+		WithMySQL(mysqlStatusConfiguration(status.MySQL))
 	for _, i := range status.Instances {
 		out.WithInstances(mysqlv1ac.InstanceStatus().
 			WithName(i.Name).WithRole(i.Role).WithInSync(i.InSync).WithReady(i.Ready).WithState(i.State).

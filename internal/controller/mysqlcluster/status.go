@@ -45,6 +45,7 @@ func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 		Selector:           labels.SelectorFromSet(resources.Selector(s.cluster)).String(),
 		Primary:            f.HA.Primary,
 		Instances:          instanceStatuses(s),
+		MySQL:              mysqlStatus(s),
 		Conditions:         s.cluster.Status.Conditions,
 	}
 	if !f.Planned && f.Deleting == "" && s.cluster.Status.Phase != "" {

@@ -35,6 +35,7 @@ func (r *Reconciler) updateHooks() updateHooks {
 		canApplyOnline: r.canApplyOnline, applyOnline: r.applyOnline,
 
 		// Upgrades between series.
+		inspect: r.inspectVersion,
 
 		// Other voluntary disruptions.
 		busy: scalingBusy, stopped: scalingStopped,

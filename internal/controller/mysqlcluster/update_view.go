@@ -112,6 +112,9 @@ func addUpdateFacts(s *scope, hooks updateHooks, i *rollout.Instance) {
 	}
 	if reported := s.observations[i.Name].Snapshot; i.Reachable && isReportOf(reported, pod) {
 		addReportedFacts(reported, i)
+		if s.awaitsVersionCommand(i.Name) {
+			i.Crash = ""
+		}
 	}
 	failure := podFailure(pod)
 	i.PodFailure, i.Unschedulable = failure.Message, failure.Reason == mysqlv1.ReasonPodUnschedulable

@@ -31,7 +31,7 @@ func observedView(s *scope) planner.View {
 		UnreachableNode: s.partitionedNode,
 	}
 	for _, name := range s.names() {
-		view.Instances = append(view.Instances, viewInstance(s, name))
+		view.Instances = append(view.Instances, s.withVersion(viewInstance(s, name)))
 	}
 	requestUpdateSwitchover(s, &view)
 	return view

@@ -67,7 +67,7 @@ func TestArchiverStoresOnlyCommittedHistory(t *testing.T) {
 	w.must(err)
 	t.Cleanup(func() { w.must(f.client.Close()) })
 
-	w.connect("db-0").exec("CREATE TABLE notes (id SERIAL)")
+	w.connect("db-0").exec("CREATE TABLE notes (id SERIAL PRIMARY KEY)")
 	f.recordBackup("first")
 	f.startArchiver(t)
 	f.awaitArchived()

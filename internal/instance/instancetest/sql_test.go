@@ -14,6 +14,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
 // session is a connection of the application's owner.
@@ -63,7 +64,7 @@ func (s *session) exec(statement string) {
 func (s *session) try(statement string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.w.t.Context()), waitTimeout)
 	defer cancel()
-	_, err := s.db.ExecContext(ctx, statement)
+	_, err := s.db.ExecContext(ctx, mysqld.Dialect(s.w.t, statement))
 	return err
 }
 
@@ -116,7 +117,7 @@ func (s *session) query(statement string) string {
 	s.w.t.Helper()
 	ctx, cancel := context.WithTimeout(s.w.t.Context(), waitTimeout)
 	defer cancel()
-	rows, err := s.db.QueryContext(ctx, statement)
+	rows, err := s.db.QueryContext(ctx, mysqld.Dialect(s.w.t, statement))
 	if err != nil {
 		s.w.t.Fatalf("%s: %v", statement, err)
 	}

@@ -74,6 +74,8 @@ type Record struct {
 
 	// Series is the MySQL series of the datadir. A mysqld of another series would upgrade it irreversibly, or fail.
 	Series string `json:"series,omitempty"`
+	// Version is the MySQL version that was last started on the datadir. Releases before 0.3.0 do not store it.
+	Version string `json:"version,omitempty"`
 
 	// Base is the part of gtid_executed that is not in the binlogs, read at the first start of a datadir. After a clone,
 	// the whole history is only in the mysql.gtid_executed table (HA rule F12). If Base is nil, the GTID set cannot be
@@ -152,6 +154,7 @@ func (r Record) Wire(bootID string) *wire.Marker {
 		InSync: wireMembers(o.InSync), MinInSync: o.MinInSync,
 		Members: wireMembers(o.Members), WaitFor: o.WaitFor, Open: o.Open,
 		Drain: o.Drain, Acking: o.Acking, Source: o.Source, Series: r.Series, Doubt: r.Initialized && r.IsRelayLogSuspect(bootID), Hollow: r.SkipReason != "",
+		Version: r.Version,
 	}
 }
 
@@ -199,7 +202,7 @@ func (r Record) WithNewData(o *wire.Order, incarnation string) Record {
 	r = r.withHeader(o)
 	// Keep only the header. An old in-sync set stored under the newest revision would be mistaken for the newest set.
 	r.Order = Order{Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary}
-	r.Series = ""
+	r.Series, r.Version = "", ""
 	r.Incarnation, r.Initialized, r.Base, r.Logs, r.UUIDs, r.BootID, r.Clean, r.Synced = incarnation, false, nil, nil, 0, "", false, false
 	r.RelayLogSuspect, r.WasPrimary, r.MayHaveTail, r.Starting, r.ReportedRelayGTIDs, r.SkipReason, r.Rewind = false, false, false, false, "", "", nil
 	return r

@@ -155,6 +155,9 @@ func (p Pod) mysqlImage() string {
 	if p.Cluster == nil {
 		return p.External.Image
 	}
+	if m := p.Cluster.Status.MySQL; m != nil && m.Image != "" {
+		return m.Image // during an upgrade, the version of the spec could not clone the data
+	}
 	return resources.Input{Cluster: revision.Effective(p.Cluster), Platform: p.Platform}.Image()
 }
 

@@ -149,7 +149,7 @@ func FreePort(t *testing.T) int {
 // Query runs SQL as root@localhost and returns one line per row, with tab-separated columns.
 func (s *Server) Query(t *testing.T, sql string) string {
 	t.Helper()
-	out, err := s.client(t.Context(), sql).Output()
+	out, err := s.client(t.Context(), Dialect(t, sql)).Output()
 	if err != nil {
 		if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 			t.Fatalf("query: %v: %s", err, exit.Stderr)

@@ -93,9 +93,10 @@ func TestInvalidV1alpha1SpecGetsV1Messages(t *testing.T) {
 		want   string                            // empty: it is accepted
 	}{
 		"MySQL 8.4 is admitted": {create: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "8.4.6" }},
-		"MySQL 8.0": {
-			create: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "8.0.32" },
-			want:   "MySQL 8.0 is at its end of life and not supported: use a version of series 8.4 or 9.7",
+		"MySQL 8.0 is admitted": {create: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "8.0.32" }},
+		"MySQL 8.0.31": {
+			create: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "8.0.31" },
+			want:   "MySQL 8.0 is supported from 8.0.32: use a later version",
 		},
 		"half a version": {
 			create: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "9.7" },
@@ -117,8 +118,8 @@ func TestInvalidV1alpha1SpecGetsV1Messages(t *testing.T) {
 		"more of all is accepted": {change: func(c *mysqlv1alpha1.MySQLCluster) {
 			c.Spec.Replicas, c.Spec.Version, c.Spec.StorageSize = new(int32(5)), "9.7.5", resource.MustParse("20Gi")
 		}},
-		"another series": {
-			change: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "8.4.6" }, want: "spec.version: Invalid value: 8.4.6: changing the MySQL series of an existing cluster",
+		"a skipped series": {
+			change: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "8.0.32" }, want: "only one step at a time",
 		},
 		"no version any more": {change: func(c *mysqlv1alpha1.MySQLCluster) { c.Spec.Version = "" }, want: "set spec.version"},
 	}

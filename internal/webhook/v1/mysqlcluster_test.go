@@ -29,12 +29,12 @@ func newCluster(memory string) *mysqlv1.MySQLCluster {
 
 func TestErrorsAreCombinedIntoOneInvalidError(t *testing.T) {
 	bad := newCluster("100Mi")
-	bad.Spec.Version = "8.0.36"
+	bad.Spec.Version = "8.0.31"
 	_, err := newValidator().ValidateCreate(t.Context(), bad)
 	if !apierrors.IsInvalid(err) {
 		t.Fatalf("ValidateCreate() = %v, want an error of kind Invalid", err)
 	}
-	for _, want := range []string{`MySQLCluster.mysql.keelson.dev "db" is invalid`, "spec.version", "end of life", "spec.resources.limits[memory]", "512Mi"} {
+	for _, want := range []string{`MySQLCluster.mysql.keelson.dev "db" is invalid`, "spec.version", "from 8.0.32", "spec.resources.limits[memory]", "512Mi"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("the error does not say %q: %v", want, err)
 		}

@@ -738,6 +738,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - name
+    - name: mysql
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLStatus
     - name: observedGeneration
       type:
         scalar: numeric
@@ -830,6 +833,18 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
     - name: myCnf
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLStatus
+  map:
+    fields:
+    - name: image
+      type:
+        scalar: string
+    - name: upgradeTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: version
       type:
         scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.NetworkPolicySpec

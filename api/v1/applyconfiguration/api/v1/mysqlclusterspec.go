@@ -19,9 +19,9 @@ type MySQLClusterSpecApplyConfiguration struct {
 	// loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
 	// guarantees and their exceptions.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+	// version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
 	// docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
-	// image is required. The series of an existing cluster cannot be changed.
+	// image is required. An existing cluster can be upgraded one series at a time; see docs/upgrades.md.
 	Version *string `json:"version,omitempty"`
 	// image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
 	// on PATH and be able to run as any non-root user.

@@ -35,6 +35,8 @@ type MySQLClusterStatusApplyConfiguration struct {
 	Decisions []DecisionStatusApplyConfiguration `json:"decisions,omitempty"`
 	// rollout is the progress of the latest change to the instances' version, settings or pods. Do not edit it.
 	Rollout *RolloutStatusApplyConfiguration `json:"rollout,omitempty"`
+	// mysql is the version of the cluster's data. It is unset until the primary has started.
+	MySQL *MySQLStatusApplyConfiguration `json:"mysql,omitempty"`
 	// backup summarizes the backups and the recoverable range.
 	Backup *ClusterBackupStatusApplyConfiguration `json:"backup,omitempty"`
 	// restore is the progress of the most recent restore.
@@ -139,6 +141,14 @@ func (b *MySQLClusterStatusApplyConfiguration) WithDecisions(values ...*Decision
 // If called multiple times, the Rollout field is set to the value of the last call.
 func (b *MySQLClusterStatusApplyConfiguration) WithRollout(value *RolloutStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
 	b.Rollout = value
+	return b
+}
+
+// WithMySQL sets the MySQL field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MySQL field is set to the value of the last call.
+func (b *MySQLClusterStatusApplyConfiguration) WithMySQL(value *MySQLStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	b.MySQL = value
 	return b
 }
 

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package events
+
+import mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+
+// Reasons of the events about a change of the MySQL version.
+const (
+	ReasonDataUpgrading mysqlv1.Reason = "DataUpgrading"
+	ReasonDataDiscarded mysqlv1.Reason = "DataDiscarded"
+)
+
+// DataUpgrading is recorded when an instance was ordered to convert its data to the next MySQL series.
+func DataUpgrading(instance, from, to string) Event {
+	return normal(ReasonDataUpgrading, "Upgrade", "Upgrading the data of %s from MySQL %s to %s", instance, from, to)
+}
+
+// DataDiscarded is recorded when an instance was emptied because its mysqld cannot use its data.
+func DataDiscarded(instance, from, to string) Event {
+	return normal(ReasonDataDiscarded, "Upgrade", "Re-cloning %s: its data belongs to MySQL %s, which %s cannot open",
+		instance, from, to)
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package upgrade
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/version"
+)
+
+// maxListed keeps the message within the limit of a condition.
+const maxListed = 5
+
+// nativePlugin is also the option with which MySQL 8.4 enables that plugin.
+const nativePlugin = "mysql_native_password"
+
+// Facts are the input of the preflight for an upgrade to the next series.
+type Facts struct {
+	To version.MySQL
+	// Config holds the settings for the new version, and Removed reports whether its series has dropped one.
+	Config  map[string]string
+	Removed func(series, key string) bool
+	// NativeAccounts are the accounts that use mysql_native_password.
+	NativeAccounts []string
+	PreparedXA     bool
+}
+
+// Blockers returns everything that would make the upgrade fail or lock clients out, each with its remedy.
+func Blockers(f Facts) []string {
+	series := f.To.Series()
+	var out []string
+	removed := slices.DeleteFunc(slices.Sorted(maps.Keys(f.Config)), func(key string) bool { return !f.Removed(series, key) })
+	if len(removed) > 0 {
+		out = append(out, fmt.Sprintf("MySQL %s has removed %s: delete or replace each in spec.mysql", series, list(removed)))
+	}
+	if len(f.NativeAccounts) > 0 && !f.keepsNativePlugin() {
+		out = append(out, f.nativeAccountsMessage())
+	}
+	if f.PreparedXA {
+		out = append(out, "MySQL does not upgrade data with prepared XA transactions: list them with XA RECOVER, "+
+			"and end each with XA COMMIT or XA ROLLBACK")
+	}
+	return out
+}
+
+func (f Facts) canKeepNativePlugin() bool {
+	return f.To.Series() == version.NextSeries(version.Series80)
+}
+
+func (f Facts) keepsNativePlugin() bool {
+	enabled := []string{"ON", "1", "TRUE", "FORCE", "FORCE_PLUS_PERMANENT"}
+	return f.canKeepNativePlugin() && slices.Contains(enabled, strings.ToUpper(f.Config[nativePlugin]))
+}
+
+func (f Facts) nativeAccountsMessage() string {
+	message := fmt.Sprintf("accounts that use %s cannot log in to MySQL %s (%s): change each with "+
+		"ALTER USER ... IDENTIFIED WITH caching_sha2_password BY '<password>'", nativePlugin, f.To.Series(), list(f.NativeAccounts))
+	if f.canKeepNativePlugin() {
+		message += `, or set ` + nativePlugin + `: "ON" in spec.mysql.config`
+	}
+	return message
+}
+
+func list(names []string) string {
+	if len(names) > maxListed {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), len(names)-maxListed)
+	}
+	return strings.Join(names, ", ")
+}
