@@ -93,3 +93,10 @@ func TestOptionFileIsReadAsMysqldReadsIt(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeKeepsOneApplierWorker(t *testing.T) {
+	merged := Merge(map[string]string{"replica-parallel-workers": "0"}, "slave_parallel_workers=0")
+	if merged["replica_parallel_workers"] != "1" || merged["slave_parallel_workers"] != "1" {
+		t.Errorf("Merge() = %v, want one worker", merged)
+	}
+}

@@ -26,11 +26,19 @@ func (s *Server) SetOwner(ctx context.Context, a Accounts) (changed bool, err er
 		// Either an earlier release, which always applied the Secret, created the cluster, or the Secret was recreated for
 		// restored volumes. Recording a random value makes the next call set the password.
 		a.OwnerPassword = rand.Text()
-		return false, s.exec(ctx, "record the owner's password", a.recordPassword())
+		return false, s.alterAccount(ctx, "record the owner's password", a.recordPassword())
 	}
 	// One statement, because the container may stop between two.
-	return true, s.exec(ctx, "set the owner's password", fmt.Sprintf(`ALTER USER IF EXISTS %s@'%%' %s, %s@'localhost' %s`,
+	return true, s.alterAccount(ctx, "set the owner's password", fmt.Sprintf(`ALTER USER IF EXISTS %s@'%%' %s, %s@'localhost' %s`,
 		quote(a.Owner), identifiedBy(last.plugin, a.OwnerPassword), quote(a.SecretUser), identified(a.OwnerPassword)))
+}
+
+// alterAccount runs an account statement. Behind the lock of a logical backup, each attempt would otherwise leave a
+// waiting session until the reserved connections are used up.
+func (s *Server) alterAccount(ctx context.Context, doing, statement string) error {
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	defer cancel()
+	return s.lockBriefly(ctx, doing, statement)
 }
 
 // lastOwner records the last password that the application's account got from its Secret.

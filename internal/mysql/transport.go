@@ -47,6 +47,6 @@ func (s *Server) SetOwnerTransport(ctx context.Context, owner string, t Transpor
 	if err != nil || !changed {
 		return false, classify("read the owner's TLS requirement", err)
 	}
-	return true, s.exec(ctx, "set the owner's TLS requirement",
+	return true, s.alterAccount(ctx, "set the owner's TLS requirement",
 		fmt.Sprintf(`ALTER USER IF EXISTS %s REQUIRE %s`, remote([]string{owner}), require))
 }

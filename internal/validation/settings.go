@@ -12,6 +12,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
 	"github.com/keelson-dev/mysql-operator/internal/timezone"
 )
 
@@ -54,7 +55,7 @@ func entryError(e mycnf.Entry, path *field.Path, message string) *field.Error {
 	return field.Invalid(path.Child("myCnf"), e.Key, fmt.Sprintf("line %d: %s", e.Line, message))
 }
 
-var zoneOffset = regexp.MustCompile(`^[+-]\d{1,2}:\d{2}$`)
+var zoneOffset = regexp.MustCompile(`^([+-](0?\d|1[0-3]):[0-5]\d|\+14:00)$`)
 
 // validateDefaultZone rejects a default_time_zone with which mysqld would not start.
 func validateDefaultZone(s *mysqlv1.MySQLSpec, path *field.Path) field.ErrorList {
@@ -70,11 +71,14 @@ func validateDefaultZone(s *mysqlv1.MySQLSpec, path *field.Path) field.ErrorList
 }
 
 // validateSettingsChange rejects a change of the settings that are stored in the data directory, and a new unknown
-// time zone. An existing one may be in tables that an administrator has loaded.
-func validateSettingsChange(old, updated *mysqlv1.MySQLSpec, path *field.Path) field.ErrorList {
-	errs := Introduced(validateDefaultZone(old, path), validateDefaultZone(updated, path))
-	before, after := mycnf.Fixed(mycnf.Merge(old.Config, old.MyCnf)), mycnf.Fixed(mycnf.Merge(updated.Config, updated.MyCnf))
-	if !maps.Equal(before, after) {
+// time zone. An existing one may be in tables that an administrator has loaded. A return to the running values is
+// accepted, because a change may have been stored while the webhook was unreachable.
+func validateSettingsChange(old *mysqlv1.MySQLCluster, updated *mysqlv1.MySQLSpec, path *field.Path) field.ErrorList {
+	errs := Introduced(validateDefaultZone(&old.Spec.MySQL, path), validateDefaultZone(updated, path))
+	same := func(s mysqlv1.MySQLSpec) bool {
+		return maps.Equal(mycnf.Fixed(mycnf.Merge(s.Config, s.MyCnf)), mycnf.Fixed(mycnf.Merge(updated.Config, updated.MyCnf)))
+	}
+	if !same(old.Spec.MySQL) && !same(revision.Effective(old).Spec.MySQL) {
 		errs = append(errs, field.Forbidden(path, messageFixedSettings))
 	}
 	return errs

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
 )
 
 func withSettings(myCnf string, pairs ...string) *mysqlv1.MySQLCluster {
@@ -32,6 +33,7 @@ func TestSettingErrorsNameTheirOrigin(t *testing.T) {
 		"line 1: wait_timeout is set twice":                                         withSettings("wait-timeout=1", "wait_timeout", "2"),
 		"[wait_timeout]: Invalid value: \"2\": wait_timeout is set twice":           withSettings("", "wait_timeout", "2", "wait-timeout", "1"),
 		`unknown time zone "Berlin"`:                                                withSettings("", "default_time_zone", "Berlin"),
+		`unknown time zone "+25:00"`:                                                withSettings("", "default_time_zone", "+25:00"),
 		"lower_case_table_names must be 0 or 1":                                     withSettings("", "lower_case_table_names", "2"),
 		"innodb_page_size must be 4K":                                               withSettings("innodb_page_size=5k"),
 	} {
@@ -53,5 +55,14 @@ func TestSettingsOfInitializationAreImmutable(t *testing.T) {
 		if errs := ValidateUpdate(old, updated); len(errs) != 1 || !strings.Contains(errs[0].Error(), want) {
 			t.Errorf("ValidateUpdate() = %v, want one error with %q", errs, want)
 		}
+	}
+}
+
+func TestStoredChangeOfInitializationSettingsCanBeReverted(t *testing.T) {
+	running, changed := withSettings("lower_case_table_names=1"), withSettings("lower_case_table_names=0")
+	good := revision.Of(running)
+	changed.Status.Rollout = &mysqlv1.RolloutStatus{LastGoodRevision: good.Name, Revisions: []mysqlv1.RevisionStatus{good.Status()}}
+	if errs := ValidateUpdate(changed, running); len(errs) > 0 {
+		t.Errorf("ValidateUpdate() = %v for a return to the running value", errs)
 	}
 }

@@ -74,7 +74,7 @@ func ValidateUpdate(old, updated *mysqlv1.MySQLCluster) field.ErrorList {
 		return nil
 	}
 	return slices.Concat(
-		validateSettingsChange(&old.Spec.MySQL, &updated.Spec.MySQL, field.NewPath("spec", "mysql")),
+		validateSettingsChange(old, &updated.Spec.MySQL, field.NewPath("spec", "mysql")),
 		validateAdmitted(updated),
 		Introduced(ValidateClusterBackup(old), validateBackupField(updated)),
 		Introduced(validateVariables(&old.Spec), validateVariables(&updated.Spec)),

@@ -87,7 +87,7 @@ func decide(f facts) (purge []victim) {
 			break
 		}
 		neededBy := f.neededBy(one)
-		if neededBy != "" && !forced {
+		if neededBy != "" && (!forced || f.awaitsMark(one)) {
 			break
 		}
 		purge = append(purge, victim{name: one.name, neededBy: neededBy})
@@ -119,6 +119,11 @@ func (f facts) mustPurge(one file) bool {
 		reserve = min(reserve, maxReserve)
 	}
 	return f.freeBytes < reserve
+}
+
+// awaitsMark spares a needed file that was closed within markDelay, until half of the reserve is used up.
+func (f facts) awaitsMark(one file) bool {
+	return len(f.peers) > 0 && one.age < markDelay && f.freeBytes > stepsPerReserve/2*step(f.sizeBytes)
 }
 
 // exceedsShare spares a file that was closed within markDelay while there is plenty of room.

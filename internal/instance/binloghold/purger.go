@@ -154,11 +154,11 @@ func (p *purger) gather(ctx context.Context, db *sql.DB) (facts, error) {
 }
 
 // hasLegacyDefaults reports whether release 0.2.0 or an earlier one created the data. Such data has no generation
-// recorded. An error is ignored, because it must not keep a full volume from being purged.
+// recorded. After an error it reports true, which purges less; a nearly full volume is purged either way.
 func hasLegacyDefaults(ctx context.Context, db *sql.DB) bool {
 	var legacy bool
 	err := db.QueryRowContext(ctx, "SELECT COUNT(*) = 0 FROM mysql.keelson_defaults").Scan(&legacy)
-	return err == nil && legacy
+	return err != nil || legacy
 }
 
 // takeOverExpiry returns binlog_expire_logs_seconds, and turns mysqld's own purging off if a user has turned it on.

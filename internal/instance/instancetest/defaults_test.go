@@ -162,7 +162,7 @@ func TestManagerFindsTheReceiverWithPreviousTerminology(t *testing.T) {
 	w.equal()
 }
 
-// MySQL 9.7 raises the value to 1. Earlier series apply without a coordinator, which abortPartialTransaction looks for.
+// With no worker, MySQL 8 would apply without the coordinator that abortPartialTransaction looks for.
 func TestPromotionWithoutParallelWorkersAbortsAPartialTransaction(t *testing.T) {
 	w := newWorld(t, 3)
 	w.configure(map[string]string{"replica_parallel_workers": "0"})

@@ -34,13 +34,19 @@ func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", 
 
 func (t table) quoted() string { return quoteName(t.Schema) + "." + quoteName(t.Name) }
 
-// isSettled reports whether a table is empty or has been compared. It fails if the table does not exist.
+// isSettled reports whether a table is empty, had a primary key, or has been compared. It fails if the table does not
+// exist.
 func isSettled(ctx context.Context, conn *sql.Conn, t table) (bool, error) {
 	var settled bool
 	if err := conn.QueryRowContext(ctx, `SELECT NOT EXISTS (SELECT 1 FROM `+t.quoted()+`)`).Scan(&settled); err != nil || settled {
 		return settled, err
 	}
-	err := conn.QueryRowContext(ctx, `SELECT COUNT(*) > 0 FROM `+checks+` WHERE gtid = ? AND table_name = ?`,
+	err := conn.QueryRowContext(ctx, `SELECT ? AND COUNT(*) > 0 FROM information_schema.STATISTICS
+		WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND INDEX_NAME = 'PRIMARY'`, t.SameKeys, t.Schema, t.Name).Scan(&settled)
+	if err != nil || settled {
+		return settled, err
+	}
+	err = conn.QueryRowContext(ctx, `SELECT COUNT(*) > 0 FROM `+checks+` WHERE gtid = ? AND table_name = ?`,
 		t.GTID, t.quoted()).Scan(&settled)
 	if isMissing(err) {
 		return false, nil
@@ -51,6 +57,9 @@ func isSettled(ctx context.Context, conn *sql.Conn, t table) (bool, error) {
 // compare commits a transaction that a replica can apply only if its rows of the table equal the primary's. Writes to
 // the table wait while it is read. The connection must not be reused.
 func compare(ctx context.Context, conn *sql.Conn, t table) error {
+	if err := checkWritable(ctx, conn); err != nil {
+		return err
+	}
 	if _, err := conn.ExecContext(ctx, `DO (SELECT 1 FROM `+checks+` LIMIT 1)`); isMissing(err) {
 		if _, err := conn.ExecContext(ctx, createChecks); err != nil {
 			return fmt.Errorf("create %s: %w", checks, err)
@@ -76,10 +85,26 @@ func compare(ctx context.Context, conn *sql.Conn, t table) error {
 		` SET checksum_of_primary = IF(checksum_of_primary = ? OR NOT @@GLOBAL.log_bin, ?, NULL) WHERE gtid = ? AND table_name = ?`,
 		sum, "="+sum, t.GTID, t.quoted())
 	if err == nil {
+		err = checkWritable(ctx, conn)
+	}
+	if err == nil {
 		_, err = conn.ExecContext(ctx, `COMMIT`)
 	}
 	if err != nil {
 		return fmt.Errorf("commit the comparison: %w", err)
+	}
+	return nil
+}
+
+// checkWritable fails on a closed server. The manager lifts super_read_only there briefly, and its account could then
+// create an errant transaction. read_only stays on meanwhile.
+func checkWritable(ctx context.Context, conn *sql.Conn) error {
+	var readOnly bool
+	if err := conn.QueryRowContext(ctx, `SELECT @@GLOBAL.read_only`).Scan(&readOnly); err != nil {
+		return fmt.Errorf("read read_only: %w", err)
+	}
+	if readOnly {
+		return errors.New("the server is read-only")
 	}
 	return nil
 }

@@ -16,6 +16,8 @@ type table struct {
 	GTID   string `json:"gtid"`
 	Schema string `json:"schema"`
 	Name   string `json:"name"`
+	// SameKeys is true if the statement added no column or key. A primary key then ordered the rows before it, too.
+	SameKeys bool `json:"sameKeys,omitempty"`
 }
 
 // token matches a comment, the start of an executable comment, a string, a quoted name, a word or one character.
@@ -45,13 +47,13 @@ func note(pending []table, s binlog.Statement) []table {
 		}
 	}
 	if is(words, 0, "ALTER") && numbersRows(words) {
-		add(tableAt(words, 2, table{GTID: s.GTID, Schema: s.Schema}))
+		add(tableAt(words, 2, table{GTID: s.GTID, Schema: s.Schema, SameKeys: keepsKeys(words)}))
 	}
 	// A table that is renamed before its check is checked under its new name.
 	for _, r := range renames(words, s.Schema) {
 		for _, t := range pending {
 			if strings.EqualFold(t.Schema, r.from.Schema) && strings.EqualFold(t.Name, r.from.Name) {
-				add(table{GTID: t.GTID, Schema: r.to.Schema, Name: r.to.Name})
+				add(table{GTID: t.GTID, Schema: r.to.Schema, Name: r.to.Name, SameKeys: t.SameKeys})
 			}
 		}
 	}
@@ -67,6 +69,15 @@ func numbersRows(words []string) bool {
 		}
 	}
 	return false
+}
+
+func keepsKeys(words []string) bool {
+	for i := range words {
+		if is(words, i, "ADD", "KEY", "UNIQUE", "SERIAL") {
+			return false
+		}
+	}
+	return true
 }
 
 type rename struct{ from, to table }

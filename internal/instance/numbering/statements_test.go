@@ -38,3 +38,15 @@ func TestNoteFindsTablesWhoseRowsWereNumbered(t *testing.T) {
 		}
 	}
 }
+
+func TestNoteRecordsWhetherTheKeysAreUnchanged(t *testing.T) {
+	for text, want := range map[string]bool{
+		"ALTER TABLE t MODIFY id BIGINT AUTO_INCREMENT COMMENT 'add a key'": true,
+		"ALTER TABLE t MODIFY id INT AUTO_INCREMENT PRIMARY KEY":            false,
+		"ALTER TABLE t ADD id SERIAL":                                       false,
+	} {
+		if got := note(nil, binlog.Statement{Text: text}); len(got) != 1 || got[0].SameKeys != want {
+			t.Errorf("after %q, pending are %+v, want SameKeys %v", text, got, want)
+		}
+	}
+}

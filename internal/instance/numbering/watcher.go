@@ -120,7 +120,9 @@ func settle(ctx context.Context, env component.Env, db *sql.DB, t table) (done b
 	return true, nil
 }
 
-func isOpen(s *wire.Snapshot) bool { return s.GetServer().GetOpen() && !s.GetMarker().GetDrain() }
+func isOpen(s *wire.Snapshot) bool {
+	return s.GetState() == wire.State_STATE_RUNNING && s.GetServer().GetOpen() && !s.GetMarker().GetDrain()
+}
 
 // cancelWhenClosing aborts a comparison when the primary closes. A switchover would otherwise wait for it.
 func cancelWhenClosing(ctx context.Context, env component.Env, cancel context.CancelFunc) {
