@@ -34,7 +34,7 @@ func TestMergeGivesPastedSettingsTheCleanSpelling(t *testing.T) {
 func TestMergeKeepsAStoredConfig(t *testing.T) {
 	config := map[string]string{
 		"max_connections": " 500 ", "sql_mode": "", "init_connect": `"a\n" # b`, "validate_password.policy": "LOW",
-		"thread_handling": "no-threads", "log_error_verbosity": "1", "replica_parallel_workers": "0",
+		"thread_handling": "no-threads", "log_error_verbosity": "1", "replica_parallel_workers": "2",
 	}
 	if diff := cmp.Diff(config, Merge(config, "")); diff != "" {
 		t.Errorf("Merge() mismatch (-want +got):\n%s", diff)

@@ -3,9 +3,12 @@
 package mysql
 
 import (
+	"database/sql"
 	"strings"
 	"testing"
 	"time"
+
+	driver "github.com/go-sql-driver/mysql"
 
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
@@ -100,10 +103,13 @@ func wantLogin(t *testing.T, socket, password string) {
 
 func login(t *testing.T, socket, password string) error {
 	t.Helper()
-	app, err := Open(Config{Socket: socket, User: "app", Password: password})
+	config := driver.NewConfig()
+	config.Net, config.Addr, config.User, config.Passwd = "unix", socket, "app", password
+	connector, err := driver.NewConnector(config)
 	if err != nil {
 		t.Fatal(err)
 	}
+	app := sql.OpenDB(connector)
 	defer func() { _ = app.Close() }()
-	return app.Ping(t.Context())
+	return app.PingContext(t.Context())
 }
