@@ -10,7 +10,10 @@ const (
 	//   - CONNECTION_ADMIN bypasses read_only and offline_mode.
 	//   - RELOAD can reset the binlog.
 	//   - SYSTEM_USER can change the manager's account, and name it as a definer.
-	managePrivileges = `CREATE USER, CREATE ROLE, DROP ROLE, ROLE_ADMIN, FLUSH_PRIVILEGES, SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER`
+	//
+	// MySQL 8.0 lacks the last three and skips the comment; see InitFile80.
+	managePrivileges = `CREATE USER, CREATE ROLE, DROP ROLE, ROLE_ADMIN ` +
+		`/*!80400 , FLUSH_PRIVILEGES, SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER */`
 	// schemaPrivileges are those of GRANT ALL on a schema.
 	schemaPrivileges = `SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, REFERENCES, INDEX, ALTER, CREATE TEMPORARY TABLES, ` +
 		`LOCK TABLES, EXECUTE, CREATE VIEW, SHOW VIEW, CREATE ROUTINE, ALTER ROUTINE, EVENT, TRIGGER`
@@ -35,4 +38,9 @@ func (a Accounts) shellAccounts() []string {
 		`GRANT SELECT ON mysql.* TO ` + admin,
 		`GRANT ` + schemaPrivileges + " ON `%`.* TO " + admin + ` WITH GRANT OPTION`,
 	}
+}
+
+// InitFile80 returns the statements that follow InitFile on MySQL 8.0, where one privilege allows naming a definer.
+func InitFile80(a Accounts) string {
+	return `GRANT SET_USER_ID ON *.* TO ` + quote(a.ShellUser) + "@'localhost' WITH GRANT OPTION;\n"
 }

@@ -115,6 +115,9 @@ func (l *Launcher) prepare(c layout.Credentials, id Identity) error {
 	if err := os.WriteFile(l.Paths.MyCnf(), cnf, fileMode); err != nil {
 		return fmt.Errorf("write my.cnf: %w", err)
 	}
+	if l.Version.Series() == version.Series80 {
+		statements = mysql.InitFile80(Accounts(c)) + statements
+	}
 	if err := os.WriteFile(l.Paths.InitFile(), []byte(mysql.InitFile(Accounts(c))+statements), fileMode); err != nil {
 		return fmt.Errorf("write init file: %w", err)
 	}
