@@ -19,8 +19,8 @@ import (
 
 const clonePlugin = "--plugin-load-add=mysql_clone.so"
 
-// TestCatalogMatchesServer compares the catalog with the mysqld under test. To move a catalog to another release, change
-// the release in its file and run this test on that release with -update.
+// TestCatalogMatchesServer compares the catalog with the mysqld under test. To move a catalog to another release,
+// change the release in its file and run this test on that release with -update.
 func TestCatalogMatchesServer(t *testing.T) {
 	v := mysqld.Version(t)
 	kinds := serverKinds(t)

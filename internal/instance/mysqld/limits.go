@@ -15,7 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// ConfigInput returns what my.cnf depends on at this moment. declared is the memory size in the container's environment.
+// ConfigInput returns what my.cnf depends on at this moment. declared is the memory size in the environment.
 func ConfigInput(p layout.Paths, settings mycnf.Settings, v version.MySQL, declared int64) mycnf.Input {
 	memory := MemoryLimit(p, declared)
 	if settings.Memory > 0 {
