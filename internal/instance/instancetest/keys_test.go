@@ -23,6 +23,7 @@ func (w *world) insertOutOfOrder(app *session) {
 	_, err = slow.ExecContext(w.t.Context(), "INSERT INTO ledger VALUES (1)")
 	w.must(err)
 	app.exec("INSERT INTO ledger VALUES (2)")
+	w.equal() // a lagging replica would apply both inserts in parallel, in either order
 	w.must(slow.Commit())
 }
 
@@ -64,6 +65,9 @@ func TestReplicaWithOtherRowNumbersIsReportedAsBroken(t *testing.T) {
 	w.insertOutOfOrder(app)
 	app.exec(addNumbers)
 	app.exec("UPDATE ledger SET v = 10 WHERE id = 2")
+	w.eventually("the replica has overwritten the other row, or has stopped", func() bool {
+		return w.admin("db-1").query("SELECT SUM(v) FROM app.ledger") == "12" || !w.snapshot("db-1").GetServer().GetApplierRunning()
+	})
 	// The planner re-clones a replica in this state, and does not elect it.
 	w.await("db-1", "its applier is broken", func(s *wire.Snapshot) bool {
 		return !s.GetServer().GetApplierRunning() && s.GetServer().GetApplierError() != ""
