@@ -171,7 +171,7 @@ func ownElsewhere() []option {
 		rpl_semi_sync_source_wait_no_replica=ON port=3306 bind_address=* bind_address=0.0.0.0 mysqlx=OFF
 		require_secure_transport=ON auto_generate_certs=OFF secure_file_priv=NULL tmpdir=/tmp container_aware=ON
 		skip_name_resolve=ON skip_replica_start=ON skip_slave_start=ON skip_external_locking=ON skip_networking=OFF
-		skip_show_database=OFF`) {
+		skip_show_database=OFF master_info_repository=TABLE relay_log_info_repository=TABLE`) {
 		name, value, _ := strings.Cut(pair, "=")
 		out = append(out, option{name, value})
 	}

@@ -7,7 +7,6 @@ metadata:
   annotations:
     # The release date. The generator would write the current time, so the bundle would not be reproducible.
     createdAt: "2026-12-26T00:00:00Z"
-    # Level 1 of 5. "Seamless Upgrades" requires MySQL series upgrades, which are not supported yet.
     capabilities: Basic Install
     categories: Database
     certified: "false"
@@ -64,7 +63,7 @@ spec:
 
     ## Limitations
 
-    * Upgrades between MySQL series are rejected.
+    * An upgrade to the next MySQL series cannot be rolled back after its switchover.
 
     The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
     cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.

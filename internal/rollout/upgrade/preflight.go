@@ -3,6 +3,7 @@
 package upgrade
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -52,7 +53,8 @@ func (f Facts) canKeepNativePlugin() bool {
 
 func (f Facts) keepsNativePlugin() bool {
 	enabled := []string{"ON", "1", "TRUE", "FORCE", "FORCE_PLUS_PERMANENT"}
-	return f.canKeepNativePlugin() && slices.Contains(enabled, strings.ToUpper(f.Config[nativePlugin]))
+	value := cmp.Or(f.Config[nativePlugin], f.Config["loose_"+nativePlugin])
+	return f.canKeepNativePlugin() && slices.Contains(enabled, strings.ToUpper(value))
 }
 
 func (f Facts) nativeAccountsMessage() string {
