@@ -548,7 +548,7 @@ spec:
                         ''performance_schema_max_thread_instances'', ''performance_schema_setup_actors_size'',
                         ''performance_schema_max_metadata_locks'', ''performance_schema_max_stage_classes'',
                         ''socket'', ''protocol_compression_algorithms'', ''create_admin_listener_thread'',
-                        ''ssl_cipher'', ''ssl_ca'', ''ssl_capath'', ''ssl_cert'',
+                        ''ssl'', ''ssl_cipher'', ''ssl_ca'', ''ssl_capath'', ''ssl_cert'',
                         ''ssl_key'', ''ssl_crl'', ''ssl_crlpath'', ''tls_certificates_enforced_validation'',
                         ''caching_sha2_password_auto_generate_rsa_keys'', ''caching_sha2_password_storage_format'',
                         ''caching_sha2_password_enforce_storage_format'', ''mandatory_roles'',
@@ -615,7 +615,9 @@ spec:
                         [''RELAY.INDEX'', ''Relay.index'', ''relay.index''])) + [''binlog_format''].filter(k,
                         k in self && !(self[k] in [''ROW'', ''Row'', ''row''])) +
                         [''replica_exec_mode'', ''slave_exec_mode''].filter(k, k in
-                        self && !(self[k] in [''STRICT'', ''Strict'', ''strict'']))])'
+                        self && !(self[k] in [''STRICT'', ''Strict'', ''strict'']))
+                        + [''master_info_repository'', ''relay_log_info_repository''].filter(k,
+                        k in self && !(self[k] in [''TABLE'', ''Table'', ''table'']))])'
                       rule: '![''server_id'', ''server_id_bits'', ''server_uuid'',
                         ''gtid_next'', ''gtid_purged'', ''sql_log_bin'', ''binlog_do_db'',
                         ''binlog_ignore_db'', ''init_replica'', ''init_slave'', ''tc_heuristic_recover'',
@@ -625,16 +627,16 @@ spec:
                         ''performance_schema_max_thread_classes'', ''performance_schema_max_thread_instances'',
                         ''performance_schema_setup_actors_size'', ''performance_schema_max_metadata_locks'',
                         ''performance_schema_max_stage_classes'', ''socket'', ''protocol_compression_algorithms'',
-                        ''create_admin_listener_thread'', ''ssl_cipher'', ''ssl_ca'',
-                        ''ssl_capath'', ''ssl_cert'', ''ssl_key'', ''ssl_crl'', ''ssl_crlpath'',
-                        ''tls_certificates_enforced_validation'', ''caching_sha2_password_auto_generate_rsa_keys'',
-                        ''caching_sha2_password_storage_format'', ''caching_sha2_password_enforce_storage_format'',
-                        ''mandatory_roles'', ''datadir'', ''basedir'', ''chroot'',
-                        ''lc_messages_dir'', ''character_sets_dir'', ''pid_file'',
-                        ''user'', ''log_error'', ''log_error_services'', ''replica_load_tmpdir'',
-                        ''slave_load_tmpdir'', ''innodb_data_home_dir'', ''innodb_directories'',
-                        ''innodb_log_group_home_dir'', ''innodb_undo_directory'',
-                        ''innodb_doublewrite_dir'', ''innodb_temp_tablespaces_dir'',
+                        ''create_admin_listener_thread'', ''ssl'', ''ssl_cipher'',
+                        ''ssl_ca'', ''ssl_capath'', ''ssl_cert'', ''ssl_key'', ''ssl_crl'',
+                        ''ssl_crlpath'', ''tls_certificates_enforced_validation'',
+                        ''caching_sha2_password_auto_generate_rsa_keys'', ''caching_sha2_password_storage_format'',
+                        ''caching_sha2_password_enforce_storage_format'', ''mandatory_roles'',
+                        ''datadir'', ''basedir'', ''chroot'', ''lc_messages_dir'',
+                        ''character_sets_dir'', ''pid_file'', ''user'', ''log_error'',
+                        ''log_error_services'', ''replica_load_tmpdir'', ''slave_load_tmpdir'',
+                        ''innodb_data_home_dir'', ''innodb_directories'', ''innodb_log_group_home_dir'',
+                        ''innodb_undo_directory'', ''innodb_doublewrite_dir'', ''innodb_temp_tablespaces_dir'',
                         ''innodb_tmpdir'', ''server_memory'', ''initialize'', ''initialize_insecure'',
                         ''upgrade'', ''validate_config'', ''daemonize'', ''console'',
                         ''gdb'', ''help'', ''verbose'', ''version'', ''bootstrap'',
@@ -693,7 +695,9 @@ spec:
                         in [''RELAY.INDEX'', ''Relay.index'', ''relay.index''])) &&
                         ![''binlog_format''].exists(k, k in self && !(self[k] in [''ROW'',
                         ''Row'', ''row''])) && ![''replica_exec_mode'', ''slave_exec_mode''].exists(k,
-                        k in self && !(self[k] in [''STRICT'', ''Strict'', ''strict'']))'
+                        k in self && !(self[k] in [''STRICT'', ''Strict'', ''strict'']))
+                        && ![''master_info_repository'', ''relay_log_info_repository''].exists(k,
+                        k in self && !(self[k] in [''TABLE'', ''Table'', ''table'']))'
                     - message: 'mysql.config has a key that the operator owns (such
                         as server_id, gtid_mode, log_bin, read_only, datadir, port,
                         ssl_*, plugin_load, rpl_semi_sync_*): remove it, because data
