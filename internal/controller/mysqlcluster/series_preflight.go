@@ -214,7 +214,7 @@ func backupChecks(backup *mysqlv1.MySQLBackup) rollout.Checks {
 	return rollout.Checks{}
 }
 
-// requireOwnBackup lets a single instance upgrade only after a recent backup, because it has no donor to roll back from.
+// requireOwnBackup lets a single instance upgrade only after a recent backup, because it has no donor for a rollback.
 func (r *Reconciler) requireOwnBackup(ctx context.Context, s *scope) (rollout.Checks, error) {
 	if len(s.names()) > 1 {
 		return rollout.Checks{}, nil
