@@ -49,8 +49,8 @@ func Merge(config map[string]string, myCnf string) map[string]string {
 	}
 	merged := make(map[string]string, len(entries))
 	for _, e := range entries {
-		// Without a worker there is no coordinator, and a promotion waits a minute for the rest of a partial transaction.
-		// MySQL 9 makes the same change itself.
+		// Without a worker there is no coordinator, by which the manager finds a partial transaction. MySQL 9 makes the
+		// same change itself.
 		if (e.Name == "replica_parallel_workers" || e.Name == "slave_parallel_workers") && e.Value == "0" {
 			e.Value = "1"
 		}
