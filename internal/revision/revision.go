@@ -106,6 +106,16 @@ func Effective(cluster *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	return cluster
 }
 
+// ChangesImage reports whether pods may get another version or image than that of the last good revision. That is so
+// from the edit until the update has failed, passed its point of no return or finished.
+func ChangesImage(cluster *mysqlv1.MySQLCluster) bool {
+	status := cluster.Status.Rollout
+	if status == nil || status.FailedRevision != "" || status.Phase == mysqlv1.RolloutPreflightFailed {
+		return false
+	}
+	return Diff(Of(Effective(cluster)), Of(cluster)).Image
+}
+
 // Change says which parts of two revisions differ.
 type Change struct {
 	// Image is true if version or image differs.

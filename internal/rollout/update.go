@@ -27,6 +27,8 @@ type Update struct {
 	Busy string
 	// Stopped names an operation that stops all instances. The current step is abandoned.
 	Stopped string
+	// Restoring is true while an in-place restore recreates the pods. They must have the version of the restore Job.
+	Restoring bool
 }
 
 // Strategy is spec.updateStrategy with its defaults.
@@ -54,6 +56,8 @@ func TemplateRevision(v View) string {
 	switch {
 	case p.LastGood == "":
 		return v.Update.Desired
+	case v.Update.Restoring:
+		return p.LastGood
 	case p.isProven(), p.WaitingFor == WaitRestart:
 		return p.Goal()
 	case p.WaitingFor != WaitPod || v.isRecreatingOther(p.Instance):
@@ -88,12 +92,9 @@ func track(v View) Progress {
 	case p.Revision != v.Update.Desired:
 		p = retarget(v, p)
 	case p.LastGood == "" && primary.Pod.Ready:
-		p.LastGood, p.Phase = p.Revision, PhaseComplete
-		if primary.Pod.Recorded {
-			p.LastGood = p.RevisionOf(primary.Pod)
-		}
-	case v.Update.Checks.Committed && p.Goal() != p.LastGood:
-		p.LastGood = p.Revision
+		p = recordFirst(v, p, primary.Pod)
+	case v.Update.Checks.Committed && p.Revision != p.LastGood:
+		p = commit(p)
 	case v.Request.All && v.Request.ID != p.RestartRequest && restartAllRefusal(v) == "":
 		p = acceptRestartAll(v, p)
 	}
@@ -103,6 +104,32 @@ func track(v View) Progress {
 		p.Adopted = ""
 	}
 	return p
+}
+
+// recordFirst records the primary's revision as the last good one. If the status that described it was lost, the spec
+// may be one that was rolled back, so it is not applied until the user asks for that.
+func recordFirst(v View, p Progress, primary Pod) Progress {
+	switch {
+	case primary.Recorded:
+		p.LastGood = p.RevisionOf(primary)
+	case primary.Revision == "" || primary.Revision == p.Revision || v.Request.All:
+		p.LastGood = p.Revision
+	default:
+		p.Phase = PhasePending
+		return p.waiting(WaitRestart, "the last good revision is unknown, so the spec could not be rolled back; "+
+			"revert it, or apply it with kubectl mysql restart")
+	}
+	p.Phase, p.Current = PhaseComplete, Current{}
+	return p
+}
+
+// commit passes the point of no return. A failover to an upgraded replica can do that in the middle of a rollback.
+func commit(p Progress) Progress {
+	if p.LastGood = p.Revision; p.Failed == "" {
+		return p
+	}
+	p.Failed, p.Failure, p.Phase = "", "", PhaseUpdating
+	return p.released()
 }
 
 // retarget starts the update to a new revision. If the primary already serves with the previous one, that becomes the

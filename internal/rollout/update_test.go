@@ -155,6 +155,36 @@ func TestCommittedUpdateOnlyGoesForward(t *testing.T) {
 	w.expect(PhaseUpdating, WaitInstance, "c-2=b", "c-1=b", "switchover", "c-0=b")
 }
 
+func TestFailoverToAnUpgradedReplicaEndsTheRollback(t *testing.T) {
+	w := changed(t, "b")
+	w.crashes = func(instance, revision string) bool { return instance == "c-1" && revision == "b" }
+	w.runUntil(PhaseRollingBack)
+	w.crashes = func(string, string) bool { return false }
+	w.v.Primary, w.v.Update.Checks.Committed = "c-2", true
+	w.expect(PhaseComplete, "", "c-2=b", "c-1=b", "c-0=b")
+}
+
+func TestLostStatusDoesNotApplyARevisionThatWasRolledBack(t *testing.T) {
+	w := changed(t, "bad")
+	w.expect(PhaseRolledBack, "", "c-2=bad", "c-2=a")
+	w.v.Update.Progress = Progress{}
+	for n := range w.v.Instances {
+		w.v.Instances[n].Pod.Recorded = false
+	}
+	w.expect(PhasePending, WaitRestart)
+	w.v.Update.Desired = "a"
+	w.expect(PhaseComplete, "")
+}
+
+func TestRestoreRecreatesPodsWithTheLastGoodRevision(t *testing.T) {
+	w := changed(t, "b")
+	w.runUntil(PhaseUpdating)
+	w.v.Update.Restoring = true
+	if got := TemplateRevision(w.v); got != "a" {
+		t.Errorf("TemplateRevision() = %s, want a", got)
+	}
+}
+
 func TestUpdateRepairsAClusterThatIsDown(t *testing.T) {
 	w := newWorld(t, 3)
 	w.crashes = func(_, revision string) bool { return revision == "a" }

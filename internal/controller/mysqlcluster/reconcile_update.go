@@ -33,6 +33,7 @@ const (
 func (r *Reconciler) selectRevision(_ context.Context, s *scope) kube.Outcome {
 	view := rolloutView(s)
 	view.Update = rollout.Update{Desired: revision.Of(s.cluster).Name, Progress: s.progress()}
+	view.Update.Restoring = restoreOf(s.cluster).Step == mysqlv1.RestoreStopping || restoreOf(s.cluster).Step == mysqlv1.RestoreLoading
 	if name := rollout.TemplateRevision(view); name != view.Update.Desired {
 		selected, found := revision.Stored(s.cluster, name)
 		if !found {

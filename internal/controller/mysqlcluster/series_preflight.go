@@ -92,9 +92,9 @@ func (r *Reconciler) inspectVersion(ctx context.Context, s *scope, from, to revi
 	switch {
 	case !known || data == (version.MySQL{}):
 		return rollout.Checks{} // the instances protect their data
-	case target.Opens(data):
-		return rollout.Checks{Committed: wasKnown && !was.Opens(data) && s.podRevision(s.ha().Primary) == to.Name}
-	case !awaitsPreflight(p):
+	case target.Opens(data) && wasKnown:
+		return r.inspectCompatible(ctx, s, was, target, to.Name)
+	case target.Opens(data), !awaitsPreflight(p):
 		return rollout.Checks{}
 	}
 	if err := version.CheckChange(data, target); err != nil {
@@ -107,10 +107,23 @@ func (r *Reconciler) inspectVersion(ctx context.Context, s *scope, from, to revi
 	return r.preflight(ctx, s, to, target)
 }
 
+// inspectCompatible checks a change to a version that can use the data as it is now. It may still be irreversible, as
+// the patch releases of MySQL 8.0 are.
+func (r *Reconciler) inspectCompatible(ctx context.Context, s *scope, was, target version.MySQL, to string) rollout.Checks {
+	if !was.Opens(s.versionView().Floor()) {
+		return rollout.Checks{Committed: s.podRevision(s.ha().Primary) == to}
+	}
+	if !was.Opens(target) && len(s.names()) == 1 && awaitsPreflight(s.progress()) {
+		return r.backupFirst(ctx, s, target)
+	}
+	return rollout.Checks{}
+}
+
 // awaitsPreflight reports whether the first instance has yet to be released. In the mode Manual that happens once:
 // a check that failed while the user restarts the primary would give its new pod the old version.
 func awaitsPreflight(p rollout.Progress) bool {
-	return (p.Phase == rollout.PhasePending || p.Phase == rollout.PhasePreflightFailed) && p.WaitingFor != rollout.WaitRestart
+	waits := p.Phase == rollout.PhasePending || p.Phase == rollout.PhasePreflightFailed
+	return waits && p.Failed == "" && p.WaitingFor != rollout.WaitRestart
 }
 
 func (s *scope) podRevision(name string) string {
@@ -144,6 +157,11 @@ func (r *Reconciler) preflight(ctx context.Context, s *scope, to revision.Revisi
 	if len(blockers) > 0 {
 		return rollout.Checks{PreflightFailed: strings.Join(blockers, "; ")}
 	}
+	return r.backupFirst(ctx, s, target)
+}
+
+// backupFirst holds the update until the backup that it requires exists.
+func (r *Reconciler) backupFirst(ctx context.Context, s *scope, target version.MySQL) rollout.Checks {
 	checks, err := r.requireBackup(ctx, s, target)
 	if err != nil {
 		checks.Gate = err.Error()

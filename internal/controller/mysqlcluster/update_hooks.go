@@ -43,4 +43,10 @@ func (r *Reconciler) updateHooks() updateHooks {
 }
 
 // updateInFlight reports whether an instance is being updated or is soaking. No other voluntary disruption may begin.
-func (s *scope) updateInFlight() bool { return s.progress().Instance != "" }
+// A stalled update does not count, because removing its instance may be the remedy. A change of the version counts
+// until it has ended, because a scale-in would remove the copies that its rollback needs.
+func (s *scope) updateInFlight() bool {
+	p := s.progress()
+	begun := p.Phase != rollout.PhasePending || p.WaitingFor == rollout.WaitRestart
+	return p.Instance != "" && !p.Stalled || begun && p.Goal() != p.LastGood && revision.ChangesImage(s.cluster)
+}

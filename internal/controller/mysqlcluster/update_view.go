@@ -46,7 +46,7 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 		view.Update.Template = s.set.Spec.Template.Annotations[naming.AnnotationRevision]
 	}
 	view.Update.Busy, view.Update.Stopped = otherOperations(s, hooks)
-	if hooks.inspect != nil && p.Revision == desired.Name && p.Goal() != p.LastGood {
+	if hooks.inspect != nil && p.Revision == desired.Name && p.Revision != p.LastGood {
 		if good, found := revision.Stored(s.cluster, p.LastGood); found {
 			view.Update.Checks = hooks.inspect(ctx, s, good, desired)
 		}

@@ -14,6 +14,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
 )
 
 // report is the state of a MySQLRestore.
@@ -74,6 +75,9 @@ func refusal(cluster *mysqlv1.MySQLCluster) (result report, refused bool) {
 		return failure("%s has no data to replace; to restore into a new cluster, use spec.bootstrap.recovery", cluster.Name), true
 	case cluster.Spec.Hibernate || status.ScalingStep().Hibernates():
 		return failure("%s is hibernated; set spec.hibernate to false and try again", cluster.Name), true
+	case revision.ChangesImage(cluster):
+		return failure("the MySQL version of %s is being changed, so new pods could not clone the restored data; "+
+			"finish the update or revert it, and try again", cluster.Name), true
 	case cluster.Annotations[naming.AnnotationPaused] == "true":
 		return failure("%s is paused; remove the annotation %s and try again", cluster.Name, naming.AnnotationPaused), true
 	}

@@ -13,6 +13,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
 )
 
 const uuid = "11111111-1111-1111-1111-111111111111"
@@ -114,7 +115,12 @@ func TestRecoveryIsRetriedAfterAPermanentFailure(t *testing.T) {
 
 func TestMySQLRestoreThatCannotStartFails(t *testing.T) {
 	restore := &mysqlv1.MySQLRestore{ObjectMeta: metav1.ObjectMeta{UID: "new"}}
+	upgrading := &mysqlv1.MySQLCluster{Spec: mysqlv1.MySQLClusterSpec{Version: "8.4.2"}}
+	good := revision.Of(upgrading)
+	upgrading.Spec.Version, upgrading.Status.HA = "9.7.4", &mysqlv1.HAStatus{Bootstrapped: true}
+	upgrading.Status.Rollout = &mysqlv1.RolloutStatus{LastGoodRevision: good.Name, Revisions: []mysqlv1.RevisionStatus{good.Status()}}
 	for want, cluster := range map[string]*mysqlv1.MySQLCluster{
+		"is being changed":       upgrading,
 		"does not exist":         nil,
 		"has no data to replace": {},
 		"another restore":        {Status: inPlace(mysqlv1.RestoreClosing)},

@@ -82,7 +82,7 @@ func (v View) mayUpgrade(i Instance) bool {
 	case i.Name != v.Primary:
 		return v.primary().Running
 	}
-	return !slices.ContainsFunc(v.Instances, func(other Instance) bool { return !other.Mismatched() })
+	return !slices.ContainsFunc(v.Instances, func(other Instance) bool { return !other.Mismatched() && !other.Provisioning })
 }
 
 // mayDiscard requires a primary that has all the data and can send it at once.
