@@ -181,30 +181,49 @@ func TestUpgradeOfAPatchAndBack(t *testing.T) {
 	equalSets(t, c)
 }
 
+// isRolledBack waits until all instances run the version again with the same primary, and counts the re-cloned ones.
+func isRolledBack(t *testing.T, before *mysqlv1.MySQLCluster, version string, recloned int) *mysqlv1.MySQLCluster {
+	t.Helper()
+	now := runsVersion(t, before, version, 0)
+	same := func(m mysqlv1.MemberStatus) bool { return m.Incarnation == framework.Incarnation(before, m.Name) }
+	if got := slices.DeleteFunc(slices.Clone(now.Status.HA.InSync), same); len(got) != recloned {
+		t.Errorf("re-cloned: %v, want %d replicas", got, recloned)
+	}
+	return now
+}
+
 // MySQL 8.4 refuses to upgrade a table with a floating-point AUTO_INCREMENT column, which the preflight does not look
-// for. The second part reverts a patch upgrade that MySQL cannot undo in place, with both replicas already upgraded.
-func TestUpgradeIsRolledBackByClone(t *testing.T) {
-	needsVersions(t, "8.0.32", "8.0.33", "8.4.2")
+// for.
+func TestUpgradeIsRolledBackAndRetried(t *testing.T) {
+	needsVersions(t, "8.0.32", "8.4.2")
+	t.Parallel()
 	c := clusterOfVersion(t, "three_instances", "8.0.32")
 	a := application(t, c)
 	a.write(t, "CREATE TABLE floating (id DOUBLE AUTO_INCREMENT PRIMARY KEY)")
-	recloned := func(before *mysqlv1.MySQLCluster, want int) {
-		t.Helper()
-		c = runsVersion(t, before, "8.0.32", 0)
-		same := func(m mysqlv1.MemberStatus) bool { return m.Incarnation == framework.Incarnation(before, m.Name) }
-		if got := slices.DeleteFunc(slices.Clone(c.Status.HA.InSync), same); len(got) != want {
-			t.Errorf("re-cloned: %v, want %d replicas", got, want)
-		}
-	}
+	mustLocal(t, c.Namespace, c.Status.HA.Primary, "CREATE USER legacy IDENTIFIED WITH mysql_native_password BY 'x'")
 	a.underLoad(t, func() {
 		must(t, patchVersion(t, c.DeepCopy(), "8.4.2"))
+		updateStops(t, c, mysqlv1.ReasonPreflightFailed, "'legacy'@'%'")
+		mustLocal(t, c.Namespace, c.Status.HA.Primary, "DROP USER legacy")
 		updateStops(t, c, mysqlv1.ReasonRolledBack, "mysqld")
-		recloned(c, 1)
+		c = isRolledBack(t, c, "8.0.32", 1)
 
-		revert := `{"spec":{"version":"8.0.32","updateStrategy":{"primary":"Supervised"}}}`
-		must(t, env.Patch(t.Context(), c.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(revert))))
+		must(t, patchVersion(t, c.DeepCopy(), "8.0.32"))
 		becomes(t, c, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionTrue, ""})
-		must(t, patchVersion(t, c.DeepCopy(), "8.0.33"))
+		a.write(t, "DROP TABLE floating")
+		must(t, patchVersion(t, c.DeepCopy(), "8.4.2"))
+		c = runsVersion(t, c, "8.4.2", 1)
+	})
+	equalSets(t, c)
+}
+
+// MySQL cannot undo this patch upgrade in place, and the first replica to be rolled back cannot clone from the other.
+func TestUpgradeOfBothReplicasIsReverted(t *testing.T) {
+	needsVersions(t, "8.0.32", "8.0.33")
+	c := clusterOfVersion(t, "three_instances", "8.0.32")
+	application(t, c).underLoad(t, func() {
+		supervised := `{"spec":{"version":"8.0.33","updateStrategy":{"primary":"Supervised"}}}`
+		must(t, env.Patch(t.Context(), c.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(supervised))))
 		eventually(t, upgradeTimeout, func() error {
 			if r := read(t, c).Status.Rollout; r.WaitingFor != mysqlv1.WaitingForPromotion {
 				return errors.New("the replicas are not upgraded yet: " + r.Message)
@@ -212,13 +231,14 @@ func TestUpgradeIsRolledBackByClone(t *testing.T) {
 			return nil
 		})
 		must(t, patchVersion(t, c.DeepCopy(), "8.0.32"))
-		recloned(c, 2)
+		c = isRolledBack(t, c, "8.0.32", 2)
 	})
 	equalSets(t, c)
 }
 
 func TestUpgradeOfASingleInstanceRequiresABackup(t *testing.T) {
 	needsVersions(t, "8.4.2", "9.7.4")
+	t.Parallel()
 	c := clusterOfVersion(t, "one_instance", "8.4.2")
 	a := application(t, c)
 	a.write(t, "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1), (2)")

@@ -170,7 +170,7 @@ func (w *world) bootstrap() {
 		w.t.Errorf("initialisation ends with transactions of its own: %s", made)
 	}
 	// Binlog names are compared as text, so they must all have the same length.
-	if status := w.admin(first).query("SHOW BINARY LOG STATUS"); !strings.HasPrefix(status, "binlog.1000000001") {
+	if status := w.admin(first).query("SHOW BINARY LOGS"); !strings.HasPrefix(status, "binlog.1000000001") {
 		w.t.Errorf("its first binlog is %s", status)
 	}
 	w.cas(func(h *ha) { h.primary, h.inSync, h.list = first, []string{first}, []string{first} })

@@ -37,6 +37,21 @@ func Bin(t *testing.T) string {
 	return filepath.Dir(slices.MaxFunc(found, func(a, b string) int { return versionOf(t, a).Compare(versionOf(t, b)) }))
 }
 
+// BinOf returns the directory with the programs of an exact version. Older versions need micromamba, which a user may
+// lack, so the test is skipped if that version is not installed.
+func BinOf(t *testing.T, exact string) string {
+	t.Helper()
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(cache, "keelson", "mysql", exact, "mysql-bin")
+	if _, err := os.Stat(dir); err != nil {
+		t.Skipf("not run: install micromamba and run `go run -C test/devcluster ./cmd/devcluster mysql-bin --series %s`", exact)
+	}
+	return dir
+}
+
 // versionOf reads the version from the path <cache>/keelson/mysql/<version>/mysql-bin/mysqld.
 func versionOf(t *testing.T, path string) version.MySQL {
 	t.Helper()
