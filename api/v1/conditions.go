@@ -169,7 +169,7 @@ const (
 	// ReasonAwake means that the cluster is not hibernated.
 	ReasonAwake Reason = "Awake"
 	// ReasonDeletionProtected means that the cluster or one of its PVCs was deleted while spec.deletionProtection is
-	// true, and that the operator holds back the deletion. Set the field to false to let it proceed.
+	// true. The operator holds back the deletion. Set the field to false to let it proceed.
 	ReasonDeletionProtected Reason = "DeletionProtected"
 	// ReasonPausedByUser means that the annotation mysql.keelson.dev/paused is "true". Remove it to resume reconciliation.
 	ReasonPausedByUser Reason = "PausedByUser"

@@ -19,8 +19,8 @@ type StorageSpec struct {
 	Size resource.Quantity `json:"size,omitzero"`
 
 	// maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
-	// must be between size and 1Pi, and the StorageClass must allow expansion. If it is unset, a volume grows only when size
-	// is increased.
+	// must be between size and 1Pi, and the StorageClass must allow expansion. If it is unset, a volume grows only when
+	// size is increased.
 	// +kubebuilder:validation:XValidation:rule="!string(self).matches('[eE][+-]?[0-9]{3}') && quantity(string(self)).compareTo(quantity('1Pi')) <= 0",message="storage.maxSize must be at most 1Pi, for example 100Gi"
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Maximum size for automatic expansion",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}

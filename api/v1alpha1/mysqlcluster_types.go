@@ -63,8 +63,8 @@ type MySQLClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.version) || !has(oldSelf.version) || !(self.version.startsWith('9.7.') && oldSelf.version.startsWith('8.0.') || self.version.startsWith('8.0.') && oldSelf.version.startsWith('9.7.'))",message="the MySQL series can be changed only one step at a time: 8.0, 8.4, 9.7",fieldPath=".version"
 type MySQLClusterSpec struct {
 	// replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
-	// their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
-	// loses two, writes stop until a second instance is in sync again.
+	// their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
+	// it loses two, writes stop until a second instance is in sync again.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9
 	// +kubebuilder:default=3

@@ -82,8 +82,8 @@ func (v Validator) ValidateUpdate(ctx context.Context, old, updated *mysqlv1.MyS
 }
 
 // validateExpansion rejects a larger size if the volumes cannot be expanded. The cluster would report
-// StorageGrowRefused, and an ineffective maxSize would be noticed only when the volumes are full. If the check cannot be
-// made now, the controller reports the problem later.
+// StorageGrowRefused, and an ineffective maxSize would be noticed only when the volumes are full. If the check cannot
+// be made now, the controller reports the problem later.
 func (v Validator) validateExpansion(ctx context.Context, name string, from, to *resource.Quantity, cluster *mysqlv1.MySQLCluster) field.ErrorList {
 	if to == nil || from != nil && to.Cmp(*from) <= 0 {
 		return nil
