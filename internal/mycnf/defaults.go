@@ -50,6 +50,7 @@ func defaults(in Input) []option {
 		// The server's default is 3% of the node's memory, and at least 1 GiB.
 		size("temptable_max_ram", clamp(roundDown(limit/32, miB), 16*miB, giB)),
 	}
+	out = append(out, performanceSchema(limit)...)
 	out = append(out, containerAware(in.Version)...)
 	out = append(out, defaults80(in.Version)...)
 	return append(
@@ -77,6 +78,22 @@ func maxUserConnections(s Settings, connections int64) int64 {
 		connections = n
 	}
 	return max(connections-ReservedConnections, connections/2, 0)
+}
+
+// performanceSchema fixes its two largest tables at the sizes that the server chooses for our other defaults. It would
+// otherwise grow them with max_connections, by 90 MiB above 302, which a small container does not have.
+func performanceSchema(limit int64) []option {
+	digests, history := int64(10000), int64(10000)
+	switch {
+	case limit <= 800*miB:
+		digests, history = 1000, 100
+	case limit <= 1600*miB:
+		digests, history = 5000, 1000
+	}
+	return []option{
+		number("performance_schema_digests_size", digests),
+		number("performance_schema_events_statements_history_long_size", history),
+	}
 }
 
 // containerAware makes the server size itself by the container instead of the node. 8.4 lacks the variable.

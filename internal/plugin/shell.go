@@ -33,6 +33,8 @@ type shellOptions struct {
 type shellTarget struct {
 	pod               types.NamespacedName
 	account, database string
+	// disablesCommands is true if the client needs an option to accept its own commands, such as \G.
+	disablesCommands bool
 }
 
 func shellCommand(open opener) *cobra.Command {
@@ -83,11 +85,13 @@ func (o shellOptions) target(c *mysqlv1.MySQLCluster, args []string) (shellTarge
 	if err != nil {
 		return shellTarget{}, err
 	}
-	if i, _ := instanceStatus(c, instance); i.State == stateFenced {
+	i, _ := instanceStatus(c, instance)
+	if i.State == stateFenced {
 		return shellTarget{}, fmt.Errorf("%s is fenced; run `kubectl mysql unfence -n %s %s %s` to start it", instance, c.Namespace, c.Name, instance)
 	}
 	t := shellTarget{
 		pod: types.NamespacedName{Namespace: c.Namespace, Name: instance}, account: naming.AccountShellReader, database: applicationDatabase(c),
+		disablesCommands: strings.HasPrefix(i.Version, "9."),
 	}
 	if instance == haStatus(c).Primary && !o.replica {
 		t.account = naming.AccountShell
@@ -155,7 +159,11 @@ func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error
 	if o.skipColumnNames {
 		options = append(options, "--skip-column-names")
 	}
-	if o.execute == nil && isTerminal(s.Streams.In) {
+	interactive := o.execute == nil && isTerminal(s.Streams.In)
+	if t.disablesCommands && (interactive || o.execute != nil) {
+		options = append(options, "--commands")
+	}
+	if interactive {
 		return s.interact(ctx, t, t.client(append(options, "--prompt="+t.pod.Name+` [\d]> `)...))
 	}
 	if isTerminal(s.Streams.Out) {

@@ -22,7 +22,7 @@ const (
 	warningOneInSync  = "spec.replication.minInSync: with 1, the primary may acknowledge writes alone, and they are lost if it fails; use 2"
 	warningPreferred  = "spec.replication.dataDurability: Preferred may acknowledge writes that only one instance holds, and they are lost if it fails; Required blocks them instead"
 	warningDelete     = "spec.deletionPolicy: Delete removes all data when the MySQLCluster is deleted; Retain keeps it"
-	warningMemory     = "spec.resources.limits.memory: without a limit, MySQL is sized for 1Gi regardless of the node's memory; set a limit"
+	warningMemory     = "spec.resources.limits.memory: without a limit, MySQL is sized for 1Gi regardless of the node's memory, or for the default limit of a LimitRange; set a limit"
 	warningImage      = "spec.image: a restarted instance may get another MySQL version; pin a version (for example :9.7.4) or a digest"
 	warningImageAlone = "spec.version: the image tag does not identify the MySQL series; set the version, without which the series cannot be upgraded"
 	warningWithdrawn  = "spec.version: MySQL 8.4.1 was withdrawn because it crashes at startup with many tables; use a newer 8.4 release"

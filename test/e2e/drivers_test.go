@@ -127,6 +127,7 @@ func importDump(t *testing.T, c *mysqlv1.MySQLCluster, p plugin) {
 	}
 	equalSets(t, c)
 	p.shows(t, []string{fmt.Sprintf("%d\t1\n", rows)}, "shell", "--replica", "-e", "SELECT COUNT(*), @@super_read_only FROM imported")
+	p.shows(t, []string{"answer: 42"}, "shell", "-e", `SELECT 42 AS answer\G`)
 	if out, err := p.run(t, "shell", "--replica", "-e", "DELETE FROM imported"); err == nil {
 		t.Errorf("a write on a replica succeeded: %s", out)
 	}
