@@ -3,12 +3,16 @@
 package mysqlcluster
 
 import (
+	"context"
 	"strings"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // The API server applies this rule even while the webhook is down.
@@ -58,4 +62,86 @@ func TestFailedBackupBlocksTheUpgrade(t *testing.T) {
 	if got := backupChecks(backup); !strings.Contains(got.PreflightFailed, "delete MySQLBackup before") {
 		t.Errorf("a failed backup: %+v", got)
 	}
+}
+
+// dataOf returns the version of an incarnation, which is at first that of the mysqld that created it.
+func (s *simInstances) dataOf(name, incarnation string) string {
+	if s.data[incarnation] == "" {
+		s.data[incarnation] = s.versions[name]
+	}
+	return s.data[incarnation]
+}
+
+func (s *simInstances) changeVersion(name string, order *wire.VersionOrder) {
+	if order.GetDiscard() {
+		s.world.Get(name).Wipe(0)
+		return
+	}
+	s.data[order.GetIncarnation()] = order.GetVersion()
+}
+
+func (s *simInstances) Preflight(context.Context, client.Key) (*wire.PreflightReply, error) {
+	return s.blockers, nil
+}
+
+func clusterOf84(t *testing.T, n int32) *env {
+	t.Helper()
+	e := newEnv(t, int(n))
+	e.sim.data, e.sim.blockers = map[string]string{}, &wire.PreflightReply{}
+	e.holds = map[string]string{"docker.io/library/mysql:8.4.2": "8.4.2", "docker.io/library/mysql:9.7.4": "9.7.4"}
+	c := e.cluster(n)
+	c.Spec.Version, c.Spec.UpdateStrategy.Soak = "8.4.2", &metav1.Duration{Duration: 2 * time.Second}
+	e.create(c)
+	e.mustSettle()
+	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
+	return e
+}
+
+func setVersion(v string) func(*mysqlv1.MySQLCluster) {
+	return func(c *mysqlv1.MySQLCluster) { c.Spec.Version = v }
+}
+
+func (e *env) mustRun(version string, epoch int64) {
+	e.t.Helper()
+	e.mustSettle()
+	e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionTrue, mysqlv1.ReasonAllUpToDate)
+	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
+	got := e.get().Status
+	for _, m := range got.HA.InSync {
+		if data := e.sim.data[m.Incarnation]; data != version || got.MySQL.Version != version || got.HA.Epoch != epoch {
+			e.t.Errorf("%s has data of %s in epoch %d with %+v, want %s in epoch %d", m.Name, data, got.HA.Epoch, got.MySQL, version, epoch)
+		}
+	}
+}
+
+func TestUpgradeWaitsForPreflightAndSwitchesOverOnce(t *testing.T) {
+	t.Parallel()
+	e := clusterOf84(t, 3)
+	epoch := e.get().Status.HA.Epoch
+	e.sim.blockers = &wire.PreflightReply{NativeAccounts: []string{"'legacy'@'%'"}}
+	e.edit(setVersion("9.7.4"))
+	e.mustUpdate(mysqlv1.RolloutPreflightFailed)
+	e.mustSettle()
+	if c := e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonPreflightFailed); !strings.Contains(c.Message, "legacy") {
+		t.Errorf("the message is %q", c.Message)
+	}
+	e.sim.blockers = &wire.PreflightReply{}
+	e.mustUpdate(mysqlv1.RolloutComplete, "c-2", "c-1", "c-0")
+	e.mustRun("9.7.4", epoch+1)
+	if e.get().Status.MySQL.UpgradeTime == nil {
+		t.Error("the time of the upgrade is not recorded")
+	}
+}
+
+func TestRevertedUpgradeReclonesTheReplicas(t *testing.T) {
+	t.Parallel()
+	e := clusterOf84(t, 3)
+	epoch := e.get().Status.HA.Epoch
+	e.edit(func(c *mysqlv1.MySQLCluster) {
+		c.Spec.Version, c.Spec.UpdateStrategy.Primary = "9.7.4", mysqlv1.PrimarySupervised
+	})
+	e.updateUntil(func(r *mysqlv1.RolloutStatus) bool { return r.WaitingFor == mysqlv1.WaitingForPromotion })
+	e.edit(setVersion("8.4.2"))
+	e.mustUpdate(mysqlv1.RolloutComplete, "c-2", "c-1")
+	e.mustRun("8.4.2", epoch)
 }

@@ -36,6 +36,10 @@ type simInstances struct {
 	changes   chan client.Key
 	// versions are those of the mysqld in each pod's image.
 	versions map[string]string
+	// data holds the version of the data of each incarnation. If it is nil, all data is of dataSeries97.
+	data map[string]string
+	// blockers is the answer to a preflight.
+	blockers *wire.PreflightReply
 	// lag is how far replicas are behind with applying.
 	lag map[string]time.Duration
 	// volumes is the file system usage that each instance reports.
@@ -91,6 +95,9 @@ const dataSeries97 = "9.7"
 func (s *simInstances) refuses(name string) bool {
 	marker, _ := s.world.Get(name).Report().Marker.Get()
 	version := s.versions[name]
+	if s.data != nil {
+		return marker.Initialized && s.dataOf(name, marker.Incarnation)[:3] != version[:3]
+	}
 	return version != "" && !strings.HasPrefix(version, dataSeries97+".") && marker.Initialized
 }
 
@@ -102,6 +109,10 @@ func (s *simInstances) snapshot(name string, r planner.Report) *wire.Snapshot {
 	}
 	if out.GetMarker().GetInitialized() {
 		out.Marker.Series = dataSeries97
+		if s.data != nil {
+			out.Marker.Version = s.dataOf(name, out.GetMarker().GetIncarnation())
+			out.Marker.Series = out.GetMarker().GetVersion()[:3]
+		}
 	}
 	return out
 }
@@ -123,6 +134,9 @@ func (s *simInstances) Send(_ context.Context, key client.Key, order any) error 
 	o := planner.Order{Instance: key.Instance}
 	var header *wire.Order
 	switch m := order.(type) {
+	case *wire.VersionOrder:
+		s.changeVersion(key.Instance, m)
+		return nil
 	case *wire.InitializeOrder:
 		header, o.Kind, o.Database, o.Owner = m.GetOrder(), planner.OrderInitialize, m.GetDatabase(), m.GetOwner()
 	case *wire.CloneOrder:
