@@ -19,8 +19,8 @@ func (s *state) stopped() bool {
 	return s.hibernates() && s.cluster.Status.ScalingStep() != mysqlv1.ScalingClosing
 }
 
-// archivedForHibernation returns BinlogsArchived once it has the reason Hibernated. The cluster controller waits for
-// that reason before it stops the instances, so that the archive is complete for as long as they are stopped.
+// archivedForHibernation returns BinlogsArchived while hibernation determines it. The cluster controller waits for the
+// reason Hibernated before it stops the instances, so that the archive is complete for as long as they are stopped.
 func (s *state) archivedForHibernation() (c kube.Condition, applies bool) {
 	const t = mysqlv1.ConditionBinlogsArchived
 	complete := kube.Condition{
@@ -29,6 +29,9 @@ func (s *state) archivedForHibernation() (c kube.Condition, applies bool) {
 	}
 	stored := s.condition(t)
 	switch {
+	case s.cluster.Status.ScalingStep() == mysqlv1.ScalingWaking:
+		// The archiver starts before the primary, and its connection errors would be reported as a failure.
+		return archiverUnavailable("the cluster is waking"), true
 	case !s.hibernates():
 		return c, false
 	case !s.stopped():

@@ -37,3 +37,14 @@ func TestHibernationReportsWhetherArchiveIsComplete(t *testing.T) {
 		}
 	}
 }
+
+func TestWakingDoesNotReportArchiverErrorAsFailure(t *testing.T) {
+	cluster := &mysqlv1.MySQLCluster{}
+	cluster.Spec.Backup = &mysqlv1.BackupSpec{StoragePath: "s3://backups/db"}
+	cluster.Status.Scaling = &mysqlv1.ScalingStatus{Step: mysqlv1.ScalingWaking}
+	s := newState(cluster, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
+	s.archiver.Status.Archive = &task.ArchiveStatus{Error: "connection refused"}
+	if got := s.binlogsArchived(); got.Status != metav1.ConditionUnknown {
+		t.Errorf("BinlogsArchived is %+v, want Unknown", got)
+	}
+}
