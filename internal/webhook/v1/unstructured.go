@@ -61,8 +61,13 @@ func read(object *unstructured.Unstructured) (*mysqlv1.MySQLCluster, error) {
 	if err != nil {
 		return nil, refuse(object.GetName(), field.ErrorList{field.Invalid(field.NewPath("spec"), field.OmitValueType{}, err.Error())})
 	}
-	return &mysqlv1.MySQLCluster{
+	cluster := &mysqlv1.MySQLCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: object.GetNamespace(), Name: object.GetName(), Annotations: object.GetAnnotations()},
 		Spec:       *spec,
-	}, nil
+	}
+	// Without the version of the data, every change of the series would be rejected.
+	if data, _, _ := unstructured.NestedString(object.Object, "status", "mysql", "version"); data != "" {
+		cluster.Status.MySQL = &mysqlv1.MySQLStatus{Version: data}
+	}
+	return cluster, nil
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	admissionv1 "k8s.io/api/admission/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 )
@@ -48,5 +49,23 @@ func TestWebhookRejectsOversizedQuantity(t *testing.T) {
 				t.Errorf("the answer is %t, %q, want %q", response.Allowed, response.Result.Message, test.want)
 			}
 		})
+	}
+}
+
+func TestWebhookComparesTheVersionWithTheStatus(t *testing.T) {
+	object := func(version string) *unstructured.Unstructured {
+		return &unstructured.Unstructured{Object: map[string]any{
+			"metadata": map[string]any{"name": "db"},
+			"spec":     map[string]any{"version": version, "storage": map[string]any{"size": "1Gi"}},
+			"status":   map[string]any{"mysql": map[string]any{"version": "8.4.2"}},
+		}}
+	}
+	validator := unstructuredValidator{newValidator()}
+	if _, err := validator.ValidateUpdate(t.Context(), object("8.4.2"), object("9.7.4")); err != nil {
+		t.Errorf("the next series: %v", err)
+	}
+	_, err := validator.ValidateUpdate(t.Context(), object("8.4.2"), object("8.0.32"))
+	if err == nil || !strings.Contains(err.Error(), "cannot be downgraded") {
+		t.Errorf("the previous series: %v", err)
 	}
 }
