@@ -15,6 +15,18 @@ manager:
   args:
     - --leader-elect
 
+  ## DNS domain of the Kubernetes cluster, for the names in server certificates (default: cluster.local)
+  ##
+  clusterDomain: ""
+
+  ## Leader election (defaults: 6s, 5s and 1s). With longer times the leader survives longer API server outages,
+  ## and the standby takes over later.
+  ##
+  leaderElection:
+    leaseDuration: ""
+    renewDeadline: ""
+    retryPeriod: ""
+
   ## Health probes.
   ## The manager serves the liveness (/healthz) and readiness (/readyz) endpoints on this port.
   ##
@@ -43,7 +55,8 @@ manager:
   ##
   envOverrides: {}
 
-  ## Image pull secrets
+  ## Image pull secrets of the operator's pods. Instance and backup pods pull this image too, in their own
+  ## namespace: give each MySQLCluster a pull secret in spec.imagePullSecrets.
   ##
   # imagePullSecrets:
   #   - name: myregistrykey

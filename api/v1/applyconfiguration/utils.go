@@ -102,6 +102,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.RevisionStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RolloutStatus"):
 		return &apiv1.RolloutStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ScalingStatus"):
+		return &apiv1.ScalingStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ScalingStorageStatus"):
+		return &apiv1.ScalingStorageStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("SecretKeyReference"):
 		return &apiv1.SecretKeyReferenceApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ServiceSpec"):

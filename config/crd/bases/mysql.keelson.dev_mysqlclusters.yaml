@@ -2250,8 +2250,8 @@ spec:
                 default: 3
                 description: |-
                   replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
-                  their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
-                  loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
+                  their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
+                  it loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
                   guarantees and their exceptions.
                 format: int32
                 maximum: 9
@@ -2500,8 +2500,8 @@ spec:
                     - type: string
                     description: |-
                       maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
-                      must be between size and 1Pi, and the StorageClass must allow expansion. If it is unset, a volume grows only when size
-                      is increased.
+                      must be between size and 1Pi, and the StorageClass must allow expansion. If it is unset, a volume grows only when
+                      size is increased.
                     pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -3757,8 +3757,8 @@ spec:
                 default: 3
                 description: |-
                   replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
-                  their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
-                  loses two, writes stop until a second instance is in sync again.
+                  their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
+                  it loses two, writes stop until a second instance is in sync again.
                 format: int32
                 maximum: 9
                 minimum: 1

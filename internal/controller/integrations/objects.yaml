@@ -439,7 +439,7 @@ spec:
           }}{{ $labels.schedule }} are not archived.
       expr: |-
         max by (namespace, cluster, schedule) (label_replace(
-          mysql_operator_backup_condition{condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired"},
+          mysql_operator_backup_condition{condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired|Hibernated"},
           "namespace", "$1", "exported_namespace", "(.+)"))
       for: 10m
       labels:

@@ -765,6 +765,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rollout
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.RolloutStatus
+    - name: scaling
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ScalingStatus
     - name: selector
       type:
         scalar: string
@@ -1137,6 +1140,56 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.RolloutWait
 - name: com.github.keelson-dev.mysql-operator.api.v1.RolloutWait
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ScalingStatus
+  map:
+    fields:
+    - name: closedGTIDSet
+      type:
+        scalar: string
+    - name: instance
+      type:
+        scalar: string
+    - name: replicas
+      type:
+        scalar: numeric
+    - name: retain
+      type:
+        scalar: string
+    - name: step
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ScalingStep
+    - name: stepTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: storage
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ScalingStorageStatus
+    - name: surge
+      type:
+        scalar: boolean
+    - name: volumeUID
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ScalingStep
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ScalingStorageStatus
+  map:
+    fields:
+    - name: classChanged
+      type:
+        scalar: boolean
+    - name: generation
+      type:
+        scalar: numeric
+    - name: shrinkFromBytes
+      type:
+        scalar: numeric
+    - name: sizeBytes
+      type:
+        scalar: numeric
+    - name: storageClassName
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.SecretKeyReference
   map:
     fields:
@@ -1160,6 +1213,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
+    - name: nodePort
+      type:
+        scalar: numeric
     - name: type
       type:
         namedType: io.k8s.api.core.v1.ServiceType

@@ -80,6 +80,18 @@ spec:
         - --metrics-bind-address=0
         {{- end }}
         - --health-probe-bind-address=:{{ .Values.manager.healthProbe.port }}
+        {{- with .Values.manager.clusterDomain }}
+        - --cluster-domain={{ . }}
+        {{- end }}
+        {{- with (.Values.manager.leaderElection).leaseDuration }}
+        - --leader-elect-lease-duration={{ . }}
+        {{- end }}
+        {{- with (.Values.manager.leaderElection).renewDeadline }}
+        - --leader-elect-renew-deadline={{ . }}
+        {{- end }}
+        {{- with (.Values.manager.leaderElection).retryPeriod }}
+        - --leader-elect-retry-period={{ . }}
+        {{- end }}
         {{- range .Values.manager.args }}
         - {{ tpl . $ }}
         {{- end }}

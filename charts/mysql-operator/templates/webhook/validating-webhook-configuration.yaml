@@ -65,6 +65,7 @@ webhooks:
     operations:
     - CREATE
     - UPDATE
+    - DELETE
     resources:
     - mysqlclusters
   sideEffects: None

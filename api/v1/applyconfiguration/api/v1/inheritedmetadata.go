@@ -7,11 +7,14 @@ package v1
 // InheritedMetadataApplyConfiguration represents a declarative configuration of the InheritedMetadata type for use
 // with apply.
 //
-// InheritedMetadata is added to every object that the operator creates for a cluster.
+// InheritedMetadata is added to every object that the operator creates for a cluster, including pods, PVCs, Secrets and
+// backup objects. A change applies to existing objects without restarting an instance, and a key that is removed here
+// is removed from them.
 type InheritedMetadataApplyConfiguration struct {
-	// labels are added to the objects.
+	// labels are added to the objects. Reserved are the prefix mysql.keelson.dev/, the keys app.kubernetes.io/name,
+	// app.kubernetes.io/component and app.kubernetes.io/managed-by, and the keys that Kubernetes sets on pods.
 	Labels map[string]string `json:"labels,omitempty"`
-	// annotations are added to the objects.
+	// annotations are added to the objects. The prefix mysql.keelson.dev/ is reserved.
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 

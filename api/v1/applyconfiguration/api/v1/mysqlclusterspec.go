@@ -14,9 +14,9 @@ import (
 //
 // MySQLClusterSpec is the desired state of a cluster.
 type MySQLClusterSpecApplyConfiguration struct {
-	// replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-	// decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
-	// loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
+	// replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+	// their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
+	// it loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
 	// guarantees and their exceptions.
 	Replicas *int32 `json:"replicas,omitempty"`
 	// version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image

@@ -15,8 +15,8 @@ import (
 type MySQLClusterStatusApplyConfiguration struct {
 	// observedGeneration is the generation of the spec that this status describes.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
-	// the conditions for automation.
+	// phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable, Hibernating,
+	// Hibernated, Waking or Deleting. Use the conditions for automation.
 	Phase *string `json:"phase,omitempty"`
 	// replicas is the number of instances that exist (for /scale).
 	Replicas *int32 `json:"replicas,omitempty"`
@@ -35,6 +35,8 @@ type MySQLClusterStatusApplyConfiguration struct {
 	Decisions []DecisionStatusApplyConfiguration `json:"decisions,omitempty"`
 	// rollout is the progress of the latest change to the instances' version, settings or pods. Do not edit it.
 	Rollout *RolloutStatusApplyConfiguration `json:"rollout,omitempty"`
+	// scaling is the progress of scale-in, volume replacement and hibernation. Do not edit it.
+	Scaling *ScalingStatusApplyConfiguration `json:"scaling,omitempty"`
 	// mysql is the version of the cluster's data. It is unset until the primary has started.
 	MySQL *MySQLStatusApplyConfiguration `json:"mysql,omitempty"`
 	// backup summarizes the backups and the recoverable range.
@@ -141,6 +143,14 @@ func (b *MySQLClusterStatusApplyConfiguration) WithDecisions(values ...*Decision
 // If called multiple times, the Rollout field is set to the value of the last call.
 func (b *MySQLClusterStatusApplyConfiguration) WithRollout(value *RolloutStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
 	b.Rollout = value
+	return b
+}
+
+// WithScaling sets the Scaling field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Scaling field is set to the value of the last call.
+func (b *MySQLClusterStatusApplyConfiguration) WithScaling(value *ScalingStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	b.Scaling = value
 	return b
 }
 

@@ -9,11 +9,13 @@ package v1
 //
 // MySQLSpec configures the MySQL server.
 type MySQLSpecApplyConfiguration struct {
-	// config sets up to 128 system variables in my.cnf, for example max_connections: "500". Variables that the operator
-	// owns are rejected, because data safety depends on them; see docs/reference/config.md. A change takes effect when an
-	// instance is restarted. Until then the UpToDate condition has the reason RestartPending and names the instances.
+	// config sets up to 128 system variables in my.cnf, for example max_connections: "500". Names may have dashes or
+	// underscores. A variable that the operator owns is rejected unless it has the operator's own value, because data
+	// safety depends on it; see docs/reference/config.md. lower_case_table_names and innodb_page_size cannot be changed
+	// after the cluster is created. The UpToDate condition reports whether a change has reached all instances.
 	Config map[string]string `json:"config,omitempty"`
-	// myCnf is the text of a MySQL option file. Its server options are added to config.
+	// myCnf is the text of a MySQL option file. The options in its groups [mysqld] and [server] are added to config, and
+	// follow the same rules. A variable that is set twice, here or in config, is rejected.
 	MyCnf *string `json:"myCnf,omitempty"`
 }
 

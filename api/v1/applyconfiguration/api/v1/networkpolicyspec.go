@@ -11,13 +11,16 @@ import (
 // NetworkPolicySpecApplyConfiguration represents a declarative configuration of the NetworkPolicySpec type for use
 // with apply.
 //
-// NetworkPolicySpec configures the cluster's NetworkPolicy.
+// NetworkPolicySpec configures the cluster's ingress NetworkPolicies. They always admit the traffic that the instances,
+// the backup pods and the operator need.
 type NetworkPolicySpecApplyConfiguration struct {
-	// enabled determines whether the operator creates the NetworkPolicy. The default is true.
+	// enabled determines whether the operator creates NetworkPolicies for the instances and the backup pods. The default
+	// is true. With false, it deletes them.
 	Enabled *bool `json:"enabled,omitempty"`
-	// clients lists the peers that may connect to MySQL. If it is unset, all may.
+	// clients lists the peers that may connect to MySQL (port 3306), as in the from field of a NetworkPolicy. If it is
+	// unset, all may.
 	Clients []networkingv1.NetworkPolicyPeer `json:"clients,omitempty"`
-	// metrics lists the peers that may scrape metrics. If it is unset, all may.
+	// metrics lists the peers that may scrape the instances' metrics (port 9104). If it is unset, all may.
 	Metrics []networkingv1.NetworkPolicyPeer `json:"metrics,omitempty"`
 }
 

@@ -13,16 +13,19 @@ import (
 //
 // PodTemplateSpec overrides parts of the instances' pods.
 type PodTemplateSpecApplyConfiguration struct {
-	// labels are added to the pods. The prefixes mysql.keelson.dev/ and app.kubernetes.io/ are reserved.
+	// labels are added to the pods, and take precedence over inheritedMetadata. The prefix mysql.keelson.dev/ and the keys
+	// app.kubernetes.io/name, app.kubernetes.io/component and app.kubernetes.io/managed-by are reserved.
 	Labels map[string]string `json:"labels,omitempty"`
-	// annotations are added to the pods. The prefix mysql.keelson.dev/ is reserved.
+	// annotations are added to the pods, and take precedence over inheritedMetadata. The prefix mysql.keelson.dev/ is
+	// reserved.
 	Annotations map[string]string `json:"annotations,omitempty"`
 	// spec is a PodSpec that is applied to the operator's as a strategic merge patch. Use an existing container name to
 	// change that container, or a new name to add one. The operator's volumes and the mysql container's command and ports
 	// cannot be replaced. The exception is the volume tmp, which holds mysqld's temporary files on the node's disk by
 	// default, and may be set to an ephemeral volume or another emptyDir. References to the Secrets <name>-ca, <name>-tls
 	// and <name>-internal are rejected. Apart from that, setting this field is as powerful as creating pods in the
-	// namespace.
+	// namespace. An unprivileged added container defaults to allowPrivilegeEscalation: false and to dropping all
+	// capabilities, as the restricted Pod Security Standard requires.
 	Spec *runtime.RawExtension `json:"spec,omitempty"`
 }
 

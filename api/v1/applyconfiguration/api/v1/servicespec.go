@@ -11,13 +11,19 @@ import (
 // ServiceSpecApplyConfiguration represents a declarative configuration of the ServiceSpec type for use
 // with apply.
 //
-// ServiceSpec configures one Service.
+// ServiceSpec configures one Service. To verify the server certificate under an external name, add that name to
+// tls.extraDNSNames.
 type ServiceSpecApplyConfiguration struct {
 	// type is ClusterIP (the default), NodePort or LoadBalancer.
 	Type *corev1.ServiceType `json:"type,omitempty"`
-	// annotations are added to the Service.
+	// nodePort is the port on each node for the types NodePort and LoadBalancer. If it is unset, Kubernetes allocates one,
+	// which stays the same until the Service is deleted or changed to ClusterIP.
+	NodePort *int32 `json:"nodePort,omitempty"`
+	// annotations are added to the Service, for example to configure a cloud load balancer. They take precedence over
+	// inheritedMetadata. The prefix mysql.keelson.dev/ is reserved.
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// loadBalancerSourceRanges lists the CIDRs that may connect through a LoadBalancer.
+	// loadBalancerSourceRanges lists the CIDRs that may connect through the load balancer, for example 203.0.113.0/24. If
+	// it is empty, all addresses may.
 	LoadBalancerSourceRanges []string `json:"loadBalancerSourceRanges,omitempty"`
 }
 
@@ -32,6 +38,14 @@ func ServiceSpec() *ServiceSpecApplyConfiguration {
 // If called multiple times, the Type field is set to the value of the last call.
 func (b *ServiceSpecApplyConfiguration) WithType(value corev1.ServiceType) *ServiceSpecApplyConfiguration {
 	b.Type = &value
+	return b
+}
+
+// WithNodePort sets the NodePort field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the NodePort field is set to the value of the last call.
+func (b *ServiceSpecApplyConfiguration) WithNodePort(value int32) *ServiceSpecApplyConfiguration {
+	b.NodePort = &value
 	return b
 }
 

@@ -14,14 +14,15 @@ import (
 // StorageSpec configures the data volume of each instance.
 type StorageSpecApplyConfiguration struct {
 	// size is the requested size of each volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-	// StorageClass allows expansion, but not decreased.
+	// StorageClass allows expansion. If it is decreased, the instances are re-cloned onto smaller volumes one at a time,
+	// provided that the data fits.
 	Size *resource.Quantity `json:"size,omitempty"`
 	// maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
-	// must be between size and 1Pi, and the StorageClass must allow expansion. Volumes never shrink. If it is unset, a
-	// volume grows only when size is increased.
+	// must be between size and 1Pi, and the StorageClass must allow expansion. If it is unset, a volume grows only when
+	// size is increased.
 	MaxSize *resource.Quantity `json:"maxSize,omitempty"`
-	// storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. It cannot be
-	// changed later.
+	// storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. If it is
+	// changed to another name, the instances are re-cloned onto new volumes one at a time.
 	StorageClassName *string `json:"storageClassName,omitempty"`
 }
 

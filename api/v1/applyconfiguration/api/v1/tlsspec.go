@@ -12,7 +12,9 @@ type TLSSpecApplyConfiguration struct {
 	// required determines whether the application's account must use TLS. The default is true. Replication and the
 	// operator always use TLS.
 	Required *bool `json:"required,omitempty"`
-	// extraDNSNames are added to the server certificate, so that clients can verify it under other names.
+	// extraDNSNames are added to the server certificate, so that clients can verify it under other names, for example
+	// db.example.com or *.db.example.com. A change reissues the certificates, and the instances load them within about two
+	// minutes without a restart.
 	ExtraDNSNames []string `json:"extraDNSNames,omitempty"`
 }
 
