@@ -29,18 +29,6 @@ const (
 	handoverDelay = 2 * time.Second
 )
 
-// requestReclone asks for a new volume for an instance. The request ends with the PVC, so repeating it is harmless
-// until the instance has a new one.
-func (r *Reconciler) requestReclone(ctx context.Context, s *scope, instance string) error {
-	claim := s.claims[instance]
-	if claim == nil || claim.Annotations[naming.AnnotationReclone] == "true" {
-		return nil
-	}
-	marked := claim.DeepCopy()
-	metav1.SetMetaDataAnnotation(&marked.ObjectMeta, naming.AnnotationReclone, "true")
-	return r.patchPVC(ctx, s, instance, marked)
-}
-
 // patchPVC writes a changed copy of an instance's PVC, and makes it the one that later steps see.
 func (r *Reconciler) patchPVC(ctx context.Context, s *scope, instance string, changed *corev1.PersistentVolumeClaim) error {
 	if err := kube.PatchExact(ctx, r.Client, s.claims[instance], changed, naming.OwnerCluster); err != nil {

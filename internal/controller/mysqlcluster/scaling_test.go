@@ -275,7 +275,9 @@ func TestDeletionProtectionAllowsScaleInAndReclone(t *testing.T) {
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.DeletionProtection, c.Spec.Replicas = true, new(int32(3)) })
 	e.runUntil("scaled in", func(c *mysqlv1.MySQLCluster) bool { return matchesSpec(c) && len(e.dataPVCs()) == 3 })
 	old := e.dataPVCs()["c-1"]
-	e.must(e.r.requestReclone(t.Context(), &scope{claims: e.dataPVCs()}, "c-1"))
+	marked := old.DeepCopy()
+	metav1.SetMetaDataAnnotation(&marked.ObjectMeta, naming.AnnotationReclone, "true")
+	e.must(e.r.patchPVC(t.Context(), &scope{claims: e.dataPVCs()}, "c-1", marked))
 	e.runUntil("re-cloned", func(c *mysqlv1.MySQLCluster) bool {
 		claim := e.dataPVCs()["c-1"]
 		return claim != nil && claim.UID != old.UID && matchesSpec(c)

@@ -145,3 +145,14 @@ func TestRevertedUpgradeReclonesTheReplicas(t *testing.T) {
 	e.mustUpdate(mysqlv1.RolloutComplete, "c-2", "c-1")
 	e.mustRun("8.4.2", epoch)
 }
+
+func TestSingleInstanceIsNotUpgradedWithoutABackup(t *testing.T) {
+	t.Parallel()
+	e := clusterOf84(t, 1)
+	e.sim.blockers = &wire.PreflightReply{}
+	e.edit(setVersion("9.7.4"))
+	e.mustUpdate(mysqlv1.RolloutPreflightFailed)
+	if got := e.get().Status.Rollout.Message; !strings.Contains(got, "requires a backup") {
+		t.Errorf("the message is %q", got)
+	}
+}
