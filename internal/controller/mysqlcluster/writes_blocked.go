@@ -77,8 +77,8 @@ func exceedsThreshold(milliseconds int64) bool {
 	return milliseconds >= planner.FailureThreshold.Milliseconds()
 }
 
-// recheckWhilePaused requeues a paused cluster while the planner waits for a timeout. No event marks the timeout and the
-// decision is not executed, so Available would otherwise stay True until the next resync.
+// recheckWhilePaused requeues a paused cluster while the planner waits for a timeout. No event marks the timeout and
+// the decision is not executed, so Available would otherwise stay True until the next resync.
 func recheckWhilePaused(s *scope) kube.Outcome {
 	if d := s.found.decision; s.paused && (d.Wait > 0 || d.Persist != nil) {
 		return kube.Wait(planner.FailureThreshold, mysqlv1.ReasonPausedByUser)

@@ -209,7 +209,7 @@ func (p *purger) transactions(log logr.Logger, one file) (set gtid.Set, readable
 	return p.scanned.transactions, true
 }
 
-// makeRoom deletes files directly until mysqld can purge. mysqld accepts that the oldest files of the index are missing.
+// makeRoom deletes files directly until mysqld can purge. mysqld tolerates that the oldest files are missing.
 func (p *purger) makeRoom(log logr.Logger, victims []victim) {
 	for _, one := range victims {
 		if err := os.Remove(p.path(one.name)); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -40,8 +40,9 @@ func TestQueryLogsReachContainerLogWithoutManagerQueries(t *testing.T) {
 			return found[logger] != nil
 		})
 		for _, entry := range n.queryLog(logger) {
-			// Thread 0 runs the server's own statements at startup.
-			if entry["thread"] != found[logger]["thread"] && entry["thread"] != 0.0 {
+			// At startup, thread 0 runs the server's own statements, and the init file turns its logging off.
+			atStartup := entry["thread"] == 0.0 || entry["statement"] == "SET SESSION sql_log_bin = 0, SESSION sql_log_off = 1;"
+			if entry["thread"] != found[logger]["thread"] && !atStartup {
 				t.Fatalf("an entry is not the application's: %v", entry)
 			}
 		}

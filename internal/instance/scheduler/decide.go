@@ -2,8 +2,8 @@
 
 package scheduler
 
-// Values of information_schema.EVENTS.STATUS. The third one is SLAVESIDE_DISABLED or REPLICA_SIDE_DISABLED, depending on
-// the MySQL version.
+// Values of information_schema.EVENTS.STATUS. The third one is SLAVESIDE_DISABLED or REPLICA_SIDE_DISABLED, depending
+// on the MySQL version.
 const (
 	statusEnabled  = "ENABLED"
 	statusDisabled = "DISABLED"

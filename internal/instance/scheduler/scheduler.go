@@ -42,7 +42,7 @@ func New(paths layout.Paths, cluster string) component.Registration {
 	return component.Registration{Name: "scheduler", Component: k, Collectors: []prometheus.Collector{k.gauge}}
 }
 
-// term is a period in which one mysqld process is, or is not, an open primary. It is zero while mysqld does not respond.
+// term is a period in which one mysqld process is, or is not, an open primary. It is zero while mysqld is down.
 type term struct {
 	startID string
 	primary bool
