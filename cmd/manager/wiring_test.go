@@ -74,6 +74,7 @@ func bindRole(t *testing.T, c client.Client) {
 type watchedTransport struct {
 	next      http.RoundTripper
 	writes    atomic.Int64
+	lastWrite atomic.Pointer[string]
 	forbidden atomic.Pointer[string]
 }
 
@@ -85,6 +86,7 @@ func (w *watchedTransport) RoundTrip(request *http.Request) (*http.Response, err
 	}
 	if request.Method != http.MethodGet && !strings.Contains(request.URL.Path, "/events") {
 		w.writes.Add(1)
+		w.lastWrite.Store(new(request.Method + " " + request.URL.RequestURI()))
 	}
 	return response, err
 }
@@ -179,7 +181,7 @@ func TestOperatorConvergesWithItsGeneratedRole(t *testing.T) {
 	before = reconciles(t)
 	g.Eventually(func() float64 { return reconciles(t) }, timeout).Should(gomega.BeNumerically(">", before+2))
 	if after := watched.writes.Load(); after != writes {
-		t.Errorf("reconciles of a cluster at rest made %d writes, want 0", after-writes)
+		t.Errorf("reconciles of a cluster at rest made %d writes, want 0; the last was %s", after-writes, *watched.lastWrite.Load())
 	}
 
 	if err := admin.Delete(t.Context(), cluster); err != nil {

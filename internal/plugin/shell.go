@@ -154,15 +154,21 @@ func (t shellTarget) client(options ...string) []string {
 	return append(command, options...)
 }
 
-func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error {
+// clientOptions returns the options that do not depend on how the input is sent.
+func (o shellOptions) clientOptions(t shellTarget, interactive bool) []string {
 	var options []string
 	if o.skipColumnNames {
 		options = append(options, "--skip-column-names")
 	}
-	interactive := o.execute == nil && isTerminal(s.Streams.In)
 	if t.disablesCommands && (interactive || o.execute != nil) {
 		options = append(options, "--commands")
 	}
+	return options
+}
+
+func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error {
+	interactive := o.execute == nil && isTerminal(s.Streams.In)
+	options := o.clientOptions(t, interactive)
 	if interactive {
 		return s.interact(ctx, t, t.client(append(options, "--prompt="+t.pod.Name+` [\d]> `)...))
 	}

@@ -225,7 +225,7 @@ func loadsDump(t *testing.T, s shellServer) {
 		CREATE DEFINER = old@localhost VIEW items AS SELECT id FROM item;
 		CREATE DEFINER = old@localhost TRIGGER keep BEFORE UPDATE ON item FOR EACH ROW SET NEW.id = OLD.id;
 		CREATE DEFINER = old@localhost FUNCTION one() RETURNS INT SQL SECURITY INVOKER RETURN 1;
-		CREATE DEFINER = old@localhost EVENT daily ON SCHEDULE EVERY 1 DAY DO DO 1`)
+		CREATE DEFINER = old@localhost EVENT daily ON SCHEDULE EVERY 1 DAY DO SET @x = 1`)
 	dump, everything := s.dump(t, "--databases", "shop"), s.dump(t, "--all-databases")
 	s.Query(t, "DROP DATABASE shop; DROP USER old@localhost")
 	s.refuses(t, "--skip-gtids", dump)

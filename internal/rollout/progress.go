@@ -79,7 +79,7 @@ func (p Progress) Equal(o Progress) bool {
 	names := func(p Progress) []string {
 		return []string{p.Revision, p.LastGood, p.Failed, p.Adopted, p.Failure, string(p.Phase), p.RestartRequest}
 	}
-	return slices.Equal(names(p), names(o)) && p.Requested == o.Requested && p.Current.inUTC() == o.Current.inUTC() &&
+	return slices.Equal(names(p), names(o)) && p.Requested == o.Requested && p.inUTC() == o.inUTC() &&
 		slices.Equal(p.RestartPods, o.RestartPods) && slices.Equal(p.Pending, o.Pending)
 }
 

@@ -26,9 +26,7 @@ func nextRecreate(v View) Step {
 	}
 	for _, i := range v.Instances {
 		switch {
-		case !i.Pod.Exists || i.Pod.Terminating:
-		case v.Bootstrapped && i.PVCTerminating:
-			// The data would be deleted with the pod. Only the user can decide that the other copies are enough.
+		case !mayRecreate(v, i):
 		case isStranded(v, i):
 			return Step{Action: ActionRecreate, Instance: i.Name, Reason: ReasonNodeNotReady}
 		case isOutdated(p, i) && cannotStart(v, i):
@@ -36,6 +34,12 @@ func nextRecreate(v View) Step {
 		}
 	}
 	return Step{}
+}
+
+// mayRecreate is false if the data would be deleted with the pod. Only the user can decide that the other copies are
+// enough.
+func mayRecreate(v View, i Instance) bool {
+	return i.Pod.Exists && !i.Pod.Terminating && (!v.Bootstrapped || !i.PVCTerminating)
 }
 
 // isOutdated reports whether a new pod would be newer. A canary differs from the template too, but is ahead of it.

@@ -137,6 +137,11 @@ func Adjust(v View) planner.View {
 	if v.State.Phase == Idle && v.count() == v.target() {
 		return out
 	}
+	return v.withRemovals(out)
+}
+
+// withRemovals marks the instances that the planner must fence or move the primary role away from.
+func (v View) withRemovals(out planner.View) planner.View {
 	stop := v.toStop()
 	_, enough := v.others(v.below(v.target()), "")
 	out.Instances = slices.Clone(out.Instances)

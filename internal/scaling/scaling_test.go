@@ -44,7 +44,9 @@ func cluster(n, inSync int) View {
 	return v
 }
 
-func (v View) change(ordinal int, do func(*planner.Report)) {
+// changeThird changes the report of the third instance.
+func (v View) changeThird(do func(*planner.Report)) {
+	const ordinal = 2
 	r, _ := v.Cluster.Instances[ordinal].Report.Get()
 	do(&r)
 	v.Cluster.Instances[ordinal].Report = planner.Of(r)
@@ -74,14 +76,14 @@ func TestScaleInRetainsVolumeThatMayBeTheOnlyCopy(t *testing.T) {
 	for want, change := range map[string]func(*View){
 		"":               func(*View) {},
 		"status.ha.kept": func(v *View) { v.Cluster.HA.Kept = []planner.Member{{Name: "c-2", Incarnation: "*"}} },
-		"errant":         func(v *View) { v.change(2, func(r *planner.Report) { r.Errant = planner.Of(extra) }) },
-		"unusable":       func(v *View) { v.change(2, func(r *planner.Report) { r.State = planner.StateQuarantined }) },
+		"errant":         func(v *View) { v.changeThird(func(r *planner.Report) { r.Errant = planner.Of(extra) }) },
+		"unusable":       func(v *View) { v.changeThird(func(r *planner.Report) { r.State = planner.StateQuarantined }) },
 		"unreachable":    func(v *View) { v.Cluster.Instances[2].Silence = time.Hour },
 		"has not stopped": func(v *View) {
-			v.change(2, func(r *planner.Report) { r.State = planner.StateStopping })
+			v.changeThird(func(r *planner.Report) { r.State = planner.StateStopping })
 		},
 		"the primary lacks": func(v *View) {
-			v.change(2, func(r *planner.Report) { r.GTID = planner.Of(planner.GTIDs{Executed: extra}) })
+			v.changeThird(func(r *planner.Report) { r.GTID = planner.Of(planner.GTIDs{Executed: extra}) })
 		},
 	} {
 		v := cluster(3, 2)

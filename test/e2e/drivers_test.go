@@ -48,7 +48,9 @@ func (a app) dial(ctx context.Context, address string) net.Conn {
 func (a app) withGoDriver(t *testing.T, dsn, statement string) error {
 	config, err := mysql.ParseDSN(dsn)
 	must(t, err)
-	config.DialFunc = func(_ context.Context, _, address string) (net.Conn, error) { return a.dial(t.Context(), address), nil }
+	config.DialFunc = func(_ context.Context, _, address string) (net.Conn, error) { //nolint:contextcheck // it outlives the dial
+		return a.dial(t.Context(), address), nil
+	}
 	config.Logger = &mysql.NopLogger{}
 	connector, err := mysql.NewConnector(config)
 	must(t, err)

@@ -33,7 +33,7 @@ func (r *batchReader) startBatching() error {
 	if err == nil {
 		var optionErr error
 		err = raw.Control(func(fd uintptr) {
-			optionErr = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVLOWAT, batchBytes) //nolint:gosec // a descriptor
+			optionErr = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVLOWAT, batchBytes)
 		})
 		err = errors.Join(err, optionErr)
 	}

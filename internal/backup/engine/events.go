@@ -18,7 +18,8 @@ func redateEventRecords(ctx context.Context, db *sql.DB) error {
 	if err != nil || len(tables) == 0 {
 		return err
 	}
-	_, err = db.ExecContext(ctx, `UPDATE mysql.`+naming.TableEvents+` r JOIN information_schema.EVENTS e
+	const table = "mysql." + naming.TableEvents
+	_, err = db.ExecContext(ctx, `UPDATE `+table+` r JOIN information_schema.EVENTS e
 		ON r.event_schema = CONVERT(e.EVENT_SCHEMA USING utf8mb4) COLLATE utf8mb4_bin
 			AND r.event_name = CONVERT(e.EVENT_NAME USING utf8mb4) COLLATE utf8mb4_bin
 		SET r.last_altered = UNIX_TIMESTAMP(e.LAST_ALTERED)`)

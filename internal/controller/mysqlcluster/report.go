@@ -90,7 +90,7 @@ func conditionEvent(was, is metav1.Condition) []events.Event {
 	passing := was.Reason == string(mysqlv1.ReasonWaitingForStatefulSet)
 	wasTrue := was.Status == metav1.ConditionTrue || passing
 	switch {
-	case reason == mysqlv1.ReasonWaitingForStatefulSet || isRequested(reason):
+	case hasNoEvent(reason):
 		return nil
 	case is.Status == metav1.ConditionTrue && !wasTrue && was.Status != "":
 		return []events.Event{events.ConditionTrue(t, reason, is.Message)}
@@ -100,6 +100,10 @@ func conditionEvent(was, is metav1.Condition) []events.Event {
 		return []events.Event{events.ConditionFalse(t, reason, is.Message)}
 	}
 	return nil
+}
+
+func hasNoEvent(reason mysqlv1.Reason) bool {
+	return reason == mysqlv1.ReasonWaitingForStatefulSet || isRequested(reason)
 }
 
 func equalStatus(a, b mysqlv1.MySQLClusterStatus) bool { return equality.Semantic.DeepEqual(a, b) }

@@ -4,7 +4,6 @@ package mysqlcluster
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -23,12 +22,10 @@ import (
 
 func manual(c *mysqlv1.MySQLCluster) { c.Spec.UpdateStrategy.Mode = mysqlv1.UpdateManual }
 
-// staticSetting returns an edit that needs a restart, with a short soak.
-func staticSetting(value int) func(*mysqlv1.MySQLCluster) {
-	return func(c *mysqlv1.MySQLCluster) {
-		c.Spec.MySQL.Config = map[string]string{"back_log": fmt.Sprint(value)}
-		c.Spec.UpdateStrategy.Soak = &metav1.Duration{Duration: 2 * time.Second}
-	}
+// staticSetting is an edit that needs a restart, with a short soak.
+func staticSetting(c *mysqlv1.MySQLCluster) {
+	c.Spec.MySQL.Config = map[string]string{"back_log": "200"}
+	c.Spec.UpdateStrategy.Soak = &metav1.Duration{Duration: 2 * time.Second}
 }
 
 func (e *env) pod(name string) *corev1.Pod {
@@ -74,7 +71,7 @@ func TestUpdateRestartsEachInstanceOnceWithOneSwitchover(t *testing.T) {
 	for n, order := range map[int32][]string{1: {"c-0"}, 2: {"c-1", "c-0"}, 3: {"c-2", "c-1", "c-0"}} {
 		e := readyCluster(t, n)
 		epoch := e.get().Status.HA.Epoch
-		e.edit(staticSetting(200))
+		e.edit(staticSetting)
 		e.mustUpdate(mysqlv1.RolloutComplete, order...)
 		e.mustSettle()
 		e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionTrue, mysqlv1.ReasonAllUpToDate)
@@ -92,14 +89,14 @@ func TestUpdateSurvivesAnOperatorThatKeepsCrashing(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	e.restart(3)
-	e.edit(staticSetting(200))
+	e.edit(staticSetting)
 	e.mustUpdate(mysqlv1.RolloutComplete, "c-2", "c-1", "c-0")
 }
 
 func TestUpdateKeepsUnprovenRevisionFromOtherPods(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
-	e.edit(staticSetting(200))
+	e.edit(staticSetting)
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.UpdateStrategy.Soak.Duration = time.Hour })
 	e.mustUpdate(mysqlv1.RolloutSoaking, "c-2")
 	e.deletePod("c-1")
@@ -115,7 +112,7 @@ func TestUpdateRollsBackAndRetriesOnRequest(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	e.unpullable = "docker.io/library/mysql:9.7.99"
-	e.edit(staticSetting(200))
+	e.edit(staticSetting)
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Version = "9.7.99" })
 	e.mustUpdate(mysqlv1.RolloutRolledBack, "c-2", "c-2")
 	e.deletePod("c-1")
@@ -158,7 +155,7 @@ func TestOperatorUpgradeRestartsNothingUntilRequested(t *testing.T) {
 	c := e.get()
 	c.Status.Rollout = nil
 	e.must(e.api.Status().Update(t.Context(), c))
-	e.edit(staticSetting(200))
+	e.edit(staticSetting)
 	before := e.podUIDs()
 	e.restart(0)
 	e.r.Platform.OperatorImage += "-next"

@@ -54,7 +54,7 @@ func TestReplicaWithOtherRowNumbersIsReportedAsBroken(t *testing.T) {
 	// Rows from one session have the same order everywhere.
 	const odd = "`it's ?`"
 	app.exec("CREATE TABLE " + odd + " (`a?` TEXT CHARSET latin1, j JSON, p POINT, f FLOAT, at TIMESTAMP NULL, b BIT(3), g INT AS (f))")
-	app.exec("INSERT INTO " + odd + " VALUES ('é', '[1]', POINT(1, 2), 0.1, NOW(), 5, DEFAULT), (NULL, NULL, NULL, NULL, NULL, NULL, DEFAULT)")
+	app.exec("INSERT INTO " + odd + " VALUES ('é', '[1]', POINT(1, 2), 0.1, NOW(), 5, DEFAULT), (NULL,NULL,NULL,NULL,NULL,NULL,DEFAULT)")
 	app.exec("ALTER TABLE " + odd + " ADD id INT AUTO_INCREMENT PRIMARY KEY")
 	w.eventually("the replica passes the comparison", func() bool {
 		replica := w.admin("db-1")

@@ -75,7 +75,7 @@ func TestEventsFollowThePrimary(t *testing.T) {
 	defer func() { _ = locker.Close() }() // its server is killed
 	_, err = locker.ExecContext(t.Context(), "LOCK TABLES mysql.keelson_events READ")
 	w.must(err)
-	w.connect("db-1").exec("CREATE EVENT unrecorded ON SCHEDULE EVERY 1 HOUR DO DO 0")
+	w.connect("db-1").exec("CREATE EVENT unrecorded ON SCHEDULE EVERY 1 HOUR DO SET @x = 0")
 	w.instances["db-1"].kill()
 	w.stopReceivers("db-0")
 	w.promote("db-0")

@@ -33,7 +33,7 @@ func (v variables) read(ctx context.Context, names ...string) (map[string]string
 	for i := range values {
 		into[i] = &values[i]
 	}
-	//nolint:gosec // names from the catalog
+	// The names are from the catalog.
 	if err := v.db.QueryRowContext(ctx, "SELECT @@GLOBAL."+strings.Join(names, ", @@GLOBAL.")).Scan(into...); err != nil {
 		return nil, fmt.Errorf("read variables: %w", err)
 	}
@@ -62,7 +62,7 @@ func (v variables) set(ctx context.Context, name string, candidates ...operand) 
 			// The manager may have begun to block connections since the value was read.
 			o.sql = "IF(@@GLOBAL.max_connections = " + connectionsBlocked + ", " + connectionsBlocked + ", " + o.sql + ")"
 		}
-		_, err := v.db.ExecContext(ctx, "SET GLOBAL "+name+" = "+o.sql, o.args...) //nolint:gosec // see variables and operand
+		_, err := v.db.ExecContext(ctx, "SET GLOBAL "+name+" = "+o.sql, o.args...)
 		if err == nil {
 			return nil
 		}
