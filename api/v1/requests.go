@@ -46,7 +46,7 @@ type RestartRequest struct {
 	// all requests a rolling restart of all instances, instead of the one that instance and pod name.
 	// +optional
 	All bool `json:"all,omitempty"`
-	// retry, together with all, rolls out the revision that was rolled back again.
+	// retry rolls out the revision that was rolled back again. It requires all.
 	// +optional
 	Retry bool `json:"retry,omitempty"`
 	// instance is the name of the instance to restart.
