@@ -10,5 +10,7 @@ lint:
     - RPC_REQUEST_STANDARD_NAME  # orders are named for what they are
     - RPC_RESPONSE_STANDARD_NAME
     - RPC_REQUEST_RESPONSE_UNIQUE
+  ignore_only:
+    ENUM_ZERO_VALUE_SUFFIX: [internal/wire/settings.proto] # a missing reply means that the change is in progress
 breaking:
   use: [WIRE]

@@ -57,7 +57,7 @@ func TestOpenDBUsesOwnConnectionsAndCurrentPassword(t *testing.T) {
 		}
 	}
 	must(os.Symlink(server.Socket, paths.Socket()))
-	server.Query(t, "CREATE USER keelson@localhost IDENTIFIED BY 'new'")
+	server.Query(t, "CREATE USER keelson@localhost IDENTIFIED BY 'new'; GRANT SESSION_VARIABLES_ADMIN ON *.* TO keelson@localhost")
 	mount("old")
 	dbs := &pools{paths: paths, budget: &budget{}}
 	defer dbs.close()
