@@ -501,7 +501,8 @@ spec:
       annotations:
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlclusternotwritable
         summary: No instance of shop/db is known to accept writes.
-      expr: (max(mysql_instance_open{job="shop/db"}) or vector(0)) == 0
+      expr: (max(mysql_instance_open{job="shop/db"} unless mysql_instance_hung{job="shop/db"}
+        == 1) or vector(0)) == 0
       for: 1m
       labels:
         cluster: db
@@ -547,6 +548,29 @@ spec:
           }} left.
       expr: mysql_instance_disk_free_bytes{job="shop/db"} / mysql_instance_disk_size_bytes{job="shop/db"}
         < 0.15
+      for: 5m
+      labels:
+        cluster: db
+        namespace: shop
+        severity: warning
+    - alert: MySQLNeededBinlogsPurged
+      annotations:
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlneededbinlogspurged
+        summary: '{{ $labels.pod }} of shop/db ran out of space and purged binlogs
+          that a replica or the archive still needed.'
+      expr: increase(mysql_instance_needed_binlogs_purged_total{job="shop/db"}[1h])
+        > 0
+      for: 0m
+      labels:
+        cluster: db
+        namespace: shop
+        severity: warning
+    - alert: MySQLEventsNotRunning
+      annotations:
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqleventsnotrunning
+        summary: '{{ $value }} scheduled events of shop/db do not run, because their
+          state on the previous primary is unknown.'
+      expr: mysql_instance_unrecorded_events{job="shop/db"} > 0
       for: 5m
       labels:
         cluster: db
