@@ -349,18 +349,18 @@ spec:
         version: v1
       specDescriptors:
       - description: |-
-          replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-          decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
-          loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
+          replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+          their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
+          it loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
           guarantees and their exceptions.
         displayName: Instances
         path: replicas
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:podCount
       - description: |-
-          version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+          version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
           docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
-          image is required. The series of an existing cluster cannot be changed.
+          image is required. An existing cluster can be upgraded one series at a time; see docs/upgrades.md.
         displayName: MySQL version
         path: version
         x-descriptors:
@@ -370,22 +370,23 @@ spec:
         path: storage
       - description: |-
           maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
-          must be between size and 1Pi, and the StorageClass must allow expansion. Volumes never shrink. If it is unset, a
-          volume grows only when size is increased.
+          must be between size and 1Pi, and the StorageClass must allow expansion. If it is unset, a volume grows only when
+          size is increased.
         displayName: Maximum size for automatic expansion
         path: storage.maxSize
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
           size is the requested size of each volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-          StorageClass allows expansion, but not decreased.
+          StorageClass allows expansion. If it is decreased, the instances are re-cloned onto smaller volumes one at a time,
+          provided that the data fits.
         displayName: Size of each volume
         path: storage.size
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
-          storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. It cannot be
-          changed later.
+          storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. If it is
+          changed to another name, the instances are re-cloned onto new volumes one at a time.
         displayName: Storage class
         path: storage.storageClassName
         x-descriptors:
@@ -463,10 +464,50 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:select:Retain
         - urn:alm:descriptor:com.tectonic.ui:select:Delete
         - urn:alm:descriptor:com.tectonic.ui:select:BackupThenDelete
+      - description: deletionProtection rejects requests to delete the MySQLCluster.
+        displayName: Deletion protection
+        path: deletionProtection
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:booleanSwitch
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: hibernate stops all instances and keeps their PVCs. Set it to
+          false to start them again.
+        displayName: Hibernate
+        path: hibernate
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:booleanSwitch
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: inheritedMetadata is added to every object that the operator
+          creates for the cluster.
+        displayName: Inherited labels and annotations
+        path: inheritedMetadata
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: networkPolicy configures who may connect to the instances.
+        displayName: Network policy
+        path: networkPolicy
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: services configures the Services <name>-rw and <name>-ro.
+        displayName: Services
+        path: services
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: tls configures TLS for client connections.
+        displayName: TLS
+        path: tls
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: updateStrategy configures how changes to the spec are applied
+          to running instances.
+        displayName: Update strategy
+        path: updateStrategy
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
       - description: |-
-          phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
-          the conditions for automation.
+          phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable, Hibernating,
+          Hibernated, Waking or Deleting. Use the conditions for automation.
         displayName: Phase
         path: phase
         x-descriptors:
@@ -535,17 +576,17 @@ spec:
         version: v1
       specDescriptors:
       - description: |-
-          replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-          decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
-          loses two, writes stop until a second instance is in sync again.
+          replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+          their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
+          it loses two, writes stop until a second instance is in sync again.
         displayName: Instances
         path: replicas
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:podCount
       - description: |-
-          version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
-          docker.io/library/mysql:<version>, unless the operator is configured with another repository. The series of an
-          existing cluster cannot be changed. The field is unset only if the v1 object has an image instead; setting it
+          version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
+          docker.io/library/mysql:<version>, unless the operator is configured with another repository. An existing cluster
+          can be upgraded one series at a time. The field is unset only if the v1 object has an image instead; setting it
           replaces that image.
         displayName: MySQL version
         path: version
@@ -553,7 +594,7 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
           storageSize is the size of each instance's volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-          StorageClass allows expansion, but not decreased.
+          StorageClass allows expansion. If it is decreased, the instances are re-cloned onto smaller volumes.
         displayName: Size of each volume
         path: storageSize
         x-descriptors:
@@ -650,14 +691,14 @@ spec:
       encryption and scheduled restore drills.
     * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
       cluster, with nothing but the bucket.
+    * **Rolling updates.** A change is tested on one replica first, and is rolled back automatically if it fails.
     * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
     * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
     * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
 
     ## Limitations
 
-    * **No rolling restarts.** A setting that needs a restart takes effect when you restart the instances one at a time.
-    * Scale-in and upgrades between MySQL series are rejected.
+    * An upgrade to the next MySQL series cannot be rolled back after its switchover.
 
     The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
     cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.
@@ -687,7 +728,7 @@ spec:
     ## Upgrades
 
     Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
-    Use manual approval, and restart the instances before the next upgrade.
+    The operator holds back its next upgrade until the instances have been restarted, so automatic approval is safe.
 
     ## Links
 
@@ -725,6 +766,12 @@ spec:
         - apiGroups:
           - ""
           resources:
+          - namespaces
+          verbs:
+          - get
+        - apiGroups:
+          - ""
+          resources:
           - nodes
           verbs:
           - list
@@ -751,6 +798,12 @@ spec:
           - list
           - patch
           - watch
+        - apiGroups:
+          - ""
+          resources:
+          - pods/resize
+          verbs:
+          - patch
         - apiGroups:
           - apiextensions.k8s.io
           resourceNames:
@@ -873,6 +926,7 @@ spec:
           - networkpolicies
           verbs:
           - create
+          - delete
           - get
           - list
           - patch
@@ -1175,6 +1229,7 @@ spec:
       operations:
       - CREATE
       - UPDATE
+      - DELETE
       resources:
       - mysqlclusters
     sideEffects: None

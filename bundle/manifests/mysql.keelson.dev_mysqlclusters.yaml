@@ -407,6 +407,9 @@ spec:
                 - Delete
                 - BackupThenDelete
                 type: string
+              deletionProtection:
+                description: deletionProtection rejects requests to delete the MySQLCluster.
+                type: boolean
               failover:
                 description: failover configures how a failed primary is replaced.
                 properties:
@@ -421,6 +424,10 @@ spec:
                       rule: duration(self) >= duration('0s') && duration(self) <=
                         duration('1h')
                 type: object
+              hibernate:
+                description: hibernate stops all instances and keeps their PVCs. Set
+                  it to false to start them again.
+                type: boolean
               image:
                 description: |-
                   image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
@@ -429,9 +436,8 @@ spec:
                 minLength: 1
                 type: string
                 x-kubernetes-validations:
-                - message: 'MySQL 8.0 is at its end of life and not supported: use
-                    an image of series 8.4 or 9.7'
-                  rule: '!self.matches(''^(.*/)?mysql:8[.]0([.][0-9]+)?([^0-9].*)?$'')'
+                - message: 'MySQL 8.0 is supported from 8.0.32: use a later version'
+                  rule: '!self.matches(''^(.*/)?mysql(-server)?:8[.]0[.]([12]?[0-9]|3[01])([^0-9].*)?$'')'
               imagePullSecrets:
                 description: imagePullSecrets lists up to 8 Secrets in the same namespace
                   for pulling the image.
@@ -454,6 +460,55 @@ spec:
                 maxItems: 8
                 type: array
                 x-kubernetes-list-type: atomic
+              inheritedMetadata:
+                description: inheritedMetadata is added to every object that the operator
+                  creates for the cluster.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: annotations are added to the objects. The prefix
+                      mysql.keelson.dev/ is reserved.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: the annotation prefix mysql.keelson.dev/ is reserved
+                        for the operator
+                      messageExpression: '''%s: the annotation prefix mysql.keelson.dev/
+                        is reserved for the operator''.format([self.filter(k, k.startsWith(''mysql.keelson.dev/''))])'
+                      rule: self.all(k, !k.startsWith('mysql.keelson.dev/'))
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      labels are added to the objects. Reserved are the prefix mysql.keelson.dev/, the keys app.kubernetes.io/name,
+                      app.kubernetes.io/component and app.kubernetes.io/managed-by, and the keys that Kubernetes sets on pods.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: the label prefix mysql.keelson.dev/ and the labels
+                        app.kubernetes.io/name, component and managed-by are reserved
+                        for the operator
+                      messageExpression: '''%s: the label prefix mysql.keelson.dev/
+                        and the labels app.kubernetes.io/name, component and managed-by
+                        are reserved for the operator''.format([self.filter(k, k.startsWith(''mysql.keelson.dev/'')
+                        || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/managed-by''])])'
+                      rule: '!self.exists(k, k.startsWith(''mysql.keelson.dev/'')
+                        || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/managed-by''])'
+                    - message: 'Kubernetes sets this label on pods and selects them
+                        by it: choose another key'
+                      messageExpression: '''%s: Kubernetes sets this label on pods
+                        and selects them by it: choose another key''.format([self.filter(k,
+                        k.startsWith(''batch.kubernetes.io/'') || k in [''statefulset.kubernetes.io/pod-name'',
+                        ''apps.kubernetes.io/pod-index'', ''controller-revision-hash'',
+                        ''pod-template-hash'', ''controller-uid'', ''job-name''])])'
+                      rule: '!self.exists(k, k.startsWith(''batch.kubernetes.io/'')
+                        || k in [''statefulset.kubernetes.io/pod-name'', ''apps.kubernetes.io/pod-index'',
+                        ''controller-revision-hash'', ''pod-template-hash'', ''controller-uid'',
+                        ''job-name''])'
+                type: object
               mysql:
                 description: mysql configures the MySQL server.
                 properties:
@@ -461,19 +516,19 @@ spec:
                     additionalProperties:
                       type: string
                     description: |-
-                      config sets up to 128 system variables in my.cnf, for example max_connections: "500". Variables that the operator
-                      owns are rejected, because data safety depends on them; see docs/reference/config.md. A change takes effect when an
-                      instance is restarted. Until then the UpToDate condition has the reason RestartPending and names the instances.
+                      config sets up to 128 system variables in my.cnf, for example max_connections: "500". Names may have dashes or
+                      underscores. A variable that the operator owns is rejected unless it has the operator's own value, because data
+                      safety depends on it; see docs/reference/config.md. lower_case_table_names and innodb_page_size cannot be changed
+                      after the cluster is created. The UpToDate condition reports whether a change has reached all instances.
                     maxProperties: 128
                     type: object
                     x-kubernetes-validations:
                     - message: each key of mysql.config must be a MySQL system variable
-                        name in lower case with underscores, at most 80 characters
+                        name in lower case, at most 80 characters
                       messageExpression: '''%s: each key of mysql.config must be a
-                        MySQL system variable name in lower case with underscores,
-                        at most 80 characters''.format([self.filter(k, !k.matches(''^[a-z][a-z0-9_.]*$'')
-                        || size(k) > 80)])'
-                      rule: self.all(k, k.matches('^[a-z][a-z0-9_.]*$') && size(k)
+                        MySQL system variable name in lower case, at most 80 characters''.format([self.filter(k,
+                        !k.matches(''^[a-z][a-z0-9_.-]*$'') || size(k) > 80)])'
+                      rule: self.all(k, k.matches('^[a-z][a-z0-9_.-]*$') && size(k)
                         <= 80)
                     - message: 'mysql.config has a key that the operator owns (such
                         as server_id, gtid_mode, log_bin, read_only, datadir, port,
@@ -485,91 +540,165 @@ spec:
                         port, ssl_*, plugin_load, rpl_semi_sync_*): remove it, because
                         data safety depends on it; docs/reference/config.md lists
                         all such keys''.format([[''server_id'', ''server_id_bits'',
-                        ''server_uuid'', ''gtid_mode'', ''enforce_gtid_consistency'',
-                        ''gtid_next'', ''gtid_purged'', ''log_replica_updates'', ''log_slave_updates'',
-                        ''sql_log_bin'', ''binlog_format'', ''binlog_gtid_simple_recovery'',
-                        ''binlog_do_db'', ''binlog_ignore_db'', ''replica_skip_errors'',
-                        ''slave_skip_errors'', ''replica_exec_mode'', ''slave_exec_mode'',
-                        ''init_replica'', ''init_slave'', ''replica_preserve_commit_order'',
-                        ''slave_preserve_commit_order'', ''replica_parallel_type'',
-                        ''slave_parallel_type'', ''disabled_storage_engines'', ''tc_heuristic_recover'',
-                        ''log_bin'', ''sync_binlog'', ''binlog_error_action'', ''binlog_order_commits'',
-                        ''innodb_flush_log_at_trx_commit'', ''innodb_doublewrite'',
-                        ''innodb_flush_method'', ''innodb_force_recovery'', ''innodb_read_only'',
-                        ''log_bin_index'', ''binlog_checksum'', ''binlog_encryption'',
-                        ''relay_log'', ''relay_log_index'', ''relay_log_purge'', ''relay_log_recovery'',
-                        ''relay_log_space_limit'', ''read_only'', ''super_read_only'',
-                        ''offline_mode'', ''init_file'', ''persisted_globals_load'',
-                        ''replication_sender_observe_commit_only'', ''replica_net_timeout'',
-                        ''slave_net_timeout'', ''early_plugin_load'', ''clone'', ''clone_valid_donor_list'',
-                        ''performance_schema'', ''performance_schema_instrument'',
+                        ''server_uuid'', ''gtid_next'', ''gtid_purged'', ''sql_log_bin'',
+                        ''binlog_do_db'', ''binlog_ignore_db'', ''init_replica'',
+                        ''init_slave'', ''tc_heuristic_recover'', ''read_only'', ''super_read_only'',
+                        ''offline_mode'', ''init_file'', ''early_plugin_load'', ''clone'',
+                        ''clone_valid_donor_list'', ''performance_schema_instrument'',
                         ''performance_schema_consumer_global_instrumentation'', ''performance_schema_max_thread_classes'',
                         ''performance_schema_max_thread_instances'', ''performance_schema_setup_actors_size'',
                         ''performance_schema_max_metadata_locks'', ''performance_schema_max_stage_classes'',
-                        ''thread_handling'', ''port'', ''socket'', ''protocol_compression_algorithms'',
-                        ''bind_address'', ''create_admin_listener_thread'', ''mysqlx'',
-                        ''require_secure_transport'', ''ssl_cipher'', ''ssl_ca'',
-                        ''ssl_capath'', ''ssl_cert'', ''ssl_key'', ''ssl_crl'', ''ssl_crlpath'',
-                        ''tls_certificates_enforced_validation'', ''auto_generate_certs'',
+                        ''socket'', ''protocol_compression_algorithms'', ''create_admin_listener_thread'',
+                        ''ssl'', ''ssl_cipher'', ''ssl_ca'', ''ssl_capath'', ''ssl_cert'',
+                        ''ssl_key'', ''ssl_crl'', ''ssl_crlpath'', ''tls_certificates_enforced_validation'',
                         ''caching_sha2_password_auto_generate_rsa_keys'', ''caching_sha2_password_storage_format'',
                         ''caching_sha2_password_enforce_storage_format'', ''mandatory_roles'',
-                        ''datadir'', ''tmpdir'', ''basedir'', ''chroot'', ''lc_messages_dir'',
-                        ''character_sets_dir'', ''pid_file'', ''user'', ''secure_file_priv'',
-                        ''log_error'', ''log_error_services'', ''replica_load_tmpdir'',
-                        ''slave_load_tmpdir'', ''innodb_data_home_dir'', ''innodb_directories'',
-                        ''innodb_log_group_home_dir'', ''innodb_undo_directory'',
-                        ''innodb_doublewrite_dir'', ''innodb_temp_tablespaces_dir'',
-                        ''innodb_tmpdir'', ''lower_case_table_names'', ''innodb_page_size'',
-                        ''innodb_data_file_path'', ''innodb_dedicated_server'', ''container_aware'',
-                        ''server_memory'', ''initialize'', ''initialize_insecure'',
+                        ''datadir'', ''basedir'', ''chroot'', ''lc_messages_dir'',
+                        ''character_sets_dir'', ''pid_file'', ''user'', ''log_error'',
+                        ''log_error_services'', ''replica_load_tmpdir'', ''slave_load_tmpdir'',
+                        ''innodb_data_home_dir'', ''innodb_directories'', ''innodb_log_group_home_dir'',
+                        ''innodb_undo_directory'', ''innodb_doublewrite_dir'', ''innodb_temp_tablespaces_dir'',
+                        ''innodb_tmpdir'', ''server_memory'', ''initialize'', ''initialize_insecure'',
                         ''upgrade'', ''validate_config'', ''daemonize'', ''console'',
                         ''gdb'', ''help'', ''verbose'', ''version'', ''bootstrap'',
                         ''defaults_file'', ''defaults_extra_file'', ''defaults_group_suffix'',
                         ''no_defaults'', ''print_defaults'', ''login_path'', ''no_login_paths''].filter(k,
-                        k in self)])'
+                        k in self) + [''bind_address''].filter(k, k in self && !(self[k]
+                        in [''*'', ''0.0.0.0''])) + [''tmpdir''].filter(k, k in self
+                        && !(self[k] in [''/TMP'', ''/tmp''])) + [''auto_generate_certs'',
+                        ''binlog_encryption'', ''innodb_dedicated_server'', ''innodb_read_only'',
+                        ''mysqlx'', ''persisted_globals_load'', ''relay_log_recovery'',
+                        ''replica_skip_errors'', ''replication_sender_observe_commit_only'',
+                        ''skip_networking'', ''skip_show_database'', ''slave_skip_errors''].filter(k,
+                        k in self && !(self[k] in [''0'', ''FALSE'', ''False'', ''OFF'',
+                        ''Off'', ''false'', ''off''])) + [''innodb_force_recovery'',
+                        ''relay_log_space_limit''].filter(k, k in self && !(self[k]
+                        in [''0''])) + [''log_bin''].filter(k, k in self && !(self[k]
+                        in [''1'', ''BINLOG'', ''Binlog'', ''ON'', ''On'', ''TRUE'',
+                        ''True'', ''binlog'', ''on'', ''true''])) + [''binlog_gtid_simple_recovery'',
+                        ''binlog_order_commits'', ''container_aware'', ''enforce_gtid_consistency'',
+                        ''gtid_mode'', ''innodb_doublewrite'', ''log_replica_updates'',
+                        ''log_slave_updates'', ''performance_schema'', ''relay_log_purge'',
+                        ''replica_preserve_commit_order'', ''require_secure_transport'',
+                        ''rpl_semi_sync_source_wait_no_replica'', ''skip_external_locking'',
+                        ''skip_name_resolve'', ''skip_replica_start'', ''skip_slave_start'',
+                        ''slave_preserve_commit_order''].filter(k, k in self && !(self[k]
+                        in [''1'', ''ON'', ''On'', ''TRUE'', ''True'', ''on'', ''true'']))
+                        + [''innodb_flush_log_at_trx_commit'', ''sync_binlog''].filter(k,
+                        k in self && !(self[k] in [''1''])) + [''replica_net_timeout'',
+                        ''slave_net_timeout''].filter(k, k in self && !(self[k] in
+                        [''3''])) + [''port''].filter(k, k in self && !(self[k] in
+                        [''3306''])) + [''binlog_error_action''].filter(k, k in self
+                        && !(self[k] in [''ABORT_SERVER'', ''Abort_server'', ''abort_server'']))
+                        + [''rpl_semi_sync_source_wait_point''].filter(k, k in self
+                        && !(self[k] in [''AFTER_SYNC'', ''After_sync'', ''after_sync'']))
+                        + [''log_bin_index''].filter(k, k in self && !(self[k] in
+                        [''BINLOG.INDEX'', ''Binlog.index'', ''binlog.index''])) +
+                        [''binlog_checksum''].filter(k, k in self && !(self[k] in
+                        [''CRC32'', ''Crc32'', ''crc32''])) + [''innodb_data_file_path''].filter(k,
+                        k in self && !(self[k] in [''IBDATA1:12M:AUTOEXTEND'', ''Ibdata1:12m:autoextend'',
+                        ''ibdata1:12M:autoextend'', ''ibdata1:12m:autoextend'']))
+                        + [''replica_parallel_type'', ''slave_parallel_type''].filter(k,
+                        k in self && !(self[k] in [''LOGICAL_CLOCK'', ''Logical_clock'',
+                        ''logical_clock''])) + [''disabled_storage_engines''].filter(k,
+                        k in self && !(self[k] in [''MYISAM,MRG_MYISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE'',
+                        ''MyISAM,MRG_MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE'',
+                        ''Myisam,mrg_myisam,blackhole,federated,archive,memory,csv,example'',
+                        ''myisam,mrg_myisam,blackhole,federated,archive,memory,csv,example'']))
+                        + [''secure_file_priv''].filter(k, k in self && !(self[k]
+                        in [''NULL'', ''Null'', ''null''])) + [''thread_handling''].filter(k,
+                        k in self && !(self[k] in [''ONE-THREAD-PER-CONNECTION'',
+                        ''One-thread-per-connection'', ''one-thread-per-connection'']))
+                        + [''innodb_flush_method''].filter(k, k in self && !(self[k]
+                        in [''O_DIRECT'', ''O_direct'', ''o_direct''])) + [''relay_log''].filter(k,
+                        k in self && !(self[k] in [''RELAY'', ''Relay'', ''relay'']))
+                        + [''relay_log_index''].filter(k, k in self && !(self[k] in
+                        [''RELAY.INDEX'', ''Relay.index'', ''relay.index''])) + [''binlog_format''].filter(k,
+                        k in self && !(self[k] in [''ROW'', ''Row'', ''row''])) +
+                        [''replica_exec_mode'', ''slave_exec_mode''].filter(k, k in
+                        self && !(self[k] in [''STRICT'', ''Strict'', ''strict'']))
+                        + [''master_info_repository'', ''relay_log_info_repository''].filter(k,
+                        k in self && !(self[k] in [''TABLE'', ''Table'', ''table'']))])'
                       rule: '![''server_id'', ''server_id_bits'', ''server_uuid'',
-                        ''gtid_mode'', ''enforce_gtid_consistency'', ''gtid_next'',
-                        ''gtid_purged'', ''log_replica_updates'', ''log_slave_updates'',
-                        ''sql_log_bin'', ''binlog_format'', ''binlog_gtid_simple_recovery'',
-                        ''binlog_do_db'', ''binlog_ignore_db'', ''replica_skip_errors'',
-                        ''slave_skip_errors'', ''replica_exec_mode'', ''slave_exec_mode'',
-                        ''init_replica'', ''init_slave'', ''replica_preserve_commit_order'',
-                        ''slave_preserve_commit_order'', ''replica_parallel_type'',
-                        ''slave_parallel_type'', ''disabled_storage_engines'', ''tc_heuristic_recover'',
-                        ''log_bin'', ''sync_binlog'', ''binlog_error_action'', ''binlog_order_commits'',
-                        ''innodb_flush_log_at_trx_commit'', ''innodb_doublewrite'',
-                        ''innodb_flush_method'', ''innodb_force_recovery'', ''innodb_read_only'',
-                        ''log_bin_index'', ''binlog_checksum'', ''binlog_encryption'',
-                        ''relay_log'', ''relay_log_index'', ''relay_log_purge'', ''relay_log_recovery'',
-                        ''relay_log_space_limit'', ''read_only'', ''super_read_only'',
-                        ''offline_mode'', ''init_file'', ''persisted_globals_load'',
-                        ''replication_sender_observe_commit_only'', ''replica_net_timeout'',
-                        ''slave_net_timeout'', ''early_plugin_load'', ''clone'', ''clone_valid_donor_list'',
-                        ''performance_schema'', ''performance_schema_instrument'',
-                        ''performance_schema_consumer_global_instrumentation'', ''performance_schema_max_thread_classes'',
-                        ''performance_schema_max_thread_instances'', ''performance_schema_setup_actors_size'',
-                        ''performance_schema_max_metadata_locks'', ''performance_schema_max_stage_classes'',
-                        ''thread_handling'', ''port'', ''socket'', ''protocol_compression_algorithms'',
-                        ''bind_address'', ''create_admin_listener_thread'', ''mysqlx'',
-                        ''require_secure_transport'', ''ssl_cipher'', ''ssl_ca'',
-                        ''ssl_capath'', ''ssl_cert'', ''ssl_key'', ''ssl_crl'', ''ssl_crlpath'',
-                        ''tls_certificates_enforced_validation'', ''auto_generate_certs'',
+                        ''gtid_next'', ''gtid_purged'', ''sql_log_bin'', ''binlog_do_db'',
+                        ''binlog_ignore_db'', ''init_replica'', ''init_slave'', ''tc_heuristic_recover'',
+                        ''read_only'', ''super_read_only'', ''offline_mode'', ''init_file'',
+                        ''early_plugin_load'', ''clone'', ''clone_valid_donor_list'',
+                        ''performance_schema_instrument'', ''performance_schema_consumer_global_instrumentation'',
+                        ''performance_schema_max_thread_classes'', ''performance_schema_max_thread_instances'',
+                        ''performance_schema_setup_actors_size'', ''performance_schema_max_metadata_locks'',
+                        ''performance_schema_max_stage_classes'', ''socket'', ''protocol_compression_algorithms'',
+                        ''create_admin_listener_thread'', ''ssl'', ''ssl_cipher'',
+                        ''ssl_ca'', ''ssl_capath'', ''ssl_cert'', ''ssl_key'', ''ssl_crl'',
+                        ''ssl_crlpath'', ''tls_certificates_enforced_validation'',
                         ''caching_sha2_password_auto_generate_rsa_keys'', ''caching_sha2_password_storage_format'',
                         ''caching_sha2_password_enforce_storage_format'', ''mandatory_roles'',
-                        ''datadir'', ''tmpdir'', ''basedir'', ''chroot'', ''lc_messages_dir'',
-                        ''character_sets_dir'', ''pid_file'', ''user'', ''secure_file_priv'',
-                        ''log_error'', ''log_error_services'', ''replica_load_tmpdir'',
-                        ''slave_load_tmpdir'', ''innodb_data_home_dir'', ''innodb_directories'',
-                        ''innodb_log_group_home_dir'', ''innodb_undo_directory'',
-                        ''innodb_doublewrite_dir'', ''innodb_temp_tablespaces_dir'',
-                        ''innodb_tmpdir'', ''lower_case_table_names'', ''innodb_page_size'',
-                        ''innodb_data_file_path'', ''innodb_dedicated_server'', ''container_aware'',
-                        ''server_memory'', ''initialize'', ''initialize_insecure'',
+                        ''datadir'', ''basedir'', ''chroot'', ''lc_messages_dir'',
+                        ''character_sets_dir'', ''pid_file'', ''user'', ''log_error'',
+                        ''log_error_services'', ''replica_load_tmpdir'', ''slave_load_tmpdir'',
+                        ''innodb_data_home_dir'', ''innodb_directories'', ''innodb_log_group_home_dir'',
+                        ''innodb_undo_directory'', ''innodb_doublewrite_dir'', ''innodb_temp_tablespaces_dir'',
+                        ''innodb_tmpdir'', ''server_memory'', ''initialize'', ''initialize_insecure'',
                         ''upgrade'', ''validate_config'', ''daemonize'', ''console'',
                         ''gdb'', ''help'', ''verbose'', ''version'', ''bootstrap'',
                         ''defaults_file'', ''defaults_extra_file'', ''defaults_group_suffix'',
                         ''no_defaults'', ''print_defaults'', ''login_path'', ''no_login_paths''].exists(k,
-                        k in self)'
+                        k in self) && ![''bind_address''].exists(k, k in self && !(self[k]
+                        in [''*'', ''0.0.0.0''])) && ![''tmpdir''].exists(k, k in
+                        self && !(self[k] in [''/TMP'', ''/tmp''])) && ![''auto_generate_certs'',
+                        ''binlog_encryption'', ''innodb_dedicated_server'', ''innodb_read_only'',
+                        ''mysqlx'', ''persisted_globals_load'', ''relay_log_recovery'',
+                        ''replica_skip_errors'', ''replication_sender_observe_commit_only'',
+                        ''skip_networking'', ''skip_show_database'', ''slave_skip_errors''].exists(k,
+                        k in self && !(self[k] in [''0'', ''FALSE'', ''False'', ''OFF'',
+                        ''Off'', ''false'', ''off''])) && ![''innodb_force_recovery'',
+                        ''relay_log_space_limit''].exists(k, k in self && !(self[k]
+                        in [''0''])) && ![''log_bin''].exists(k, k in self && !(self[k]
+                        in [''1'', ''BINLOG'', ''Binlog'', ''ON'', ''On'', ''TRUE'',
+                        ''True'', ''binlog'', ''on'', ''true''])) && ![''binlog_gtid_simple_recovery'',
+                        ''binlog_order_commits'', ''container_aware'', ''enforce_gtid_consistency'',
+                        ''gtid_mode'', ''innodb_doublewrite'', ''log_replica_updates'',
+                        ''log_slave_updates'', ''performance_schema'', ''relay_log_purge'',
+                        ''replica_preserve_commit_order'', ''require_secure_transport'',
+                        ''rpl_semi_sync_source_wait_no_replica'', ''skip_external_locking'',
+                        ''skip_name_resolve'', ''skip_replica_start'', ''skip_slave_start'',
+                        ''slave_preserve_commit_order''].exists(k, k in self && !(self[k]
+                        in [''1'', ''ON'', ''On'', ''TRUE'', ''True'', ''on'', ''true'']))
+                        && ![''innodb_flush_log_at_trx_commit'', ''sync_binlog''].exists(k,
+                        k in self && !(self[k] in [''1''])) && ![''replica_net_timeout'',
+                        ''slave_net_timeout''].exists(k, k in self && !(self[k] in
+                        [''3''])) && ![''port''].exists(k, k in self && !(self[k]
+                        in [''3306''])) && ![''binlog_error_action''].exists(k, k
+                        in self && !(self[k] in [''ABORT_SERVER'', ''Abort_server'',
+                        ''abort_server''])) && ![''rpl_semi_sync_source_wait_point''].exists(k,
+                        k in self && !(self[k] in [''AFTER_SYNC'', ''After_sync'',
+                        ''after_sync''])) && ![''log_bin_index''].exists(k, k in self
+                        && !(self[k] in [''BINLOG.INDEX'', ''Binlog.index'', ''binlog.index'']))
+                        && ![''binlog_checksum''].exists(k, k in self && !(self[k]
+                        in [''CRC32'', ''Crc32'', ''crc32''])) && ![''innodb_data_file_path''].exists(k,
+                        k in self && !(self[k] in [''IBDATA1:12M:AUTOEXTEND'', ''Ibdata1:12m:autoextend'',
+                        ''ibdata1:12M:autoextend'', ''ibdata1:12m:autoextend'']))
+                        && ![''replica_parallel_type'', ''slave_parallel_type''].exists(k,
+                        k in self && !(self[k] in [''LOGICAL_CLOCK'', ''Logical_clock'',
+                        ''logical_clock''])) && ![''disabled_storage_engines''].exists(k,
+                        k in self && !(self[k] in [''MYISAM,MRG_MYISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE'',
+                        ''MyISAM,MRG_MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE'',
+                        ''Myisam,mrg_myisam,blackhole,federated,archive,memory,csv,example'',
+                        ''myisam,mrg_myisam,blackhole,federated,archive,memory,csv,example'']))
+                        && ![''secure_file_priv''].exists(k, k in self && !(self[k]
+                        in [''NULL'', ''Null'', ''null''])) && ![''thread_handling''].exists(k,
+                        k in self && !(self[k] in [''ONE-THREAD-PER-CONNECTION'',
+                        ''One-thread-per-connection'', ''one-thread-per-connection'']))
+                        && ![''innodb_flush_method''].exists(k, k in self && !(self[k]
+                        in [''O_DIRECT'', ''O_direct'', ''o_direct''])) && ![''relay_log''].exists(k,
+                        k in self && !(self[k] in [''RELAY'', ''Relay'', ''relay'']))
+                        && ![''relay_log_index''].exists(k, k in self && !(self[k]
+                        in [''RELAY.INDEX'', ''Relay.index'', ''relay.index''])) &&
+                        ![''binlog_format''].exists(k, k in self && !(self[k] in [''ROW'',
+                        ''Row'', ''row''])) && ![''replica_exec_mode'', ''slave_exec_mode''].exists(k,
+                        k in self && !(self[k] in [''STRICT'', ''Strict'', ''strict'']))
+                        && ![''master_info_repository'', ''relay_log_info_repository''].exists(k,
+                        k in self && !(self[k] in [''TABLE'', ''Table'', ''table'']))'
                     - message: 'mysql.config has a key that the operator owns (such
                         as server_id, gtid_mode, log_bin, read_only, datadir, port,
                         ssl_*, plugin_load, rpl_semi_sync_*): remove it, because data
@@ -582,11 +711,17 @@ spec:
                         all such keys''.format([self.filter(k, [''replicate_'', ''rpl_semi_sync_'',
                         ''plugin_'', ''clone_ssl_'', ''group_replication_'', ''admin_'',
                         ''mysqlx_'', ''report_'', ''loose_'', ''skip_'', ''enable_'',
-                        ''disable_'', ''maximum_''].exists(p, k.startsWith(p)))])'
+                        ''disable_'', ''maximum_''].exists(p, k.startsWith(p)) &&
+                        !(k in [''skip_networking'', ''skip_show_database'', ''rpl_semi_sync_source_wait_no_replica'',
+                        ''skip_external_locking'', ''skip_name_resolve'', ''skip_replica_start'',
+                        ''skip_slave_start'', ''rpl_semi_sync_source_wait_point'']))])'
                       rule: self.all(k, !['replicate_', 'rpl_semi_sync_', 'plugin_',
                         'clone_ssl_', 'group_replication_', 'admin_', 'mysqlx_', 'report_',
                         'loose_', 'skip_', 'enable_', 'disable_', 'maximum_'].exists(p,
-                        k.startsWith(p)))
+                        k.startsWith(p)) || k in ['skip_networking', 'skip_show_database',
+                        'rpl_semi_sync_source_wait_no_replica', 'skip_external_locking',
+                        'skip_name_resolve', 'skip_replica_start', 'skip_slave_start',
+                        'rpl_semi_sync_source_wait_point'])
                     - message: each value of mysql.config must be one line of at most
                         1024 characters
                       messageExpression: '''%s: each value of mysql.config must be
@@ -605,7 +740,308 @@ spec:
                       rule: (!('log_error_verbosity' in self) || self['log_error_verbosity']
                         in ['2', '3']) && (!('log_error_suppression_list' in self)
                         || !self['log_error_suppression_list'].matches('12985|_1160'))
+                  myCnf:
+                    description: |-
+                      myCnf is the text of a MySQL option file. The options in its groups [mysqld] and [server] are added to config, and
+                      follow the same rules. A variable that is set twice, here or in config, is rejected.
+                    maxLength: 32768
+                    minLength: 1
+                    type: string
                 type: object
+              networkPolicy:
+                description: networkPolicy configures who may connect to the instances.
+                properties:
+                  clients:
+                    description: |-
+                      clients lists the peers that may connect to MySQL (port 3306), as in the from field of a NetworkPolicy. If it is
+                      unset, all may.
+                    items:
+                      description: |-
+                        NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
+                        fields are allowed
+                      properties:
+                        ipBlock:
+                          description: |-
+                            ipBlock defines policy on a particular IPBlock. If this field is set then
+                            neither of the other fields can be.
+                          properties:
+                            cidr:
+                              description: |-
+                                cidr is a string representing the IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                              type: string
+                            except:
+                              description: |-
+                                except is a slice of CIDRs that should not be included within an IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                                Except values will be rejected if they are outside the cidr range
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          description: |-
+                            namespaceSelector selects namespaces using cluster-scoped labels. This field follows
+                            standard label selector semantics; if present but empty, it selects all namespaces.
+
+                            If podSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the namespaces selected by namespaceSelector.
+                            Otherwise it selects all pods in the namespaces selected by namespaceSelector.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          description: |-
+                            podSelector is a label selector which selects pods. This field follows standard label
+                            selector semantics; if present but empty, it selects all pods.
+
+                            If namespaceSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the Namespaces selected by NamespaceSelector.
+                            Otherwise it selects the pods matching podSelector in the policy's own namespace.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                    maxItems: 32
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  enabled:
+                    description: |-
+                      enabled determines whether the operator creates NetworkPolicies for the instances and the backup pods. The default
+                      is true. With false, it deletes them.
+                    type: boolean
+                  metrics:
+                    description: metrics lists the peers that may scrape the instances'
+                      metrics (port 9104). If it is unset, all may.
+                    items:
+                      description: |-
+                        NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
+                        fields are allowed
+                      properties:
+                        ipBlock:
+                          description: |-
+                            ipBlock defines policy on a particular IPBlock. If this field is set then
+                            neither of the other fields can be.
+                          properties:
+                            cidr:
+                              description: |-
+                                cidr is a string representing the IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                              type: string
+                            except:
+                              description: |-
+                                except is a slice of CIDRs that should not be included within an IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                                Except values will be rejected if they are outside the cidr range
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          description: |-
+                            namespaceSelector selects namespaces using cluster-scoped labels. This field follows
+                            standard label selector semantics; if present but empty, it selects all namespaces.
+
+                            If podSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the namespaces selected by namespaceSelector.
+                            Otherwise it selects all pods in the namespaces selected by namespaceSelector.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          description: |-
+                            podSelector is a label selector which selects pods. This field follows standard label
+                            selector semantics; if present but empty, it selects all pods.
+
+                            If namespaceSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the Namespaces selected by NamespaceSelector.
+                            Otherwise it selects the pods matching podSelector in the policy's own namespace.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                    maxItems: 32
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
+                x-kubernetes-validations:
+                - fieldPath: .enabled
+                  message: 'clients and metrics have no effect while the NetworkPolicy
+                    is disabled: remove them, or set enabled to true'
+                  rule: '!has(self.enabled) || self.enabled || (!has(self.clients)
+                    && !has(self.metrics))'
               placement:
                 description: placement configures pod scheduling.
                 properties:
@@ -1769,8 +2205,9 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: annotations are added to the pods. The prefix mysql.keelson.dev/
-                      is reserved.
+                    description: |-
+                      annotations are added to the pods, and take precedence over inheritedMetadata. The prefix mysql.keelson.dev/ is
+                      reserved.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
@@ -1782,17 +2219,23 @@ spec:
                   labels:
                     additionalProperties:
                       type: string
-                    description: labels are added to the pods. The prefixes mysql.keelson.dev/
-                      and app.kubernetes.io/ are reserved.
+                    description: |-
+                      labels are added to the pods, and take precedence over inheritedMetadata. The prefix mysql.keelson.dev/ and the keys
+                      app.kubernetes.io/name, app.kubernetes.io/component and app.kubernetes.io/managed-by are reserved.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: the label prefixes mysql.keelson.dev/ and app.kubernetes.io/
-                        are reserved for the operator
-                      messageExpression: '''%s: the label prefixes mysql.keelson.dev/
-                        and app.kubernetes.io/ are reserved for the operator''.format([self.filter(k,
-                        k.startsWith(''mysql.keelson.dev/'') || k.startsWith(''app.kubernetes.io/''))])'
-                      rule: self.all(k, !k.startsWith('mysql.keelson.dev/') && !k.startsWith('app.kubernetes.io/'))
+                    - message: the label prefix mysql.keelson.dev/ and the labels
+                        app.kubernetes.io/name, component and managed-by are reserved
+                        for the operator
+                      messageExpression: '''%s: the label prefix mysql.keelson.dev/
+                        and the labels app.kubernetes.io/name, component and managed-by
+                        are reserved for the operator''.format([self.filter(k, k.startsWith(''mysql.keelson.dev/'')
+                        || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/managed-by''])])'
+                      rule: '!self.exists(k, k.startsWith(''mysql.keelson.dev/'')
+                        || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/managed-by''])'
                   spec:
                     description: |-
                       spec is a PodSpec that is applied to the operator's as a strategic merge patch. Use an existing container name to
@@ -1800,25 +2243,21 @@ spec:
                       cannot be replaced. The exception is the volume tmp, which holds mysqld's temporary files on the node's disk by
                       default, and may be set to an ephemeral volume or another emptyDir. References to the Secrets <name>-ca, <name>-tls
                       and <name>-internal are rejected. Apart from that, setting this field is as powerful as creating pods in the
-                      namespace.
+                      namespace. An unprivileged added container defaults to allowPrivilegeEscalation: false and to dropping all
+                      capabilities, as the restricted Pod Security Standard requires.
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
               replicas:
                 default: 3
                 description: |-
-                  replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-                  decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
-                  loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
+                  replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+                  their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
+                  it loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
                   guarantees and their exceptions.
                 format: int32
                 maximum: 9
                 minimum: 1
                 type: integer
-                x-kubernetes-validations:
-                - message: 'replicas cannot be lowered yet: scale-in is not supported;
-                    keep the instances, or create a smaller cluster with another name
-                    and import a dump'
-                  rule: self >= oldSelf
               replication:
                 description: replication configures write durability and replica lag.
                 properties:
@@ -1937,6 +2376,122 @@ spec:
                       More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                     type: object
                 type: object
+              services:
+                description: services configures the Services <name>-rw and <name>-ro.
+                properties:
+                  ro:
+                    description: ro configures the Service <name>-ro, which selects
+                      the replicas.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          annotations are added to the Service, for example to configure a cloud load balancer. They take precedence over
+                          inheritedMetadata. The prefix mysql.keelson.dev/ is reserved.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: the annotation prefix mysql.keelson.dev/ is reserved
+                            for the operator
+                          messageExpression: '''%s: the annotation prefix mysql.keelson.dev/
+                            is reserved for the operator''.format([self.filter(k,
+                            k.startsWith(''mysql.keelson.dev/''))])'
+                          rule: self.all(k, !k.startsWith('mysql.keelson.dev/'))
+                      loadBalancerSourceRanges:
+                        description: |-
+                          loadBalancerSourceRanges lists the CIDRs that may connect through the load balancer, for example 203.0.113.0/24. If
+                          it is empty, all addresses may.
+                        items:
+                          maxLength: 64
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      nodePort:
+                        description: |-
+                          nodePort is the port on each node for the types NodePort and LoadBalancer. If it is unset, Kubernetes allocates one,
+                          which stays the same until the Service is deleted or changed to ClusterIP.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                      type:
+                        description: type is ClusterIP (the default), NodePort or
+                          LoadBalancer.
+                        enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .loadBalancerSourceRanges
+                      message: loadBalancerSourceRanges requires type LoadBalancer;
+                        for other types, restrict clients with networkPolicy.clients
+                      rule: '!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges)
+                        == 0 || (has(self.type) && self.type == ''LoadBalancer'')'
+                    - fieldPath: .nodePort
+                      message: nodePort requires type NodePort or LoadBalancer
+                      rule: '!has(self.nodePort) || (has(self.type) && self.type !=
+                        ''ClusterIP'')'
+                  rw:
+                    description: rw configures the Service <name>-rw, which selects
+                      the primary.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          annotations are added to the Service, for example to configure a cloud load balancer. They take precedence over
+                          inheritedMetadata. The prefix mysql.keelson.dev/ is reserved.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: the annotation prefix mysql.keelson.dev/ is reserved
+                            for the operator
+                          messageExpression: '''%s: the annotation prefix mysql.keelson.dev/
+                            is reserved for the operator''.format([self.filter(k,
+                            k.startsWith(''mysql.keelson.dev/''))])'
+                          rule: self.all(k, !k.startsWith('mysql.keelson.dev/'))
+                      loadBalancerSourceRanges:
+                        description: |-
+                          loadBalancerSourceRanges lists the CIDRs that may connect through the load balancer, for example 203.0.113.0/24. If
+                          it is empty, all addresses may.
+                        items:
+                          maxLength: 64
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      nodePort:
+                        description: |-
+                          nodePort is the port on each node for the types NodePort and LoadBalancer. If it is unset, Kubernetes allocates one,
+                          which stays the same until the Service is deleted or changed to ClusterIP.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                      type:
+                        description: type is ClusterIP (the default), NodePort or
+                          LoadBalancer.
+                        enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .loadBalancerSourceRanges
+                      message: loadBalancerSourceRanges requires type LoadBalancer;
+                        for other types, restrict clients with networkPolicy.clients
+                      rule: '!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges)
+                        == 0 || (has(self.type) && self.type == ''LoadBalancer'')'
+                    - fieldPath: .nodePort
+                      message: nodePort requires type NodePort or LoadBalancer
+                      rule: '!has(self.nodePort) || (has(self.type) && self.type !=
+                        ''ClusterIP'')'
+                type: object
               storage:
                 description: storage configures the data volume of each instance.
                 properties:
@@ -1946,8 +2501,8 @@ spec:
                     - type: string
                     description: |-
                       maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
-                      must be between size and 1Pi, and the StorageClass must allow expansion. Volumes never shrink. If it is unset, a
-                      volume grows only when size is increased.
+                      must be between size and 1Pi, and the StorageClass must allow expansion. If it is unset, a volume grows only when
+                      size is increased.
                     pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -1960,7 +2515,8 @@ spec:
                     - type: string
                     description: |-
                       size is the requested size of each volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-                      StorageClass allows expansion, but not decreased.
+                      StorageClass allows expansion. If it is decreased, the instances are re-cloned onto smaller volumes one at a time,
+                      provided that the data fits.
                     pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -1969,14 +2525,10 @@ spec:
                       rule: '!string(self).matches(''[eE][+-]?[0-9]{3}'') && quantity(string(self)).compareTo(quantity(''512Mi''))
                         >= 0 && quantity(string(self)).compareTo(quantity(''1Pi''))
                         <= 0'
-                    - message: 'storage size cannot shrink: create a new cluster with
-                        the smaller size and import a dump'
-                      rule: string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf)))
-                        >= 0
                   storageClassName:
                     description: |-
-                      storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. It cannot be
-                      changed later.
+                      storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. If it is
+                      changed to another name, the instances are re-cloned onto new volumes one at a time.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -1984,15 +2536,6 @@ spec:
                 - size
                 type: object
                 x-kubernetes-validations:
-                - fieldPath: .storageClassName
-                  message: changing storageClassName of an existing cluster is not
-                    supported yet; create a new cluster with the other StorageClass
-                  messageExpression: '''%s: changing storageClassName of an existing
-                    cluster is not supported yet; create a new cluster with the other
-                    StorageClass''.format([(has(self.storageClassName) ? self.storageClassName
-                    : ''none'')])'
-                  rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                    && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
                 - fieldPath: .maxSize
                   message: 'storage.maxSize may not be smaller than storage.size:
                     it is the limit for automatic expansion'
@@ -2016,20 +2559,106 @@ spec:
                       rule: duration(self) >= duration('1s') && duration(self) <=
                         duration('10m')
                 type: object
+              tls:
+                description: tls configures TLS for client connections.
+                properties:
+                  extraDNSNames:
+                    description: |-
+                      extraDNSNames are added to the server certificate, so that clients can verify it under other names, for example
+                      db.example.com or *.db.example.com. A change reissues the certificates, and the instances load them within about two
+                      minutes without a restart.
+                    items:
+                      maxLength: 253
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: set
+                  required:
+                    description: |-
+                      required determines whether the application's account must use TLS. The default is true. Replication and the
+                      operator always use TLS.
+                    type: boolean
+                type: object
+              updateStrategy:
+                description: updateStrategy configures how changes to the spec are
+                  applied to running instances.
+                properties:
+                  mode:
+                    description: |-
+                      mode is Automatic (the default), which updates the instances one at a time and rolls back a change that fails, or
+                      Manual, which applies a change only when the user restarts the instances. See docs/updates.md.
+                    enum:
+                    - Automatic
+                    - Manual
+                    type: string
+                  primary:
+                    description: |-
+                      primary is Switchover (the default), which moves the primary role to an updated replica, or Supervised, which
+                      waits for the user to promote one.
+                    enum:
+                    - Switchover
+                    - Supervised
+                    type: string
+                  soak:
+                    description: |-
+                      soak is how long the first updated replica must stay healthy before the others are updated, from 0s to 24h. The
+                      default is 30s.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: soak must be between 0s and 24h, for example 5m
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('24h')
+                  timeout:
+                    description: |-
+                      timeout is how long an updated instance may take to become Ready and in sync before the change is rolled back,
+                      from 30s to 24h. The default is 10m. A crash or an image that cannot be pulled causes a rollback sooner.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: timeout must be between 30s and 24h, for example 30m
+                      rule: duration(self) >= duration('30s') && duration(self) <=
+                        duration('24h')
+                  window:
+                    description: window restricts automatic restarts to a maintenance
+                      window. Rollbacks and requested restarts do not wait for it.
+                    properties:
+                      duration:
+                        description: duration is the length of the window, from 1m
+                          to 168h, for example 2h.
+                        type: string
+                        x-kubernetes-validations:
+                        - message: duration must be between 1m and 168h, for example
+                            2h
+                          rule: duration(self) >= duration('1m') && duration(self)
+                            <= duration('168h')
+                      schedule:
+                        description: schedule is the start of the window as a cron
+                          expression, for example "0 3 * * 0".
+                        maxLength: 128
+                        minLength: 1
+                        type: string
+                      timeZone:
+                        description: timeZone is the IANA time zone of the schedule.
+                          The default is UTC.
+                        maxLength: 64
+                        type: string
+                    required:
+                    - duration
+                    - schedule
+                    type: object
+                type: object
               version:
                 description: |-
-                  version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+                  version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
                   docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
-                  image is required. The series of an existing cluster cannot be changed.
+                  image is required. An existing cluster can be upgraded one series at a time; see docs/upgrades.md.
                 maxLength: 16
                 type: string
                 x-kubernetes-validations:
-                - message: 'MySQL 8.0 is at its end of life and not supported: use
-                    a version of series 8.4 or 9.7'
-                  rule: '!self.startsWith(''8.0.'') && self != ''8.0'''
-                - message: version must be a full version of a supported series, 8.4.x
-                    or 9.7.x, for example 9.7.4
-                  rule: self.startsWith('8.0') || self.matches('^(8[.]4|9[.]7)[.][0-9]+$')
+                - message: 'MySQL 8.0 is supported from 8.0.32: use a later version'
+                  rule: '!self.matches(''^8[.]0[.]([12]?[0-9]|3[01])$'')'
+                - message: version must be a full version of a supported series, 8.0.x,
+                    8.4.x or 9.7.x, for example 9.7.4
+                  rule: self.matches('^(8[.]0|8[.]4|9[.]7)[.][0-9]+$')
             required:
             - storage
             type: object
@@ -2046,31 +2675,36 @@ spec:
                 replicas: the primary would never accept writes''.format([self.replication.minInSync])'
               rule: '!has(self.replication) || !has(self.replication.minInSync) ||
                 self.replication.minInSync <= self.replicas'
-            - message: changing the MySQL series of an existing cluster (between 8.4
-                and 9.7) is not supported yet; create a new cluster with the target
-                series and import a dump
-              messageExpression: '''%s: changing the MySQL series of an existing cluster
-                (between 8.4 and 9.7) is not supported yet; create a new cluster with
-                the target series and import a dump''.format([(has(self.image) &&
-                self.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'') ? ''image
-                '' + self.image : ''version '' + self.version)])'
-              rule: '(has(oldSelf.image) && oldSelf.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
-                ? oldSelf.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
-                : has(oldSelf.version) ? oldSelf.version.substring(0, 3) : ''?'')
-                == ''?'' || (has(self.image) && self.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
-                ? self.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
-                : has(self.version) ? self.version.substring(0, 3) : ''?'') == ''?''
-                || (has(self.image) && self.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
-                ? self.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
-                : has(self.version) ? self.version.substring(0, 3) : ''?'') == (has(oldSelf.image)
-                && oldSelf.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
-                ? oldSelf.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
-                : has(oldSelf.version) ? oldSelf.version.substring(0, 3) : ''?'')'
             - fieldPath: .bootstrap
               message: bootstrap cannot be changed after the cluster is created; create
                 databases and users with SQL
               rule: '!has(oldSelf.bootstrap) || (has(self.bootstrap) && self.bootstrap
                 == oldSelf.bootstrap)'
+            - fieldPath: .mysql
+              message: lower_case_table_names and innodb_page_size cannot be changed
+                after the cluster is created, because they are stored in the data;
+                keep them, or create a new cluster and import a dump
+              rule: 'has(self.mysql) && has(self.mysql.myCnf) || has(oldSelf.mysql)
+                && has(oldSelf.mysql.myCnf) || (!has(self.mysql) || !has(self.mysql.config)
+                ? ''0'' : ''lower_case_table_names'' in self.mysql.config ? self.mysql.config[''lower_case_table_names'']
+                : ''lower-case-table-names'' in self.mysql.config ? self.mysql.config[''lower-case-table-names'']
+                : ''0'') == (!has(oldSelf.mysql) || !has(oldSelf.mysql.config) ? ''0''
+                : ''lower_case_table_names'' in oldSelf.mysql.config ? oldSelf.mysql.config[''lower_case_table_names'']
+                : ''lower-case-table-names'' in oldSelf.mysql.config ? oldSelf.mysql.config[''lower-case-table-names'']
+                : ''0'') && ((!has(self.mysql) || !has(self.mysql.config) ? ''16K''
+                : ''innodb_page_size'' in self.mysql.config ? self.mysql.config[''innodb_page_size'']
+                : ''innodb-page-size'' in self.mysql.config ? self.mysql.config[''innodb-page-size'']
+                : ''16K'') == (!has(oldSelf.mysql) || !has(oldSelf.mysql.config) ?
+                ''16K'' : ''innodb_page_size'' in oldSelf.mysql.config ? oldSelf.mysql.config[''innodb_page_size'']
+                : ''innodb-page-size'' in oldSelf.mysql.config ? oldSelf.mysql.config[''innodb-page-size'']
+                : ''16K'') || (!has(self.mysql) || !has(self.mysql.config) ? ''16K''
+                : ''innodb_page_size'' in self.mysql.config ? self.mysql.config[''innodb_page_size'']
+                : ''innodb-page-size'' in self.mysql.config ? self.mysql.config[''innodb-page-size'']
+                : ''16K'') in [''16K'', ''16k'', ''16384''] && (!has(oldSelf.mysql)
+                || !has(oldSelf.mysql.config) ? ''16K'' : ''innodb_page_size'' in
+                oldSelf.mysql.config ? oldSelf.mysql.config[''innodb_page_size'']
+                : ''innodb-page-size'' in oldSelf.mysql.config ? oldSelf.mysql.config[''innodb-page-size'']
+                : ''16K'') in [''16K'', ''16k'', ''16384''])'
           status:
             default:
               observedGeneration: -1
@@ -2457,6 +3091,11 @@ spec:
                       description: inSync is true if the instance holds every acknowledged
                         write.
                       type: boolean
+                    managerVersion:
+                      description: managerVersion is the operator release that the
+                        instance manager belongs to. It changes when the pod is recreated.
+                      maxLength: 64
+                      type: string
                     name:
                       description: name is the name of the instance and its pod.
                       maxLength: 64
@@ -2507,6 +3146,26 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              mysql:
+                description: mysql is the version of the cluster's data. It is unset
+                  until the primary has started.
+                properties:
+                  image:
+                    description: image is its container image. Backups and restores
+                      use it, because the spec may request another version.
+                    maxLength: 1024
+                    type: string
+                  upgradeTime:
+                    description: upgradeTime is when the series last changed. Earlier
+                      backups can be restored only on the earlier series.
+                    format: date-time
+                    type: string
+                  version:
+                    description: version is its version. During an upgrade it changes
+                      with the switchover, after which there is no way back.
+                    maxLength: 32
+                    type: string
+                type: object
               observedGeneration:
                 description: observedGeneration is the generation of the spec that
                   this status describes.
@@ -2553,8 +3212,8 @@ spec:
                 type: object
               phase:
                 description: |-
-                  phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
-                  the conditions for automation.
+                  phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable, Hibernating,
+                  Hibernated, Waking or Deleting. Use the conditions for automation.
                 maxLength: 32
                 type: string
               primary:
@@ -2788,6 +3447,190 @@ spec:
                     format: date-time
                     type: string
                 type: object
+              rollout:
+                description: rollout is the progress of the latest change to the instances'
+                  version, settings or pods. Do not edit it.
+                properties:
+                  adoptedRevision:
+                    description: |-
+                      adoptedRevision is the revision that pods of release 0.2.0 are assumed to run, so that an operator upgrade does
+                      not restart them.
+                    maxLength: 64
+                    type: string
+                  deadline:
+                    description: deadline is when the current step times out.
+                    format: date-time
+                    type: string
+                  failedRevision:
+                    description: failedRevision is set if revision was rolled back.
+                    maxLength: 64
+                    type: string
+                  failure:
+                    description: failure is the cause of the rollback.
+                    maxLength: 2048
+                    type: string
+                  instance:
+                    description: instance is the instance that is being updated.
+                    maxLength: 64
+                    type: string
+                  lastGoodRevision:
+                    description: lastGoodRevision is the revision that a rollback
+                      returns to. It is empty until the cluster has accepted writes.
+                    maxLength: 64
+                    type: string
+                  message:
+                    description: message describes the current step.
+                    maxLength: 2048
+                    type: string
+                  pendingInstances:
+                    description: pendingInstances are the instances that have not
+                      been updated yet.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  phase:
+                    description: phase is Pending, PreflightFailed, Canary, Soaking,
+                      Updating, Complete, RollingBack or RolledBack.
+                    maxLength: 32
+                    type: string
+                  podUID:
+                    description: podUID is the UID that the instance's pod had when
+                      the step began. No other pod is deleted.
+                    maxLength: 64
+                    type: string
+                  requested:
+                    description: requested is true while that request is being carried
+                      out.
+                    type: boolean
+                  restartPods:
+                    description: restartPods are the UIDs of the pods that must be
+                      recreated whatever their revision.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  restartRequest:
+                    description: restartRequest is the ID of the last accepted request
+                      to restart all instances.
+                    maxLength: 64
+                    type: string
+                  revision:
+                    description: revision is the revision of the spec.
+                    maxLength: 64
+                    type: string
+                  revisions:
+                    description: revisions holds the content of the revisions that
+                      this status or a pod refers to.
+                    items:
+                      description: RevisionStatus is the content of one revision.
+                      properties:
+                        name:
+                          description: name is the hash of spec.
+                          maxLength: 64
+                          type: string
+                        spec:
+                          description: spec is the rolled-out fields of the cluster's
+                            spec, as JSON.
+                          maxLength: 1048576
+                          type: string
+                      required:
+                      - name
+                      - spec
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  soakEnd:
+                    description: soakEnd is when the canary will have been healthy
+                      for long enough.
+                    format: date-time
+                    type: string
+                  stalled:
+                    description: stalled is true if the current step has failed or
+                      is overdue, and a rollback would not help.
+                    type: boolean
+                  waitingFor:
+                    description: waitingFor is what the current step waits for; see
+                      docs/updates.md.
+                    maxLength: 32
+                    type: string
+                type: object
+              scaling:
+                description: scaling is the progress of scale-in, volume replacement
+                  and hibernation. Do not edit it.
+                properties:
+                  closedGTIDSet:
+                    description: closedGTIDSet is the executed GTID set of the primary
+                      after it was closed for hibernation.
+                    maxLength: 65536
+                    type: string
+                  instance:
+                    description: instance is the instance that the step applies to.
+                    maxLength: 64
+                    type: string
+                  replicas:
+                    description: replicas is the number of instances during a scale-in
+                      or hibernation. It is unset if spec.replicas applies.
+                    format: int32
+                    type: integer
+                  retain:
+                    description: retain is the reason why the PVC of the removed instance
+                      is retained. If it is empty, the PVC is deleted.
+                    maxLength: 256
+                    type: string
+                  step:
+                    description: |-
+                      step is the step in progress, or empty. An instance leaves the in-sync set (Evacuating), is stopped (Fencing), and
+                      then is removed (Removing) or gets a new PVC (Replacing). Hibernation has the steps Closing, Stopping, Hibernated
+                      and Waking.
+                    maxLength: 32
+                    type: string
+                  stepTime:
+                    description: stepTime is when the step began.
+                    format: date-time
+                    type: string
+                  storage:
+                    description: storage is what the operator has seen of spec.storage.
+                      Volumes are replaced only after a change to it.
+                    properties:
+                      classChanged:
+                        description: classChanged is true if storageClassName has
+                          changed since the cluster was created.
+                        type: boolean
+                      generation:
+                        description: generation is the generation of the MySQLCluster
+                          that last lowered the size or changed the StorageClass.
+                        format: int64
+                        type: integer
+                      shrinkFromBytes:
+                        description: shrinkFromBytes is the size before it was lowered.
+                          It is set until all larger volumes have been replaced.
+                        format: int64
+                        type: integer
+                      sizeBytes:
+                        description: sizeBytes is the last value of spec.storage.size.
+                        format: int64
+                        type: integer
+                      storageClassName:
+                        description: storageClassName is the last value of spec.storage.storageClassName.
+                        maxLength: 253
+                        type: string
+                    type: object
+                  surge:
+                    description: surge is true while a temporary additional instance
+                      keeps the cluster writable during a volume replacement.
+                    type: boolean
+                  volumeUID:
+                    description: volumeUID is the UID of the instance's PVC. The step
+                      deletes no other PVC.
+                    maxLength: 64
+                    type: string
+                type: object
               selector:
                 description: selector selects the instances' pods (for /scale).
                 maxLength: 512
@@ -2803,6 +3646,29 @@ spec:
         - message: the name of a MySQLCluster must be a DNS label that begins with
             a letter (a-z, 0-9 and '-'), because Service names are derived from it
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+        - fieldPath: .spec.version
+          message: the MySQL series of a running cluster can be raised one step at
+            a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be
+            lowered below it
+          rule: '(has(self.spec.image) && self.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ? self.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
+            : has(self.spec.version) ? self.spec.version.substring(0, 3) : ''?'')
+            == (has(oldSelf.spec.image) && oldSelf.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ? oldSelf.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
+            : has(oldSelf.spec.version) ? oldSelf.spec.version.substring(0, 3) : ''?'')
+            || (has(oldSelf.status) && has(oldSelf.status.mysql) && has(oldSelf.status.mysql.version)
+            ? (has(self.spec.image) && self.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ? self.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
+            : has(self.spec.version) ? self.spec.version.substring(0, 3) : ''?'')
+            in (oldSelf.status.mysql.version.startsWith(''8.0.'') ? [''?'', ''8.0'',
+            ''8.4''] : oldSelf.status.mysql.version.startsWith(''8.4.'') ? [''?'',
+            ''8.4'', ''9.7''] : [''?'', ''9.7'']) : (has(self.spec.image) && self.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ? self.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
+            : has(self.spec.version) ? self.spec.version.substring(0, 3) : ''?'')
+            == ''?'' || (has(oldSelf.spec.image) && oldSelf.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ? oldSelf.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
+            : has(oldSelf.spec.version) ? oldSelf.spec.version.substring(0, 3) : ''?'')
+            == ''?'')'
     served: true
     storage: true
     subresources:
@@ -2891,25 +3757,20 @@ spec:
               replicas:
                 default: 3
                 description: |-
-                  replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-                  decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
-                  loses two, writes stop until a second instance is in sync again.
+                  replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+                  their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
+                  it loses two, writes stop until a second instance is in sync again.
                 format: int32
                 maximum: 9
                 minimum: 1
                 type: integer
-                x-kubernetes-validations:
-                - message: 'replicas cannot be lowered yet: scale-in is not supported;
-                    keep the instances, or create a smaller cluster with another name
-                    and import a dump'
-                  rule: self >= oldSelf
               storageSize:
                 anyOf:
                 - type: integer
                 - type: string
                 description: |-
                   storageSize is the size of each instance's volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-                  StorageClass allows expansion, but not decreased.
+                  StorageClass allows expansion. If it is decreased, the instances are re-cloned onto smaller volumes.
                 pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
@@ -2918,25 +3779,20 @@ spec:
                   rule: '!string(self).matches(''[eE][+-]?[0-9]{3}'') && quantity(string(self)).compareTo(quantity(''512Mi''))
                     >= 0 && quantity(string(self)).compareTo(quantity(''1Pi'')) <=
                     0'
-                - message: 'storage size cannot shrink: create a new cluster with
-                    the smaller size and import a dump'
-                  rule: string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf)))
-                    >= 0
               version:
                 description: |-
-                  version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
-                  docker.io/library/mysql:<version>, unless the operator is configured with another repository. The series of an
-                  existing cluster cannot be changed. The field is unset only if the v1 object has an image instead; setting it
+                  version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
+                  docker.io/library/mysql:<version>, unless the operator is configured with another repository. An existing cluster
+                  can be upgraded one series at a time. The field is unset only if the v1 object has an image instead; setting it
                   replaces that image.
                 maxLength: 16
                 type: string
                 x-kubernetes-validations:
-                - message: 'MySQL 8.0 is at its end of life and not supported: use
-                    a version of series 8.4 or 9.7'
-                  rule: '!self.startsWith(''8.0.'') && self != ''8.0'''
-                - message: version must be a full version of a supported series, 8.4.x
-                    or 9.7.x, for example 9.7.4
-                  rule: self.startsWith('8.0') || self.matches('^(8[.]4|9[.]7)[.][0-9]+$')
+                - message: 'MySQL 8.0 is supported from 8.0.32: use a later version'
+                  rule: '!self.matches(''^8[.]0[.]([12]?[0-9]|3[01])$'')'
+                - message: version must be a full version of a supported series, 8.0.x,
+                    8.4.x or 9.7.x, for example 9.7.4
+                  rule: self.matches('^(8[.]0|8[.]4|9[.]7)[.][0-9]+$')
             type: object
             x-kubernetes-validations:
             - fieldPath: .storageSize
@@ -2949,14 +3805,11 @@ spec:
               reason: FieldValueRequired
               rule: has(self.version) || (oldSelf.hasValue() && !has(oldSelf.value().version))
             - fieldPath: .version
-              message: changing the MySQL series of an existing cluster (between 8.4
-                and 9.7) is not supported yet; create a new cluster with the target
-                series and import a dump
-              messageExpression: '''%s: changing the MySQL series of an existing cluster
-                (between 8.4 and 9.7) is not supported yet; create a new cluster with
-                the target series and import a dump''.format([self.version])'
-              rule: '!has(self.version) || !has(oldSelf.version) || self.version.substring(0,
-                3) == oldSelf.version.substring(0, 3)'
+              message: 'the MySQL series can be changed only one step at a time: 8.0,
+                8.4, 9.7'
+              rule: '!has(self.version) || !has(oldSelf.version) || !(self.version.startsWith(''9.7.'')
+                && oldSelf.version.startsWith(''8.0.'') || self.version.startsWith(''8.0.'')
+                && oldSelf.version.startsWith(''9.7.''))'
           status:
             description: status is the observed state of the cluster.
             properties:

@@ -715,7 +715,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d0128969580196a0e5cd162aa78e8d2292c945a6e84cdfc01a5e45624188fff4
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:f76d47ca50bf1fe252992676ee98f7e796c45fe3850fc539923f590c019015f2
 name: keelson-mysql-operator.v0.3.0
 package: keelson-mysql-operator
 properties:
@@ -1093,18 +1093,18 @@ properties:
           version: v1
         specDescriptors:
         - description: |-
-            replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-            decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
-            loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
+            replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+            their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
+            it loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
             guarantees and their exceptions.
           displayName: Instances
           path: replicas
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:podCount
         - description: |-
-            version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
+            version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
             docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
-            image is required. The series of an existing cluster cannot be changed.
+            image is required. An existing cluster can be upgraded one series at a time; see docs/upgrades.md.
           displayName: MySQL version
           path: version
           x-descriptors:
@@ -1114,22 +1114,23 @@ properties:
           path: storage
         - description: |-
             maxSize enables automatic expansion, for example 100Gi: a volume that is 80% full grows by 50%, up to this size. It
-            must be between size and 1Pi, and the StorageClass must allow expansion. Volumes never shrink. If it is unset, a
-            volume grows only when size is increased.
+            must be between size and 1Pi, and the StorageClass must allow expansion. If it is unset, a volume grows only when
+            size is increased.
           displayName: Maximum size for automatic expansion
           path: storage.maxSize
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:text
         - description: |-
             size is the requested size of each volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-            StorageClass allows expansion, but not decreased.
+            StorageClass allows expansion. If it is decreased, the instances are re-cloned onto smaller volumes one at a time,
+            provided that the data fits.
           displayName: Size of each volume
           path: storage.size
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:text
         - description: |-
-            storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. It cannot be
-            changed later.
+            storageClassName is the StorageClass of the volumes. If it is unset, the default StorageClass is used. If it is
+            changed to another name, the instances are re-cloned onto new volumes one at a time.
           displayName: Storage class
           path: storage.storageClassName
           x-descriptors:
@@ -1207,10 +1208,50 @@ properties:
           - urn:alm:descriptor:com.tectonic.ui:select:Retain
           - urn:alm:descriptor:com.tectonic.ui:select:Delete
           - urn:alm:descriptor:com.tectonic.ui:select:BackupThenDelete
+        - description: deletionProtection rejects requests to delete the MySQLCluster.
+          displayName: Deletion protection
+          path: deletionProtection
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:booleanSwitch
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: hibernate stops all instances and keeps their PVCs. Set it
+            to false to start them again.
+          displayName: Hibernate
+          path: hibernate
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:booleanSwitch
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: inheritedMetadata is added to every object that the operator
+            creates for the cluster.
+          displayName: Inherited labels and annotations
+          path: inheritedMetadata
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: networkPolicy configures who may connect to the instances.
+          displayName: Network policy
+          path: networkPolicy
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: services configures the Services <name>-rw and <name>-ro.
+          displayName: Services
+          path: services
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: tls configures TLS for client connections.
+          displayName: TLS
+          path: tls
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: updateStrategy configures how changes to the spec are applied
+            to running instances.
+          displayName: Update strategy
+          path: updateStrategy
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         statusDescriptors:
         - description: |-
-            phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable or Deleting. Use
-            the conditions for automation.
+            phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable, Hibernating,
+            Hibernated, Waking or Deleting. Use the conditions for automation.
           displayName: Phase
           path: phase
           x-descriptors:
@@ -1279,17 +1320,17 @@ properties:
           version: v1
         specDescriptors:
         - description: |-
-            replicas is the number of instances, including the primary: 1 to 9, default 3. It can be increased but not
-            decreased. With three instances and the default settings, the cluster keeps accepting writes after losing one. If it
-            loses two, writes stop until a second instance is in sync again.
+            replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
+            their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
+            it loses two, writes stop until a second instance is in sync again.
           displayName: Instances
           path: replicas
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:podCount
         - description: |-
-            version is the MySQL version, of series 8.4 or 9.7, for example 9.7.4. It selects the image
-            docker.io/library/mysql:<version>, unless the operator is configured with another repository. The series of an
-            existing cluster cannot be changed. The field is unset only if the v1 object has an image instead; setting it
+            version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
+            docker.io/library/mysql:<version>, unless the operator is configured with another repository. An existing cluster
+            can be upgraded one series at a time. The field is unset only if the v1 object has an image instead; setting it
             replaces that image.
           displayName: MySQL version
           path: version
@@ -1297,7 +1338,7 @@ properties:
           - urn:alm:descriptor:com.tectonic.ui:text
         - description: |-
             storageSize is the size of each instance's volume, from 512Mi to 1Pi, for example 10Gi. It can be increased if the
-            StorageClass allows expansion, but not decreased.
+            StorageClass allows expansion. If it is decreased, the instances are re-cloned onto smaller volumes.
           displayName: Size of each volume
           path: storageSize
           x-descriptors:
@@ -1394,14 +1435,14 @@ properties:
         encryption and scheduled restore drills.
       * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
         cluster, with nothing but the bucket.
+      * **Rolling updates.** A change is tested on one replica first, and is rolled back automatically if it fails.
       * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
       * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
       * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
 
       ## Limitations
 
-      * **No rolling restarts.** A setting that needs a restart takes effect when you restart the instances one at a time.
-      * Scale-in and upgrades between MySQL series are rejected.
+      * An upgrade to the next MySQL series cannot be rolled back after its switchover.
 
       The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
       cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.
@@ -1431,7 +1472,7 @@ properties:
       ## Upgrades
 
       Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
-      Use manual approval, and restart the instances before the next upgrade.
+      The operator holds back its next upgrade until the instances have been restarted, so automatic approval is safe.
 
       ## Links
 
@@ -1477,7 +1518,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d0128969580196a0e5cd162aa78e8d2292c945a6e84cdfc01a5e45624188fff4
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:f76d47ca50bf1fe252992676ee98f7e796c45fe3850fc539923f590c019015f2
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4
