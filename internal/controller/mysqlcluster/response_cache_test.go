@@ -78,9 +78,12 @@ func (m *memory) read(request *http.Request, kind string, next http.RoundTripper
 		return nil, err
 	}
 	got := answer{response: *response, body: body, writes: writes}
-	m.mu.Lock()
-	m.answers[key] = got
-	m.mu.Unlock()
+	// The first request for a custom resource can get 429 while the API server initializes its storage.
+	if response.StatusCode != http.StatusTooManyRequests {
+		m.mu.Lock()
+		m.answers[key] = got
+		m.mu.Unlock()
+	}
 	return got.again(request), nil
 }
 

@@ -237,11 +237,11 @@ func (r *Reconciler) requireOwnBackup(ctx context.Context, s *scope) (rollout.Ch
 	if len(s.names()) > 1 {
 		return rollout.Checks{}, nil
 	}
-	// Not from the cache, which blocks until its informer has synced and would delay a restart of the primary.
+	// The cache blocks until its informer has synced, which must not delay a restart of the primary.
 	ctx, cancel := context.WithTimeout(ctx, preflightTimeout)
 	defer cancel()
 	var list mysqlv1.MySQLBackupList
-	if err := r.Uncached.List(ctx, &list, client.InNamespace(s.cluster.Namespace)); err != nil {
+	if err := r.Client.List(ctx, &list, client.InNamespace(s.cluster.Namespace)); err != nil {
 		return rollout.Checks{}, fmt.Errorf("list MySQLBackups: %w", err)
 	}
 	recent := spec.BackupsOf(&list, s.cluster.Name).InPhase(mysqlv1.OperationCompleted).Where(func(b *mysqlv1.MySQLBackup) bool {
