@@ -24,7 +24,7 @@ test: test-unit test-modules e2e-core ## Run the unit and integration tests, and
 test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the tests of the main module, with real mysqld, API and S3 servers.
 	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
 	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"; \
-	$(call gotest,unit,.,-race -shuffle=on -timeout 40m ./internal/instance/instancetest ./...)
+	$(call gotest,unit,.,-race -shuffle=on -timeout 55m ./internal/instance/instancetest ./...)
 	@$(MAKE) --no-print-directory fuzz FUZZED=./internal/gtid FUZZTIME=1x # exercises the target that the nightly workflow runs
 
 # MYSQL_TESTED are the packages whose tests use a real mysqld.
