@@ -121,9 +121,11 @@ func (f facts) mustPurge(one file) bool {
 	return f.freeBytes < reserve
 }
 
-// awaitsMark spares a needed file that was closed within markDelay, until half of the reserve is used up.
+// awaitsMark spares the file that was closed last, for markDelay or until half of the reserve is used up. A commit in
+// an earlier file cannot still be waiting, because later ones would have waited behind it.
 func (f facts) awaitsMark(one file) bool {
-	return len(f.peers) > 0 && one.age < markDelay && f.freeBytes > stepsPerReserve/2*step(f.sizeBytes)
+	closed := f.closed()
+	return len(f.peers) > 0 && one == closed[len(closed)-1] && one.age < markDelay && f.freeBytes > stepsPerReserve/2*step(f.sizeBytes)
 }
 
 // exceedsShare spares a file that was closed within markDelay while there is plenty of room.

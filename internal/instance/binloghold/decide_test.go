@@ -20,6 +20,7 @@ func TestDecidePurgesNeededFilesOnlyFromNearlyFullVolume(t *testing.T) {
 	full := func(f *facts) { f.freeBytes = 10 }
 	behind := func(f *facts) { f.peers[1].executed = set("1-15") }
 	young := func(f *facts) { f.files[1].age = time.Second }
+	lastYoung := func(f *facts) { f.files[0].size, f.files[1].size, f.files[2].age = 1, 1, time.Second }
 	legacy := func(f *facts) { f.limitShare = false }
 	off := func(f *facts) { f.purgeConfigured = false }
 	large := func(f *facts) { f.sizeBytes, f.freeBytes, f.files[0].size = 1000<<30, 50<<30, 1<<30 }
@@ -45,8 +46,8 @@ func TestDecidePurgesNeededFilesOnlyFromNearlyFullVolume(t *testing.T) {
 		"full, defaults of 0.2.0":     {changes{full, legacy}, "1 2"},
 		"full, a replica behind":      {changes{full, behind}, "1 2(db-2)"},
 		"full, nothing archived":      {changes{full, func(f *facts) { f.archived = gtid.Set{} }}, "1(the archive) 2(the archive)"},
-		"nearly full, just closed":    {changes{behind, young, func(f *facts) { f.freeBytes = 45 }}, "1"},
-		"almost no room, just closed": {changes{behind, young, func(f *facts) { f.freeBytes, f.files[0].size = 10, 1 }}, "1 2(db-2) 3(db-2)"},
+		"nearly full, just closed":    {changes{behind, lastYoung, func(f *facts) { f.freeBytes = 60 }}, "1 2(db-2)"},
+		"no room, just closed":        {changes{behind, lastYoung, full}, "1 2(db-2) 3(db-2)"},
 		"full of data":                {changes{full, behind, func(f *facts) { f.sizeBytes = 100_000 }}, ""},
 		"full, purging off":           {changes{full, expired, off}, ""},
 		"large volume at 95%":         {changes{large, behind}, ""},

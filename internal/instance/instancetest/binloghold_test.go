@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -90,6 +92,12 @@ func smallVolume(w *world) (v *volume, churn func(miB int)) {
 	app.exec("INSERT INTO t VALUES (1, 0, REPEAT('x', 1 << 20))")
 	return v, func(miB int) {
 		for range miB / 2 { // the row is logged before and after the change
+			// A memory-backed volume fills faster than a busy machine schedules the purger.
+			w.eventually("binlogs are purged before the volume is full", func() bool {
+				var stat unix.Statfs_t
+				w.must(unix.Statfs(w.instances["db-0"].setup.Paths.Data, &stat))
+				return stat.Bavail > stat.Blocks/50
+			})
 			app.exec("UPDATE t SET n = n + 1")
 		}
 	}
