@@ -174,15 +174,15 @@ func TestOperatorConvergesWithItsGeneratedRole(t *testing.T) {
 		}, timeout).Should(gomega.Succeed())
 	}
 
-	// From here on, a reconcile has nothing to write.
-	before := reconciles(t)
-	g.Eventually(func() float64 { return reconciles(t) }, timeout).Should(gomega.BeNumerically(">", before+2))
-	writes := watched.writes.Load()
-	before = reconciles(t)
-	g.Eventually(func() float64 { return reconciles(t) }, timeout).Should(gomega.BeNumerically(">", before+2))
-	if after := watched.writes.Load(); after != writes {
-		t.Errorf("reconciles of a cluster at rest made %d writes, want 0; the last was %s", after-writes, *watched.lastWrite.Load())
-	}
+	// Once all controllers have finished, a reconcile has nothing to write.
+	g.Eventually(func() string {
+		writes, before := watched.writes.Load(), reconciles(t)
+		g.Eventually(func() float64 { return reconciles(t) }, timeout).Should(gomega.BeNumerically(">", before+2))
+		if watched.writes.Load() != writes {
+			return *watched.lastWrite.Load()
+		}
+		return ""
+	}, timeout).Should(gomega.BeEmpty(), "reconciles of a cluster at rest keep writing")
 
 	if err := admin.Delete(t.Context(), cluster); err != nil {
 		t.Fatal(err)

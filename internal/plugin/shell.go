@@ -155,21 +155,20 @@ func (t shellTarget) client(options ...string) []string {
 }
 
 // clientOptions returns the options that do not depend on how the input is sent.
-func (o shellOptions) clientOptions(t shellTarget, interactive bool) []string {
+func (s session) clientOptions(t shellTarget, o shellOptions) []string {
 	var options []string
 	if o.skipColumnNames {
 		options = append(options, "--skip-column-names")
 	}
-	if t.disablesCommands && (interactive || o.execute != nil) {
+	if t.disablesCommands && (o.execute != nil || isTerminal(s.Streams.In)) {
 		options = append(options, "--commands")
 	}
 	return options
 }
 
 func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error {
-	interactive := o.execute == nil && isTerminal(s.Streams.In)
-	options := o.clientOptions(t, interactive)
-	if interactive {
+	options := s.clientOptions(t, o)
+	if o.execute == nil && isTerminal(s.Streams.In) {
 		return s.interact(ctx, t, t.client(append(options, "--prompt="+t.pod.Name+` [\d]> `)...))
 	}
 	if isTerminal(s.Streams.Out) {

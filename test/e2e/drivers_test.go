@@ -48,8 +48,8 @@ func (a app) dial(ctx context.Context, address string) net.Conn {
 func (a app) withGoDriver(t *testing.T, dsn, statement string) error {
 	config, err := mysql.ParseDSN(dsn)
 	must(t, err)
-	config.DialFunc = func(_ context.Context, _, address string) (net.Conn, error) { //nolint:contextcheck // it outlives the dial
-		return a.dial(t.Context(), address), nil
+	config.DialFunc = func(_ context.Context, _, address string) (net.Conn, error) {
+		return a.dial(t.Context(), address), nil //nolint:contextcheck // the connection outlives the dial
 	}
 	config.Logger = &mysql.NopLogger{}
 	connector, err := mysql.NewConnector(config)
