@@ -161,8 +161,11 @@ func TestBinlogsOfStoppedReplicaAreKeptUntilVolumeIsNearlyFull(t *testing.T) {
 		t.Errorf("%s needed files were counted, or the log does not name the replica", got)
 	}
 
+	// Otherwise the filler would take the space of each purged file, until none is left.
 	before, _ := n.binlogs()
+	w.must(n.cmd.Process.Signal(unix.SIGSTOP))
 	v.fill()
+	w.must(n.cmd.Process.Signal(unix.SIGCONT))
 	w.eventually("files are purged from the full volume", func() bool { return layout.Gone(before[3]) })
 	churn(2)
 }
