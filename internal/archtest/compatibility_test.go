@@ -116,7 +116,11 @@ func drawReleaseCommits(t *testing.T, page *strings.Builder) {
 func answer(from, to string) string {
 	errs := validation.ValidateUpdate(clusterOf(from), clusterOf(to))
 	if len(errs) == 0 {
-		return "Allowed, and applied by a rolling update; " + shown(version.EvidenceNone)
+		evidence := version.EvidenceNone
+		if change := from + " " + to; change == "8.0.32 8.4.2" || change == "8.4.2 9.7.4" {
+			evidence = version.EvidenceRun // TestUpgradeFrom80To97
+		}
+		return "Allowed, and applied by a rolling update; " + shown(evidence)
 	}
 	return "Rejected: " + errs[0].Detail
 }
