@@ -715,7 +715,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:f76d47ca50bf1fe252992676ee98f7e796c45fe3850fc539923f590c019015f2
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:5f7c48a17499796e8a0bc53bd2d907fdc357fce1abae720162cf928ff8243032
 name: keelson-mysql-operator.v0.3.0
 package: keelson-mysql-operator
 properties:
@@ -1436,6 +1436,8 @@ properties:
       * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
         cluster, with nothing but the bucket.
       * **Rolling updates.** A change is tested on one replica first, and is rolled back automatically if it fails.
+      * **Upgrades and scaling.** Upgrade from MySQL 8.0 to 8.4 to 9.7, add or remove instances, resize them in place, change the
+        StorageClass, or hibernate a cluster.
       * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
       * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
       * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
@@ -1443,6 +1445,8 @@ properties:
       ## Limitations
 
       * An upgrade to the next MySQL series cannot be rolled back after its switchover.
+      * Patch changes, the rollback of an upgrade and a failover during a rolling update have not been tested on Kubernetes.
+      * There are no query metrics and no autopilot.
 
       The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
       cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.
@@ -1518,7 +1522,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:f76d47ca50bf1fe252992676ee98f7e796c45fe3850fc539923f590c019015f2
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:5f7c48a17499796e8a0bc53bd2d907fdc357fce1abae720162cf928ff8243032
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4

@@ -57,6 +57,8 @@ spec:
     * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
       cluster, with nothing but the bucket.
     * **Rolling updates.** A change is tested on one replica first, and is rolled back automatically if it fails.
+    * **Upgrades and scaling.** Upgrade from MySQL 8.0 to 8.4 to 9.7, add or remove instances, resize them in place, change the
+      StorageClass, or hibernate a cluster.
     * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
     * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
     * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
@@ -64,6 +66,8 @@ spec:
     ## Limitations
 
     * An upgrade to the next MySQL series cannot be rolled back after its switchover.
+    * Patch changes, the rollback of an upgrade and a failover during a rolling update have not been tested on Kubernetes.
+    * There are no query metrics and no autopilot.
 
     The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
     cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.
