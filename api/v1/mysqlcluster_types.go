@@ -166,6 +166,11 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Network policy",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	NetworkPolicy NetworkPolicySpec `json:"networkPolicy,omitzero"`
 
+	// monitoring configures metrics, alerts and the slow query log.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Monitoring",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Monitoring MonitoringSpec `json:"monitoring,omitzero"`
+
 	// inheritedMetadata is added to every object that the operator creates for the cluster.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Inherited labels and annotations",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}

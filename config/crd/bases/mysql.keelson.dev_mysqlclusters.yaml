@@ -508,6 +508,57 @@ spec:
                         ''controller-revision-hash'', ''pod-template-hash'', ''controller-uid'',
                         ''job-name''])'
                 type: object
+              monitoring:
+                description: monitoring configures metrics, alerts and the slow query
+                  log.
+                properties:
+                  disabledAlerts:
+                    description: disabledAlerts lists alerts to omit from the cluster's
+                      PrometheusRule, by name. docs/monitoring.md lists the alerts.
+                    items:
+                      maxLength: 64
+                      minLength: 1
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      labels are added to the cluster's PodMonitor, PrometheusRule and dashboard, for example to match the selectors of a
+                      Prometheus. The prefix mysql.keelson.dev/ and the keys app.kubernetes.io/name, app.kubernetes.io/component and
+                      app.kubernetes.io/managed-by are reserved.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: the label prefix mysql.keelson.dev/ and the labels
+                        app.kubernetes.io/name, component and managed-by are reserved
+                        for the operator
+                      rule: '!self.exists(k, k.startsWith(''mysql.keelson.dev/'')
+                        || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/managed-by''])'
+                  slowQueryTime:
+                    description: |-
+                      slowQueryTime enables the slow query log for statements that take longer than this, from 0s to 1h, for example
+                      500ms. The statements are written to the container log with their literals, which may be sensitive. It sets
+                      slow_query_log and long_query_time, so spec.mysql may not set them too. A change is applied without a restart.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: slowQueryTime must be between 0s and 1h, for example
+                        500ms
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('1h')
+                  topQueries:
+                    description: |-
+                      topQueries is how many of the costliest queries each instance exports as metrics, from 0 to 100. The default is 20.
+                      The metrics contain the text of each query without its literals; with 0 they contain no SQL text. A change is
+                      applied without a restart.
+                    format: int32
+                    maximum: 100
+                    minimum: 0
+                    type: integer
+                type: object
               mysql:
                 description: mysql configures the MySQL server.
                 properties:
