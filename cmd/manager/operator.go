@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/selection"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -26,6 +27,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
+	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -176,7 +178,8 @@ func startOperator(ctx context.Context, config *rest.Config, options *operatorOp
 	if err != nil {
 		return err
 	}
-	if err := addControllers(ctx, mgr, options); err != nil {
+	auditor := &audit.Recorder{Log: ctrl.Log.WithName("audit"), Clock: clock.RealClock{}}
+	if err := addControllers(ctx, mgr, options, auditor); err != nil {
 		return err
 	}
 	if err := addWebhooks(ctx, mgr, options, served); err != nil {

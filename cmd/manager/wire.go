@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	controllermetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
+	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/controller/integrations"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/controller/storageversion"
@@ -33,7 +34,7 @@ import (
 const managerContainer = "manager"
 
 // addControllers constructs everything that the manager runs.
-func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOptions) error {
+func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOptions, auditor *audit.Recorder) error {
 	// The uncached client is for one-time reads and for the OperatorCondition.
 	uncached, err := client.New(mgr.GetConfig(), client.Options{Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
 	if err != nil {
