@@ -59,6 +59,12 @@ const (
 	//     memory in the last hour (OutOfMemory).
 	//   - False: none of these applies. Reason AllInstancesReady.
 	ConditionDegraded ConditionType = "Degraded"
+	// ConditionPerformanceNormal indicates whether queries are as fast as their learned baselines. It never affects Ready,
+	// and is absent if spec.autopilot.mode is Off.
+	//   - True: no query is abnormally slow. Reason WithinBaseline.
+	//   - False: the query that the message names is much slower than its baseline. Reason QuerySlower.
+	//   - Unknown: there is no baseline yet (Learning), or the instances report no samples (NoSignals).
+	ConditionPerformanceNormal ConditionType = "PerformanceNormal"
 )
 
 // Reason is the reason of a condition, an event, a metric or a decision. The planner's reasons are used unchanged.
@@ -171,6 +177,16 @@ const (
 	// ReasonDeletionProtected means that the cluster or one of its PVCs was deleted while spec.deletionProtection is
 	// true. The operator holds back the deletion. Set the field to false to let it proceed.
 	ReasonDeletionProtected Reason = "DeletionProtected"
+	// ReasonWithinBaseline means that no query is abnormally slow.
+	ReasonWithinBaseline Reason = "WithinBaseline"
+	// ReasonQuerySlower means that a query takes at least three times as long as its baseline. The message names it. Run
+	// kubectl mysql advise for recommendations.
+	ReasonQuerySlower Reason = "QuerySlower"
+	// ReasonLearning means that no query has run often enough and for long enough to have a baseline.
+	ReasonLearning Reason = "Learning"
+	// ReasonNoSignals means that the instances report no workload samples. They are not running, or their pods were
+	// created by release 0.2.0 or earlier and need a restart.
+	ReasonNoSignals Reason = "NoSignals"
 	// ReasonPausedByUser means that the annotation mysql.keelson.dev/paused is "true". Remove it to resume reconciliation.
 	ReasonPausedByUser Reason = "PausedByUser"
 	// ReasonNotPaused means that the operator is reconciling the cluster.

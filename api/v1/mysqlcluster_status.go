@@ -64,6 +64,10 @@ type MySQLClusterStatus struct {
 	// +optional
 	Scaling *ScalingStatus `json:"scaling,omitempty"`
 
+	// autopilot is what the autopilot has applied, is doing and recommends. Do not edit it.
+	// +optional
+	Autopilot *AutopilotStatus `json:"autopilot,omitempty"`
+
 	// mysql is the version of the cluster's data. It is unset until the primary has started.
 	// +optional
 	MySQL *MySQLStatus `json:"mysql,omitempty"`

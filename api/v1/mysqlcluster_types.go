@@ -181,6 +181,11 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Update strategy",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	UpdateStrategy UpdateStrategySpec `json:"updateStrategy,omitzero"`
 
+	// autopilot configures automatic scaling and tuning. By default it only recommends. See docs/autopilot.md.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Autopilot",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Autopilot AutopilotSpec `json:"autopilot,omitzero"`
+
 	// hibernate stops all instances and keeps their PVCs. Set it to false to start them again.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Hibernate",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:booleanSwitch","urn:alm:descriptor:com.tectonic.ui:advanced"}
