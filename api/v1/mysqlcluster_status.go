@@ -45,6 +45,13 @@ type MySQLClusterStatus struct {
 	// +optional
 	Instances []InstanceStatus `json:"instances,omitempty"`
 
+	// readReplicas is the state of each read replica, by ordinal. Do not edit it.
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=8
+	// +optional
+	ReadReplicas []ReadReplicaStatus `json:"readReplicas,omitempty"`
+
 	// ha is the stored state on which all high-availability decisions are based. The operator writes it only by
 	// compare-and-swap. Do not edit it.
 	// +optional

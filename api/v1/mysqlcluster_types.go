@@ -25,6 +25,7 @@ import (
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name of a MySQLCluster may have at most 40 characters, because pod, PVC and Service names are derived from it"
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="the name of a MySQLCluster must be a DNS label that begins with a letter (a-z, 0-9 and '-'), because Service names are derived from it"
+// +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !self.metadata.name.endsWith('--read')",optionalOldSelf=true,message="the name of a MySQLCluster may not end in --read, because that suffix names the read replicas of another cluster"
 // +kubebuilder:validation:XValidation:rule="(has(self.spec.image) && self.spec.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? self.spec.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(self.spec.version) ? self.spec.version.substring(0, 3) : '?') == (has(oldSelf.spec.image) && oldSelf.spec.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? oldSelf.spec.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(oldSelf.spec.version) ? oldSelf.spec.version.substring(0, 3) : '?') || (has(oldSelf.status) && has(oldSelf.status.mysql) && has(oldSelf.status.mysql.version) ? (has(self.spec.image) && self.spec.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? self.spec.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(self.spec.version) ? self.spec.version.substring(0, 3) : '?') in (oldSelf.status.mysql.version.startsWith('8.0.') ? ['?', '8.0', '8.4'] : oldSelf.status.mysql.version.startsWith('8.4.') ? ['?', '8.4', '9.7'] : ['?', '9.7']) : (has(self.spec.image) && self.spec.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? self.spec.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(self.spec.version) ? self.spec.version.substring(0, 3) : '?') == '?' || (has(oldSelf.spec.image) && oldSelf.spec.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? oldSelf.spec.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(oldSelf.spec.version) ? oldSelf.spec.version.substring(0, 3) : '?') == '?')",message="the MySQL series of a running cluster can be raised one step at a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be lowered below it",fieldPath=".spec.version"
 // +operator-sdk:csv:customresourcedefinitions:displayName="MySQL Cluster",resources={{StatefulSet,v1,""},{Service,v1,""},{Secret,v1,""},{ConfigMap,v1,""},{PersistentVolumeClaim,v1,""},{Pod,v1,""},{ServiceAccount,v1,""},{PodDisruptionBudget,v1,""},{NetworkPolicy,v1,""},{Event,v1,""}},order=1
 type MySQLCluster struct {
@@ -71,6 +72,15 @@ type MySQLClusterSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Instances",order=1,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:podCount"}
 	Replicas *int32 `json:"replicas,omitempty"`
+
+	// readReplicas is the number of asynchronous replicas that serve reads through the Service <name>-ro, from 0 to 8.
+	// They are additional to replicas. Commits never wait for them, and they are never promoted. Lowering the number
+	// deletes read replicas and their PVCs. See docs/read-replicas.md.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=8
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Read replicas",order=7,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:podCount"}
+	ReadReplicas int32 `json:"readReplicas,omitempty"`
 
 	// version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
 	// docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or

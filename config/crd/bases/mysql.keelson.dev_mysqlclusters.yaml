@@ -2420,6 +2420,15 @@ spec:
                       capabilities, as the restricted Pod Security Standard requires.
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
+              readReplicas:
+                description: |-
+                  readReplicas is the number of asynchronous replicas that serve reads through the Service <name>-ro, from 0 to 8.
+                  They are additional to replicas. Commits never wait for them, and they are never promoted. Lowering the number
+                  deletes read replicas and their PVCs. See docs/read-replicas.md.
+                format: int32
+                maximum: 8
+                minimum: 0
+                type: integer
               replicas:
                 default: 3
                 description: |-
@@ -3741,6 +3750,49 @@ spec:
                   ha.primary.
                 maxLength: 64
                 type: string
+              readReplicas:
+                description: readReplicas is the state of each read replica, by ordinal.
+                  Do not edit it.
+                items:
+                  description: ReadReplicaStatus is the state of one read replica.
+                  properties:
+                    deadline:
+                      description: deadline is when the state Draining or Updating
+                        ends at the latest.
+                      format: date-time
+                      type: string
+                    message:
+                      description: message explains the state.
+                      maxLength: 1024
+                      type: string
+                    name:
+                      description: name is the name of the read replica and of its
+                        pod.
+                      maxLength: 64
+                      minLength: 1
+                      type: string
+                    revision:
+                      description: revision is the revision of the spec that the pod
+                        runs.
+                      maxLength: 64
+                      type: string
+                    serving:
+                      description: serving is true if the read replica is selected
+                        by the Service <name>-ro.
+                      type: boolean
+                    state:
+                      description: state is Pending, Cloning, CatchingUp, Serving,
+                        Updating, Diverged, Unreachable, Draining, Removing or Stopped.
+                      maxLength: 32
+                      type: string
+                  required:
+                  - name
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               readyReplicas:
                 description: readyReplicas is the number of instances that are Ready.
                 format: int32
@@ -4166,6 +4218,10 @@ spec:
         - message: the name of a MySQLCluster must be a DNS label that begins with
             a letter (a-z, 0-9 and '-'), because Service names are derived from it
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+        - message: the name of a MySQLCluster may not end in --read, because that
+            suffix names the read replicas of another cluster
+          optionalOldSelf: true
+          rule: oldSelf.hasValue() || !self.metadata.name.endsWith('--read')
         - fieldPath: .spec.version
           message: the MySQL series of a running cluster can be raised one step at
             a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be
