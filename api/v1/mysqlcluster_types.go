@@ -171,6 +171,12 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Services",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Services ServicesSpec `json:"services,omitzero"`
 
+	// router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
+	// primary, and balance reads. Removing it deletes them.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Router",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Router *RouterSpec `json:"router,omitempty"`
+
 	// networkPolicy configures who may connect to the instances.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Network policy",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}

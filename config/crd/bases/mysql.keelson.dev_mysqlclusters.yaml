@@ -2558,6 +2558,116 @@ spec:
                       More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                     type: object
                 type: object
+              router:
+                description: |-
+                  router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
+                  primary, and balance reads. Removing it deletes them.
+                properties:
+                  image:
+                    description: |-
+                      image is a container image to use instead of the official haproxy image. It must have HAProxy 2.6 or later on PATH,
+                      be able to run as any non-root user, and have the stop signal SIGUSR1.
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                    x-kubernetes-validations:
+                    - message: image may not contain white space
+                      rule: '!self.matches(''[[:space:]]'')'
+                  maxReplicas:
+                    description: |-
+                      maxReplicas adds a HorizontalPodAutoscaler that runs between replicas and this many pods, at most 64. It needs the
+                      resource metrics API, which metrics-server provides.
+                    format: int32
+                    maximum: 64
+                    minimum: 1
+                    type: integer
+                  replicas:
+                    description: replicas is the number of router pods, from 1 to
+                      64. The default is 2. With maxReplicas, it is the minimum.
+                    format: int32
+                    maximum: 64
+                    minimum: 1
+                    type: integer
+                  resources:
+                    description: |-
+                      resources are the compute resources of each router pod. If CPU is not mentioned, 100m is requested. If memory is
+                      not mentioned, 64Mi is requested and the limit is 256Mi.
+                    properties:
+                      claims:
+                        description: |-
+                          Claims lists the names of resources, defined in spec.resourceClaims,
+                          that are used by this container.
+
+                          This field depends on the
+                          DynamicResourceAllocation feature gate.
+
+                          This field is immutable. It can only be set for containers.
+                        items:
+                          description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                          properties:
+                            name:
+                              description: |-
+                                Name must match the name of one entry in pod.spec.resourceClaims of
+                                the Pod where this field is used. It makes that resource available
+                                inside a container.
+                              type: string
+                            request:
+                              description: |-
+                                Request is the name chosen for a request in the referenced claim.
+                                If empty, everything from the claim is made available, otherwise
+                                only the result of this request.
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Limits describes the maximum amount of compute resources allowed.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Requests describes the minimum amount of compute resources required.
+                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                    type: object
+                  targetCPU:
+                    description: |-
+                      targetCPU is the average CPU use that the autoscaler aims for, in percent of the CPU request, from 1 to 1000. The
+                      default is 70.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                type: object
+                x-kubernetes-validations:
+                - fieldPath: .maxReplicas
+                  message: maxReplicas may not be less than replicas (default 2),
+                    which is the autoscaler's minimum
+                  rule: '!has(self.maxReplicas) || self.maxReplicas >= (has(self.replicas)
+                    ? self.replicas : 2)'
+                - fieldPath: .targetCPU
+                  message: 'targetCPU has no effect without an autoscaler: set maxReplicas,
+                    or remove targetCPU'
+                  rule: '!has(self.targetCPU) || has(self.maxReplicas)'
               services:
                 description: services configures the Services <name>-rw and <name>-ro.
                 properties:
