@@ -32,8 +32,8 @@ e2e-upgrade: $(TOOL_gotestsum) ## Run the end-to-end tests that change the MySQL
 	$(call on_cluster,$(call gotest,e2e-upgrade,.,-tags e2e -count=1 -timeout 60m -run "^TestUpgrade" ./test/e2e))
 
 .PHONY: e2e
-e2e: $(if $(E2E_KUBECONFIG),,test-devcluster) $(TOOL_gotestsum) ## Run all end-to-end tests, and first test-devcluster if the development cluster is used.
-	$(call on_cluster,$(call gotest,e2e,.,-tags e2e -count=1 -timeout 150m ./test/e2e))
+e2e: $(if $(E2E_KUBECONFIG),,test-slow test-devcluster) $(TOOL_gotestsum) ## Run all end-to-end tests; without E2E_KUBECONFIG, first test-slow and test-devcluster.
+	$(call on_cluster,$(call gotest,e2e,.,-tags e2e -count=1 -timeout 240m ./test/e2e))
 
 .PHONY: chaos
 chaos: $(TOOL_gotestsum) ## Inject server, disk, node, network and control plane faults under load (more than an hour).

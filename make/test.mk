@@ -10,7 +10,7 @@ FUZZED ?= ./...
 gotest = mkdir -p $(RESULTS) && cd $(2) && $(TOOL_gotestsum) --format pkgname --format-hide-empty-pkg --jsonfile $(ROOT)/$(RESULTS)/$(1).jsonl -- $(3)
 
 # KEELSON_S3_SERVER is the versitygw binary that tests start as their S3 server.
-test-unit test-mysql: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
+test-unit test-slow test-mysql: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
 
 ##@ Test
 
@@ -18,14 +18,23 @@ test-unit test-mysql: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
 test: test-unit test-modules e2e-core ## Run the unit and integration tests, and the core end-to-end tests.
 	@echo "test: passed"
 
+# SLOW_TESTS are the fault tests of the main module that test-slow runs instead of test-unit.
+SLOW_TESTS := $(shell sed 's/\#.*//' test/slow-tests.txt | xargs | tr ' ' '|')
+
 # test/devcluster builds kube-apiserver, etcd and mysqld once per machine. The slowest package is listed first, so that
 # its tests wait for servers while the other packages use the CPU.
 .PHONY: test-unit
 test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the tests of the main module, with real mysqld, API and S3 servers.
 	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
 	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"; \
-	$(call gotest,unit,.,-race -shuffle=on -timeout 55m ./internal/instance/instancetest ./...)
+	$(call gotest,unit,.,-race -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$' ./internal/instance/instancetest ./...)
 	@$(MAKE) --no-print-directory fuzz FUZZED=./internal/gtid FUZZTIME=1x # exercises the target that the nightly workflow runs
+
+.PHONY: test-slow
+test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that test/slow-tests.txt lists.
+	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
+	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"; \
+	$(call gotest,slow,.,-race -shuffle=on -timeout 60m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/...)
 
 # MYSQL_TESTED are the packages whose tests use a real mysqld.
 MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/...

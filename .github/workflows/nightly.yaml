@@ -22,3 +22,25 @@ jobs:
         with:
           go-version-file: go.mod
       - run: make fuzz FUZZTIME=5m
+
+  slow:
+    name: make test-slow
+    runs-on: ubuntu-24.04
+    container:
+      image: docker.io/library/golang:1.26.8-bookworm
+      options: --privileged
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    env:
+      # The checkout is owned by a different user than the container's.
+      GIT_CONFIG_COUNT: "1"
+      GIT_CONFIG_KEY_0: safe.directory
+      GIT_CONFIG_VALUE_0: "*"
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - name: Install the Debian packages
+        run: apt-get update && sed 's/#.*//' hack/debian-packages.txt | xargs apt-get install -y --no-install-recommends
+      - run: make test-slow

@@ -39,6 +39,9 @@ func ValidateClusterBackup(c *mysqlv1.MySQLCluster) field.ErrorList {
 		validateResources(&settings.Resources, path.Child("resources")),
 		validateAccess(settings.StorageAccess, path),
 	)
+	if len(settings.Resources.Claims) > 0 {
+		errs = append(errs, field.Forbidden(path.Child("resources", "claims"), "backup pods have no resource claims; remove the field"))
+	}
 	if settings.StoragePath != backupspec.DefaultPath(c.Name) {
 		errs = append(errs, validateStoragePath(settings.StoragePath, c.Name, path.Child("storagePath"))...)
 	}

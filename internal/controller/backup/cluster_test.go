@@ -152,6 +152,23 @@ func TestRestoreReplacesTheArchiverAndStartsAFullBackup(t *testing.T) {
 	}
 }
 
+func TestEditedBackupSettingsApply(t *testing.T) {
+	t.Parallel()
+	e := backedUp(t, mysqlv1.BackupSpec{})
+	get(e, "shop-archiver", &appsv1.Deployment{})
+	e.editCluster(func(c *mysqlv1.MySQLCluster) {
+		c.Spec.Backup = &mysqlv1.BackupSpec{Method: mysqlv1.BackupLogical, RetentionDays: 3, BinlogArchive: mysqlv1.BinlogArchiveDisabled}
+	})
+	e.newBackup("after-the-edit", mysqlv1.MySQLBackupSpec{})
+	e.round()
+	if b := e.succeed().Backup; b.Method != plan.Logical || b.WindowDays != 3 {
+		t.Errorf("task = %+v", b)
+	}
+	if archiver := (&appsv1.Deployment{}); e.exists("shop-archiver", archiver) && archiver.DeletionTimestamp == nil {
+		t.Error("the archiver still exists")
+	}
+}
+
 func TestFailedFirstBackupIsRepeatedLaterOrWithNewSettings(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t)

@@ -157,8 +157,8 @@ func TestServerIsNotStartedOnAFullVolume(t *testing.T) {
 	n := w.instances["db-0"]
 	v := n.mountVolume("600m")
 	w.build(1)
+	w.must(unix.Kill(n.mysqldPID(), unix.SIGSTOP)) // otherwise it may exit by itself on the full volume
 	v.fill()
-	w.await("db-0", "it reports that its volume is full", hangs(wire.HangKind_HANG_KIND_DISK, "no space left"))
 	n.killMysqld()
 	full := func(s *wire.Snapshot) bool {
 		return s.GetState() == wire.State_STATE_DOWN && s.GetWhy() == "writes to the volume fail: no space left on device"

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import "maps"
+
+// uneditedSpec is the spec that each of fieldEdits changes.
+const uneditedSpec = `
+version: 9.7.4
+replicas: 3
+storage: {size: 10Gi}
+resources: {limits: {memory: 1Gi}}
+bootstrap: {initdb: {database: app, owner: app}}
+backup: {storagePath: "s3://bucket/shop"}
+services: {rw: {type: LoadBalancer}, ro: {type: LoadBalancer}}
+updateStrategy: {window: {schedule: "0 2 * * *", duration: 1h}}
+`
+
+// fieldEdits has a case for every field of the spec.
+func fieldEdits() map[string]fieldEdit {
+	edits := map[string]fieldEdit{}
+	for output, values := range changedOutputs() {
+		for path, value := range values {
+			edits[path] = fieldEdit{value: value, changes: output}
+		}
+	}
+	const backups, clusters = "internal/controller/backup/cluster_test.go:", "internal/controller/mysqlcluster/"
+	maps.Copy(edits, map[string]fieldEdit{
+		"bootstrap":               {value: "{initdb: {database: other, owner: app}}", refused: true},
+		"backup.resources.claims": {value: "[{name: device}]", refused: true},
+
+		"backup.schedule":       {value: "0 2 * * *", test: backups + "TestClusterScheduleMakesUpOneRunAfterAPause", uses: "Schedule"},
+		"backup.timeZone":       {value: "Asia/Tokyo", test: backups + "TestClusterScheduleMakesUpOneRunAfterAPause", uses: "TimeZone"},
+		"backup.verifySchedule": {value: "0 3 * * 0", test: backups + "TestDrillsReportTheirResult", uses: "VerifySchedule"},
+		"backup.method":         {value: "Logical", test: backups + "TestEditedBackupSettingsApply", uses: "Method"},
+		"backup.retentionDays":  {value: "3", test: backups + "TestEditedBackupSettingsApply", uses: "RetentionDays"},
+		"backup.binlogArchive":  {value: "Disabled", test: backups + "TestEditedBackupSettingsApply", uses: "BinlogArchive"},
+		"deletionPolicy": {
+			value: "Delete", test: clusters + "final_backup_test.go:TestBackupThenDeleteRetainsWritesAfterTheBackup", uses: "DeletionPolicy",
+		},
+		"deletionProtection": {
+			value: "true", test: clusters + "scaling_test.go:TestDeletionProtectionHoldsClusterAndPVCsWithoutWebhook", uses: "DeletionProtection",
+		},
+	})
+	return edits
+}
+
+// changedOutputs lists, for each output of outputsOf, the fields that change it and a value for each.
+func changedOutputs() map[string]map[string]string {
+	return map[string]map[string]string{
+		"revision": {
+			"version": "9.7.5", "image": "example.com/mysql:9.7.4", "imagePullSecrets": "[{name: pull}]",
+			"resources.limits": "{memory: 2Gi}", "resources.requests": "{cpu: 2}", "resources.claims": "[{name: device}]",
+			"mysql.config": `{back_log: "77"}`, "mysql.myCnf": `"[mysqld]\nback_log=77"`,
+			"podTemplate.labels": "{team: shop}", "podTemplate.annotations": "{team: shop}", "podTemplate.spec": "{priorityClassName: high}",
+			"placement.nodeSelector": "{disk: ssd}", "placement.requireSeparateNodes": "true",
+			"placement.tolerations":    "[{key: database, operator: Exists}]",
+			"placement.topologySpread": "[{maxSkew: 1, topologyKey: rack, whenUnsatisfiable: DoNotSchedule}]",
+			"placement.affinity": `{nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution:
+                {nodeSelectorTerms: [{matchExpressions: [{key: disk, operator: Exists}]}]}}}`,
+		},
+		"Services": {
+			"services.rw.type": "NodePort", "services.rw.nodePort": "30001", "services.rw.annotations": "{team: shop}",
+			"services.ro.type": "NodePort", "services.ro.nodePort": "30002", "services.ro.annotations": "{team: shop}",
+			"services.rw.loadBalancerSourceRanges": "[192.0.2.0/24]", "services.ro.loadBalancerSourceRanges": "[192.0.2.0/24]",
+			"inheritedMetadata.labels": "{team: shop}", "inheritedMetadata.annotations": "{team: shop}",
+		},
+		"NetworkPolicy": {
+			"networkPolicy.enabled": "false",
+			"networkPolicy.clients": "[{podSelector: {matchLabels: {app: shop}}}]",
+			"networkPolicy.metrics": "[{podSelector: {matchLabels: {app: prometheus}}}]",
+		},
+		"connection Secret": {"tls.required": "false"},
+		"certificate":       {"tls.extraDNSNames": "[db.example.com]"},
+		"planner input": {
+			"replicas": "5", "failover.delay": "7s", "switchover.timeout": "7s", "replication.minInSync": "3",
+			"replication.dataDurability": "Preferred", "replication.errantPolicy": "Manual", "replication.maxAckDelay": "7s",
+		},
+		"scaling input": {"hibernate": "true", "storage.size": "5Gi", "storage.storageClassName": "fast"},
+		"update strategy": {
+			"updateStrategy.mode": "Manual", "updateStrategy.primary": "Supervised", "updateStrategy.soak": "7s", "updateStrategy.timeout": "7m",
+			"updateStrategy.window.schedule": "0 9 * * *", "updateStrategy.window.duration": "4h", "updateStrategy.window.timeZone": "Asia/Tokyo",
+		},
+		"lag limit":   {"replication.maxLag": "7s"},
+		"volume size": {"storage.maxSize": "20Gi"},
+		"archiver": {
+			"backup.storagePath": "s3://other/shop", "backup.s3SecretRef.name": "other", "backup.encryptionSecretRef.name": "key",
+			"backup.serviceAccountName": "backups", "backup.resources.limits": "{memory: 1Gi}",
+		},
+		"backup Job": {"backup.resources.requests": "{memory: 1Gi}"},
+		"backup PVC": {"backup.volumeSize": "50Gi"},
+	}
+}
