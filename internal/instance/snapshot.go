@@ -155,7 +155,7 @@ func (m *Manager) snapshot(v view) *wire.Snapshot {
 	if inEffect && v.answering && v.barrier != nil {
 		s.Server.Barrier, s.Server.Hearsay = v.barrier.String(), v.relayed
 	}
-	s.Hang, s.OutOfMemoryAt = v.hang, v.outOfMemoryAt
+	s.Hang, s.OutOfMemoryAt, s.MysqldExits = v.hang, v.outOfMemoryAt, int64(v.restarts)
 	s.Ready = ready(v, rec)
 	fillComparison(s, v, rec)
 	fillSkipped(s, rec)

@@ -47,6 +47,9 @@ func examples() map[string]proto.Message {
 			Instance: "db-0", State: wire.State_STATE_OFFLINE, Offline: true, Gtid: &wire.GTIDs{Executed: uuid0 + ":1-8"},
 			Marker: markerOfReplica(), Errant: new(uuid0 + ":8"), CannotRewind: "it is not the end of the binlog", DownMilliseconds: 900, OutOfMemoryAt: 1767225600,
 		},
+		"snapshot-crashed": &wire.Snapshot{
+			Instance: "db-0", State: wire.State_STATE_DOWN, Why: "mysqld exited and will be restarted", MysqldExits: 3,
+		},
 		"snapshot-closed": &wire.Snapshot{
 			Instance: "db-0", State: wire.State_STATE_RUNNING, Marker: &wire.Marker{Epoch: 2, Revision: 10, Role: wire.Role_ROLE_PRIMARY, Drain: true, Series: "9.7"},
 			Server: &wire.Server{SuperReadOnly: true, Closed: true}, Errant: new(""),

@@ -985,6 +985,7 @@ type Snapshot struct {
 	// out_of_memory_at is when the kernel last OOM-killed mysqld, in Unix seconds; 0 if not since the manager started. If
 	// the whole container is killed, the pod's status reports it instead.
 	OutOfMemoryAt int64   `protobuf:"varint,26,opt,name=out_of_memory_at,json=outOfMemoryAt,proto3" json:"out_of_memory_at,omitempty"`
+	MysqldExits   int64   `protobuf:"varint,29,opt,name=mysqld_exits,json=mysqldExits,proto3" json:"mysqld_exits,omitempty"` // how often mysqld has exited since the manager started; releases before 0.3.0 report 0
 	Volume        *Volume `protobuf:"bytes,27,opt,name=volume,proto3" json:"volume,omitempty"`                               // absent until first measured
 	BackupLease   bool    `protobuf:"varint,28,opt,name=backup_lease,json=backupLease,proto3" json:"backup_lease,omitempty"` // with lending: the recipient is a backup, which an instance that needs a clone pre-empts
 	Drift         *Drift  `protobuf:"bytes,32,opt,name=drift,proto3" json:"drift,omitempty"`                                 // the latest; absent if there was none since the manager started
@@ -1186,6 +1187,13 @@ func (x *Snapshot) GetHang() *Hang {
 func (x *Snapshot) GetOutOfMemoryAt() int64 {
 	if x != nil {
 		return x.OutOfMemoryAt
+	}
+	return 0
+}
+
+func (x *Snapshot) GetMysqldExits() int64 {
+	if x != nil {
+		return x.MysqldExits
 	}
 	return 0
 }
@@ -2430,7 +2438,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x05drain\x18\x0f \x01(\bR\x05drain\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xf5\a\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\x98\b\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -2457,7 +2465,8 @@ const file_wire_proto_rawDesc = "" +
 	"\rcannot_rewind\x18\x17 \x01(\tR\fcannotRewind\x12+\n" +
 	"\x11down_milliseconds\x18\x18 \x01(\x03R\x10downMilliseconds\x12)\n" +
 	"\x04hang\x18\x19 \x01(\v2\x15.keelson.wire.v1.HangR\x04hang\x12'\n" +
-	"\x10out_of_memory_at\x18\x1a \x01(\x03R\routOfMemoryAt\x12/\n" +
+	"\x10out_of_memory_at\x18\x1a \x01(\x03R\routOfMemoryAt\x12!\n" +
+	"\fmysqld_exits\x18\x1d \x01(\x03R\vmysqldExits\x12/\n" +
 	"\x06volume\x18\x1b \x01(\v2\x17.keelson.wire.v1.VolumeR\x06volume\x12!\n" +
 	"\fbackup_lease\x18\x1c \x01(\bR\vbackupLease\x12,\n" +
 	"\x05drift\x18  \x01(\v2\x16.keelson.wire.v1.DriftR\x05driftB\t\n" +
