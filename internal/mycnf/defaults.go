@@ -22,9 +22,12 @@ const (
 	// binlogDays is how long an instance can be down and still catch up without a clone.
 	binlogDays = 7
 	// ReservedConnections is the number of connections that no single account can use up. The instance manager needs
-	// mysql.Connections of them, members must log in to acknowledge, and the commits that wait for them keep their
-	// connections. The server itself reserves only one.
-	ReservedConnections = 17
+	// mysql.Connections of them and its components some more. Members must log in to acknowledge, and the commits that
+	// wait for them keep their connections. The server itself reserves only one.
+	//
+	// Only the instance manager uses this value, so it changes neither the ConfigMap nor the pod template. A running pod
+	// keeps the reserve of its own manager.
+	ReservedConnections = 20
 	// assumedLimit is used when there is no memory limit. It is small, because no more is guaranteed.
 	assumedLimit = giB
 )
