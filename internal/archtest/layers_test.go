@@ -64,6 +64,7 @@ var layers = []row{
 	{path: "internal/conversion", layer: layerDecisions, may: []string{"api", "internal/naming", "internal/validation"}, ban: clients, why: "converts between API versions"},
 
 	{path: "internal/mysql", layer: layerAdapters, may: []string{"internal/gtid", "internal/version"}, ban: kubernetes, why: "client for one mysqld"},
+	{path: "internal/mysql/statements", layer: layerAdapters, may: []string{"internal/naming"}, ban: kubernetes, why: "reads the statement statistics of one mysqld"},
 	{path: "internal/pki", layer: layerAdapters, may: []string{"internal/naming"}, ban: []string{"k8s.io/"}, why: "issues and verifies certificates"},
 	{path: "internal/objectstore", layer: layerAdapters, ban: kubernetes, why: "client for one bucket"},
 	{path: "internal/backup", layer: layerAdapters, may: []string{"internal/backup", "internal/mysql", "internal/objectstore", "internal/gtid", "internal/wire", "internal/naming", "internal/pki", "internal/version", "internal/timezone"}, ban: kubernetes, why: "moves data between mysqld and a bucket"},
