@@ -78,7 +78,7 @@ func instanceConfig() (instance.Config, error) {
 		}
 	}
 	namespace, cluster, name := os.Getenv(naming.EnvNamespace), os.Getenv(naming.EnvCluster), os.Getenv(naming.EnvInstance)
-	if _, ok := naming.Ordinal(cluster, name); !ok {
+	if !naming.IsInstance(cluster, name) {
 		return instance.Config{}, fmt.Errorf("%s is not an instance of cluster %s", name, cluster)
 	}
 	cfg := instance.PodConfig(namespace, cluster, name)

@@ -23,12 +23,17 @@ type donorLease struct {
 	ended     chan struct{}
 }
 
-// preemptBackup ends a backup's lease for a recipient that is an instance: restoring redundancy comes first.
-func preemptBackup(ctx context.Context, in *inbox, recipient string) {
+// yieldsDonor reports whether a recipient's lease can be pre-empted: that of a backup or of a read replica.
+func yieldsDonor(cluster, recipient string) bool {
+	return recipient == naming.IdentityBackup || naming.IsReadReplica(cluster, recipient)
+}
+
+// preempt ends such a lease for a recipient that is a member: restoring redundancy comes first.
+func preempt(ctx context.Context, in *inbox, cluster, recipient string) {
 	in.mu.Lock()
 	lease := in.lease
 	in.mu.Unlock()
-	if lease == nil || lease.recipient != naming.IdentityBackup || recipient == naming.IdentityBackup {
+	if lease == nil || !yieldsDonor(cluster, lease.recipient) || yieldsDonor(cluster, recipient) {
 		return
 	}
 	lease.cancel()
@@ -71,7 +76,7 @@ func (m *Manager) isDonor() bool {
 func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(settings map[string]string) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	preemptBackup(ctx, &m.inbox, recipient)
+	preempt(ctx, &m.inbox, m.cfg.Cluster, recipient)
 	s, err := m.grantLease(recipient, cancel)
 	if err != nil {
 		return err

@@ -179,6 +179,9 @@ func (m *Manager) SetRole(_ context.Context, order *wire.RoleOrder) error {
 	if err := marker.CheckRole(order, m.cfg.Instance); err != nil {
 		return refusal(err)
 	}
+	if err := checkReadReplicaRole(m.cfg, order); err != nil {
+		return err
+	}
 	m.learnAddresses(order.GetOrder())
 	return m.publishIfAccepted(m.acceptRole(order))
 }

@@ -19,7 +19,7 @@ type preparation struct {
 
 // prepare starts the preparation. It skips instance 0, which is usually initialized instead of cloned.
 func (m *Manager) prepare(ctx context.Context) {
-	if ordinal, _ := naming.Ordinal(m.cfg.Cluster, m.cfg.Instance); m.prepared != nil || ordinal == 0 {
+	if m.prepared != nil || m.cfg.Instance == naming.Instance(m.cfg.Cluster, 0) {
 		return
 	}
 	if rec, _ := m.store.Get(); rec.Lost != (marker.Lost{}) {

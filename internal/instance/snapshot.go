@@ -15,7 +15,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/version"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -220,7 +219,7 @@ func (m *Manager) fillInbox(s *wire.Snapshot) {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
 	s.StopRequested, s.Lending = m.inbox.stop, m.inbox.lease != nil
-	s.BackupLease = s.GetLending() && m.inbox.lease.recipient == naming.IdentityBackup
+	s.BackupLease = s.GetLending() && yieldsDonor(m.cfg.Cluster, m.inbox.lease.recipient)
 	j := m.inbox.job
 	if j == nil {
 		return

@@ -33,6 +33,7 @@ func ClusterChanged() predicate.Predicate {
 			!equality.Semantic.DeepEqual(restoreState(before), restoreState(after)) ||
 			!equality.Semantic.DeepEqual(before.Status.Rollout, after.Status.Rollout) ||
 			!equality.Semantic.DeepEqual(before.Status.Scaling, after.Status.Scaling) ||
+			!equality.Semantic.DeepEqual(before.Status.ReadReplicas, after.Status.ReadReplicas) ||
 			!equality.Semantic.DeepEqual(before.Status.HA, after.Status.HA)
 	}}
 }

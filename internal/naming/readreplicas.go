@@ -5,7 +5,7 @@ package naming
 // MaxReadReplicas is the API's maximum for spec.readReplicas.
 const MaxReadReplicas = 8
 
-// LabelReadReplica is "true" on the pods and PVCs of read replicas, and absent on those of members.
+// LabelReadReplica is "true" on the pods of read replicas, and absent on those of members.
 const LabelReadReplica = Group + "/read-replica"
 
 // RoleReadReplica is the value of LabelRole on the pod of a read replica.
@@ -19,7 +19,9 @@ const OwnerReadReplicas = "mysql-operator/read-replicas"
 func ReadReplicaSet(cluster string) string { return cluster + "--read" }
 
 // ReadReplica returns the name of a read replica, used for its pod, its certificate and in logs.
-func ReadReplica(cluster string, ordinal int) string { return Instance(ReadReplicaSet(cluster), ordinal) }
+func ReadReplica(cluster string, ordinal int) string {
+	return Instance(ReadReplicaSet(cluster), ordinal)
+}
 
 // ReadReplicaOrdinal returns the ordinal of a read replica of that cluster; ok is false for any other name. Ordinal
 // rejects these names, so no code that handles members can take a read replica for one.

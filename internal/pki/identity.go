@@ -58,7 +58,7 @@ func (i Identity) check() error {
 	}
 	switch i.Role {
 	case naming.IdentityInstance:
-		if _, ok := naming.Ordinal(i.Cluster, i.Instance); !ok {
+		if !naming.IsInstance(i.Cluster, i.Instance) {
 			return fmt.Errorf("%w: %s names no instance of its cluster", ErrIdentity, i)
 		}
 	case naming.IdentityOperator, naming.IdentityBackup, naming.IdentityMetrics:

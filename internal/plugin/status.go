@@ -42,7 +42,7 @@ This requires the get permission on pods/proxy.`,
 }
 
 func renderStatus(c *mysqlv1.MySQLCluster) string {
-	return paragraphs(unobservedNotice(c), summary(c), instancesTable(c), conditionsTable(c))
+	return paragraphs(unobservedNotice(c), summary(c), instancesTable(c), readReplicasTable(c), conditionsTable(c))
 }
 
 func summary(c *mysqlv1.MySQLCluster) string {

@@ -6,7 +6,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
-	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 	policyv1ac "k8s.io/client-go/applyconfigurations/policy/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -26,7 +25,7 @@ func PodDisruptionBudget(in Input) *policyv1ac.PodDisruptionBudgetApplyConfigura
 		WithSpec(policyv1ac.PodDisruptionBudgetSpec().
 			WithMaxUnavailable(intstr.FromInt32(most)).
 			WithUnhealthyPodEvictionPolicy(unhealthy).
-			WithSelector(metav1ac.LabelSelector().WithMatchLabels(Selector(in.Cluster))))
+			WithSelector(memberSelector(in.Cluster)))
 }
 
 // evictable returns how many instances may be evicted. After a drain a replica is Ready before it is in sync again, and

@@ -4,6 +4,7 @@ package mysqlcluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -31,7 +32,7 @@ import (
 // objects have an owner reference and are garbage-collected.
 func (r *Reconciler) finalize(ctx context.Context, s *scope, policy mysqlv1.DeletionPolicy) kube.Outcome {
 	s.found.deleting = "the cluster is being deleted" // reported even if a step below fails
-	if err := r.deleteSet(ctx, s); err != nil {
+	if err := errors.Join(r.deleteSet(ctx, s), r.deleteReadReplicas(ctx, s)); err != nil {
 		return kube.Retry(err)
 	}
 	if err := r.deleteOrphans(ctx, s); err != nil {

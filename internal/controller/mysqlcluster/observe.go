@@ -47,11 +47,13 @@ func (r *Reconciler) observePods(ctx context.Context, s *scope) error {
 	if err := r.Client.List(ctx, list, client.InNamespace(s.cluster.Namespace), client.MatchingLabels(resources.Selector(s.cluster))); err != nil {
 		return fmt.Errorf("list pods: %w", err)
 	}
-	s.pods = map[string]*corev1.Pod{}
+	s.pods, s.readPods = map[string]*corev1.Pod{}, map[string]*corev1.Pod{}
 	for i := range list.Items {
 		pod := &list.Items[i]
 		if _, ok := naming.Ordinal(s.cluster.Name, pod.Name); ok {
 			s.pods[pod.Name] = pod
+		} else if naming.IsReadReplica(s.cluster.Name, pod.Name) {
+			s.readPods[pod.Name] = pod
 		}
 	}
 	return nil
@@ -63,6 +65,7 @@ func (r *Reconciler) observeClaims(ctx context.Context, s *scope) error {
 		return fmt.Errorf("list PVCs: %w", err)
 	}
 	s.claims = claimsByInstance(s.cluster.Name, list)
+	s.readClaims = claimsByInstance(naming.ReadReplicaSet(s.cluster.Name), list)
 	return nil
 }
 
@@ -99,6 +102,9 @@ func (r *Reconciler) connect(s *scope) error {
 				s.liveWithoutPod[name], s.observations[name] = true, reported
 			}
 		}
+	}
+	if err := r.trackReadReplicas(s, keep); err != nil {
+		return err
 	}
 	r.Instances.Forget(s.cluster.Namespace, s.cluster.Name, keep)
 	return nil

@@ -45,7 +45,7 @@ func (r *Reconciler) reconcileCertificates(ctx context.Context, s *scope) kube.O
 		return kube.Retry(err)
 	}
 	s.secrets.clusterCA = clusterCA{ca: ca, bundle: bundle}
-	data, issued, err := issueAll(s, s.names(), live)
+	data, issued, err := issueAll(s, s.certifiedNames(), live)
 	if err != nil {
 		return kube.Retry(err)
 	}
@@ -59,7 +59,7 @@ func (r *Reconciler) renewCertificates(ctx context.Context, s *scope) kube.Outco
 	if err != nil || !s.secrets.clusterCA.isKnown() {
 		return kube.From(err)
 	}
-	have := slices.DeleteFunc(s.names(), func(name string) bool { return live.Data[naming.CertKey(name)] == nil })
+	have := slices.DeleteFunc(s.certifiedNames(), func(name string) bool { return live.Data[naming.CertKey(name)] == nil })
 	data, issued, err := issueAll(s, have, live)
 	if err != nil || len(issued) == 0 {
 		return kube.From(err)

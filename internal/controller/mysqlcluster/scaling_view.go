@@ -13,6 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/readreplica"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/scaling"
@@ -62,7 +63,7 @@ func scalingView(s *scope, cluster planner.View) scaling.View {
 		Existing: s.existingInstances(),
 		Volumes:  map[string]scaling.Volume{}, StuckPods: map[string]bool{},
 		SpecInvalid:    s.invalid != nil,
-		Updating:       s.updateInFlight(),
+		Updating:       s.updateInFlight() || readreplica.Updating(s.cluster.Status.ReadReplicas, s.now) != "",
 		Restoring:      isRestoring(s.cluster),
 		ArchivePending: isArchivePending(s.cluster),
 	}

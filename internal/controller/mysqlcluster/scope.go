@@ -37,6 +37,10 @@ type scope struct {
 	partitionedNode string               // an unreachable node; set only when data loss is accepted
 	seen            map[string]seen      // when each instance's pod, or its absence, was first seen
 
+	// The pods and PVCs of read replicas are kept apart, so that no decision about members sees them.
+	readPods   map[string]*corev1.Pod
+	readClaims map[string]*corev1.PersistentVolumeClaim
+
 	secrets        secrets
 	observations   map[string]Observation
 	liveWithoutPod map[string]bool // instances that still report although their pod is deleted

@@ -23,6 +23,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // Options configures the controller's concurrency and retries.
@@ -74,6 +75,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 	if err := b.Complete(r); err != nil {
 		return fmt.Errorf("build controller mysqlcluster: %w", err)
 	}
+	if err := (&readReplicas{r}).setup(mgr, options); err != nil {
+		return err
+	}
 	return (&standby{r, mgr.Elected()}).setup(mgr, options)
 }
 
@@ -85,6 +89,9 @@ func (r *Reconciler) forwardChanges(to chan<- event.GenericEvent) manager.Runnab
 			case <-ctx.Done():
 				return nil
 			case key := <-r.Instances.Changes():
+				if naming.IsReadReplica(key.Cluster, key.Instance) {
+					continue // their controller polls
+				}
 				cluster := &mysqlv1.MySQLCluster{}
 				cluster.Namespace, cluster.Name = key.Namespace, key.Cluster
 				select {

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -42,7 +41,7 @@ func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 		Phase:              s.scalingPhase(status.Phase(f, list)),
 		Replicas:           int32(len(s.pods)), //nolint:gosec // a handful
 		ReadyReplicas:      int32(f.Ready),     //nolint:gosec // a handful
-		Selector:           labels.SelectorFromSet(resources.Selector(s.cluster)).String(),
+		Selector:           s.scaleSelector(),
 		Primary:            f.HA.Primary,
 		Instances:          instanceStatuses(s),
 		MySQL:              mysqlStatus(s),
@@ -318,7 +317,7 @@ func describeDifference(primary, own gtid.Set, errant bool) string { //nolint:re
 func sameStatus(a, b mysqlv1.MySQLClusterStatus) bool {
 	a, b = *a.DeepCopy(), *b.DeepCopy()
 	for _, st := range []*mysqlv1.MySQLClusterStatus{&a, &b} {
-		st.HA, st.Decisions, st.Rollout = nil, nil, nil
+		st.HA, st.Decisions, st.Rollout, st.ReadReplicas = nil, nil, nil, nil
 		st.Backup, st.Restore, st.Origin, st.Scaling = nil, nil, nil, nil
 		// The order of the list depends on which field owner wrote last.
 		slices.SortFunc(st.Conditions, func(x, y metav1.Condition) int { return strings.Compare(x.Type, y.Type) })

@@ -3,6 +3,7 @@
 package mysqlcluster
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/keelson-dev/mysql-operator/internal/revision"
@@ -38,7 +39,7 @@ func (r *Reconciler) updateHooks() updateHooks {
 		inspect: r.inspectVersion,
 
 		// Other voluntary disruptions.
-		busy: scalingBusy, stopped: scalingStopped,
+		busy: func(s *scope) string { return cmp.Or(scalingBusy(s), readReplicasBusy(s)) }, stopped: scalingStopped,
 	}
 }
 

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/readreplica"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
+)
+
+const (
+	// readReplicaInterval is how often the reports of read replicas are evaluated. That reads only memory.
+	readReplicaInterval = time.Second
+	// maxReadReplicaMessage is the length limit of a message in the API's validation markers.
+	maxReadReplicaMessage = 1024
+)
+
+// readReplicas reconciles the read replicas of a cluster. It has its own queue and workers, so that a slow read replica
+// or a slow write cannot delay a failover.
+type readReplicas struct{ *Reconciler }
+
+// readScope holds the state of one reconcile. Its pods and observations include those of the read replicas.
+type readScope struct {
+	*scope
+	readSet *appsv1.StatefulSet // nil if it does not exist
+	tls     *corev1.Secret
+	target  revision.Revision
+}
+
+func (r *readReplicas) setup(mgr ctrl.Manager, options Options) error {
+	b := ctrl.NewControllerManagedBy(mgr).Named("readreplicas").For(&mysqlv1.MySQLCluster{}).
+		WithOptions(controller.Options{
+			MaxConcurrentReconciles: options.Concurrency, ReconciliationTimeout: kube.ReconcileTimeout,
+			SkipNameValidation: new(options.SkipNameValidation),
+		})
+	for _, kind := range []client.Object{&appsv1.StatefulSet{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{}} {
+		b = b.Watches(kind, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
+	}
+	if err := b.Complete(r); err != nil {
+		return fmt.Errorf("build controller readreplicas: %w", err)
+	}
+	return nil
+}
+
+// Reconcile reconciles the read replicas of one cluster.
+func (r *readReplicas) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	cluster := &mysqlv1.MySQLCluster{}
+	if err := r.Client.Get(ctx, request.NamespacedName, cluster); err != nil {
+		return kube.From(client.IgnoreNotFound(err)).Result()
+	}
+	s := &readScope{scope: &scope{cluster: cluster, now: r.Clock.Now(), in: resources.Input{Cluster: cluster, Platform: r.Platform}}}
+	if err := r.observeReadReplicas(ctx, s); err != nil {
+		return kube.Retry(err).Result()
+	}
+	if s.isIdle() {
+		return ctrl.Result{}, nil
+	}
+	// Writes wait while the primary changes: they could make its compare-and-swap fail, or delay kube-proxy (ADR 0015).
+	if !s.changesPrimary() || s.whyStopped() != "" {
+		// A backoff would also postpone the removal of a lagging read replica from the -ro Service.
+		if err := kube.From(r.converge(ctx, s)).Err(); err != nil {
+			ctrl.LoggerFrom(ctx).Error(err, "Failed to reconcile the read replicas")
+		}
+		r.Events.Publish(s.cluster, s.found.events)
+	}
+	return kube.Wait(readReplicaInterval, "").Result()
+}
+
+func (r *readReplicas) observeReadReplicas(ctx context.Context, s *readScope) error {
+	for name, into := range map[string]**appsv1.StatefulSet{
+		naming.StatefulSet(s.cluster.Name): &s.set, naming.ReadReplicaSet(s.cluster.Name): &s.readSet,
+	} {
+		set := &appsv1.StatefulSet{}
+		err := r.Client.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: name}, set)
+		if client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("get StatefulSet %s: %w", name, err)
+		}
+		if err == nil {
+			*into = set
+		}
+	}
+	if err := errors.Join(r.observePods(ctx, s.scope), r.observeClaims(ctx, s.scope)); err != nil {
+		return err
+	}
+	maps.Copy(s.pods, s.readPods)
+	s.observations = map[string]Observation{}
+	for name := range s.pods {
+		s.observations[name] = r.Instances.Observe(r.key(s.scope, name))
+	}
+	s.tls = &corev1.Secret{}
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: naming.SecretTLS(s.cluster.Name)}, s.tls)
+	return client.IgnoreNotFound(err)
+}
+
+// isIdle reports whether there are no read replicas, or they must be left alone.
+func (s *readScope) isIdle() bool {
+	none := resources.ReadReplicas(s.cluster) == 0 && len(s.readPods)+len(s.readClaims)+len(s.cluster.Status.ReadReplicas) == 0
+	deleted := s.cluster.DeletionTimestamp != nil && (s.readSet == nil || s.readSet.DeletionTimestamp != nil)
+	return none || deleted || s.cluster.Annotations[naming.AnnotationPaused] == "true"
+}
+
+// converge stores the plan and then carries it out. The labels come first, so that a read replica leaves the -ro
+// Service even if the status cannot be written.
+func (r *readReplicas) converge(ctx context.Context, s *readScope) error {
+	s.invalid = validation.Validate(s.cluster).ToAggregate()
+	var known bool
+	if s.target, known = revision.Stored(s.cluster, s.readReplicaRollout().Target()); !known {
+		s.target = revision.Of(s.cluster)
+	}
+	plan := readreplica.Next(r.readReplicaView(s))
+	failed := r.labelReadReplicas(ctx, s, plan)
+	if err := r.storeReadReplicas(ctx, s, plan.Statuses()); err != nil {
+		return errors.Join(failed, err)
+	}
+	for _, d := range plan.Decisions {
+		if err := r.execute(ctx, s, d); err != nil {
+			failed = errors.Join(failed, fmt.Errorf("%s %s: %w", d.Action, d.Name, err))
+		}
+	}
+	if s.invalid != nil {
+		return failed
+	}
+	return errors.Join(failed, r.writeReadReplicaSet(ctx, s, plan.Pods), r.maintainReadReplicas(ctx, s))
+}
+
+// storeReadReplicas writes status.readReplicas if the cluster has not changed since it was read. status.rollout and
+// status.scaling are written in the same way, so only one of them can begin to disrupt a pod.
+func (r *readReplicas) storeReadReplicas(ctx context.Context, s *readScope, statuses []mysqlv1.ReadReplicaStatus) error {
+	for i := range statuses {
+		statuses[i].Message = kube.Truncate(statuses[i].Message, maxReadReplicaMessage)
+	}
+	before := s.cluster.Status.ReadReplicas
+	if equality.Semantic.DeepEqual(before, statuses) {
+		return nil
+	}
+	updated := s.cluster.DeepCopy()
+	updated.Status.ReadReplicas = statuses
+	patch := client.MergeFromWithOptions(s.cluster, client.MergeFromWithOptimisticLock{})
+	if err := r.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerReadReplicas)); err != nil {
+		return fmt.Errorf("store status.readReplicas: %w", err)
+	}
+	for _, now := range statuses {
+		switch {
+		case storedReadReplica(before, now.Name).State == now.State:
+		case now.State == mysqlv1.ReadReplicaDiverged:
+			s.found.events = append(s.found.events, events.ReadReplicaDiverged(now.Name, now.Message))
+		case now.State == mysqlv1.ReadReplicaRemoving:
+			s.found.events = append(s.found.events, events.ReadReplicaRemoved(now.Name))
+		}
+	}
+	return nil
+}
+
+func storedReadReplica(all []mysqlv1.ReadReplicaStatus, name string) mysqlv1.ReadReplicaStatus {
+	if i := slices.IndexFunc(all, func(s mysqlv1.ReadReplicaStatus) bool { return s.Name == name }); i >= 0 {
+		return all[i]
+	}
+	return mysqlv1.ReadReplicaStatus{}
+}
+
+// isTaken reports whether the name of the read replicas' StatefulSet belongs to another cluster, which may have been
+// created before the API reserved the name.
+func (s *readScope) isTaken() bool {
+	return s.readSet != nil && s.readSet.Labels[naming.LabelCluster] != s.cluster.Name
+}
+
+func hasConditionReason(cluster *mysqlv1.MySQLCluster, reason mysqlv1.Reason) bool {
+	return slices.ContainsFunc(cluster.Status.Conditions, func(c metav1.Condition) bool { return c.Reason == string(reason) })
+}

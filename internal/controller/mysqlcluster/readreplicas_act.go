@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"context"
+	"errors"
+
+	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/readreplica"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// applyFailed is the value of AnnotationApplying on a read replica that must be restarted to get its revision.
+const applyFailed = "failed"
+
+// labelReadReplicas sets the label that the -ro Service selects.
+func (r *readReplicas) labelReadReplicas(ctx context.Context, s *readScope, plan readreplica.Plan) error {
+	var failed error
+	for _, d := range plan.Decisions {
+		pod := s.readPods[d.Name]
+		if pod == nil || pod.DeletionTimestamp != nil {
+			continue
+		}
+		labels := map[string]string{naming.LabelInstance: d.Name}
+		if d.Serving {
+			labels[naming.LabelTraffic] = naming.TrafficRO
+		}
+		want := corev1ac.Pod(d.Name, pod.Namespace).WithUID(pod.UID).WithLabels(labels)
+		if _, _, err := kube.Apply(ctx, r.Client, naming.OwnerRole, podLabels(pod), want); !isReplaced(err) {
+			failed = errors.Join(failed, err)
+		}
+	}
+	return failed
+}
+
+// execute carries out the action of one decision.
+func (r *readReplicas) execute(ctx context.Context, s *readScope, d readreplica.Decision) error {
+	if d.Action != readreplica.ActionNone && d.Action != readreplica.ActionApply {
+		logr.FromContextOrDiscard(ctx).Info("Acting on a read replica", naming.LogInstance, d.Name, naming.LogKind, d.Action,
+			"from", d.From, naming.LogReason, d.Message)
+	}
+	switch d.Action {
+	case readreplica.ActionCreatePVC:
+		return r.createPVC(ctx, s.scope, d.Name)
+	case readreplica.ActionClone, readreplica.ActionFollow, readreplica.ActionUpgrade, readreplica.ActionDiscard:
+		return r.command(ctx, s, d)
+	case readreplica.ActionApply:
+		return r.applyRevision(ctx, s, d.Name)
+	case readreplica.ActionDeletePod:
+		deleted, err := kube.DeleteExact(ctx, r.Client, s.readPods[d.Name])
+		if deleted && d.Revision != s.target.Name {
+			s.found.events = append(s.found.events, events.PodUpdated(d.Name, s.target.Name))
+		}
+		return err
+	case readreplica.ActionDeletePVC:
+		if claim := s.readClaims[d.Name]; claim != nil { // a PVC without the cluster's label is never deleted
+			_, err := kube.DeleteExact(ctx, r.Client, claim)
+			return err
+		}
+	case readreplica.ActionNone:
+	}
+	return nil
+}
+
+// command sends a command to the manager of a read replica.
+func (r *readReplicas) command(ctx context.Context, s *readScope, d readreplica.Decision) error {
+	ha, reported := s.ha(), s.observations[d.Name].Snapshot
+	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.addresses()}
+	incarnation := reported.GetMarker().GetIncarnation()
+	switch d.Action { //nolint:exhaustive // the other actions are not commands
+	case readreplica.ActionFollow:
+		order := &wire.RoleOrder{Order: header, Role: wire.Role_ROLE_REPLICA, Source: d.From}
+		if d.From != "" {
+			order.SourceHost, order.SourcePort = s.host(d.From), naming.PortMySQL
+		}
+		return r.send(ctx, s.scope, d.Name, order)
+	case readreplica.ActionClone:
+		err := r.send(ctx, s.scope, d.Name, &wire.CloneOrder{
+			Order: header, Donor: d.From, DonorHost: s.host(d.From), DonorPort: naming.PortMySQL, Reprovision: incarnation,
+		})
+		if err == nil {
+			s.found.events = append(s.found.events, events.ReadReplicaCloning(d.Name, d.From))
+		}
+		return err
+	}
+	return r.send(ctx, s.scope, d.Name, &wire.VersionOrder{
+		Order: header, Incarnation: incarnation, Version: reported.GetMysqlVersion(), Discard: d.Action == readreplica.ActionDiscard,
+	})
+}
+
+// applyRevision takes the next step of a change without a restart. The pod is marked first, so that a change that is
+// only partly applied is not mistaken for the previous revision.
+func (r *readReplicas) applyRevision(ctx context.Context, s *readScope, name string) error {
+	mark := func(value string) error {
+		return r.annotatePod(ctx, s.scope, name, func(meta *metav1.ObjectMeta) {
+			metav1.SetMetaDataAnnotation(meta, naming.AnnotationApplying, value)
+		})
+	}
+	marks := s.readPods[name].Annotations
+	if marks[naming.AnnotationApplying] == "" {
+		return mark(s.target.Name)
+	}
+	from, _ := revision.Stored(s.cluster, marks[naming.AnnotationRevision]) // isOnline has found it
+	result, err := r.applyOnline(ctx, s.scope, name, from, s.target)
+	switch {
+	case err != nil || result.State == rollout.OnlineInProgress:
+		return err
+	case result.State != rollout.OnlineDone:
+		return mark(applyFailed)
+	}
+	err = r.annotatePod(ctx, s.scope, name, func(meta *metav1.ObjectMeta) {
+		meta.Annotations[naming.AnnotationRevision] = s.target.Name
+		delete(meta.Annotations, naming.AnnotationApplying)
+	})
+	if err == nil {
+		s.found.events = append(s.found.events, events.InstanceUpdated(name, s.target.Name))
+	}
+	return err
+}
+
+// writeReadReplicaSet writes the StatefulSet and the PodDisruptionBudget, from the first read replica on.
+func (r *readReplicas) writeReadReplicaSet(ctx context.Context, s *readScope, pods int32) error {
+	if s.readSet == nil && pods == 0 || s.isTaken() || s.readSet != nil && s.readSet.DeletionTimestamp != nil {
+		return nil
+	}
+	in := s.in
+	in.Cluster, in.Replicas = s.target.Apply(s.cluster), &pods
+	if in.Platform.AssignsUsers {
+		var err error
+		if in.Platform.AssignsUsers, err = r.Client.NamespaceAssignsUsers(ctx, s.cluster.Namespace); err != nil {
+			return err
+		}
+	}
+	want, err := resources.ReadReplicaSet(in, s.readSet)
+	if err != nil {
+		return err
+	}
+	if s.readSet == nil {
+		resources.InheritInPVCTemplates(s.cluster, want)
+	}
+	var existing []*corev1.PodSpec
+	for _, pod := range s.pods {
+		existing = append(existing, &pod.Spec)
+	}
+	resources.SecureAddedContainers(want.Spec.Template.Spec, existing)
+	resources.InheritInPodTemplate(s.cluster, want.Spec.Template)
+	_, _, set := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.StatefulSets(), resources.Inherit(s.cluster, want))
+	_, _, budget := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.PodDisruptionBudgets(), resources.ReadReplicaBudget(s.cluster))
+	return errors.Join(set, budget)
+}
+
+// maintainReadReplicas expands their volumes and updates spec.inheritedMetadata on their pods and PVCs.
+func (r *readReplicas) maintainReadReplicas(ctx context.Context, s *readScope) error {
+	var failed error
+	owner := client.FieldOwner(naming.OwnerCluster)
+	// The members' condition reports a refusal. Asking again would read the StorageClass every second.
+	expandable := !hasConditionReason(s.cluster, mysqlv1.ReasonStorageGrowRefused)
+	for name, claim := range s.readClaims {
+		failed = errors.Join(failed, kube.PatchMetadata(ctx, r.Client, claim, resources.Inherited(s.cluster).SetOn, owner))
+		if expandable && claim.DeletionTimestamp == nil {
+			failed = errors.Join(failed, r.growClaim(ctx, s.scope, claim, s.wantedSize(name, claim)))
+		}
+	}
+	for _, pod := range s.readPods {
+		failed = errors.Join(failed, kube.PatchMetadata(ctx, r.Client, pod, resources.InheritedByPods(s.cluster).SetOn, owner))
+	}
+	return failed
+}
