@@ -7,6 +7,10 @@ BUNDLE_IMAGE ?= $(IMAGE_REGISTRY)/mysql-operator-bundle
 CATALOG_IMAGE ?= $(IMAGE_REGISTRY)/mysql-operator-catalog
 # The image that spec.version selects. The development cluster serves its own MySQL build under this name.
 MYSQL_IMAGE ?= docker.io/library/mysql
+# The default image of spec.router. It must equal DefaultImage in internal/resources/router.
+HAPROXY_IMAGE ?= docker.io/library/haproxy:3.2
+# The router of the end-to-end tests, made from Debian's haproxy. It exists only in the development cluster's registry.
+ROUTER_TEST_IMAGE ?= docker.io/keelson/haproxy-test:1
 # Holds the namespaces of each pod in the development cluster.
 PAUSE_IMAGE ?= docker.io/keelson/pause:1
 # The S3 server of the end-to-end tests (tools/versitygw). It exists only in the development cluster's registry.

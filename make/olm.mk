@@ -32,7 +32,7 @@ patches:
     apiVersion: apps/v1
     kind: Deployment
     metadata: {name: any}
-    spec: {template: {spec: {containers: [{name: manager, env: [$(foreach version,$(OLM_MYSQL),$(call olm_mysql,$(version))$(comma))]}]}}}
+    spec: {template: {spec: {containers: [{name: manager, env: [$(foreach version,$(OLM_MYSQL),$(call olm_mysql,$(version))$(comma)) {"name": "RELATED_IMAGE_HAPROXY", "value": "$(HAPROXY_IMAGE)"}]}]}}}
 endef
 export olm_kustomization
 

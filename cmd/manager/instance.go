@@ -22,6 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
+	"github.com/keelson-dev/mysql-operator/internal/instance/routing"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -67,6 +68,7 @@ func instanceComponents(cfg instance.Config) component.Set {
 		numbering.New(paths),
 		online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit}),
 		querylog.New(paths),
+		routing.New(paths, cfg.Namespace, cfg.Cluster),
 		scheduler.New(paths, cfg.Namespace+"/"+cfg.Cluster),
 	}
 }

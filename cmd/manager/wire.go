@@ -69,6 +69,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 			OperatorImage:     image,
 			MySQLRepository:   options.mysqlRepository,
 			MySQLImages:       relatedMySQLImages(os.Environ()),
+			RouterImage:       os.Getenv(relatedHAProxy),
 			OperatorNamespace: options.podNamespace,
 			ClusterDomain:     options.clusterDomain,
 			AssignsUsers:      features.AssignsUsers(),
@@ -81,7 +82,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		Plan:       planner.Plan,
 		Retries:    options.rateLimiter(),
 	}
-	if err := addBackupControllers(mgr, reconciler, pool); err != nil {
+	if err := errors.Join(addBackupControllers(mgr, reconciler, pool), addRouterController(mgr, reconciler, pool)); err != nil {
 		return err
 	}
 

@@ -34,7 +34,7 @@ func (m *Manager) serve(ctx context.Context) (<-chan error, error) {
 		address string
 		handler http.Handler
 	}{
-		{m.cfg.ProbesAddress, server.Probes(m.hub, m)},
+		{m.cfg.ProbesAddress, m.cfg.Components.WithEndpoints(server.Probes(m.hub, m))},
 		{m.cfg.MetricsAddress, server.Metrics(m.hub, m.usage, m.log, m.cfg.Components.Collectors()...)},
 	} {
 		l, err := lc.Listen(ctx, "tcp", h.address)

@@ -147,7 +147,7 @@ func (n ServerNames) Request(namespace, cluster, instance string) Request {
 		names = append(names, host, host+"."+cmp.Or(n.ClusterDomain, DefaultClusterDomain))
 	}
 	add(naming.InstanceHost(namespace, cluster, instance))
-	for _, service := range []string{naming.ServiceRW(cluster), naming.ServiceRO(cluster), naming.ServiceR(cluster)} {
+	for _, service := range []string{naming.ServiceRW(cluster), naming.ServiceRO(cluster), naming.ServiceR(cluster), naming.Router(cluster)} {
 		names = append(names, service, service+"."+namespace)
 		add(naming.ServiceHost(namespace, service))
 	}

@@ -112,7 +112,7 @@ func TestIssuedCertificate(t *testing.T) {
 			t.Errorf("Verify() for usage %v = %v", usage, err)
 		}
 	}
-	for _, host := range []string{"db-rw", "db-ro.shop", "db-r.shop.svc", "db-rw.shop.svc.cluster.local"} {
+	for _, host := range []string{"db-rw", "db-ro.shop", "db-r.shop.svc", "db-router.shop.svc", "db-rw.shop.svc.cluster.local"} {
 		if err := cert.VerifyHostname(host); err != nil {
 			t.Errorf("VerifyHostname(%s) = %v", host, err)
 		}

@@ -16,6 +16,15 @@ import (
 func minMemory() resource.Quantity { return resource.MustParse("512Mi") }
 
 func validateResources(r *corev1.ResourceRequirements, path *field.Path) field.ErrorList {
+	errs := validateRequirements(r, path)
+	if memory, ok := r.Limits[corev1.ResourceMemory]; ok && memory.Sign() >= 0 && memory.Cmp(minMemory()) < 0 {
+		errs = append(errs, field.Invalid(path.Child("limits").Key(string(corev1.ResourceMemory)), memory.String(), messageMemory))
+	}
+	return errs
+}
+
+// validateRequirements applies the rules for any container.
+func validateRequirements(r *corev1.ResourceRequirements, path *field.Path) field.ErrorList {
 	errs := slices.Concat(
 		validateQuantities(r.Limits, path.Child("limits")),
 		validateQuantities(r.Requests, path.Child("requests")),
@@ -25,9 +34,6 @@ func validateResources(r *corev1.ResourceRequirements, path *field.Path) field.E
 		if limit, ok := r.Limits[name]; ok && request.Cmp(limit) > 0 {
 			errs = append(errs, field.Invalid(path.Child("requests").Key(string(name)), request.String(), messageAboveLimit))
 		}
-	}
-	if memory, ok := r.Limits[corev1.ResourceMemory]; ok && memory.Sign() >= 0 && memory.Cmp(minMemory()) < 0 {
-		errs = append(errs, field.Invalid(path.Child("limits").Key(string(corev1.ResourceMemory)), memory.String(), messageMemory))
 	}
 	return errs
 }

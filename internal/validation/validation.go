@@ -50,6 +50,7 @@ func validateAdmitted(c *mysqlv1.MySQLCluster) field.ErrorList {
 		validateSettings(&c.Spec.MySQL, spec.Child("mysql")),
 		validateStorage(&c.Spec.Storage, spec.Child("storage")),
 		validateTexts(&c.Spec, spec),
+		validateRouter(c.Spec.Router, spec.Child("router")),
 		validateAutopilot(&c.Spec, spec.Child("autopilot")),
 		validateGrace(c.Spec.PodTemplate, spec.Child("podTemplate")),
 	)

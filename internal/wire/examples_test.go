@@ -75,6 +75,7 @@ func examples() map[string]proto.Message {
 		"ask-reply": &wire.AskReply{Instance: "db-1", Marker: markerOfReplica(), Gtid: &wire.GTIDs{Executed: uuid0 + ":1-7"}, SourceUuid: uuid0, Locked: []string{"keelson_repl_2"}},
 		"stopping":  &wire.AskReply{Instance: "db-1", StopRequested: true},
 		"lend":      &wire.LendCloneRequest{Recipient: "db-2"},
+		"set-reads": &wire.SetReadsRequest{Selected: true},
 		"watch":     &wire.WatchRequest{Standby: true},
 		"lent":      &wire.LendCloneReply{Ready: true},
 		"lent-with": &wire.LendCloneReply{Ready: true, Settings: map[string]string{"collation_server": "utf8mb4_unicode_ci"}},

@@ -5,6 +5,7 @@ package component
 import (
 	"context"
 	"database/sql"
+	"net/http"
 
 	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
@@ -51,6 +52,8 @@ type Registration struct {
 	Services []server.Service
 	// Collectors are added to the metrics endpoint. They must answer from a cache: a scrape waits for all collectors.
 	Collectors []prometheus.Collector
+	// Endpoints are added to the probe port, by path. They are not authenticated, so they must not change anything.
+	Endpoints map[string]http.Handler
 }
 
 // Set is the list of components of one manager.

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package router
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	mysqlv1ac "github.com/keelson-dev/mysql-operator/api/v1/applyconfiguration/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	build "github.com/keelson-dev/mysql-operator/internal/resources/router"
+)
+
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlclusters/status,verbs=patch
+
+// facts is what the condition is computed from.
+type facts struct {
+	cluster    *mysqlv1.MySQLCluster
+	platform   resources.Platform
+	pods       []corev1.Pod // the instances
+	deployment *appsv1.Deployment
+	failed     error
+}
+
+// condition returns RouterReady. Its messages omit the number of pods, so that autoscaling does not write the status.
+func (f facts) condition() kube.Condition {
+	c := kube.Condition{Type: mysqlv1.ConditionRouterReady, Status: metav1.ConditionFalse}
+	switch old := f.podsWithoutRoleEndpoint(); {
+	case f.failed != nil:
+		c.Reason, c.Message = mysqlv1.ReasonRouterFailed, f.failed.Error()
+	case hibernates(f.cluster):
+		c.Reason, c.Message = mysqlv1.ReasonHibernated, "the router has no pods while the cluster hibernates"
+	case len(old) > 0:
+		c.Reason = mysqlv1.ReasonRestartRequired
+		c.Message = "the router sends no connections to pods created by an earlier release: " + strings.Join(old, ", ") +
+			"; restart them one at a time with kubectl mysql restart"
+	case f.deployment.Status.AvailableReplicas == 0:
+		c.Reason, c.Message = mysqlv1.ReasonRouterUnavailable, "no router pod is available: "+f.whyUnavailable()
+	default:
+		c.Status, c.Reason = metav1.ConditionTrue, mysqlv1.ReasonRouterAvailable
+		c.Message = fmt.Sprintf("%s accepts writes on port %d and reads on port %d",
+			naming.Router(f.cluster.Name), naming.PortRouterWrites, naming.PortRouterReads)
+	}
+	return c
+}
+
+// podsWithoutRoleEndpoint returns the pods of release 0.2.0. The role endpoint and backups came with the same release.
+func (f facts) podsWithoutRoleEndpoint() []string {
+	var names []string
+	for _, pod := range f.pods {
+		if _, member := naming.Ordinal(f.cluster.Name, pod.Name); member && pod.Annotations[naming.AnnotationServesBackups] == "" {
+			names = append(names, pod.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+func (f facts) whyUnavailable() string {
+	for _, c := range f.deployment.Status.Conditions {
+		if c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue {
+			return c.Message
+		}
+	}
+	return fmt.Sprintf("a new pod waits until it reaches an instance in the DNS domain %s; if this persists, check `kubectl describe pod -l %s=%s`",
+		build.Domain(f.platform), naming.LabelRouterOf, f.cluster.Name)
+}
+
+// report writes the condition if it has changed, or removes it if want is nil.
+func (r *Reconciler) report(ctx context.Context, cluster *mysqlv1.MySQLCluster, want *kube.Condition) error {
+	stored := meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionRouterReady))
+	status := mysqlv1ac.MySQLClusterStatus()
+	var next *metav1.Condition
+	if want != nil {
+		next = meta.FindStatusCondition(kube.SetCondition(cluster.Status.Conditions, *want, cluster.Generation, r.Clock.Now()), string(want.Type))
+		status.WithConditions(metav1ac.Condition().
+			WithType(next.Type).WithStatus(next.Status).WithObservedGeneration(next.ObservedGeneration).
+			WithLastTransitionTime(next.LastTransitionTime).WithReason(next.Reason).WithMessage(next.Message))
+	}
+	if equality.Semantic.DeepEqual(stored, next) {
+		return nil
+	}
+	// Server-side apply with its own field owner leaves the rest of the status alone.
+	applied := mysqlv1ac.MySQLCluster(cluster.Name, cluster.Namespace).WithUID(cluster.UID).WithStatus(status)
+	err := r.Client.Status().Apply(ctx, applied, client.FieldOwner(naming.OwnerRouter), client.ForceOwnership)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("write the condition %s: %w", mysqlv1.ConditionRouterReady, err)
+	}
+	return nil
+}

@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package router
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/testing/kubeapi"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+var server kubeapi.Server
+
+func TestMain(m *testing.M) { server.Main(m) }
+
+// managers records what the instances are told.
+type managers struct {
+	mu   sync.Mutex
+	told map[string]bool
+	err  error
+}
+
+func (m *managers) SetReads(_ context.Context, key instances.Key, request *wire.SetReadsRequest) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.told[key.Instance] = request.GetSelected()
+	return m.err
+}
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// fixture is a cluster on a real API server, and a reconciler whose writes are recorded.
+type fixture struct {
+	*testing.T
+	api        client.Client
+	cluster    *mysqlv1.MySQLCluster
+	reconciler *Reconciler
+	managers   managers
+	writes     []string
+}
+
+func newFixture(t *testing.T) *fixture {
+	t.Helper()
+	f := &fixture{T: t, api: server.Client(t), cluster: &mysqlv1.MySQLCluster{}}
+	config := rest.CopyConfig(server.Config(t))
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(r *http.Request) (*http.Response, error) {
+			if r.Method != http.MethodGet {
+				f.writes = append(f.writes, r.Method+" "+r.URL.Path)
+			}
+			return next.RoundTrip(r)
+		})
+	})
+	recorded, err := client.New(config, client.Options{Scheme: kubeapi.Scheme(t)})
+	f.must(err)
+	f.reconciler = &Reconciler{Client: kube.NewClient(recorded, recorded), Instances: &f.managers, Clock: clock.RealClock{}}
+	f.cluster.Namespace, f.cluster.Name = server.Namespace(t), "db"
+	f.cluster.Spec = mysqlv1.MySQLClusterSpec{Version: "9.7.4", Router: &mysqlv1.RouterSpec{}}
+	f.cluster.Spec.Storage.Size = resource.MustParse("1Gi")
+	f.must(f.api.Create(t.Context(), f.cluster))
+	return f
+}
+
+func (f *fixture) must(err error) {
+	f.Helper()
+	if err != nil {
+		f.Fatal(err)
+	}
+}
+
+func merge(patch string) client.Patch { return client.RawPatch(types.MergePatchType, []byte(patch)) }
+
+// reconcile applies a patch to the cluster, reconciles it, and checks the reason of its condition.
+func (f *fixture) reconcile(patch string, want mysqlv1.Reason) ctrl.Result {
+	f.Helper()
+	f.must(f.api.Patch(f.Context(), f.cluster, merge(patch)))
+	f.writes, f.managers.told = nil, map[string]bool{}
+	key := client.ObjectKeyFromObject(f.cluster)
+	result, err := f.reconciler.Reconcile(f.Context(), ctrl.Request{NamespacedName: key})
+	f.must(err)
+	f.cluster = &mysqlv1.MySQLCluster{}
+	f.must(f.api.Get(f.Context(), key, f.cluster))
+	got := meta.FindStatusCondition(f.cluster.Status.Conditions, string(mysqlv1.ConditionRouterReady))
+	if got == nil && want != "" || got != nil && got.Reason != string(want) {
+		f.Errorf("after %s the condition is %+v, want the reason %q", patch, got, want)
+	}
+	return result
+}
+
+func (f *fixture) deployment(wantReplicas int32) *appsv1.Deployment {
+	f.Helper()
+	d, err := f.reconciler.findDeployment(f.Context(), f.cluster)
+	f.must(err)
+	if *d.Spec.Replicas != wantReplicas {
+		f.Errorf("the Deployment has %d replicas, want %d", *d.Spec.Replicas, wantReplicas)
+	}
+	return d
+}
+
+func (f *fixture) expectObjects(want int) {
+	f.Helper()
+	got := 0
+	for _, list := range []client.ObjectList{
+		&appsv1.DeploymentList{},
+		&autoscalingv2.HorizontalPodAutoscalerList{},
+		&corev1.ConfigMapList{},
+		&corev1.ServiceList{},
+		&networkingv1.NetworkPolicyList{},
+		&policyv1.PodDisruptionBudgetList{},
+	} {
+		f.must(f.api.List(f.Context(), list, client.InNamespace(f.cluster.Namespace), client.HasLabels{naming.LabelRouterOf}))
+		got += meta.LenList(list)
+	}
+	if got != want {
+		f.Errorf("the router has %d objects, want %d", got, want)
+	}
+}
+
+func (f *fixture) expectRest(reason mysqlv1.Reason) {
+	f.Helper()
+	if result := f.reconcile(`{}`, reason); len(f.writes)+len(f.managers.told) > 0 || !result.IsZero() {
+		f.Errorf("at rest: writes %v, calls %v, result %+v", f.writes, f.managers.told, result)
+	}
+}
+
+func TestObjectsFollowTheSpec(t *testing.T) {
+	f := newFixture(t)
+	f.reconcile(`{}`, mysqlv1.ReasonRouterUnavailable)
+	f.expectObjects(6)
+	f.expectRest(mysqlv1.ReasonRouterUnavailable)
+	f.must(f.api.Status().Patch(t.Context(), f.deployment(2), merge(`{"status":{"replicas":2,"readyReplicas":1,"availableReplicas":1}}`)))
+	f.reconcile(`{"spec":{"networkPolicy":{"enabled":false}}}`, mysqlv1.ReasonRouterAvailable)
+	f.expectObjects(4)
+	f.reconcile(`{"spec":{"networkPolicy":null,"router":{"maxReplicas":3}}}`, mysqlv1.ReasonRouterAvailable)
+	f.expectObjects(7)
+	f.reconcile(`{"metadata":{"annotations":{"`+naming.AnnotationPaused+`":"true"}},"spec":{"router":null}}`, mysqlv1.ReasonRouterAvailable)
+	f.expectObjects(7)
+	f.reconcile(`{"metadata":{"annotations":null}}`, "")
+	f.expectObjects(0)
+	f.expectRest("")
+}
+
+func TestReplicaCountIsLeftToTheAutoscaler(t *testing.T) {
+	const waiting = mysqlv1.ReasonRouterUnavailable
+	f := newFixture(t)
+	f.reconcile(`{"spec":{"router":{"replicas":3}}}`, waiting)
+	f.reconcile(`{"spec":{"router":{"replicas":2,"maxReplicas":6}}}`, waiting)
+	f.must(f.api.Patch(t.Context(), f.deployment(3), merge(`{"spec":{"replicas":5}}`), client.FieldOwner("autoscaler")))
+	f.expectRest(waiting)
+	f.reconcile(`{"spec":{"router":{"image":"example.com/haproxy:3"}}}`, waiting)
+	f.deployment(5)
+
+	f.must(f.api.Status().Patch(t.Context(), f.cluster, merge(`{"status":{"scaling":{"step":"`+string(mysqlv1.ScalingClosing)+`"}}}`)))
+	f.reconcile(`{}`, mysqlv1.ReasonHibernated)
+	f.deployment(0)
+	f.must(f.api.Status().Patch(t.Context(), f.cluster, merge(`{"status":{"scaling":null}}`)))
+	f.reconcile(`{}`, waiting)
+	f.must(f.api.Patch(t.Context(), f.deployment(2), merge(`{"spec":{"replicas":4}}`), client.FieldOwner("autoscaler")))
+	f.reconcile(`{"spec":{"router":{"maxReplicas":null}}}`, waiting)
+	f.deployment(2)
+	f.expectObjects(6)
+}
+
+func TestServiceOfAnotherApplicationIsLeftAlone(t *testing.T) {
+	f := newFixture(t)
+	other := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "db-router"},
+		Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
+	}
+	f.must(f.api.Create(t.Context(), other))
+	version := other.ResourceVersion
+	if f.reconcile(`{}`, mysqlv1.ReasonRouterFailed).RequeueAfter == 0 {
+		t.Error("the failed write is not retried")
+	}
+	f.reconcile(`{"spec":{"router":null}}`, "")
+	f.must(f.api.Get(t.Context(), client.ObjectKeyFromObject(other), other))
+	if other.ResourceVersion != version {
+		t.Errorf("the Service was changed: %+v", other)
+	}
+}
+
+func TestInstancesLearnTheSelectionOfTheReadService(t *testing.T) {
+	const old = mysqlv1.ReasonRestartRequired // the pod lacks the annotation of this release
+	f := newFixture(t)
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "db-1", Labels: resources.Labels(f.cluster)},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "mysql", Image: "mysql"}}},
+	}
+	f.must(f.api.Create(t.Context(), pod))
+	for _, step := range []struct {
+		label string
+		err   error
+	}{{`null`, nil}, {`"ro"`, errors.New("timed out")}, {`null`, nil}, {`"ro"`, nil}} {
+		f.must(f.api.Patch(t.Context(), pod, merge(`{"metadata":{"labels":{"`+naming.LabelTraffic+`":`+step.label+`}}}`)))
+		f.managers.err = step.err
+		if result := f.reconcile(`{}`, old); result.IsZero() != (step.err == nil) {
+			t.Errorf("%+v: result %+v", step, result)
+		}
+		if diff := cmp.Diff(map[string]bool{"db-1": step.label != `null`}, f.managers.told); diff != "" {
+			t.Errorf("%+v: %s", step, diff)
+		}
+	}
+	f.expectRest(old)
+}
+
+func TestInvalidRouterIsRejectedWithAMessage(t *testing.T) {
+	f := newFixture(t)
+	for router, want := range map[string]string{
+		`{"replicas":0}`:                                              "greater than or equal to 1",
+		`{"maxReplicas":1}`:                                           "maxReplicas may not be less than replicas",
+		`{"replicas":4,"maxReplicas":3}`:                              "maxReplicas may not be less than replicas",
+		`{"targetCPU":50}`:                                            "set maxReplicas, or remove targetCPU",
+		`{"maxReplicas":3,"targetCPU":0}`:                             "greater than or equal to 1",
+		`{"image":"haproxy 3"}`:                                       "white space",
+		`{"resources":{"limits":{"memory":"64"}}}`:                    "at least 32Mi",
+		`{"resources":{"requests":{"cpu":"2"},"limits":{"cpu":"1"}}}`: "greater than the limit",
+		`{"maxReplicas":3,"resources":{"requests":{"cpu":"0"}}}`:      "must be greater than zero",
+	} {
+		changed := f.cluster.DeepCopy()
+		err := f.api.Patch(t.Context(), changed, merge(`{"spec":{"router":`+router+`}}`), client.DryRunAll)
+		if err == nil {
+			err = validation.ValidateUpdate(f.cluster, changed).ToAggregate() // as the webhook does
+		}
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", router, err, want)
+		}
+	}
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package routing
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/server"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+const (
+	// selectedFile exists while the -ro Service selects the pod. It is on the run volume, so that it survives a restart
+	// of the container, as the pod's label does.
+	selectedFile = "serves-reads"
+	fileMode     = 0o640
+)
+
+// New returns the component, its gRPC service and its endpoints.
+func New(paths layout.Paths, namespace, cluster string) component.Registration {
+	s := &service{path: filepath.Join(paths.Run, selectedFile), answer: naming.RoleAnswer(namespace, cluster)}
+	return component.Registration{
+		Name:      "routing",
+		Component: s,
+		Services: []server.Service{{
+			Desc: &wire.Routing_ServiceDesc, Impl: s, Callers: map[string][]string{"SetReads": {naming.IdentityOperator}},
+		}},
+		Endpoints: map[string]http.Handler{
+			naming.RoleEndpointPrimary: s.endpoint(forWrites),
+			naming.RoleEndpointReplica: s.endpoint(func(latest *wire.Snapshot) verdict { return forReads(latest, s.selected()) }),
+		},
+	}
+}
+
+type service struct {
+	wire.UnimplementedRoutingServer
+	path, answer string
+	// env is nil until Run has been called.
+	env atomic.Pointer[component.Env]
+}
+
+// Run implements component.Component. It only gives the endpoints access to the snapshot.
+func (s *service) Run(_ context.Context, env component.Env) error {
+	s.env.Store(&env)
+	return nil
+}
+
+// SetReads implements wire.RoutingServer.
+func (s *service) SetReads(_ context.Context, request *wire.SetReadsRequest) (*wire.SetReadsReply, error) {
+	var err error
+	if request.GetSelected() {
+		err = os.WriteFile(s.path, nil, fileMode)
+	} else if err = os.Remove(s.path); errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	if err != nil {
+		return nil, status.Errorf(codes.Internal, "store whether the instance serves reads: %v", err)
+	}
+	return &wire.SetReadsReply{}, nil
+}
+
+func (s *service) selected() bool {
+	_, err := os.Stat(s.path)
+	return err == nil
+}
+
+func (s *service) latest() *wire.Snapshot {
+	env := s.env.Load()
+	if env == nil {
+		return nil
+	}
+	latest, _ := env.Latest()
+	return latest
+}
+
+func (s *service) endpoint(decide func(*wire.Snapshot) verdict) http.Handler {
+	var mu sync.Mutex
+	var served time.Time
+	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		v, now := decide(s.latest()), time.Now()
+		mu.Lock()
+		if v = withGrace(v, served, now); v == serve {
+			served = now
+		}
+		mu.Unlock()
+		switch v {
+		case serve:
+			_, _ = w.Write([]byte(s.answer + "\n")) // fails only if the client has disconnected
+		case drain:
+			http.Error(w, "no new connections", int(v))
+		case down:
+			http.Error(w, "not serving", int(v))
+		}
+	})
+}

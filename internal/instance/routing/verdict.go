@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package routing
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// verdict is an answer to the router, as an HTTP status.
+type verdict int
+
+const (
+	serve verdict = http.StatusOK
+	drain verdict = http.StatusNotFound
+	down  verdict = http.StatusServiceUnavailable
+)
+
+// grace is how long an instance that has stopped serving answers drain instead of down. HAProxy stops new connections
+// after one drain answer, but only after several down answers. It also lets sessions survive one slow ping.
+const grace = 2 * time.Second
+
+// forWrites keeps the sessions of a closed primary. Closing them would interrupt the commits that a switchover is
+// waiting for.
+func forWrites(s *wire.Snapshot) verdict {
+	switch {
+	case s.GetMarker().GetRole() != wire.Role_ROLE_PRIMARY || s.GetServer() == nil:
+		return down
+	case s.GetServer().GetOpen() && !s.GetMarker().GetDrain():
+		return serve
+	}
+	return drain
+}
+
+// forReads matches the -ro Service: a pod gets connections while it is selected, Ready and not terminating, and keeps
+// its sessions when it is no longer selected.
+func forReads(s *wire.Snapshot, selected bool) verdict { //nolint:revive // input data, not a mode flag
+	switch {
+	case !s.GetReady():
+		return down
+	case selected && s.GetMarker().GetRole() == wire.Role_ROLE_REPLICA && !s.GetStopRequested():
+		return serve
+	}
+	return drain
+}
+
+// withGrace returns the answer of an endpoint that last answered serve at the given time.
+func withGrace(v verdict, served, now time.Time) verdict {
+	if v == down && now.Sub(served) < grace {
+		return drain
+	}
+	return v
+}
