@@ -77,6 +77,13 @@ cluster-load-s3: $(TOOL_versitygw)
 	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$(ROOT)/_output/s3.tar' >&2
 	@echo '$(S3_IMAGE)'
 
+# Prints the image name.
+.PHONY: cluster-load-router
+cluster-load-router: ## Load the router's test image, made from Debian's haproxy, into the cluster's registry.
+	@$(DEVIMAGES) haproxy --image '$(ROUTER_TEST_IMAGE)' --out '$(ROOT)/_output/haproxy.tar' >&2
+	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$(ROOT)/_output/haproxy.tar' >&2
+	@echo '$(ROUTER_TEST_IMAGE)'
+
 # The archives stay in the cache. Prints the versions.
 .PHONY: cluster-load-mysql
 cluster-load-mysql: ## Load the images of MYSQL_VERSIONS="8.0.32 …" into the cluster's registry; needs micromamba.

@@ -27,6 +27,14 @@ e2e-core: $(TOOL_gotestsum) ## Run the core end-to-end tests.
 # hack/on-cluster loads the other MySQL versions only for these targets.
 e2e e2e-upgrade: export LOAD_MYSQL_VERSIONS = 1
 
+# The router's image, and metrics-server for its autoscaler, are also needed only by some targets.
+e2e e2e-router bench-router: export LOAD_ROUTER = 1
+e2e e2e-router: export ADDONS = kube-router,metrics-server
+
+.PHONY: e2e-router
+e2e-router: $(TOOL_gotestsum) ## Run the end-to-end tests of the router.
+	$(call on_cluster,$(call gotest,e2e-router,.,-tags e2e -count=1 -timeout 40m -run "^TestRouter" ./test/e2e))
+
 .PHONY: e2e-upgrade
 e2e-upgrade: $(TOOL_gotestsum) ## Run the end-to-end tests that change the MySQL version; needs micromamba.
 	$(call on_cluster,$(call gotest,e2e-upgrade,.,-tags e2e -count=1 -timeout 60m -run "^TestUpgrade" ./test/e2e))
@@ -72,6 +80,10 @@ bench-switchover: ## Measure the write gap and the steps of a switchover (RUNS=�
 .PHONY: bench-rollout
 bench-rollout: ## Measure the write gap and the duration of a rolling restart, against a plain StatefulSet (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestRollout$$" ./test/bench)
+
+.PHONY: bench-router
+bench-router: ## Measure the write gap of a node drain with and without the router (RUNS=…).
+	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestRouterDrain$$" ./test/bench)
 
 .PHONY: bench-commit
 bench-commit: ## Measure commit latency and throughput, against other replication modes (RUNS=…).
