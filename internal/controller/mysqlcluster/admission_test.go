@@ -72,6 +72,14 @@ func TestInvalidSpecIsRejectedWithAMessage(t *testing.T) {
 			func(c *mysqlv1.MySQLCluster) { c.Name = "1db" },
 			"must be a DNS label that begins with a letter",
 		},
+		"the name of another cluster's read replicas": {
+			func(c *mysqlv1.MySQLCluster) { c.Name = "db--read" },
+			"may not end in --read",
+		},
+		"too many read replicas": {
+			func(c *mysqlv1.MySQLCluster) { c.Spec.ReadReplicas = 9 },
+			"spec.readReplicas",
+		},
 		"minInSync above replicas": {
 			func(c *mysqlv1.MySQLCluster) { c.Spec.Replication.MinInSync = new(int32(4)) },
 			"spec.replication.minInSync: Invalid value: 4: replication.minInSync may not be greater than replicas: the primary would never accept writes",

@@ -395,6 +395,9 @@ metadata:
 spec:
   maxUnavailable: 1
   selector:
+    matchExpressions:
+    - key: mysql.keelson.dev/read-replica
+      operator: DoesNotExist
     matchLabels:
       mysql.keelson.dev/cluster: db
   unhealthyPodEvictionPolicy: AlwaysAllow
