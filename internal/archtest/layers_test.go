@@ -47,7 +47,7 @@ var layers = []row{
 	{path: "internal/version", layer: layerVocabulary, ban: []string{"sigs.k8s.io/controller-runtime", "database/sql", "net/http"}, why: "names and values only"},
 	{path: "internal/timezone", layer: layerVocabulary, ban: outside, why: "the content of MySQL's time zone tables"},
 	{path: "internal/signals", layer: layerVocabulary, ban: outside, why: "what instances measure and find for the autopilot"},
-	{path: "internal/wire", layer: layerVocabulary, ban: []string{"k8s.io/", "sigs.k8s.io/", "database/sql"}, why: "the protocol between operator and instances"},
+	{path: "internal/wire", layer: layerVocabulary, may: []string{"internal/signals"}, ban: []string{"k8s.io/", "sigs.k8s.io/", "database/sql"}, why: "the protocol between operator and instances"},
 
 	{path: "internal/planner", layer: layerDecisions, may: []string{"internal/gtid", "internal/version"}, ban: outside, why: "decides, never acts"},
 	{path: "internal/rollout", layer: layerDecisions, ban: outside, why: "decides which pod restarts, never acts"},
@@ -58,6 +58,7 @@ var layers = []row{
 	{path: "internal/resize", layer: layerDecisions, may: []string{"internal/naming"}, ban: clients, why: "decides how a pod is resized, never acts"},
 	{path: "internal/rollout/upgrade", layer: layerDecisions, may: []string{"internal/version"}, ban: outside, why: "decides on version changes, never acts"},
 	{path: "internal/mycnf", layer: layerDecisions, may: []string{"internal/gtid", "internal/version"}, ban: outside, why: "settings in, text out"},
+	{path: "internal/advice", layer: layerDecisions, may: []string{"api", "internal/signals"}, ban: clients, why: "turns findings into recommendations"},
 	{path: "internal/backup/plan", layer: layerDecisions, may: []string{"internal/gtid", "internal/version"}, ban: outside, why: "decides, never acts"},
 	{path: "internal/backup/spec", layer: layerDecisions, may: []string{"api", "internal/naming", "internal/version"}, ban: clients, why: "interprets backup settings"},
 	{path: "internal/autopilot/advise", layer: layerDecisions, may: []string{"internal/signals", "internal/gtid", "internal/version"}, ban: outside, why: "proposes, never acts"},

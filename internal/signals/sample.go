@@ -18,7 +18,7 @@ type Sample struct {
 	// SlowDisk is the instance's slow-disk report at the end of the interval.
 	SlowDisk bool
 
-	// Statements counts the client statements that finished, and StatementSeconds is their total duration. Neither
+	// Statements counts the client statements that finished, and StatementSeconds is the time spent in all. Neither
 	// includes the applier or the instance manager.
 	Statements       int64
 	StatementSeconds float64

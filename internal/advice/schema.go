@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package advice
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/signals"
+)
+
+// The functions in this file take only reports that have a Schema.
+
+func redundantIndexes(reports []signals.Report) (found []recommendation) {
+	for _, r := range reports {
+		for _, x := range r.Schema.Redundant {
+			table := quote(x.Schema, x.Table)
+			found = append(found, recommendation{
+				Job: mysqlv1.JobAdvice, Subject: quote(x.Schema, x.Table, x.Name),
+				Message: fmt.Sprintf("Index %s of %s is redundant, and slows down writes. Drop it unless an index hint names it",
+					quote(x.Name), table),
+				Evidence: fmt.Sprintf("Index %s starts with the same columns", quote(x.CoveredBy)),
+				SQL:      fmt.Sprintf("ALTER TABLE %s DROP INDEX %s;", table, quote(x.Name)),
+			})
+		}
+	}
+	return found
+}
+
+// unusedIndexes returns those that every instance reports, because an index may serve only the reads on one replica.
+func unusedIndexes(reports []signals.Report) (found []recommendation) {
+	for _, x := range reports[0].Schema.Unused {
+		if slices.ContainsFunc(reports, func(r signals.Report) bool { return !slices.Contains(r.Schema.Unused, x) }) {
+			continue
+		}
+		table := quote(x.Schema, x.Table)
+		found = append(found, recommendation{
+			Job: mysqlv1.JobAdvice, Subject: quote(x.Schema, x.Table, x.Name),
+			Message: fmt.Sprintf("Index %s of %s is unused, and slows down writes. Make it invisible, and drop it if no query "+
+				"becomes slower", quote(x.Name), table),
+			Evidence: "No instance has read it in 30 days of uptime",
+			SQL:      fmt.Sprintf("ALTER TABLE %s ALTER INDEX %s INVISIBLE;", table, quote(x.Name)),
+		})
+	}
+	return found
+}
+
+func autoIncrements(reports []signals.Report) (found []recommendation) {
+	for _, r := range reports {
+		for _, c := range r.Schema.AutoIncrements {
+			found = append(found, autoIncrement(c))
+		}
+	}
+	return found
+}
+
+func autoIncrement(c signals.AutoIncrement) recommendation {
+	table := quote(c.Schema, c.Table)
+	r := recommendation{
+		Job: mysqlv1.JobAdvice, Subject: quote(c.Schema, c.Table, c.Column),
+		Message:  fmt.Sprintf("Column %s of %s is running out of AUTO_INCREMENT values, after which inserts fail. ", quote(c.Column), table),
+		Evidence: fmt.Sprintf("It has used %d%% of the range of %s", c.Percent, strings.ToUpper(c.Type)),
+	}
+	wider := "BIGINT"
+	switch {
+	case c.Type == "bigint unsigned":
+		r.Message += "There is no larger integer type, so renumber the rows"
+		return r
+	case c.Type == "bigint", strings.HasSuffix(c.Type, "unsigned"):
+		wider += " UNSIGNED"
+	}
+	r.Message += "Widen it and the columns that refer to it. The statement copies the table and blocks writes to it " +
+		"meanwhile; add any COMMENT or INVISIBLE attribute that the column has"
+	r.SQL = fmt.Sprintf("ALTER TABLE %s MODIFY %s %s NOT NULL AUTO_INCREMENT;", table, quote(c.Column), wider)
+	return r
+}
