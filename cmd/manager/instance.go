@@ -23,6 +23,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
 	"github.com/keelson-dev/mysql-operator/internal/instance/routing"
+	"github.com/keelson-dev/mysql-operator/internal/instance/sampler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -63,11 +64,13 @@ func runInstance(args []string) error {
 // instanceComponents constructs the components that run beside the manager's loop. Register new ones here.
 func instanceComponents(cfg instance.Config) component.Set {
 	paths := cfg.Paths
+	sampling, inspecting := sampler.New(paths)
 	return component.Set{
 		binloghold.New(paths),
 		numbering.New(paths),
 		online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit}),
 		querylog.New(paths),
+		sampling, inspecting,
 		routing.New(paths, cfg.Namespace, cfg.Cluster),
 		scheduler.New(paths, cfg.Namespace+"/"+cfg.Cluster),
 	}
