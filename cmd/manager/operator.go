@@ -18,16 +18,13 @@ import (
 	"k8s.io/apimachinery/pkg/selection"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
-	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
-	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
-	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -44,9 +41,9 @@ func runOperator(args []string) error {
 	if err != nil {
 		return err
 	}
-	ctrl.SetLogger(zap.New(zap.UseFlagOptions(&options.logging)))
+	ctrl.SetLogger(newLogger(&options.logging))
 
-	if proxies := ignoredProxies(); len(proxies) > 0 {
+	if proxies := ignoredProxies(); len(proxies) > 0 && options.audit.URL == "" {
 		ctrl.Log.WithName("setup").Info("Ignoring the proxy settings, because the operator connects only within the cluster", "ignored", proxies)
 	}
 	if err := exemptAPIServer(); err != nil {
@@ -169,6 +166,16 @@ func synced(informers cache.Informers) healthz.Checker {
 	}
 }
 
+// addProbes names each check for what it tests; ?verbose lists the names. Liveness depends on nothing outside the
+// process, because a restart would not fix the API server or the audit sink, and would delay a failover.
+func addProbes(mgr ctrl.Manager) error {
+	if err := errors.Join(mgr.AddHealthzCheck("ping", healthz.Ping), mgr.AddReadyzCheck("caches", synced(mgr.GetCache()))); err != nil {
+		return fmt.Errorf("add health checks: %w", err)
+	}
+
+	return nil
+}
+
 func startOperator(ctx context.Context, config *rest.Config, options *operatorOptions) error {
 	if err := awaitAPIServer(ctx, config, options.probeAddress); err != nil || ctx.Err() != nil {
 		return err
@@ -178,18 +185,19 @@ func startOperator(ctx context.Context, config *rest.Config, options *operatorOp
 	if err != nil {
 		return err
 	}
-	auditor := &audit.Recorder{Log: ctrl.Log.WithName("audit"), Clock: clock.RealClock{}}
+	auditor, stopAudit, err := startAudit(ctx, mgr, options.audit)
+	if err != nil {
+		return err
+	}
+	defer stopAudit()
 	if err := addControllers(ctx, mgr, options, auditor); err != nil {
 		return err
 	}
-	if err := addWebhooks(ctx, mgr, options, served); err != nil {
+	if err := addWebhooks(ctx, mgr, options, served, auditor); err != nil {
 		return err
 	}
-	if err := mgr.AddHealthzCheck("healthz", healthz.Ping); err != nil {
-		return fmt.Errorf("add health check: %w", err)
-	}
-	if err := mgr.AddReadyzCheck("readyz", synced(mgr.GetCache())); err != nil {
-		return fmt.Errorf("add readiness check: %w", err)
+	if err := addProbes(mgr); err != nil {
+		return err
 	}
 	ctrl.Log.WithName("setup").Info("Starting manager", "version", version, "namespaces", options.watchNamespaces)
 	if err := mgr.Start(ctx); err != nil {

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"flag"
@@ -19,6 +20,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/olm"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
@@ -46,6 +48,7 @@ type operatorOptions struct {
 	podName         string
 	podNamespace    string
 	conditionName   string
+	audit           audit.SinkConfig
 	logging         zap.Options
 }
 
@@ -75,6 +78,7 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 	if err := o.bindInfrastructureFlags(flags, getenv); err != nil {
 		return nil, err
 	}
+	o.bindAuditFlags(flags, getenv)
 	o.logging.TimeEncoder = zapcore.RFC3339NanoTimeEncoder // a failover takes less than a second
 	o.logging.BindFlags(flags)
 	if err := flags.Parse(args); err != nil {
@@ -87,7 +91,7 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 
 	o.clusterDomain = strings.ToLower(strings.TrimSuffix(o.clusterDomain, "."))
 
-	return o, errors.Join(o.validate(), o.lease.validate(), validateClusterDomain(o.clusterDomain))
+	return o, errors.Join(o.validate(), o.lease.validate(), o.audit.Validate(), validateClusterDomain(o.clusterDomain))
 }
 
 // bindInfrastructureFlags adds the flags that depend on the Kubernetes cluster. Their defaults come from environment
@@ -108,6 +112,16 @@ func (o *operatorOptions) bindInfrastructureFlags(flags *flag.FlagSet, getenv fu
 	}
 
 	return nil
+}
+
+// bindAuditFlags adds the flags of the audit sink. Their defaults come from environment variables, because OLM cannot
+// set flags.
+func (o *operatorOptions) bindAuditFlags(flags *flag.FlagSet, getenv func(string) string) {
+	flags.StringVar(&o.audit.URL, "audit-sink-url", "", "URL of an Elasticsearch-compatible server that receives the audit records. If empty, they are only logged. Defaults to AUDIT_SINK_URL.")
+	o.audit.URL = getenv("AUDIT_SINK_URL") // not the flag's default, because the help would print a password in it
+	flags.StringVar(&o.audit.Index, "audit-sink-index", cmp.Or(getenv("AUDIT_SINK_INDEX"), audit.DefaultIndex), "Index, alias or data stream for the audit records. Defaults to AUDIT_SINK_INDEX.")
+	flags.StringVar(&o.audit.CredentialsPath, "audit-sink-credentials-path", getenv("AUDIT_SINK_CREDENTIALS_PATH"), "Directory with the file apiKey, or with username and password, for the audit sink. Defaults to AUDIT_SINK_CREDENTIALS_PATH.")
+	flags.StringVar(&o.audit.CAFile, "audit-sink-ca-file", getenv("AUDIT_SINK_CA_FILE"), "PEM file with the CAs of the audit sink. If empty, the system's CAs are used. Defaults to AUDIT_SINK_CA_FILE.")
 }
 
 func validateClusterDomain(domain string) error {

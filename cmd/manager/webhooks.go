@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 
+	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/controller/webhookcerts"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 	webhookv1 "github.com/keelson-dev/mysql-operator/internal/webhook/v1"
@@ -34,7 +35,7 @@ func (o *operatorOptions) webhookServer(served *pki.Store) webhook.Server {
 }
 
 // addWebhooks serves admission and conversion, on every replica.
-func addWebhooks(ctx context.Context, mgr ctrl.Manager, options *operatorOptions, served *pki.Store) error {
+func addWebhooks(ctx context.Context, mgr ctrl.Manager, options *operatorOptions, served *pki.Store, auditor *audit.Recorder) error {
 	log := ctrl.Log.WithName("setup")
 	if !options.servesWebhooks() {
 		log.Info("Webhooks are not served: they are disabled, or the operator runs outside a pod without --webhook-cert-path")
@@ -52,6 +53,7 @@ func addWebhooks(ctx context.Context, mgr ctrl.Manager, options *operatorOptions
 	if err := webhookv1.SetupBackupKinds(mgr, clock.RealClock{}); err != nil {
 		return err
 	}
+	webhookv1.SetupAudit(mgr, auditor)
 	if err := mgr.AddReadyzCheck("webhooks", mgr.GetWebhookServer().StartedChecker()); err != nil {
 		return fmt.Errorf("add readiness check of webhooks: %w", err)
 	}

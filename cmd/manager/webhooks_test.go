@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/testing/kubeapi"
@@ -93,9 +94,9 @@ func freePort(t *testing.T) int {
 	return listener.Addr().(*net.TCPAddr).Port
 }
 
-// startWebhooks installs config/default and serves the webhooks with the operator's RBAC permissions. The API server
-// reaches them through the Service and its endpoints. The returned function stops them.
-func startWebhooks(t *testing.T, admin client.Client) (stop func()) {
+// installOperator installs config/default, with a webhook Service whose endpoint is a port of this process. It returns
+// that port and the operator's credentials.
+func installOperator(t *testing.T, admin client.Client) (int, *rest.Config) {
 	t.Helper()
 	manifests.Install(t, admin, "default")
 	port := freePort(t)
@@ -117,6 +118,18 @@ func startWebhooks(t *testing.T, admin client.Client) (stop func()) {
 	}
 	config := server.Config(t)
 	config.Impersonate = rest.ImpersonationConfig{UserName: serviceAccount}
+	return port, config
+}
+
+// startWebhooks serves the webhooks with the operator's RBAC permissions. The returned function stops them.
+func startWebhooks(t *testing.T, admin client.Client) (stop func()) {
+	t.Helper()
+	return startAuditedWebhooks(t, admin, nil)
+}
+
+func startAuditedWebhooks(t *testing.T, admin client.Client, auditor *audit.Recorder) (stop func()) {
+	t.Helper()
+	port, config := installOperator(t, admin)
 	options := &operatorOptions{
 		webhookPort: port, podNamespace: naming.OperatorNamespace, metricsAddress: "0", probeAddress: "0",
 	}
@@ -126,7 +139,7 @@ func startWebhooks(t *testing.T, admin client.Client) (stop func()) {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	if err := addWebhooks(ctx, mgr, options, served); err != nil {
+	if err := addWebhooks(ctx, mgr, options, served, auditor); err != nil {
 		t.Fatal(err)
 	}
 	ended := make(chan error, 1)

@@ -17,6 +17,7 @@ import (
 	controllermetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/keelson-dev/mysql-operator/internal/audit"
+	"github.com/keelson-dev/mysql-operator/internal/controller/audittrail"
 	"github.com/keelson-dev/mysql-operator/internal/controller/integrations"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/controller/storageversion"
@@ -76,7 +77,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		},
 		Monitoring: features.HasPodMonitors,
 		Alerting:   features.HasPrometheusRules,
-		Events:     events.NewRecorder(mgr.GetEventRecorder("mysql-operator"), clock.RealClock{}),
+		Events:     events.NewRecorder(audittrail.Events{Next: mgr.GetEventRecorder("mysql-operator"), Recorder: auditor}, clock.RealClock{}),
 		Metrics:    operatorMetrics,
 		Clock:      clock.RealClock{},
 		Plan:       planner.Plan,

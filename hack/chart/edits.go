@@ -36,6 +36,11 @@ func edits(replicas int32, release string) []edit {
 		{monitor, "    bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token\n", monitorToken, "OpenShift refuses a monitor that reads files"},
 		{values, "  ## Health probes.\n", flagValues + "  ## Health probes.\n", "users who set manager.args can lose --leader-elect"},
 		{manager, extraArguments, flagArguments + extraArguments, "these values become flags"},
+		{manager, "if .Values.manager.extraVolumeMounts }}", "if $mounts }}", "the audit sink's Secrets are mounted too"},
+		{manager, "toYaml .Values.manager.extraVolumeMounts ", "toYaml $mounts ", "the audit sink's Secrets are mounted too"},
+		{manager, "if .Values.manager.extraVolumes }}", "if $volumes }}", "the audit sink's Secrets are volumes too"},
+		{manager, "toYaml .Values.manager.extraVolumes ", "toYaml $volumes ", "the audit sink's Secrets are volumes too"},
+		{manager, volumeMounts, auditVolumes + volumeMounts, "this defines $mounts and $volumes"},
 		{values, "  ## Image pull secrets\n", pullSecretsComment, "instance pods cannot use the operator's pull secrets"},
 		{values, rolesOff, rolesOn, "the user-facing roles are part of the manifests"},
 	}
@@ -74,6 +79,18 @@ const (
     renewDeadline: ""
     retryPeriod: ""
 
+  ## Elasticsearch-compatible sink for audit records. The Secrets must be in the operator's namespace.
+  ##
+  audit:
+    ## For example https://search.example.com:9200. If empty, records are only logged.
+    url: ""
+    ## Index, alias or data stream (default: keelson-audit)
+    index: ""
+    ## Secret with the key apiKey, or with username and password
+    credentialsSecret: ""
+    ## Secret with the key ca.crt (default: the system's CAs)
+    caSecret: ""
+
 `
 	extraArguments = "        {{- range .Values.manager.args }}\n"
 	flagArguments  = `        {{- with .Values.manager.clusterDomain }}
@@ -88,7 +105,30 @@ const (
         {{- with (.Values.manager.leaderElection).retryPeriod }}
         - --leader-elect-retry-period={{ . }}
         {{- end }}
+        {{- with (.Values.manager.audit).url }}
+        - {{ printf "--audit-sink-url=%s" . | quote }}
+        {{- end }}
+        {{- with (.Values.manager.audit).index }}
+        - {{ printf "--audit-sink-index=%s" . | quote }}
+        {{- end }}
+        {{- if (.Values.manager.audit).credentialsSecret }}
+        - --audit-sink-credentials-path=/etc/keelson/audit/credentials
+        {{- end }}
+        {{- if (.Values.manager.audit).caSecret }}
+        - --audit-sink-ca-file=/etc/keelson/audit/ca/ca.crt
+        {{- end }}
 `
+	// The Secrets are optional, because the operator must start without them.
+	auditVolumes = `        {{- $mounts := .Values.manager.extraVolumeMounts | default list }}
+        {{- $volumes := .Values.manager.extraVolumes | default list }}
+        {{- range $name, $secret := dict "credentials" (.Values.manager.audit).credentialsSecret "ca" (.Values.manager.audit).caSecret }}
+        {{- if $secret }}
+        {{- $mounts = append $mounts (dict "name" (print "audit-" $name) "mountPath" (print "/etc/keelson/audit/" $name) "readOnly" true) }}
+        {{- $volumes = append $volumes (dict "name" (print "audit-" $name) "secret" (dict "secretName" $secret "optional" true)) }}
+        {{- end }}
+        {{- end }}
+`
+	volumeMounts       = "        volumeMounts:\n"
 	pullSecretsComment = `  ## Image pull secrets of the operator's pods. Instance and backup pods pull this image too, in their own
   ## namespace: give each MySQLCluster a pull secret in spec.imagePullSecrets.
 `

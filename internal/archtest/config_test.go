@@ -55,9 +55,13 @@ func TestWebhooksNeverBlock(t *testing.T) {
 				t.Errorf("%v has matchConditions or a namespaceSelector, which OLM does not install", webhook["name"])
 			}
 			for _, rule := range list(t, &unstructured.Unstructured{Object: webhook}, "rules") {
-				// A webhook is named VERB.RESOURCE.GROUP.
+				// A webhook is named VERB.RESOURCE.GROUP, except for the one that audits all kinds.
 				name, _ := webhook["name"].(string)
-				if diff := cmp.Diff([]any{strings.Split(name, ".")[1]}, rule["resources"]); diff != "" {
+				want := []any{strings.Split(name, ".")[1]}
+				if name == "audit."+naming.Group {
+					want = []any{"mysqlclusters", "mysqlclusters/scale", "mysqlbackups", "mysqlbackups/scale", "mysqlbackupschedules", "mysqlrestores"}
+				}
+				if diff := cmp.Diff(want, rule["resources"]); diff != "" {
 					t.Errorf("%v matches other resources (-want +got):\n%s", webhook["name"], diff)
 				}
 			}

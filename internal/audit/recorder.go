@@ -13,6 +13,8 @@ import (
 const (
 	// KindCluster is the kind of the records about a MySQLCluster.
 	KindCluster = "MySQLCluster"
+	// KindBackup is the kind of the records about a MySQLBackup.
+	KindBackup = "MySQLBackup"
 	// LogCRName is the log key for the name of the custom resource that a line is about.
 	LogCRName = "crName"
 )

@@ -5,6 +5,8 @@
 // The rules are in internal/validation; this package only translates the results. Requests for other API versions
 // arrive converted (matchPolicy Equivalent).
 //
+// One more webhook, for all kinds, only records the requests (internal/audit).
+//
 // No safety property may depend on these webhooks. While the operator is down the API server skips them (failurePolicy
 // Ignore), and only the CRD's rules apply (ADR 0017).
 package v1

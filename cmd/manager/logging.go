@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"slices"
+
+	"github.com/go-logr/logr"
+	uberzap "go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
+	"sigs.k8s.io/controller-runtime/pkg/log/zap"
+
+	"github.com/keelson-dev/mysql-operator/internal/audit"
+)
+
+// newLogger returns the operator's logger.
+func newLogger(options *zap.Options) logr.Logger {
+	named := uberzap.WrapCore(func(core zapcore.Core) zapcore.Core { return crNameCore{core} })
+
+	return zap.New(zap.UseFlagOptions(options), zap.RawZapOpts(named))
+}
+
+// crNameCore adds the key crName to the logger of each reconcile. controller-runtime gives that logger the keys
+// namespace and name, but a log line may use name again for a child object.
+type crNameCore struct{ zapcore.Core }
+
+// With implements zapcore.Core.
+func (c crNameCore) With(fields []zapcore.Field) zapcore.Core {
+	find := func(key string) int {
+		return slices.IndexFunc(fields, func(f zapcore.Field) bool { return f.Key == key })
+	}
+	if at := find("name"); at >= 0 && find("namespace") >= 0 {
+		name := fields[at]
+		name.Key = audit.LogCRName
+		fields = append(slices.Clone(fields), name)
+	}
+
+	return crNameCore{c.Core.With(fields)}
+}
