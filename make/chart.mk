@@ -15,7 +15,7 @@ generate-chart: render $(TOOL_kubebuilder) ## Generate the Helm chart in charts/
 	@# The alerts contain Prometheus templates, which Helm must pass through.
 	sed -e 's/{{[^}]*}}/{{`&`}}/g' -e 's/^  name: /&mysql-operator-/' -e 's/^  namespace: system/  namespace: {{ .Release.Namespace }}/' \
 		-e '/managed-by: kustomize/d' -e '1i {{- if .Values.prometheus.enabled }}' -e '$$a {{- end }}' \
-		config/prometheus/backup-alerts.yaml > $(CHART)/templates/prometheus/backup-alerts.yaml
+		config/prometheus/alerts.yaml > $(CHART)/templates/prometheus/alerts.yaml
 
 .PHONY: lint-chart
 lint-chart: render $(TOOL_helm) ## Lint the chart, and compare its output with the manifests.

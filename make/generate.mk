@@ -19,6 +19,7 @@ manifests: $(TOOL_controller-gen) $(TOOL_kustomize) ## Generate the CRDs, RBAC a
 	sed -i '/pattern: .*KMGTPE/ {s/\(|(\[eE\](\\+|-)?\).*/\1[0-9]{1,2}))?$$/; s/\[0-9\]+/[0-9]{1,32}/g; s/\[0-9\]\*/[0-9]{0,32}/g}' config/crd/bases/*.yaml
 	$(TOOL_controller-gen) rbac:roleName=manager-role paths=./internal/... paths=./cmd/... output:rbac:artifacts:config=config/rbac
 	$(TOOL_controller-gen) webhook paths=./internal/webhook/... output:webhook:artifacts:config=config/webhook
+	go test ./internal/monitoring -count=1 -run '^TestConfigHas' -update
 	$(TOOL_kustomize) build config/integrations > internal/controller/integrations/objects.yaml
 
 .PHONY: generate-proto

@@ -1,5 +1,5 @@
 # Separate from config/default, because it requires the CRDs of the Prometheus operator.
 resources:
-- backup-alerts.yaml
+- alerts.yaml
 - monitor.yaml
 - token.yaml

@@ -62,7 +62,8 @@ var layers = []row{
 	{path: "internal/backup/plan", layer: layerDecisions, may: []string{"internal/gtid", "internal/version"}, ban: outside, why: "decides, never acts"},
 	{path: "internal/backup/spec", layer: layerDecisions, may: []string{"api", "internal/naming", "internal/version"}, ban: clients, why: "interprets backup settings"},
 	{path: "internal/autopilot/advise", layer: layerDecisions, may: []string{"internal/signals", "internal/gtid", "internal/version"}, ban: outside, why: "proposes, never acts"},
-	{path: "internal/validation", layer: layerDecisions, may: []string{"api", "internal/revision", "internal/gtid", "internal/mycnf", "internal/version", "internal/timezone", "internal/naming", "internal/backup/spec"}, ban: clients, why: "specs in, errors out"},
+	{path: "internal/monitoring", layer: layerDecisions, may: []string{"internal/naming", "internal/mycnf"}, ban: clients, why: "defines the alerts and the dashboard"},
+	{path: "internal/validation", layer: layerDecisions, may: []string{"api", "internal/monitoring", "internal/revision", "internal/gtid", "internal/mycnf", "internal/version", "internal/timezone", "internal/naming", "internal/backup/spec"}, ban: clients, why: "specs in, errors out"},
 	{path: "internal/conversion", layer: layerDecisions, may: []string{"api", "internal/naming", "internal/validation"}, ban: clients, why: "converts between API versions"},
 
 	{path: "internal/mysql", layer: layerAdapters, may: []string{"internal/gtid", "internal/version"}, ban: kubernetes, why: "client for one mysqld"},
@@ -70,7 +71,7 @@ var layers = []row{
 	{path: "internal/pki", layer: layerAdapters, may: []string{"internal/naming"}, ban: []string{"k8s.io/"}, why: "issues and verifies certificates"},
 	{path: "internal/objectstore", layer: layerAdapters, ban: kubernetes, why: "client for one bucket"},
 	{path: "internal/backup", layer: layerAdapters, may: []string{"internal/backup", "internal/mysql", "internal/objectstore", "internal/gtid", "internal/wire", "internal/naming", "internal/pki", "internal/version", "internal/timezone"}, ban: kubernetes, why: "moves data between mysqld and a bucket"},
-	{path: "internal/resources", layer: layerAdapters, may: []string{"api", "internal/revision", "internal/naming", "internal/mycnf", "internal/version"}, ban: []string{"sigs.k8s.io/controller-runtime", "k8s.io/client-go/dynamic", "k8s.io/client-go/tools/cache"}, why: "builds desired objects, never sends them"},
+	{path: "internal/resources", layer: layerAdapters, may: []string{"api", "internal/monitoring", "internal/revision", "internal/naming", "internal/mycnf", "internal/version"}, ban: []string{"sigs.k8s.io/controller-runtime", "k8s.io/client-go/dynamic", "k8s.io/client-go/tools/cache"}, why: "builds desired objects, never sends them"},
 	{path: "internal/resources/backuppod", layer: layerAdapters, may: []string{"api", "internal/revision", "internal/naming", "internal/gtid", "internal/resources", "internal/backup/plan", "internal/backup/spec", "internal/backup/task"}, ban: []string{"sigs.k8s.io/controller-runtime"}, why: "builds backup pods, never sends them"},
 	{path: "internal/resources/router", layer: layerAdapters, may: []string{"api", "internal/revision", "internal/naming", "internal/resources"}, ban: []string{"sigs.k8s.io/controller-runtime"}, why: "builds the router's objects, never sends them"},
 	{path: "internal/kube", layer: layerAdapters, may: []string{"api", "internal/naming"}, ban: []string{self("internal/planner"), self("internal/mysql")}, why: "Kubernetes client helpers; no MySQL"},

@@ -25,6 +25,8 @@ type Operator struct {
 	epoch          *prometheus.GaugeVec
 	inSync         *prometheus.GaugeVec
 	instances      *prometheus.GaugeVec
+	failing        *prometheus.GaugeVec
+	expiry         *prometheus.GaugeVec
 }
 
 // New creates and registers the metrics.
@@ -60,9 +62,16 @@ func New(registry prometheus.Registerer) (*Operator, error) {
 		instances: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: prefix + "cluster_ready_instances", Help: "Number of Ready instances.",
 		}, byCluster),
+		failing: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: prefix + "cluster_reconcile_failing", Help: "Whether the last reconcile of the cluster had an error.",
+		}, byCluster),
+		expiry: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: prefix + "cluster_certificate_expiry_timestamp_seconds", Help: "When the first certificate of an instance expires.",
+		}, byCluster),
 	}
 	for _, c := range []prometheus.Collector{
 		m.reconciles, m.duration, m.requests, m.decisions, m.orders, m.primaryChanges, m.epoch, m.inSync, m.instances,
+		m.failing, m.expiry,
 	} {
 		if err := registry.Register(c); err != nil {
 			return nil, fmt.Errorf("register metric: %w", err)
@@ -116,6 +125,16 @@ func (m *Operator) Observe(c Cluster, s State) {
 	m.instances.WithLabelValues(c.Namespace, c.Name).Set(float64(s.Ready))
 }
 
+// ObserveFailing records whether the last reconcile of a cluster had an error (1) or not (0).
+func (m *Operator) ObserveFailing(c Cluster, failing float64) {
+	m.failing.WithLabelValues(c.Namespace, c.Name).Set(failing)
+}
+
+// ObserveCertificateExpiry records when the first certificate of a cluster expires.
+func (m *Operator) ObserveCertificateExpiry(c Cluster, at time.Time) {
+	m.expiry.WithLabelValues(c.Namespace, c.Name).Set(float64(at.Unix()))
+}
+
 // Forget removes the series of a deleted cluster.
 func (m *Operator) Forget(c Cluster) {
 	labels := prometheus.Labels{"namespace": c.Namespace, "cluster": c.Name}
@@ -123,4 +142,6 @@ func (m *Operator) Forget(c Cluster) {
 	m.epoch.Delete(labels)
 	m.inSync.Delete(labels)
 	m.instances.Delete(labels)
+	m.failing.Delete(labels)
+	m.expiry.Delete(labels)
 }

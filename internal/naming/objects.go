@@ -86,6 +86,10 @@ func PodMonitor(cluster string) string { return cluster }
 // PrometheusRule returns the name of the PrometheusRule.
 func PrometheusRule(cluster string) string { return cluster }
 
+// Dashboard returns the name of the ConfigMap with the Grafana dashboard. It contains the product's name, because users
+// often have a ConfigMap such as mysql-dashboard already.
+func Dashboard(cluster string) string { return cluster + "-keelson-dashboard" }
+
 // InstanceHost returns the DNS name of an instance inside the Kubernetes cluster, without the cluster domain, so
 // that it resolves under any.
 func InstanceHost(namespace, cluster, instance string) string {

@@ -28,13 +28,3 @@ func Instances(cluster *mysqlv1.MySQLCluster) int32 {
 	}
 	return min(n, naming.MaxInstances)
 }
-
-// withoutAbsenceAlerts removes the alerts that fire when there are no instances, while the cluster hibernates or wakes.
-func withoutAbsenceAlerts(cluster *mysqlv1.MySQLCluster, alerts []Alert) []Alert {
-	if step := cluster.Status.ScalingStep(); !step.Hibernates() && step != mysqlv1.ScalingWaking {
-		return alerts
-	}
-	return slices.DeleteFunc(alerts, func(a Alert) bool {
-		return a.Name == "MySQLClusterNotWritable" || a.Name == "MySQLInstancesMissing"
-	})
-}

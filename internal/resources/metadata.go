@@ -26,12 +26,17 @@ func Inherited(cluster *mysqlv1.MySQLCluster) Metadata {
 		return Metadata{}
 	}
 	given := cluster.Spec.InheritedMetadata
-	m := Metadata{maps.Clone(given.Labels), maps.Clone(given.Annotations)}
-	maps.DeleteFunc(m.labels, func(key, value string) bool {
-		return len(validation.IsQualifiedName(key))+len(validation.IsValidLabelValue(value)) > 0
-	})
+	m := Metadata{validLabels(given.Labels), maps.Clone(given.Annotations)}
 	maps.DeleteFunc(m.annotations, func(key, _ string) bool { return len(validation.IsQualifiedName(strings.ToLower(key))) > 0 })
 	return m
+}
+
+func validLabels(given map[string]string) map[string]string {
+	valid := maps.Clone(given)
+	maps.DeleteFunc(valid, func(key, value string) bool {
+		return len(validation.IsQualifiedName(key))+len(validation.IsValidLabelValue(value)) > 0
+	})
+	return valid
 }
 
 // InheritedByPods returns what instance pods inherit: the keys that spec.podTemplate does not set.

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -18,6 +19,14 @@ func PodMonitor(in Input) *unstructured.Unstructured {
 	})
 }
 
+// MonitoringMetadata returns what the monitoring objects inherit: spec.inheritedMetadata, overridden by the valid
+// entries of spec.monitoring.labels.
+func MonitoringMetadata(cluster *mysqlv1.MySQLCluster) Metadata {
+	m := Inherited(cluster)
+	m.labels = union(m.labels, validLabels(cluster.Spec.Monitoring.Labels))
+	return m
+}
+
 // monitoringObject returns a Prometheus operator object owned by the cluster. It is unstructured to avoid a dependency
 // on that operator's types.
 func monitoringObject(in Input, kind, name string, spec map[string]any) *unstructured.Unstructured {
@@ -27,7 +36,7 @@ func monitoringObject(in Input, kind, name string, spec map[string]any) *unstruc
 	out.SetName(name)
 	out.SetNamespace(in.Cluster.Namespace)
 	out.SetLabels(Labels(in.Cluster))
-	Inherited(in.Cluster).SetOn(out)
+	MonitoringMetadata(in.Cluster).SetOn(out)
 	_ = unstructured.SetNestedSlice(out.Object, []any{map[string]any{
 		"apiVersion":         *owner.APIVersion,
 		"kind":               *owner.Kind,

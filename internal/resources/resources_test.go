@@ -102,7 +102,7 @@ func TestObjectsOfACluster(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			objects = append(objects, PodDisruptionBudget(in), ServiceAccount(in), policy, PodMonitor(in).Object, PrometheusRule(in).Object)
+			objects = append(objects, PodDisruptionBudget(in), ServiceAccount(in), policy, PodMonitor(in).Object)
 			compareGolden(t, name, objects...)
 		})
 	}

@@ -51,6 +51,7 @@ func validateAdmitted(c *mysqlv1.MySQLCluster) field.ErrorList {
 		validateStorage(&c.Spec.Storage, spec.Child("storage")),
 		validateTexts(&c.Spec, spec),
 		validateRouter(c.Spec.Router, spec.Child("router")),
+		validateAlerting(&c.Spec.Monitoring, spec.Child("monitoring")),
 		validateAutopilot(&c.Spec, spec.Child("autopilot")),
 		validateGrace(c.Spec.PodTemplate, spec.Child("podTemplate")),
 	)

@@ -19,8 +19,20 @@ data:
           {
             "name": "datasource",
             "type": "datasource",
-            "query": "prometheus",
-            "label": "Data source"
+            "label": "Data source",
+            "query": "prometheus"
+          },
+          {
+            "name": "namespace",
+            "type": "query",
+            "label": "Namespace",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "${datasource}"
+            },
+            "query": "label_values(mysql_instance_up, namespace)",
+            "refresh": 2,
+            "sort": 1
           },
           {
             "name": "cluster",
@@ -30,20 +42,26 @@ data:
               "type": "prometheus",
               "uid": "${datasource}"
             },
-            "query": {
-              "query": "label_values(mysql_instance_up, job)",
-              "refId": "cluster"
-            },
+            "query": "label_values(mysql_instance_up{namespace=\"${namespace}\"}, mysql_keelson_dev_cluster)",
             "refresh": 2,
-            "sort": 1,
-            "multi": true,
-            "includeAll": true
+            "sort": 1
           }
         ]
       },
       "panels": [
         {
           "id": 1,
+          "type": "row",
+          "title": "Fleet",
+          "gridPos": {
+            "x": 0,
+            "y": 0,
+            "w": 24,
+            "h": 1
+          }
+        },
+        {
+          "id": 2,
           "type": "stat",
           "title": "Accept writes",
           "description": "Instances that accept clients and writes. Each cluster should have one.",
@@ -53,89 +71,191 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 0,
-            "w": 12,
-            "h": 5
+            "y": 1,
+            "w": 8,
+            "h": 8
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "short",
-              "thresholds": {
-                "mode": "absolute",
-                "steps": [
-                  {
-                    "color": "red",
-                    "value": null
-                  },
-                  {
-                    "color": "green",
-                    "value": 1
-                  }
-                ]
-              }
-            },
-            "overrides": []
-          },
-          "targets": [
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "sum by (job) (mysql_instance_open{job=~\"$cluster\"})",
-              "legendFormat": "{{job}}",
-              "refId": "A"
+              "min": 0,
+              "unit": "short"
             }
-          ]
-        },
-        {
-          "id": 2,
-          "type": "stat",
-          "title": "Ready instances",
-          "description": "",
-          "datasource": {
-            "type": "prometheus",
-            "uid": "${datasource}"
           },
-          "gridPos": {
-            "x": 12,
-            "y": 0,
-            "w": 12,
-            "h": 5
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "short",
-              "thresholds": {
-                "mode": "absolute",
-                "steps": [
-                  {
-                    "color": "red",
-                    "value": null
-                  },
-                  {
-                    "color": "green",
-                    "value": 1
-                  }
-                ]
-              }
-            },
-            "overrides": []
+          "options": {
+            "colorMode": "none",
+            "graphMode": "none",
+            "textMode": "value_and_name"
           },
           "targets": [
             {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "sum by (job) (mysql_instance_ready{job=~\"$cluster\"})",
+              "refId": "A",
+              "expr": "sum by (job) (mysql_instance_open unless mysql_instance_hung == 1) or 0 * count by (job) (mysql_instance_up)",
               "legendFormat": "{{job}}",
-              "refId": "A"
+              "instant": true
             }
           ]
         },
         {
           "id": 3,
+          "type": "stat",
+          "title": "Ready instances",
+          "description": "Without read replicas.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 1,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "options": {
+            "colorMode": "none",
+            "graphMode": "none",
+            "textMode": "value_and_name"
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "sum by (job) (mysql_instance_ready{mysql_keelson_dev_role!=\"read-replica\"})",
+              "legendFormat": "{{job}}",
+              "instant": true
+            }
+          ]
+        },
+        {
+          "id": 4,
+          "type": "timeseries",
+          "title": "Firing alerts",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 1,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "count by (namespace, cluster, alertname) (ALERTS{alertname=~\"MySQL.+\",alertstate=\"firing\"}) or on () vector(0)",
+              "legendFormat": "{{alertname}} {{namespace}} {{cluster}}"
+            }
+          ]
+        },
+        {
+          "id": 5,
+          "type": "timeseries",
+          "title": "Statements per second",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 9,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "ops"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "sum by (job) (rate(mysql_workload_statements_total[$__rate_interval]))",
+              "legendFormat": "{{job}}"
+            }
+          ]
+        },
+        {
+          "id": 6,
+          "type": "timeseries",
+          "title": "Fullest volume",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 9,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "percentunit"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (job) (1 - mysql_instance_disk_free_bytes / mysql_instance_disk_size_bytes)",
+              "legendFormat": "{{job}}"
+            }
+          ]
+        },
+        {
+          "id": 7,
+          "type": "timeseries",
+          "title": "Operator reconciles per second",
+          "description": "The outcomes retry and stop are errors.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 9,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "ops"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "sum by (outcome) (rate(mysql_operator_reconciles_total[$__rate_interval]))",
+              "legendFormat": "{{outcome}}"
+            }
+          ]
+        },
+        {
+          "id": 8,
+          "type": "row",
+          "title": "Cluster ${namespace}/${cluster}",
+          "gridPos": {
+            "x": 0,
+            "y": 17,
+            "w": 24,
+            "h": 1
+          }
+        },
+        {
+          "id": 9,
           "type": "timeseries",
           "title": "Transactions per second",
           "description": "Replicas apply the primary's transactions.",
@@ -145,31 +265,26 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 5,
-            "w": 12,
+            "y": 18,
+            "w": 8,
             "h": 8
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "ops",
-              "min": 0
-            },
-            "overrides": []
+              "min": 0,
+              "unit": "ops"
+            }
           },
           "targets": [
             {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "rate(mysql_instance_gtid_executed_transactions{job=~\"$cluster\"}[$__rate_interval])",
-              "legendFormat": "{{pod}}",
-              "refId": "A"
+              "refId": "A",
+              "expr": "max by (pod) (rate(mysql_instance_gtid_executed_transactions{job=\"${namespace}/${cluster}\"}[$__rate_interval]))",
+              "legendFormat": "{{pod}}"
             }
           ]
         },
         {
-          "id": 4,
+          "id": 10,
           "type": "timeseries",
           "title": "Commits that wait for replicas",
           "description": "A sustained value above a few means that replicas are not acknowledging.",
@@ -178,32 +293,27 @@ data:
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 12,
-            "y": 5,
-            "w": 12,
+            "x": 8,
+            "y": 18,
+            "w": 8,
             "h": 8
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "short",
-              "min": 0
-            },
-            "overrides": []
+              "min": 0,
+              "unit": "short"
+            }
           },
           "targets": [
             {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "mysql_instance_semisync_waiting_commits{job=~\"$cluster\"}",
-              "legendFormat": "{{pod}}",
-              "refId": "A"
+              "refId": "A",
+              "expr": "max by (pod) (mysql_instance_semisync_waiting_commits{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{pod}}"
             }
           ]
         },
         {
-          "id": 5,
+          "id": 11,
           "type": "timeseries",
           "title": "Replication lag",
           "description": "How far each replica is behind, and its estimated time to catch up at the rate of the last five minutes.",
@@ -212,76 +322,32 @@ data:
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 0,
-            "y": 13,
-            "w": 12,
+            "x": 16,
+            "y": 18,
+            "w": 8,
             "h": 8
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "s",
-              "min": 0
-            },
-            "overrides": []
-          },
-          "targets": [
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "mysql_instance_replication_lag_seconds{job=~\"$cluster\"}",
-              "legendFormat": "{{pod}}",
-              "refId": "A"
-            },
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "mysql_instance_replication_lag_seconds{job=~\"$cluster\"} / -deriv(mysql_instance_replication_lag_seconds{job=~\"$cluster\"}[5m]) > 0 < 86400",
-              "legendFormat": "{{pod}} will have caught up in",
-              "refId": "B"
-            }
-          ]
-        },
-        {
-          "id": 6,
-          "type": "timeseries",
-          "title": "Free space of the volumes",
-          "description": "",
-          "datasource": {
-            "type": "prometheus",
-            "uid": "${datasource}"
-          },
-          "gridPos": {
-            "x": 12,
-            "y": 13,
-            "w": 12,
-            "h": 8
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "percentunit",
               "min": 0,
-              "max": 1
-            },
-            "overrides": []
+              "unit": "s"
+            }
           },
           "targets": [
             {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "mysql_instance_disk_free_bytes{job=~\"$cluster\"} / mysql_instance_disk_size_bytes{job=~\"$cluster\"}",
-              "legendFormat": "{{pod}}",
-              "refId": "A"
+              "refId": "A",
+              "expr": "max by (pod) (mysql_instance_replication_lag_seconds{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{pod}}"
+            },
+            {
+              "refId": "B",
+              "expr": "max by (pod) (0 * (mysql_instance_replication_lag_seconds{job=\"${namespace}/${cluster}\"} \u003c 1) or mysql_instance_replication_lag_seconds{job=\"${namespace}/${cluster}\"} / -deriv(mysql_instance_replication_lag_seconds{job=\"${namespace}/${cluster}\"}[5m]) \u003e 0 \u003c 86400)",
+              "legendFormat": "{{pod}} catches up in"
             }
           ]
         },
         {
-          "id": 7,
+          "id": 12,
           "type": "timeseries",
           "title": "Epoch",
           "description": "Increases each time the primary may change.",
@@ -291,30 +357,26 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 21,
-            "w": 12,
+            "y": 26,
+            "w": 8,
             "h": 8
           },
           "fieldConfig": {
             "defaults": {
+              "min": 0,
               "unit": "short"
-            },
-            "overrides": []
+            }
           },
           "targets": [
             {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "max by (job) (mysql_instance_epoch{job=~\"$cluster\"})",
-              "legendFormat": "{{job}}",
-              "refId": "A"
+              "refId": "A",
+              "expr": "max(mysql_instance_epoch{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "epoch"
             }
           ]
         },
         {
-          "id": 8,
+          "id": 13,
           "type": "timeseries",
           "title": "Unexpected mysqld exits",
           "description": "Includes containers that were killed, for example because they ran out of memory.",
@@ -323,27 +385,636 @@ data:
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 12,
-            "y": 21,
-            "w": 12,
+            "x": 8,
+            "y": 26,
+            "w": 8,
             "h": 8
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "short",
-              "min": 0
-            },
-            "overrides": []
+              "min": 0,
+              "unit": "short"
+            }
           },
           "targets": [
             {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "increase(mysql_instance_mysqld_ends_total{job=~\"$cluster\"}[$__rate_interval]) + changes(process_start_time_seconds{job=~\"$cluster\"}[$__rate_interval])",
-              "legendFormat": "{{pod}}",
-              "refId": "A"
+              "refId": "A",
+              "expr": "max by (pod) (increase(mysql_instance_mysqld_ends_total{job=\"${namespace}/${cluster}\"}[$__rate_interval]) + changes(process_start_time_seconds{job=\"${namespace}/${cluster}\"}[$__rate_interval]))",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 14,
+          "type": "stat",
+          "title": "Changes in the last 24 hours",
+          "description": "The audit records show who requested them.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 26,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "options": {
+            "colorMode": "none",
+            "graphMode": "none",
+            "textMode": "value_and_name"
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "round(sum(increase(mysql_operator_version_changes_total{exported_namespace=\"${namespace}\",cluster=\"${cluster}\"}[1d]) or increase(mysql_operator_version_changes_total{exported_namespace=\"\",namespace=\"${namespace}\",cluster=\"${cluster}\"}[1d])))",
+              "legendFormat": "version changes",
+              "instant": true
+            },
+            {
+              "refId": "B",
+              "expr": "round(sum(increase(mysql_operator_scale_ins_total{exported_namespace=\"${namespace}\",cluster=\"${cluster}\"}[1d]) or increase(mysql_operator_scale_ins_total{exported_namespace=\"\",namespace=\"${namespace}\",cluster=\"${cluster}\"}[1d])))",
+              "legendFormat": "scale-ins",
+              "instant": true
+            },
+            {
+              "refId": "C",
+              "expr": "round(sum(increase(mysql_operator_backup_deletions_total{exported_namespace=\"${namespace}\",cluster=\"${cluster}\"}[1d]) or increase(mysql_operator_backup_deletions_total{exported_namespace=\"\",namespace=\"${namespace}\",cluster=\"${cluster}\"}[1d])))",
+              "legendFormat": "backup deletions",
+              "instant": true
+            }
+          ]
+        },
+        {
+          "id": 15,
+          "type": "timeseries",
+          "title": "Connections",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 34,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (mysql_global_status_threads_connected{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{pod}}"
+            },
+            {
+              "refId": "B",
+              "expr": "min(mysql_global_variables_max_connections{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "max_connections"
+            }
+          ]
+        },
+        {
+          "id": 16,
+          "type": "timeseries",
+          "title": "Buffer pool misses per second",
+          "description": "Pages read from disk. A sustained rate means that the working set does not fit in memory.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 34,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "ops"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (rate(mysql_global_status_innodb_buffer_pool_reads{job=\"${namespace}/${cluster}\"}[$__rate_interval]))",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 17,
+          "type": "timeseries",
+          "title": "Row lock waits per second",
+          "description": "kubectl mysql top shows the current ones.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 34,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "ops"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (rate(mysql_global_status_innodb_row_lock_waits{job=\"${namespace}/${cluster}\"}[$__rate_interval]))",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 18,
+          "type": "timeseries",
+          "title": "Free space of the volumes",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 42,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "percentunit"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (mysql_instance_disk_free_bytes{job=\"${namespace}/${cluster}\"} / mysql_instance_disk_size_bytes{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 19,
+          "type": "timeseries",
+          "title": "Size of the binlogs",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 42,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "bytes"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (mysql_instance_binlog_bytes{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 20,
+          "type": "timeseries",
+          "title": "Disk write latency",
+          "description": "Time to write and sync a small file. A commit needs two syncs.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 42,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "s"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (mysql_instance_disk_write_seconds{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 21,
+          "type": "row",
+          "title": "Queries",
+          "gridPos": {
+            "x": 0,
+            "y": 50,
+            "w": 24,
+            "h": 1
+          }
+        },
+        {
+          "id": 22,
+          "type": "timeseries",
+          "title": "Statements per second",
+          "description": "Statements of clients only.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 51,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "ops"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (rate(mysql_workload_statements_total{job=\"${namespace}/${cluster}\"}[$__rate_interval]))",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 23,
+          "type": "timeseries",
+          "title": "Errors per second",
+          "description": "Statements that returned an error.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 51,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "ops"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (rate(mysql_workload_errors_total{job=\"${namespace}/${cluster}\"}[$__rate_interval]))",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 24,
+          "type": "timeseries",
+          "title": "Statement latency",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 51,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "s"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "histogram_quantile(0.5, sum by (le) (rate(mysql_workload_latency_seconds_bucket{job=\"${namespace}/${cluster}\"}[$__rate_interval])))",
+              "legendFormat": "median"
+            },
+            {
+              "refId": "B",
+              "expr": "histogram_quantile(0.95, sum by (le) (rate(mysql_workload_latency_seconds_bucket{job=\"${namespace}/${cluster}\"}[$__rate_interval])))",
+              "legendFormat": "95%"
+            },
+            {
+              "refId": "C",
+              "expr": "histogram_quantile(0.99, sum by (le) (rate(mysql_workload_latency_seconds_bucket{job=\"${namespace}/${cluster}\"}[$__rate_interval])))",
+              "legendFormat": "99%"
+            }
+          ]
+        },
+        {
+          "id": 25,
+          "type": "timeseries",
+          "title": "Load",
+          "description": "The average number of running client statements.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 59,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (rate(mysql_workload_seconds_total{job=\"${namespace}/${cluster}\"}[$__rate_interval]))",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 26,
+          "type": "timeseries",
+          "title": "Rows examined per second",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 59,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (rate(mysql_workload_rows_examined_total{job=\"${namespace}/${cluster}\"}[$__rate_interval]))",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 27,
+          "type": "timeseries",
+          "title": "Top queries by load",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 59,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "topk(10, sum by (schema, digest) (rate(mysql_query_seconds_total{job=\"${namespace}/${cluster}\"}[$__rate_interval]))) * on (schema, digest) group_left (text) topk by (schema, digest) (1, mysql_query_info{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{schema}}: {{text}}"
+            }
+          ]
+        },
+        {
+          "id": 28,
+          "type": "timeseries",
+          "title": "Top queries by calls per second",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 67,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "ops"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "topk(10, sum by (schema, digest) (rate(mysql_query_calls_total{job=\"${namespace}/${cluster}\"}[$__rate_interval]))) * on (schema, digest) group_left (text) topk by (schema, digest) (1, mysql_query_info{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{schema}}: {{text}}"
+            }
+          ]
+        },
+        {
+          "id": 29,
+          "type": "timeseries",
+          "title": "Top queries by mean latency",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 67,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "s"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "topk(10, sum by (schema, digest) (rate(mysql_query_seconds_total{job=\"${namespace}/${cluster}\"}[$__rate_interval])) / (sum by (schema, digest) (rate(mysql_query_calls_total{job=\"${namespace}/${cluster}\"}[$__rate_interval])) \u003e 0)) * on (schema, digest) group_left (text) topk by (schema, digest) (1, mysql_query_info{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{schema}}: {{text}}"
+            }
+          ]
+        },
+        {
+          "id": 30,
+          "type": "timeseries",
+          "title": "Top queries by rows examined per call",
+          "description": "A high value suggests a missing index.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 67,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "topk(10, sum by (schema, digest) (rate(mysql_query_rows_examined_total{job=\"${namespace}/${cluster}\"}[$__rate_interval])) / (sum by (schema, digest) (rate(mysql_query_calls_total{job=\"${namespace}/${cluster}\"}[$__rate_interval])) \u003e 0)) * on (schema, digest) group_left (text) topk by (schema, digest) (1, mysql_query_info{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{schema}}: {{text}}"
+            }
+          ]
+        },
+        {
+          "id": 31,
+          "type": "row",
+          "title": "Backups",
+          "gridPos": {
+            "x": 0,
+            "y": 75,
+            "w": 24,
+            "h": 1
+          }
+        },
+        {
+          "id": 32,
+          "type": "stat",
+          "title": "Backup conditions",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 76,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "options": {
+            "colorMode": "none",
+            "graphMode": "none",
+            "textMode": "value_and_name"
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (condition, status, reason) (mysql_operator_backup_condition{exported_namespace=\"${namespace}\",cluster=\"${cluster}\"} or mysql_operator_backup_condition{exported_namespace=\"\",namespace=\"${namespace}\",cluster=\"${cluster}\"})",
+              "legendFormat": "{{condition}}={{status}} ({{reason}})",
+              "instant": true
+            }
+          ]
+        },
+        {
+          "id": 33,
+          "type": "stat",
+          "title": "Backup age",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 76,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "s"
+            }
+          },
+          "options": {
+            "colorMode": "none",
+            "graphMode": "none",
+            "textMode": "value_and_name"
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "time() - max(mysql_operator_backup_last_success_timestamp_seconds{exported_namespace=\"${namespace}\",cluster=\"${cluster}\"} or mysql_operator_backup_last_success_timestamp_seconds{exported_namespace=\"\",namespace=\"${namespace}\",cluster=\"${cluster}\"})",
+              "legendFormat": "last backup",
+              "instant": true
+            },
+            {
+              "refId": "B",
+              "expr": "time() - max(mysql_operator_backup_recoverable_from_timestamp_seconds{exported_namespace=\"${namespace}\",cluster=\"${cluster}\"} or mysql_operator_backup_recoverable_from_timestamp_seconds{exported_namespace=\"\",namespace=\"${namespace}\",cluster=\"${cluster}\"})",
+              "legendFormat": "oldest recoverable point",
+              "instant": true
+            }
+          ]
+        },
+        {
+          "id": 34,
+          "type": "timeseries",
+          "title": "Binlog archive lag",
+          "description": "The transactions of this period could not be restored from the storage path.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 76,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "s"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max(mysql_operator_backup_archive_lag_seconds{exported_namespace=\"${namespace}\",cluster=\"${cluster}\"} or mysql_operator_backup_archive_lag_seconds{exported_namespace=\"\",namespace=\"${namespace}\",cluster=\"${cluster}\"})",
+              "legendFormat": "lag"
             }
           ]
         }
@@ -375,84 +1046,119 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: kustomize
     app.kubernetes.io/name: mysql-operator
-  name: mysql-operator-backup-alerts
+  name: mysql-operator-alerts
   namespace: mysql-operator-system
 spec:
   groups:
-  - name: mysql-backups
+  - name: mysql-operator
     rules:
+    - alert: MySQLOperatorReconcileErrors
+      annotations:
+        description: It has returned errors for half an hour. The operator's log in
+          {{ $labels.namespace }} names the objects.
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqloperatorreconcileerrors
+        summary: The controller {{ $labels.controller }} of the MySQL operator keeps
+          failing.
+      expr: sum by (namespace, controller) (increase(controller_runtime_reconcile_errors_total{controller!="mysqlcluster"}[10m])
+        and on (namespace, job) mysql_operator_reconcile_duration_seconds_count) >
+        0
+      for: 30m
+      labels:
+        severity: warning
+    - alert: MySQLAuditQueueFillsUp
+      annotations:
+        description: Records are lost when 10,000 are waiting or the operator restarts.
+          Check that the sink is reachable.
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlauditqueuefillsup
+        summary: '{{ $value }} audit records of the MySQL operator are waiting for
+          the sink.'
+      expr: max by (namespace) (mysql_operator_audit_queue_length) > 5000
+      for: 5m
+      labels:
+        severity: warning
+    - alert: MySQLAuditRecordsLost
+      annotations:
+        description: They exist only in the operator's log in {{ $labels.namespace
+          }}. Save that log, and check the sink.
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlauditrecordslost
+        summary: Audit records of the MySQL operator did not reach the sink ({{ $labels.reason
+          }}).
+      expr: sum by (namespace, reason) (increase(mysql_operator_audit_records_lost_total[1h]))
+        > 0
+      for: 0m
+      labels:
+        severity: warning
     - alert: MySQLBackupFailed
       annotations:
+        description: A restore would take longer or lose more data. The conditions
+          BackedUp and Scheduled give the cause.
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackupfailed
-        summary: Backups of {{ $labels.namespace }}/{{ $labels.cluster }}{{ $labels.schedule
-          }} fail or cannot start.
-      expr: |-
-        max by (namespace, cluster, schedule) (label_replace(
-          mysql_operator_backup_condition{condition="BackedUp",reason=~"BackupFailed|SecretMissing|InvalidSpec"}
-          or mysql_operator_backup_condition{condition="Scheduled",reason=~"SecretMissing|InvalidSpec"},
-          "namespace", "$1", "exported_namespace", "(.+)"))
+        summary: Backups of {{ $labels.namespace }}/{{ $labels.schedule }} fail or
+          cannot start.
+      expr: max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BackedUp",reason=~"BackupFailed|SecretMissing|InvalidSpec"}
+        or mysql_operator_backup_condition{schedule!="",condition="Scheduled",reason=~"SecretMissing|InvalidSpec"},
+        "namespace", "$1", "exported_namespace", "(.+)"))
       for: 5m
       labels:
         severity: warning
     - alert: MySQLBackupOverdue
       annotations:
+        description: It has not started or finished in time. kubectl get mysqlbackups
+          -o wide shows what it is waiting for.
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackupoverdue
-        summary: A backup of {{ $labels.namespace }}/{{ $labels.cluster }}{{ $labels.schedule
-          }} is overdue.
-      expr: |-
-        max by (namespace, cluster, schedule) (label_replace(
-          mysql_operator_backup_condition{condition="BackedUp",reason="BackupOverdue"}
-          or (mysql_operator_backup_condition{condition="BackedUp",reason="NoBackupYet",cluster!=""}
-            and mysql_operator_backup_condition{reason="NoBackupYet"} offset 6h),
-          "namespace", "$1", "exported_namespace", "(.+)"))
+        summary: A backup of {{ $labels.namespace }}/{{ $labels.schedule }} is overdue.
+      expr: max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BackedUp",reason="BackupOverdue"}
+        or (mysql_operator_backup_condition{schedule!="",condition="BackedUp",reason="NoBackupYet",schedule=""}
+        and mysql_operator_backup_condition{schedule!="",reason="NoBackupYet"} offset
+        6h), "namespace", "$1", "exported_namespace", "(.+)"))
       for: 5m
       labels:
         severity: warning
     - alert: MySQLBackupRestartRequired
       annotations:
+        description: Pods that release 0.2.0 created cannot serve backups. The condition
+          BackedUp names them.
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackuprestartrequired
-        summary: '{{ $labels.namespace }}/{{ $labels.cluster }}{{ $labels.schedule
-          }} has no backups until its instances are restarted.'
-      expr: |-
-        max by (namespace, cluster, schedule) (label_replace(
-          mysql_operator_backup_condition{condition="BackedUp",reason="RestartRequired"},
-          "namespace", "$1", "exported_namespace", "(.+)"))
+        summary: '{{ $labels.namespace }}/{{ $labels.schedule }} has no backups until
+          its instances are restarted.'
+      expr: max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BackedUp",reason="RestartRequired"},
+        "namespace", "$1", "exported_namespace", "(.+)"))
       for: 15m
       labels:
         severity: warning
     - alert: MySQLRestoreDrillFailed
       annotations:
+        description: A real restore may fail too. The condition BackupVerified gives
+          the cause.
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlrestoredrillfailed
-        summary: The last restore drill of {{ $labels.namespace }}/{{ $labels.cluster
-          }}{{ $labels.schedule }} failed.
-      expr: |-
-        max by (namespace, cluster, schedule) (label_replace(
-          mysql_operator_backup_condition{condition="BackupVerified",status="False"},
-          "namespace", "$1", "exported_namespace", "(.+)"))
+        summary: The last restore drill of {{ $labels.namespace }}/{{ $labels.schedule
+          }} failed.
+      expr: max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BackupVerified",status="False"},
+        "namespace", "$1", "exported_namespace", "(.+)"))
       for: 0m
       labels:
         severity: warning
     - alert: MySQLBinlogArchiveLagging
       annotations:
+        description: They could not be restored from the storage path. The condition
+          BinlogsArchived gives the cause.
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbinlogarchivelagging
-        summary: Recent transactions of {{ $labels.namespace }}/{{ $labels.cluster
-          }}{{ $labels.schedule }} are not archived.
-      expr: |-
-        max by (namespace, cluster, schedule) (label_replace(
-          mysql_operator_backup_condition{condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired|Hibernated"},
-          "namespace", "$1", "exported_namespace", "(.+)"))
+        summary: Recent transactions of {{ $labels.namespace }}/{{ $labels.schedule
+          }} are not archived.
+      expr: max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired|Hibernated"},
+        "namespace", "$1", "exported_namespace", "(.+)"))
       for: 10m
       labels:
         severity: warning
     - alert: MySQLBinlogArchiveGap
       annotations:
+        description: Points in the gap cannot be restored. The next full backup starts
+          a new recoverable range.
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbinlogarchivegap
-        summary: The binlog archive of {{ $labels.namespace }}/{{ $labels.cluster
-          }}{{ $labels.schedule }} has a gap.
-      expr: |-
-        max by (namespace, cluster, schedule) (label_replace(
-          mysql_operator_backup_condition{condition="BinlogsArchived",reason="ArchiveGap"},
-          "namespace", "$1", "exported_namespace", "(.+)"))
+        summary: The binlog archive of {{ $labels.namespace }}/{{ $labels.schedule
+          }} has a gap.
+      expr: max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BinlogsArchived",reason="ArchiveGap"},
+        "namespace", "$1", "exported_namespace", "(.+)"))
       for: 0m
       labels:
         severity: warning

@@ -101,6 +101,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	out := r.run(ctx, s)
 	out = out.Merge(r.report(ctx, s))
+	r.exportFailure(s, out)
 	r.Metrics.Reconciled(metrics.Reconcile{
 		Outcome:  out.Name(),
 		Duration: r.Clock.Since(started),

@@ -8,7 +8,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/discovery"
 	clocktesting "k8s.io/utils/clock/testing"
@@ -66,11 +68,35 @@ func TestMonitoringIsCreatedOnceItsAPIsExist(t *testing.T) {
 			checkInherited(t, object, inherited, "team")
 		}
 	}
+	e.checkMonitoringFollowsSpec()
 	t.Cleanup(func() {
 		if err := <-ended; err != nil {
 			t.Error(err)
 		}
 	})
+}
+
+// checkMonitoringFollowsSpec sets and removes spec.monitoring.labels and disabledAlerts.
+func (e *env) checkMonitoringFollowsSpec() {
+	e.t.Helper()
+	for _, given := range []mysqlv1.MonitoringSpec{
+		{Labels: map[string]string{"scraper": "main"}, DisabledAlerts: []string{"MySQLDiskIsSlow"}},
+		{Labels: map[string]string{"scraper": "main"}},
+		{},
+	} {
+		e.editAndSettle(func(s *mysqlv1.MySQLClusterSpec) { s.Monitoring = given })
+		in := resources.Input{Cluster: e.get()}
+		want := resources.PrometheusRule(in)
+		rule, dashboard := fetch(e, want.GetName(), want.DeepCopy()), fetch(e, naming.Dashboard(clusterName), &corev1.ConfigMap{})
+		if diff := cmp.Diff(want.Object["spec"], rule.Object["spec"]); diff != "" {
+			e.t.Errorf("alerts with %+v (-want +got):\n%s", given, diff)
+		}
+		for _, object := range []client.Object{rule, dashboard, fetch(e, naming.PodMonitor(clusterName), resources.PodMonitor(in))} {
+			if got := object.GetLabels()["scraper"]; got != given.Labels["scraper"] || !metav1.IsControlledBy(object, in.Cluster) {
+				e.t.Errorf("%T has the label %q and the owners %v with %+v", object, got, object.GetOwnerReferences(), given)
+			}
+		}
+	}
 }
 
 // checkReverted modifies an object and checks that the operator's fields are restored. An added label must stay,

@@ -40,6 +40,7 @@ func (r *Reconciler) reconcileCertificates(ctx context.Context, s *scope) kube.O
 	if err != nil {
 		return kube.Retry(err)
 	}
+	r.exportCertificateExpiry(s, live)
 	bundle, err := bundleOf(s, ca, live)
 	if err != nil {
 		return kube.Retry(err)
@@ -59,6 +60,7 @@ func (r *Reconciler) renewCertificates(ctx context.Context, s *scope) kube.Outco
 	if err != nil || !s.secrets.clusterCA.isKnown() {
 		return kube.From(err)
 	}
+	r.exportCertificateExpiry(s, live)
 	have := slices.DeleteFunc(s.certifiedNames(), func(name string) bool { return live.Data[naming.CertKey(name)] == nil })
 	data, issued, err := issueAll(s, have, live)
 	if err != nil || len(issued) == 0 {

@@ -143,12 +143,15 @@ func desiredStatefulSet(s *scope) (*appsv1ac.StatefulSetApplyConfiguration, erro
 // +kubebuilder:rbac:groups=monitoring.coreos.com,resources=podmonitors,verbs=create;get;list;patch;watch
 // +kubebuilder:rbac:groups=monitoring.coreos.com,resources=prometheusrules,verbs=create;get;list;patch;watch
 
-// reconcileMonitoring writes the PodMonitor and the PrometheusRule, if their APIs are installed. The alerts are created
-// when the primary first opens, so that a new cluster pages no one while it bootstraps.
+// reconcileMonitoring writes the dashboard, and the PodMonitor and the PrometheusRule if their APIs are installed. The
+// alerts are created when the primary first opens, so that a new cluster pages no one while it bootstraps.
 func (r *Reconciler) reconcileMonitoring(ctx context.Context, s *scope) kube.Outcome {
-	var failed error
+	dashboard, failed := resources.Dashboard(s.in)
+	if failed == nil {
+		_, _, failed = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.ConfigMaps(), dashboard)
+	}
 	if r.Monitoring() {
-		failed = r.applyMonitoring(ctx, s, resources.PodMonitor(s.in))
+		failed = errors.Join(failed, r.applyMonitoring(ctx, s, resources.PodMonitor(s.in)))
 	}
 	if r.Alerting() && s.ha().Opened {
 		failed = errors.Join(failed, r.applyMonitoring(ctx, s, resources.PrometheusRule(s.in)))
@@ -164,7 +167,7 @@ func (r *Reconciler) applyMonitoring(ctx context.Context, s *scope, want *unstru
 		if !kube.IsManaged(live, naming.OwnerCluster) {
 			return kube.TakenError{Kind: want.GetKind(), Name: want.GetName()}
 		}
-		if sameMonitor(want, live) && !resources.Inherited(s.cluster).SetOn(live) {
+		if sameMonitor(want, live) && !resources.MonitoringMetadata(s.cluster).SetOn(live) {
 			return nil
 		}
 	case !apierrors.IsNotFound(err):
