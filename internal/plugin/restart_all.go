@@ -138,5 +138,9 @@ func rolloutRows(c *mysqlv1.MySQLCluster) [][]string {
 	if len(r.PendingInstances) > 0 {
 		text += "; remaining: " + strings.Join(r.PendingInstances, ", ")
 	}
-	return [][]string{{"Update:", text}}
+	rows := [][]string{{"Update:", text}}
+	if data := c.Status.MySQL; data != nil && c.Spec.Version != "" && data.Version != c.Spec.Version {
+		rows = append(rows, []string{"MySQL:", data.Version + " on the primary, " + c.Spec.Version + " requested"})
+	}
+	return rows
 }

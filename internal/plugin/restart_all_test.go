@@ -4,6 +4,7 @@ package plugin
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -73,6 +74,14 @@ func TestRestartAllRejectsPointlessRequests(t *testing.T) {
 			t.Fatalf("want an error that contains %q", want)
 		}
 		mustContain(t, r.err.Error(), want)
+	}
+}
+
+func TestStatusShowsBothVersionsDuringAnUpgrade(t *testing.T) {
+	c := withRollout(mysqlv1.RolloutStatus{Phase: mysqlv1.RolloutUpdating})
+	c.Spec.Version, c.Status.MySQL = "9.7.4", &mysqlv1.MySQLStatus{Version: "8.4.2"}
+	if got := renderStatus(c); !strings.Contains(got, "8.4.2 on the primary, 9.7.4 requested") {
+		t.Errorf("status:\n%s", got)
 	}
 }
 

@@ -103,6 +103,9 @@ func (o shellOptions) target(c *mysqlv1.MySQLCluster, args []string) (shellTarge
 }
 
 func (o shellOptions) instance(c *mysqlv1.MySQLCluster, args []string) (string, error) {
+	if err := checkAwake(c); err != nil {
+		return "", err
+	}
 	primary := haStatus(c).Primary
 	switch {
 	case len(args) > 0 && o.replica && args[0] == primary:

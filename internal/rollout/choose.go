@@ -165,7 +165,7 @@ func policyBlocker(v View, p Progress, i Instance) (what Wait, message string) {
 	switch {
 	case supervised && len(v.Instances) > 1:
 		return WaitPromotion, "updateStrategy.primary is Supervised; to update " + i.Name +
-			", promote a replica with kubectl mysql promote"
+			", promote a replica with kubectl mysql promote, which makes an upgrade to another MySQL series irreversible"
 	case supervised && !urgent:
 		return WaitPromotion, "updateStrategy.primary is Supervised; to update " + i.Name +
 			", restart the cluster with kubectl mysql restart"

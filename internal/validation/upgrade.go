@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	backupspec "github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
@@ -19,6 +20,21 @@ func warnOfEndOfLife(s *mysqlv1.MySQLClusterSpec) string {
 		return warningEndOfLife
 	}
 	return ""
+}
+
+// warnOfSeriesUpgrade describes the point of no return of an update that starts an upgrade to the next series.
+func warnOfSeriesUpgrade(old, updated *mysqlv1.MySQLCluster) []string {
+	data, started := DataVersion(old)
+	to, known := RequestedVersion(&updated.Spec)
+	if !started || !known || !to.Upgrades(data) || Series(&old.Spec) == to.Series() {
+		return nil
+	}
+	warning := "spec.version: the upgrade from MySQL " + data.Series() + " to " + to.Series() +
+		" cannot be undone once an upgraded instance is the primary, also through kubectl mysql promote"
+	if _, enabled := backupspec.ForCluster(updated); !enabled {
+		warning += "; no backup is taken first, because spec.backup is not set"
+	}
+	return []string{warning}
 }
 
 // RequestedVersion returns the MySQL version that a spec requests. If only the series is known, as in mysql:8.4, the

@@ -40,3 +40,16 @@ func TestMySQL80IsAcceptedWithAWarning(t *testing.T) {
 		t.Errorf("got the errors %v and the warnings %q, want only the end-of-life warning", errs, Warnings(c))
 	}
 }
+
+func TestSeriesUpgradeWarnsOfThePointOfNoReturn(t *testing.T) {
+	old := valid()
+	old.Spec.Version, old.Spec.Backup, old.Status.MySQL = "8.4.2", nil, &mysqlv1.MySQLStatus{Version: "8.4.2"}
+	updated := old.DeepCopy()
+	updated.Spec.Version = "9.7.4"
+	if got := strings.Join(NewWarnings(old, updated), "\n"); !strings.Contains(got, "cannot be undone") || !strings.Contains(got, "no backup") {
+		t.Errorf("warnings = %q", got)
+	}
+	if got := warnOfSeriesUpgrade(updated, old); got != nil {
+		t.Errorf("reverting the upgrade warns: %q", got)
+	}
+}

@@ -47,7 +47,7 @@ func NewWarnings(old, updated *mysqlv1.MySQLCluster) []string {
 	if equality.Semantic.DeepEqual(old.Spec, updated.Spec) {
 		return warnings
 	}
-	return slices.Concat(warnings, warnOfRestart(old, updated), warnOfInvalidBackup(old, updated))
+	return slices.Concat(warnings, warnOfRestart(old, updated), warnOfSeriesUpgrade(old, updated), warnOfInvalidBackup(old, updated))
 }
 
 // warnOfInstances returns the most serious warning about the loss of one instance.
