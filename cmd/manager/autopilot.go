@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	ctrl "sigs.k8s.io/controller-runtime"
+	controllermetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"github.com/keelson-dev/mysql-operator/internal/audit"
+	"github.com/keelson-dev/mysql-operator/internal/controller/autopilot"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
+	"github.com/keelson-dev/mysql-operator/internal/metrics"
+)
+
+// addAutopilot adds the autopilot, which uses the cluster controller's client and its connections to the instances.
+func addAutopilot(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, pool autopilot.Instances, auditor *audit.Recorder) error {
+	exported, err := metrics.NewAutopilot(controllermetrics.Registry)
+	if err != nil {
+		return err
+	}
+	reconciler := &autopilot.Reconciler{
+		Client: shared.Client, Instances: pool, Events: shared.Events, Audit: auditor, Metrics: exported, Clock: shared.Clock,
+	}
+
+	return reconciler.SetupWithManager(mgr)
+}

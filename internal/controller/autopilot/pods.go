@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package autopilot
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resize"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// A pod's annotation is absent if the pod has the values of its revision. Otherwise it is markChanging or a hash of the
+// values that it has received, preceded by markResized if they include a size.
+const (
+	markResized  = "resized/"
+	markChanging = "changing"
+	// blockedWindows is how long Kubernetes may defer a resize, or fail to create or schedule a read replica.
+	blockedWindows = 3
+)
+
+// +kubebuilder:rbac:groups="",resources=pods,verbs=list;watch;patch
+// +kubebuilder:rbac:groups="",resources=pods/resize,verbs=patch
+
+// resizes reports whether the applied values include a size.
+func (s *scope) resizes() bool {
+	return s.state.Applied[advise.CPU] > 0 || s.state.Applied[advise.Memory] > 0
+}
+
+// mark returns the annotation of a pod that has the applied values. It changes with every rollout, because one that is
+// rolled back leaves the pod with the same revision but without these values.
+func (s *scope) mark() string {
+	applied := s.state.Applied
+	if !s.resizes() && applied[advise.Tuning] == 0 {
+		return ""
+	}
+	retry := ptr.Deref(s.cluster.Status.Rollout, mysqlv1.RolloutStatus{}).RestartRequest
+	sum := sha256.Sum256(fmt.Appendln(nil, s.cluster.Generation, s.goal.Name, retry,
+		applied[advise.CPU], applied[advise.Memory], s.state.Headroom, applied[advise.Tuning]))
+	const enough = 8 // bytes; it only has to distinguish the values of one cluster
+	if s.resizes() {
+		return fmt.Sprintf("%s%x", markResized, sum[:enough])
+	}
+	return fmt.Sprintf("%x", sum[:enough])
+}
+
+// converge takes the next step toward the applied values, on one running instance at a time and on the primary last.
+func (r *Reconciler) converge(ctx context.Context, s *scope) (advise.Progress, error) {
+	var total advise.Progress
+	for _, i := range s.instances {
+		if i.pod.Annotations[naming.AnnotationAutopilot] == s.mark() {
+			continue
+		}
+		p, err := r.convergePod(ctx, s, i)
+		switch {
+		case err != nil:
+			return total, fmt.Errorf("change %s: %w", i.pod.Name, err)
+		case p.Obstacle != "" && s.applying():
+			return advise.Progress{Obstacle: i.pod.Name + ": " + p.Obstacle}, nil
+		case p.Obstacle != "":
+			total.Obstacle = cmp.Or(total.Obstacle, i.pod.Name+": "+p.Obstacle)
+		case s.changing:
+			return advise.Progress{Pending: i.pod.Name + ": " + p.Pending}, nil
+		case p.Pending != "" && !i.readReplica:
+			total.Pending = i.pod.Name + ": " + p.Pending
+		}
+	}
+	return total, nil
+}
+
+// applying reports whether an action that changes the pods is being applied.
+func (s *scope) applying() bool {
+	a := s.state.Action
+	return a != nil && a.Phase == advise.Applying && a.Job != advise.ReadReplicas && a.Job != advise.Placement
+}
+
+// convergePod takes one step for one pod. It sets s.changing if the other pods must wait for this one.
+func (r *Reconciler) convergePod(ctx context.Context, s *scope, i *instance) (advise.Progress, error) {
+	if !s.hasGoal(i.pod) || i.pod.Status.Phase != corev1.PodRunning {
+		return advise.Progress{Pending: "the pod is being created or updated"}, nil
+	}
+	// The pod is marked first, so that a change that is only partly applied is undone too. A pod that the autopilot has
+	// never resized keeps its resources, which a mutating webhook may have set.
+	mark, target := markChanging, resize.Requested(i.pod)
+	resizing := s.resizes() || strings.HasPrefix(i.pod.Annotations[naming.AnnotationAutopilot], markResized)
+	if resizing {
+		mark, target = markResized+markChanging, resize.Target(i.pod, effectiveResources(s.goal.Spec.Resources, s.state))
+	}
+	if err := r.annotate(ctx, i.pod, mark); err != nil {
+		return advise.Progress{}, err
+	}
+	var step resize.Step
+	if resizing {
+		step = resize.NextWithin(i.pod, target, s.now, blockedWindows*s.policy.Window)
+	}
+	if !i.running() {
+		return r.enlargeStopped(ctx, i.pod, target, step)
+	}
+	p, err := r.take(ctx, s, i, target, step)
+	if s.changing = p.Pending != ""; err != nil || p != (advise.Progress{}) {
+		return p, err
+	}
+	return p, r.annotate(ctx, i.pod, s.mark())
+}
+
+// enlargeStopped raises the size of a pod whose mysqld is down, because too little memory may be the cause.
+func (r *Reconciler) enlargeStopped(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, step resize.Step) (advise.Progress, error) {
+	if step.Action == resize.ActionPatch && !step.ServerFirst {
+		return r.resizePod(ctx, pod, target)
+	}
+	return advise.Progress{Pending: "mysqld is not running or is unreachable"}, nil
+}
+
+// take performs a step. The limit rises before the buffer pool, and falls after it.
+func (r *Reconciler) take(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements, step resize.Step) (advise.Progress, error) {
+	switch step.Action {
+	case resize.ActionNone:
+		return r.applySettings(ctx, s, i, target)
+	case resize.ActionWait:
+		return advise.Progress{Pending: step.Message}, nil
+	case resize.ActionRestart:
+		return advise.Progress{Obstacle: step.Message}, nil
+	case resize.ActionPatch:
+	}
+	if step.ServerFirst {
+		// Without the dry run, the buffer pool would shrink for a resize that Kubernetes then refuses.
+		if p, err := r.resizePod(ctx, i.pod, target, client.DryRunAll); err != nil || p.Obstacle != "" {
+			return p, err
+		}
+		if p, err := r.applySettings(ctx, s, i, target); err != nil || p != (advise.Progress{}) {
+			return p, err
+		}
+	}
+	ctrl.LoggerFrom(ctx).Info("Resizing pod", naming.LogInstance, i.pod.Name)
+	return r.resizePod(ctx, i.pod, target)
+}
+
+// resizePod fails with a conflict if the pod has changed, because a rollout may have taken it over.
+func (r *Reconciler) resizePod(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, options ...client.SubResourcePatchOption) (advise.Progress, error) {
+	resized := pod.DeepCopy()
+	for n := range resized.Spec.Containers {
+		if c := &resized.Spec.Containers[n]; c.Name == naming.ContainerMySQL {
+			c.Resources = target
+		}
+	}
+	patch := client.StrategicMergeFrom(pod, client.MergeFromWithOptimisticLock{})
+	err := r.Client.SubResource("resize").Patch(ctx, resized, patch, append(options, client.FieldOwner(naming.OwnerAutopilot))...)
+	switch {
+	case err == nil:
+		return advise.Progress{Pending: "resizing the pod"}, nil
+	case apierrors.IsInvalid(err), apierrors.IsForbidden(err), apierrors.IsNotFound(err), apierrors.IsBadRequest(err):
+		return advise.Progress{Obstacle: "Kubernetes refused to resize the pod: " + err.Error()}, nil
+	}
+	return advise.Progress{}, fmt.Errorf("resize pod: %w", err)
+}
+
+// applySettings sends the settings of the pod's revision together with the applied ones, and sizes mysqld for target.
+func (r *Reconciler) applySettings(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements) (advise.Progress, error) {
+	config := map[string]string{}
+	maps.Copy(config, appliedSettings(s.state))
+	maps.Copy(config, mycnf.Merge(s.goal.Spec.MySQL.Config, s.goal.Spec.MySQL.MyCnf))
+	text, err := json.Marshal(mycnf.Settings{Version: s.goal.Spec.Version, Config: config})
+	if err != nil {
+		return advise.Progress{}, fmt.Errorf("write MySQL settings: %w", err)
+	}
+	request := &wire.SettingsRequest{Settings: string(text), MemoryBytes: resize.Memory(target) - s.state.Headroom}
+	reply, err := r.Instances.ApplySettings(ctx, i.key, request)
+	if err != nil {
+		// The action's deadline must be able to pass, so this is not an error of the reconcile.
+		return advise.Progress{Pending: "the instance did not answer: " + err.Error()}, nil //nolint:nilerr // see above
+	}
+	switch reply.GetState() {
+	case wire.SettingsState_SETTINGS_STATE_APPLIED:
+		return advise.Progress{}, nil
+	case wire.SettingsState_SETTINGS_STATE_IN_PROGRESS:
+		return advise.Progress{Pending: cmp.Or(reply.GetMessage(), "waiting for mysqld")}, nil
+	case wire.SettingsState_SETTINGS_STATE_NEEDS_RESTART, wire.SettingsState_SETTINGS_STATE_REFUSED:
+	}
+	return advise.Progress{Obstacle: "the settings cannot be applied without a restart: " + reply.GetMessage()}, nil
+}
+
+// annotate sets a pod's mark, or removes it if it is empty, and updates pod.
+func (r *Reconciler) annotate(ctx context.Context, pod *corev1.Pod, mark string) error {
+	if pod.Annotations[naming.AnnotationAutopilot] == mark {
+		return nil
+	}
+	before := pod.DeepCopy()
+	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, naming.AnnotationAutopilot, mark)
+	if mark == "" {
+		delete(pod.Annotations, naming.AnnotationAutopilot)
+	}
+	return kube.PatchExact(ctx, r.Client, before, pod, naming.OwnerAutopilot)
+}

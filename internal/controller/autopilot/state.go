@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package autopilot
+
+import (
+	"strconv"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/resize"
+)
+
+// maxText is the length limit of messages and evidence in the API's validation markers.
+const maxText = 1024
+
+// Keys of status.autopilot.action.before.
+const (
+	beforeInstance = "instance"
+	beforeTraffic  = "traffic"
+	beforeCost     = "cost"
+)
+
+// readState converts the status. It drops each applied value whose field in the spec has been edited.
+func readState(stored mysqlv1.AutopilotStatus, readReplicas int32, resources corev1.ResourceRequirements) advise.State {
+	s := advise.State{
+		Applied: readApplied(stored, readReplicas, resources), Action: readAction(stored.Action),
+		CooldownUntil: map[advise.Job]time.Time{}, LastAction: map[advise.Job]time.Time{}, Last: map[advise.Job]advise.Record{},
+	}
+	if headroom := stored.Applied.MemoryHeadroom; headroom != nil {
+		s.Headroom = headroom.Value()
+	}
+	for job, t := range stored.CooldownUntil {
+		s.CooldownUntil[advise.Job(job)] = t.Time
+	}
+	for job, t := range stored.LastActionTime {
+		s.LastAction[advise.Job(job)] = t.Time
+	}
+	for _, r := range stored.History {
+		s.Last[advise.Job(r.Job)] = advise.Record{Change: readChange(r.AutopilotChange), Result: advise.Result(r.Result), Time: r.Time.Time}
+	}
+	for _, r := range stored.Recommendations {
+		s.Recommended = append(s.Recommended, advise.Reason(r.Reason))
+	}
+	return s
+}
+
+func readApplied(stored mysqlv1.AutopilotStatus, readReplicas int32, resources corev1.ResourceRequirements) map[advise.Job]int64 {
+	applied := map[advise.Job]int64{}
+	if count := stored.Applied.ReadReplicas; count != nil && ptr.Deref(stored.Basis.ReadReplicas, 0) == readReplicas {
+		applied[advise.ReadReplicas] = int64(*count)
+	}
+	for job, name := range resourceOf() {
+		size := resize.Size(stored.Applied.Resources, name)
+		if size > 0 && equality.Semantic.DeepEqual(only(stored.Basis.Resources, name), only(resources, name)) {
+			applied[job] = size
+		}
+	}
+	if bytes, ok := mycnf.ParseNumber(stored.Applied.Settings[keyRedoLog]); ok {
+		applied[advise.Tuning] = bytes
+	}
+	return applied
+}
+
+func readAction(a *mysqlv1.AutopilotAction) *advise.Action {
+	if a == nil {
+		return nil
+	}
+	traffic, _ := strconv.ParseFloat(a.Before[beforeTraffic], 64)
+	cost, _ := strconv.ParseFloat(a.Before[beforeCost], 64)
+	return &advise.Action{
+		Change: readChange(a.AutopilotChange), Phase: advise.Phase(a.Phase), Deadline: a.Deadline.Time,
+		Before: advise.Measurement{Instance: a.Before[beforeInstance], Traffic: traffic, Cost: cost},
+	}
+}
+
+func readChange(c mysqlv1.AutopilotChange) advise.Change {
+	out := advise.Change{
+		Job: advise.Job(c.Job), Reason: advise.Reason(c.Reason), Evidence: c.Evidence, Start: c.StartTime.Time, Message: c.Message,
+	}
+	if out.Job == advise.Placement {
+		out.Source, out.Target = c.From, c.To
+	} else {
+		out.From, out.To = advise.ParseValue(c.From), advise.ParseValue(c.To)
+	}
+	return out
+}
+
+// stateStatus converts a state to the status, without the recommendations and the history.
+func (s *scope) stateStatus(state advise.State) mysqlv1.AutopilotStatus {
+	out := mysqlv1.AutopilotStatus{
+		Action: actionStatus(state.Action), CooldownUntil: map[string]metav1.Time{}, LastActionTime: map[string]metav1.MicroTime{},
+	}
+	if count, applied := state.Applied[advise.ReadReplicas]; applied {
+		out.Applied.ReadReplicas, out.Basis.ReadReplicas = new(int32(count)), new(s.cluster.Spec.ReadReplicas) //nolint:gosec // at most 8
+	}
+	var resized []corev1.ResourceName
+	for job, name := range resourceOf() {
+		if state.Applied[job] > 0 {
+			resized = append(resized, name)
+		}
+	}
+	spec := s.goal.Spec.Resources
+	out.Applied.Resources, out.Basis.Resources = only(effectiveResources(spec, state), resized...), only(spec, resized...)
+	if state.Headroom > 0 {
+		out.Applied.MemoryHeadroom = resource.NewQuantity(state.Headroom, resource.BinarySI)
+	}
+	out.Applied.Settings = appliedSettings(state)
+	for job, t := range state.CooldownUntil {
+		out.CooldownUntil[string(job)] = metav1.NewTime(t)
+	}
+	for job, t := range state.LastAction {
+		out.LastActionTime[string(job)] = metav1.NewMicroTime(t)
+	}
+	return out
+}
+
+func appliedSettings(state advise.State) map[string]string {
+	if bytes, applied := state.Applied[advise.Tuning]; applied {
+		return map[string]string{keyRedoLog: mycnf.FormatSize(bytes)}
+	}
+	return nil
+}
+
+func actionStatus(a *advise.Action) *mysqlv1.AutopilotAction {
+	if a == nil {
+		return nil
+	}
+	out := &mysqlv1.AutopilotAction{
+		AutopilotChange: changeStatus(a.Change), Phase: mysqlv1.AutopilotPhase(a.Phase), Deadline: metav1.NewTime(a.Deadline),
+	}
+	if a.Before != (advise.Measurement{}) {
+		const digits = 6
+		out.Before = map[string]string{
+			beforeInstance: a.Before.Instance,
+			beforeTraffic:  strconv.FormatFloat(a.Before.Traffic, 'g', digits, 64),
+			beforeCost:     strconv.FormatFloat(a.Before.Cost, 'g', digits, 64),
+		}
+	}
+	return out
+}
+
+func changeStatus(c advise.Change) mysqlv1.AutopilotChange {
+	from, to := c.Values()
+	return mysqlv1.AutopilotChange{
+		Job: mysqlv1.AutopilotJob(c.Job), Reason: string(c.Reason), From: from, To: to, StartTime: metav1.NewTime(c.Start),
+		Evidence: kube.Truncate(c.Evidence, maxText), Message: kube.Truncate(c.Message, maxText),
+	}
+}
+
+func recordStatus(r *advise.Record) mysqlv1.AutopilotRecord {
+	return mysqlv1.AutopilotRecord{
+		AutopilotChange: changeStatus(r.Change), Result: mysqlv1.AutopilotResult(r.Result), Time: metav1.NewTime(r.Time),
+	}
+}
