@@ -11,6 +11,17 @@ const (
 	extensionShare  = 64
 )
 
+// DefaultRedoCapacity returns the default of innodb_redo_log_capacity for a memory limit, which may be 0.
+func DefaultRedoCapacity(memory, volume int64) int64 {
+	if memory <= 0 {
+		memory = assumedLimit
+	}
+	return redoCapacity(memory, volume)
+}
+
+// FormatSize writes bytes as the value of an option.
+func FormatSize(bytes int64) string { return size("", bytes).value }
+
 // redoCapacity returns the size of the redo log, which InnoDB allocates in full at startup.
 func redoCapacity(memory, volume int64) int64 {
 	byMemory := clamp(roundDown(memory/4, 64*miB), 128*miB, 4*giB)

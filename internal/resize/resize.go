@@ -122,6 +122,11 @@ type Step struct {
 
 // Next returns the next step toward a result of Target.
 func Next(pod *corev1.Pod, target corev1.ResourceRequirements, now time.Time) Step {
+	return NextWithin(pod, target, now, Timeout)
+}
+
+// NextWithin is Next with another limit on how long the kubelet may defer or fail the resize.
+func NextWithin(pod *corev1.Pod, target corev1.ResourceRequirements, now time.Time, timeout time.Duration) Step {
 	has := actual(pod)
 	switch {
 	case has == nil:
@@ -131,7 +136,7 @@ func Next(pod *corev1.Pod, target corev1.ResourceRequirements, now time.Time) St
 	case sameAmounts(*has, target):
 		return Step{}
 	}
-	return awaitKubelet(pod, now)
+	return awaitKubelet(pod, now, timeout)
 }
 
 func sameAmounts(a, b corev1.ResourceRequirements) bool {
@@ -140,7 +145,7 @@ func sameAmounts(a, b corev1.ResourceRequirements) bool {
 	})
 }
 
-func awaitKubelet(pod *corev1.Pod, now time.Time) Step {
+func awaitKubelet(pod *corev1.Pod, now time.Time, timeout time.Duration) Step {
 	for _, c := range pod.Status.Conditions {
 		isResize := c.Type == corev1.PodResizePending || c.Type == corev1.PodResizeInProgress
 		if !isResize || c.ObservedGeneration != 0 && c.ObservedGeneration < pod.Generation {
@@ -150,7 +155,7 @@ func awaitKubelet(pod *corev1.Pod, now time.Time) Step {
 		if c.Reason != "" {
 			step.Message = fmt.Sprintf("the kubelet cannot resize the pod (%s): %s", c.Reason, c.Message)
 		}
-		if c.Reason == corev1.PodReasonInfeasible || now.Sub(c.LastTransitionTime.Time) > Timeout {
+		if c.Reason == corev1.PodReasonInfeasible || now.Sub(c.LastTransitionTime.Time) > timeout {
 			step.Action = ActionRestart
 		}
 		return step

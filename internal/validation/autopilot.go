@@ -31,6 +31,10 @@ func validateAutopilot(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.Erro
 			validateDuration(g.MaxIdleInTransaction, time.Second, day, path.Child("guard", "maxIdleInTransaction"), messageMaxIdleInTransaction),
 		)
 	}
+	if a.Reads != nil && a.Reads.MaxReplicas < s.ReadReplicas {
+		message := fmt.Sprintf("must be at least spec.readReplicas (%d), which is the lower bound", s.ReadReplicas)
+		errs = append(errs, field.Invalid(path.Child("reads", "maxReplicas"), a.Reads.MaxReplicas, message))
+	}
 	if r := a.Resources; r != nil {
 		errs = slices.Concat(errs,
 			validateBound(&s.Resources, corev1.ResourceCPU, r.Max.CPU, path.Child("resources", "max", "cpu")),
