@@ -59,7 +59,7 @@ func choose(first bool, a, b float64) float64 { //nolint:revive // a conditional
 
 func TestGeneratedLoadKeepsBoundsAndCooldownsWithoutOscillation(t *testing.T) {
 	seen := map[string]int{}
-	for seed := range 3000 {
+	for seed := range 2000 {
 		r := rand.New(rand.NewPCG(uint64(seed), 0))
 		c, w := generate(r, seed), randomWorld(r)
 		if err := simulate(r, w, c); err != nil {

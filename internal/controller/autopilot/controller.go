@@ -169,7 +169,7 @@ func (r *Reconciler) run(ctx context.Context, cluster *mysqlv1.MySQLCluster) (ti
 		return 0, err
 	}
 	decision := advise.Propose(facts, s.policy, s.state, s.now)
-	findings := advice.Evaluate(advice.Input{Cluster: cluster, Reports: s.reports(), Complete: s.complete()})
+	findings := advice.Evaluate(advice.Input{Cluster: cluster, Reports: s.reports(), Complete: s.complete(), Now: s.now})
 	if err := r.report(ctx, s, decision, findings); err != nil {
 		return 0, err
 	}

@@ -107,10 +107,14 @@ func (r *Reconciler) export(s *scope, d advise.Decision, found advice.Result) {
 func (r *Reconciler) announceActions(s *scope, d advise.Decision, kills []mysqlv1.AutopilotRecord) {
 	announce := func(e events.Event, c mysqlv1.AutopilotChange) {
 		r.Events.Publish(s.cluster, []events.Event{e})
-		r.Audit.Action(s.cluster, audit.Action{
+		action := audit.Action{
 			Name: string(e.Reason), From: c.From, To: c.To, Reason: e.Note,
 			Key: fmt.Sprintln(c.Job, c.StartTime.UTC().Format(time.RFC3339), c.From, c.To, c.Evidence),
-		})
+		}
+		if c.Job == mysqlv1.JobGuard {
+			action.Instance, action.From = c.From, ""
+		}
+		r.Audit.Action(s.cluster, action)
 	}
 	count := func(record mysqlv1.AutopilotRecord) {
 		r.Metrics.Actions(s.metricsName(), string(record.Job), string(record.Result)).Inc()
