@@ -29,7 +29,7 @@ func ReadReplicas(cluster *mysqlv1.MySQLCluster) int32 {
 // ReadReplicaDrain returns how long a removed read replica keeps its connections after it has left the -ro Service.
 func ReadReplicaDrain(cluster *mysqlv1.MySQLCluster) time.Duration {
 	switch a := cluster.Spec.Autopilot; {
-	case a.Reads != nil && a.Window != nil:
+	case a.Window != nil:
 		return a.Window.Duration
 	case a.Reads != nil:
 		return signals.DefaultWindow
