@@ -83,7 +83,8 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		Plan:       planner.Plan,
 		Retries:    options.rateLimiter(),
 	}
-	if err := errors.Join(addBackupControllers(mgr, reconciler, pool), addRouterController(mgr, reconciler, pool)); err != nil {
+	if err := errors.Join(addBackupControllers(mgr, reconciler, pool), addRouterController(mgr, reconciler, pool),
+		addAutopilot(mgr, reconciler, pool, auditor)); err != nil {
 		return err
 	}
 

@@ -30,6 +30,9 @@ func TestMetricsPage(t *testing.T) {
 	if _, err := metrics.NewAudit(operator); err != nil {
 		t.Fatal(err)
 	}
+	if _, err := metrics.NewAutopilot(operator); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := metrics.NewBackups(operator); err != nil {
 		t.Fatal(err)
 	}

@@ -237,7 +237,9 @@ func TestNothingStartsWhileTheClusterIsBusy(t *testing.T) {
 		"paused":   func() { e.patch(`{"metadata":{"annotations":{"` + naming.AnnotationPaused + `":"true"}}}`) },
 		"failover": func() { e.setStatus(func(s *mysqlv1.MySQLClusterStatus) { s.HA.Step = "Elect" }) },
 		"rollout": func() {
-			e.setStatus(func(s *mysqlv1.MySQLClusterStatus) { meta.FindStatusCondition(s.Conditions, "UpToDate").Status = metav1.ConditionFalse })
+			e.setStatus(func(s *mysqlv1.MySQLClusterStatus) {
+				meta.FindStatusCondition(s.Conditions, "UpToDate").Status = metav1.ConditionFalse
+			})
 		},
 	} {
 		disturb()

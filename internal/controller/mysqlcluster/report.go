@@ -126,8 +126,8 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 			WithGTID(i.GTID).WithWhy(i.Why).WithReasons(i.Reasons...))
 	}
 	for _, c := range slices.DeleteFunc(slices.Clone(status.Conditions), spec.IsClusterCondition) {
-		if c.Type == string(mysqlv1.ConditionRouterReady) {
-			continue // the router controller owns it
+		if c.Type == string(mysqlv1.ConditionRouterReady) || c.Type == string(mysqlv1.ConditionPerformanceNormal) {
+			continue // the router controller and the autopilot own these
 		}
 		out.WithConditions(metav1ac.Condition().
 			WithType(c.Type).WithStatus(c.Status).WithObservedGeneration(c.ObservedGeneration).
