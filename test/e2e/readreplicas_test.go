@@ -201,3 +201,29 @@ func readReplicaIsUpdated(t *testing.T, c *mysqlv1.MySQLCluster) {
 		}
 	}
 }
+
+// With one member, the read replica is upgraded first and keeps its data. A restore in place replaces that data.
+func TestUpgradeAndRestoreWithAReadReplica(t *testing.T) {
+	needsVersions(t, "8.4.2", "9.7.4")
+	c := manifest(t, namespace(t), "one_instance")
+	c.Spec.Version, c.Spec.ReadReplicas, c.Spec.Backup = "8.4.2", 1, &mysqlv1.BackupSpec{}
+	c.Spec.UpdateStrategy.Soak = &metav1.Duration{Duration: time.Second}
+	c = backedUp(t, c)
+	a, name := application(t, c), naming.ReadReplica(c.Name, 0)
+	readReplicaIs(t, c, isServing)
+	uuid := mustLocal(t, c.Namespace, name, "SELECT @@server_uuid")
+
+	begun := time.Now()
+	must(t, patchVersion(t, c.DeepCopy(), "9.7.4"))
+	c = runsVersion(t, c, "9.7.4", 0)
+	readReplicaReturns(t, c, "SELECT LEFT(@@version, 5), @@server_uuid", "9.7.4\t"+uuid)
+	list, err := pods(t.Context(), c)
+	must(t, err)
+	if first, second := list[name].CreationTimestamp, list[c.Status.Primary].CreationTimestamp; !first.Before(&second) {
+		t.Errorf("the read replica was recreated at %s, want it before the primary at %s", first, second)
+	}
+
+	isBackedUpAround(t, c, begun)
+	undoDrop(t, c, a)
+	readReplicaReturns(t, c, "SELECT COUNT(*) FROM app.t", "2")
+}
