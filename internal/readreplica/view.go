@@ -28,7 +28,7 @@ type View struct {
 	MemberNeedsNode bool
 	Update          Update
 	Primary         Member
-	// Members lists the in-sync members other than the primary.
+	// Members lists the replicas that are in sync or are about to be.
 	Members []Member
 	// Replicas has an entry for each possible ordinal.
 	Replicas []Replica
@@ -39,7 +39,7 @@ type Member struct {
 	Name string
 	// Version is that of its mysqld, or zero if it is unknown.
 	Version version.MySQL
-	// MayDonate is true if it runs, is not a donor already, and holds everything that the primary has purged.
+	// MayDonate is true if it is Ready, is not a donor already, and holds everything that the primary has purged.
 	MayDonate bool
 }
 

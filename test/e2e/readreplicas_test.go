@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -141,8 +140,11 @@ func readReplicaIsNoMember(t *testing.T, c *mysqlv1.MySQLCluster) {
 		if budget.Status.ExpectedPods != 2 {
 			return fmt.Errorf("the members' budget expects %d pods", budget.Status.ExpectedPods)
 		}
-		if !slices.ContainsFunc(list.Items, func(e corev1.Event) bool { return strings.HasSuffix(e.Message, naming.Instance(c.Name, 1)) }) {
-			return fmt.Errorf("no event names the replica as the donor: %+v", list.Items)
+		if len(list.Items) == 0 {
+			return errors.New("there is no event for the clone")
+		}
+		if got := list.Items[0].Message; !strings.HasSuffix(got, naming.Instance(c.Name, 1)) {
+			t.Errorf("%q does not name the replica as the donor", got)
 		}
 		return nil
 	})

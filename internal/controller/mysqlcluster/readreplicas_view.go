@@ -33,22 +33,37 @@ func (r *readReplicas) readReplicaView(s *readScope) readreplica.View {
 		Primary:    s.asDonor(ha.Primary),
 	}
 	for _, name := range s.names() {
-		state := s.observations[name].Snapshot.GetState()
-		if s.observations[name].isLive(s.now) && (state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING) {
-			view.MemberBusy = true
-		}
-		if s.cluster.Spec.Placement.RequireSeparateNodes && podFailure(s.pods[name]).Reason == mysqlv1.ReasonPodUnschedulable {
-			view.MemberNeedsNode = true
-		}
-		// After a dump is imported with GTID_PURGED, only a clone of the primary can replicate.
-		if name != ha.Primary && s.serves(name) && s.holdsPurged(name) {
-			view.Members = append(view.Members, s.asDonor(name))
-		}
+		s.addMember(&view, name)
 	}
 	for ordinal := range naming.MaxReadReplicas {
 		view.Replicas = append(view.Replicas, r.viewReadReplica(s, naming.ReadReplica(s.cluster.Name, ordinal)))
 	}
 	return view
+}
+
+// addMember adds what a member needs for itself, and what it can offer as a donor.
+func (s *readScope) addMember(view *readreplica.View, name string) {
+	if s.cluster.Spec.Placement.RequireSeparateNodes && podFailure(s.pods[name]).Reason == mysqlv1.ReasonPodUnschedulable {
+		view.MemberNeedsNode = true
+	}
+	observed := s.observations[name]
+	switch state := observed.Snapshot.GetState(); {
+	case name == s.ha().Primary || !observed.isLive(s.now):
+	case state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING:
+		view.MemberBusy = true
+	case s.serves(name) && s.holdsPurged(name): // after an import with GTID_PURGED, only the primary's clones can replicate
+		view.Members = append(view.Members, s.asDonor(name))
+	case s.joinsSoon(name):
+		view.Members = append(view.Members, readreplica.Member{Name: name, Version: s.asDonor(name).Version})
+	}
+}
+
+// joinsSoon reports whether a member has just started or is joining the in-sync set. It is worth waiting for as a
+// donor, which one that stays out of the set is not.
+func (s *readScope) joinsSoon(name string) bool {
+	reported := s.observations[name].Snapshot
+	started := reported.GetState() == wire.State_STATE_RUNNING && milliseconds(reported.GetServer().GetUpMilliseconds()) < uptimeCap
+	return started || reported.GetState() == wire.State_STATE_STARTING || isMember(s.ha().Joining, name, nil)
 }
 
 func (s *readScope) primaryReport() *wire.Snapshot { return s.observations[s.ha().Primary].Snapshot }
