@@ -36,6 +36,8 @@ const (
 	KindRestore Kind = "restore"
 	// KindDrill restores into the work directory, checks every table and exits.
 	KindDrill Kind = "drill"
+	// KindReport stores a diagnosis report and deletes the oldest ones.
+	KindReport Kind = "report"
 )
 
 // ExternalTimeline is the timeline of the dumps of an external server.
@@ -65,6 +67,7 @@ type Task struct {
 	External *External `json:"external,omitempty"`
 	Backup   *Backup   `json:"backup,omitempty"`
 	Restore  *Restore  `json:"restore,omitempty"`
+	Report   *Report   `json:"report,omitempty"`
 }
 
 // Store is one storage path.

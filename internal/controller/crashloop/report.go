@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package crashloop
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/go-logr/logr"
+	batchv1 "k8s.io/api/batch/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/diagnosis"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+)
+
+const (
+	// maxReportBytes lets a report fit, encoded, into the environment variable of a task, which is limited to 128 KiB.
+	maxReportBytes = 64 << 10
+	// uploadTimeout is how long the event waits for the backup store.
+	uploadTimeout = 3 * time.Minute
+)
+
+// write collects a report and adds it to the state.
+func (r *Reconciler) write(ctx context.Context, s *state, names []string, loops map[string]diagnosis.Loop) error {
+	now, facts := r.Clock.Now(), make([]diagnosis.InstanceFacts, len(names))
+	var collected sync.WaitGroup
+	for i, name := range names {
+		collected.Go(func() {
+			facts[i] = r.Collector.Instance(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: name})
+			facts[i].CrashingSince = loops[name].Since()
+		})
+	}
+	collected.Wait()
+	report := diagnosis.Build(now, s.cluster, facts)
+	text, err := report.Encode(maxReportBytes)
+	if err != nil {
+		return err
+	}
+	older := slices.Sorted(maps.Keys(s.reports))
+	for _, name := range older[:max(0, len(older)-maxReports+1)] {
+		delete(s.reports, name)
+	}
+	s.Latest, s.Reported = diagnosis.FileName(now), append(s.Reported, names...)
+	s.Pending, s.reports[s.Latest] = &pending{Since: now, Summary: report.Summary()}, string(text)
+	return nil
+}
+
+// deliver moves the latest report to the backup store if it can, and then announces where the report is.
+func (r *Reconciler) deliver(ctx context.Context, s *state) kube.Outcome {
+	inConfigMap := "ConfigMap " + ConfigMapName(s.cluster.Name)
+	announcement := events.DiagnosisReport(s.Pending.Summary, s.Latest, inConfigMap)
+	if settings, enabled := spec.ForCluster(s.cluster); enabled && s.reports[s.Latest] != "" {
+		o, err := r.upload(ctx, s)
+		switch {
+		case err != nil:
+			return kube.Retry(err)
+		case !o.Finished:
+			return kube.Wait(taskpod.PollInterval, mysqlv1.ReasonContainerFailing)
+		case o.Succeeded:
+			delete(s.reports, s.Latest)
+			place := strings.TrimSuffix(string(settings.StoragePath), "/") + "/" + path.Join(s.cluster.Namespace, s.cluster.Name, task.ReportDirectory)
+			announcement = events.DiagnosisReport(s.Pending.Summary, s.Latest, place)
+		default:
+			announcement = events.DiagnosisReportNotUploaded(s.Pending.Summary, s.Latest, inConfigMap, o.Status.Error)
+		}
+	}
+	s.Pending = nil
+	if err := r.save(ctx, s); err != nil {
+		return kube.Retry(err)
+	}
+	logr.FromContextOrDiscard(ctx).Info("Wrote diagnosis report", naming.LogPhase, "diagnosis", naming.LogReason, announcement.Note)
+	r.Events.Publish(s.cluster, []events.Event{announcement})
+	// The Job's TTL deletes it if this fails.
+	err := r.DeleteJobs(ctx, s.cluster.Namespace, backuppod.OwnerSelector(s.cluster, task.KindReport), "")
+	return kube.From(err).Merge(kube.Wait(observeInterval, mysqlv1.ReasonContainerFailing))
+}
+
+// upload starts or observes the Job that stores the latest report.
+func (r *Reconciler) upload(ctx context.Context, s *state) (o taskpod.Observation, err error) {
+	const hashBytes = 4
+	sum, now := sha256.Sum256([]byte(string(s.cluster.UID)+s.Latest)), r.Clock.Now()
+	key := client.ObjectKey{Namespace: s.cluster.Namespace, Name: naming.WithSuffix(s.cluster.Name, fmt.Sprintf("report-%x", sum[:hashBytes]))}
+	if r.Client.Get(ctx, key, &batchv1.Job{}) == nil {
+		o, err = r.Poll(ctx, key, now)
+	} else {
+		o, err = r.startUpload(ctx, s, key.Name)
+	}
+	if !o.Finished && now.Sub(s.Pending.Since) > uploadTimeout {
+		return taskpod.Failed("%s", strings.TrimSuffix(fmt.Sprintf("Job %s did not finish in time: %s", key.Name, o.Waiting), ": ")), nil
+	}
+	return o, err
+}
+
+func (r *Reconciler) startUpload(ctx context.Context, s *state, name string) (taskpod.Observation, error) {
+	pod, err := backuppod.ForCluster(resources.Input{Cluster: s.cluster, Platform: r.Platform}, name, task.KindReport)
+	if err != nil {
+		return taskpod.Observation{}, err
+	}
+	pod.Deadline, pod.Access.EncryptionSecretRef = uploadTimeout, nil
+	pod.Task.Report = &task.Report{Name: s.Latest, Content: []byte(s.reports[s.Latest])}
+	return r.StartPod(ctx, pod)
+}

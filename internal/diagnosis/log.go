@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package diagnosis
+
+import (
+	"cmp"
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	maxLogLines  = 80
+	loggerMysqld = "mysqld"
+	levelError   = "ERROR"
+)
+
+// crashOutput matches the lines of mysqld's crash handler that hold no data. Its other lines include the statement
+// that was running, which may span several lines.
+var crashOutput = regexp.MustCompile(`^(?:\S+ UTC - mysqld got signal \d+|Signal SIG[A-Z]+ |InnoDB: (?:Failing assertion|Assertion failure)|` +
+	`terminate called |\s*#\d+ 0x[0-9a-f]+ |\S*mysqld\S*\(.*\) \[0x[0-9a-f]+\]$|\S*mysqld: (?:\[ERROR\]|Can't|File|error while))`)
+
+// logEntry holds the only fields of a log line that a report may show.
+type logEntry struct {
+	Level   string `json:"level"`
+	Logger  string `json:"logger"`
+	Message string `json:"msg"`
+	Code    string `json:"code"`
+	Err     string `json:"err"`
+	How     string `json:"how"`
+	Reason  string `json:"reason"`
+}
+
+// logLine is a redacted line.
+type logLine struct {
+	at   time.Time
+	text string
+	// failure is false for a line that cannot be evidence of a cause.
+	failure bool
+}
+
+// parseLog returns the lines of a container log with the kubelet's timestamps that a report may show.
+func parseLog(log string) []logLine {
+	var out []logLine
+	for raw := range strings.Lines(log) {
+		stamp, rest, _ := strings.Cut(strings.TrimSpace(raw), " ")
+		at, err := time.Parse(time.RFC3339Nano, stamp)
+		if line, ok := parseLine(rest); ok && err == nil {
+			line.at = at
+			out = append(out, line)
+		}
+	}
+	return out
+}
+
+func parseLine(text string) (logLine, bool) {
+	if !strings.HasPrefix(text, "{") { // the manager's last words, or a Go panic
+		return logLine{text: Redact(text), failure: true}, text != ""
+	}
+	var e logEntry
+	if json.Unmarshal([]byte(text), &e) != nil || !e.isShown() {
+		return logLine{}, false
+	}
+	details := slices.DeleteFunc([]string{e.Message, e.Err, e.How, e.Reason}, func(s string) bool { return s == "" })
+	head := strings.TrimSpace(e.Level + " " + cmp.Or(e.Logger, "manager") + " " + e.Code)
+	return logLine{
+		text:    head + ": " + Redact(strings.Join(details, ": ")),
+		failure: e.Level == levelError || e.How != "" || e.Logger == loggerMysqld && e.Code == "",
+	}, true
+}
+
+// isShown is false for the query logs, and for output of mysqld that is not known to be free of data.
+func (e logEntry) isShown() bool {
+	switch e.Logger[strings.LastIndex(e.Logger, "/")+1:] {
+	case "slow", "general":
+		return false
+	case loggerMysqld:
+		return e.Code != "" || crashOutput.MatchString(e.Message)
+	}
+	return true
+}
+
+func formatLog(lines []logLine) []string {
+	var out []string
+	for _, line := range lines[max(0, len(lines)-maxLogLines):] {
+		out = append(out, line.at.UTC().Format(time.RFC3339)+" "+line.text)
+	}
+	return out
+}

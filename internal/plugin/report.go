@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plugin
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/diagnosis"
+	"github.com/keelson-dev/mysql-operator/internal/diagnosis/collect"
+)
+
+func reportCommand(open opener) *cobra.Command {
+	return &cobra.Command{
+		Use:   "report NAME [INSTANCE]",
+		Short: "Collect a diagnosis report",
+		Long: `Print a diagnosis report about one instance or about all, as YAML: the probable cause of a failure, container states,
+pod events, the last log lines, the PVC, the node and the operator's recent decisions. Secrets and SQL literals are
+omitted. The command works while the operator is down.`,
+		Example:           "  kubectl mysql report my-cluster > report.yaml",
+		Args:              cobra.RangeArgs(1, 2),
+		ValidArgsFunction: complete(open, true),
+		RunE: onCluster(open, func(ctx context.Context, s session, cluster *mysqlv1.MySQLCluster, args []string) error {
+			return s.diagnose(ctx, cluster, args)
+		}),
+	}
+}
+
+func (s session) diagnose(ctx context.Context, c *mysqlv1.MySQLCluster, args []string) error {
+	names := instanceNames(c)
+	for _, replica := range c.Status.ReadReplicas {
+		names = append(names, replica.Name)
+	}
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	if len(args) > 0 {
+		if !slices.Contains(names, args[0]) {
+			return checkInstance(c, args[0])
+		}
+		names = args
+	}
+	collector := collect.Collector{
+		Reader: s.api,
+		OpenLog: func(ctx context.Context, pod client.ObjectKey, o *corev1.PodLogOptions) (io.ReadCloser, error) {
+			return s.OpenLog(ctx, s.flags, pod, o)
+		},
+	}
+	var all []diagnosis.InstanceFacts
+	for _, name := range names {
+		facts := collector.Instance(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name})
+		for _, problem := range facts.Unavailable {
+			s.progress(fmt.Sprintf("Warning: the report about %s lacks the %s", name, problem))
+		}
+		all = append(all, facts)
+	}
+	text, err := diagnosis.Build(s.Clock.Now(), c, all).Encode(math.MaxInt)
+	if err != nil {
+		return err
+	}
+	if _, err := s.Streams.Out.Write(text); err != nil {
+		return fmt.Errorf("write the report: %w", err)
+	}
+	return nil
+}
