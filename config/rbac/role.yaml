@@ -28,6 +28,7 @@ rules:
   - ""
   resources:
   - namespaces
+  - pods/log
   verbs:
   - get
 - apiGroups:
