@@ -22,6 +22,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/test/framework"
+	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
 // disconnectLimit is how long a client may wait on a primary that has failed.
@@ -143,13 +144,7 @@ func stillWaits(t *testing.T, waiting <-chan error) {
 func TestRouter(t *testing.T) {
 	c, r := withRouter(t, "three_instances", framework.Router())
 	hasRouters(t, c, 2, time.Minute)
-	t.Run("switchover under load", func(t *testing.T) {
-		r.reaches(t, naming.PortRouterReads, replicas(c)...)
-		load, err := env.Load(t.Context(), r.Container, "-host", r.host, "-pause", "20ms")
-		must(t, err)
-		checkWriteGap(t, time.Second, t.Name(), verifyLoad(t, load, func(*framework.Load) { lead(t, c, aReplica(c)) }), 0)
-		r.reaches(t, naming.PortRouterReads, replicas(ready(t, c, time.Minute))...)
-	})
+	t.Run("switchover under load", func(t *testing.T) { routedSwitchover(t, c, r) })
 	t.Run("frozen primary", func(t *testing.T) {
 		now := ready(t, c, time.Minute)
 		r.recoversFrom(t, now, func() { signal(t, now, now.Status.HA.Primary, "STOP") })
@@ -183,6 +178,22 @@ func TestRouter(t *testing.T) {
 			return nil
 		})
 	})
+}
+
+// routedSwitchover compares the router with -rw during the same switchover, whose length depends on the machine.
+func routedSwitchover(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
+	r.reaches(t, naming.PortRouterReads, replicas(c)...)
+	load, err := env.Load(t.Context(), r.Container, "-host", r.host, "-pause", "50ms", "-writers", "2")
+	must(t, err)
+	var direct ledger.Report
+	got := verifyLoad(t, load, func(*framework.Load) {
+		direct = verifyLoad(t, r.load(t, "-table", "direct", "-pause", "50ms", "-writers", "2"), func(*framework.Load) { lead(t, c, aReplica(c)) })
+	})
+	checkWriteGap(t, time.Duration(direct.GapMilliseconds)*time.Millisecond, t.Name(), got, 0)
+	if t.Failed() {
+		dumpLogs(t.Context(), t, c.Namespace) // later subtests delete the router pods
+	}
+	r.reaches(t, naming.PortRouterReads, replicas(ready(t, c, time.Minute))...)
 }
 
 // routersDrain deletes the router pods during a statement that outlasts their preStop hook.
