@@ -108,6 +108,19 @@ bench-backup: $(TOOL_versitygw) ## Measure backup, restore and replay against my
 	go test -tags bench -count=1 -timeout 0 -v -run '^TestBackupBenchmark$$' ./internal/instance/instancetest \
 		-backup.manager '$(CURDIR)/bin/manager' -backup.mib '$(BACKUP_MIB)' -backup.seconds '$(BACKUP_SECONDS)'
 
+# INSIGHT_SECONDS is the scrape interval and the length of each sysbench run, and INSIGHT_ROUNDS the number of pairs of
+# runs. INSIGHT_TABLES is the size of the schema for the second measurement of the scrape time.
+INSIGHT_SECONDS ?= 15
+INSIGHT_ROUNDS ?= 3
+INSIGHT_TABLES ?= 10000
+
+.PHONY: bench-insight
+bench-insight: ## Measure the cost of the database metrics against mysqld_exporter, without Kubernetes (INSIGHT_ROUNDS=…).
+	@command -v sysbench >/dev/null || { echo 'bench-insight needs sysbench; on Debian, run: apt-get install sysbench' >&2; exit 1; }
+	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
+	go test -tags bench -count=1 -timeout 0 -v -run '^TestInsightBenchmark$$' ./internal/instance/instancetest \
+		-insight.seconds '$(INSIGHT_SECONDS)' -insight.rounds '$(INSIGHT_ROUNDS)' -insight.tables '$(INSIGHT_TABLES)'
+
 .PHONY: cluster-kubeconfig
 cluster-kubeconfig:
 	@$(DEVCLUSTER) --name '$(DEVCLUSTER_NAME)' kubeconfig

@@ -17,6 +17,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance"
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
+	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
@@ -67,6 +68,7 @@ func instanceComponents(cfg instance.Config) component.Set {
 	sampling, inspecting := sampler.New(paths)
 	return component.Set{
 		binloghold.New(paths),
+		collector.New(paths),
 		numbering.New(paths),
 		online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit}),
 		querylog.New(paths),

@@ -25,6 +25,8 @@ type Settings struct {
 	Version string `json:"version"`
 	// Config is the result of Merge.
 	Config map[string]string `json:"config,omitempty"`
+	// TopQueries is spec.monitoring.topQueries.
+	TopQueries *int32 `json:"topQueries,omitempty"`
 	// Memory is the size in bytes to which the pod was resized in place, or 0. Only the instance sets it.
 	Memory int64 `json:"memory,omitempty"`
 }

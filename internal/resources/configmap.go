@@ -31,7 +31,11 @@ func ConfigMap(in Input) (*corev1ac.ConfigMapApplyConfiguration, error) {
 // settings returns the content of the ConfigMap. Keys are sorted, so equal settings produce equal text.
 func settings(cluster *mysqlv1.MySQLCluster) ([]byte, error) {
 	config := mycnf.Merge(cluster.Spec.MySQL.Config, cluster.Spec.MySQL.MyCnf)
-	text, err := json.Marshal(mycnf.Settings{Version: cluster.Spec.Version, Config: config})
+	monitoring := cluster.Spec.Monitoring
+	if monitoring.SlowQueryTime != nil {
+		config = mycnf.WithSlowLog(config, monitoring.SlowQueryTime.Duration)
+	}
+	text, err := json.Marshal(mycnf.Settings{Version: cluster.Spec.Version, Config: config, TopQueries: monitoring.TopQueries})
 	if err != nil {
 		return nil, fmt.Errorf("write MySQL settings: %w", err)
 	}

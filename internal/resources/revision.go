@@ -44,6 +44,7 @@ func annotateRevision(in Input, template *corev1ac.PodTemplateSpecApplyConfigura
 func templateHash(in Input) (string, error) {
 	cluster := *in.Cluster
 	cluster.Spec.MySQL, cluster.Spec.Resources = mysqlv1.MySQLSpec{}, corev1.ResourceRequirements{}
+	cluster.Spec.Monitoring = mysqlv1.MonitoringSpec{}
 	in.Cluster = &cluster
 	template, err := podTemplate(in)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
@@ -27,6 +28,8 @@ type Spec struct {
 	MySQL            mysqlv1.MySQLSpec             `json:"mysql,omitzero"`
 	PodTemplate      *mysqlv1.PodTemplateSpec      `json:"podTemplate,omitempty"`
 	Placement        mysqlv1.PlacementSpec         `json:"placement,omitzero"`
+	TopQueries       *int32                        `json:"topQueries,omitempty"`
+	SlowQueryTime    *metav1.Duration              `json:"slowQueryTime,omitempty"`
 }
 
 // Revision is one state of the rolled-out fields. It shares maps and slices with its source; do not modify them.
@@ -41,6 +44,7 @@ func Of(cluster *mysqlv1.MySQLCluster) Revision {
 	spec := Spec{
 		Version: s.Version, Image: s.Image, ImagePullSecrets: s.ImagePullSecrets,
 		Resources: orZero(s.Resources), MySQL: orZero(s.MySQL), Placement: orZero(s.Placement),
+		TopQueries: s.Monitoring.TopQueries, SlowQueryTime: s.Monitoring.SlowQueryTime,
 	}
 	if t := s.PodTemplate; t != nil && !equality.Semantic.DeepEqual(*t, mysqlv1.PodTemplateSpec{}) {
 		spec.PodTemplate = t
@@ -92,6 +96,7 @@ func (r Revision) Apply(cluster *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	s := &out.Spec
 	s.Version, s.Image, s.ImagePullSecrets = r.Spec.Version, r.Spec.Image, r.Spec.ImagePullSecrets
 	s.Resources, s.MySQL, s.PodTemplate, s.Placement = r.Spec.Resources, r.Spec.MySQL, r.Spec.PodTemplate, r.Spec.Placement
+	s.Monitoring.TopQueries, s.Monitoring.SlowQueryTime = r.Spec.TopQueries, r.Spec.SlowQueryTime
 	return &out
 }
 
@@ -124,7 +129,7 @@ type Change struct {
 	Pod bool
 	// Resources is true if resources differs.
 	Resources bool
-	// Settings is true if mysql differs.
+	// Settings is true if mysql, monitoring.topQueries or monitoring.slowQueryTime differs.
 	Settings bool
 }
 
@@ -134,11 +139,14 @@ func Diff(from, to Revision) Change {
 	pod := func(s Spec) string {
 		return Spec{ImagePullSecrets: s.ImagePullSecrets, PodTemplate: s.PodTemplate, Placement: s.Placement}.encode()
 	}
+	settings := func(s Spec) Spec {
+		return Spec{MySQL: s.MySQL, TopQueries: s.TopQueries, SlowQueryTime: s.SlowQueryTime}
+	}
 	return Change{
 		Image:     a.Version != b.Version || a.Image != b.Image,
 		Pod:       pod(a) != pod(b),
 		Resources: !equality.Semantic.DeepEqual(a.Resources, b.Resources),
-		Settings:  !equality.Semantic.DeepEqual(a.MySQL, b.MySQL),
+		Settings:  !equality.Semantic.DeepEqual(settings(a), settings(b)),
 	}
 }
 

@@ -49,6 +49,7 @@ func validateAdmitted(c *mysqlv1.MySQLCluster) field.ErrorList {
 		Validate(c),
 		validateSettings(&c.Spec.MySQL, spec.Child("mysql")),
 		validateStorage(&c.Spec.Storage, spec.Child("storage")),
+		validateSlowQueryTime(&c.Spec, spec.Child("monitoring", "slowQueryTime")),
 		validateTexts(&c.Spec, spec),
 		validateRouter(c.Spec.Router, spec.Child("router")),
 		validateAlerting(&c.Spec.Monitoring, spec.Child("monitoring")),

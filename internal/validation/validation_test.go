@@ -93,6 +93,9 @@ func createRows() map[string]row {
 		"a maxLag of days": {
 			func(s *spec) { s.Replication.MaxLag = duration(24*time.Hour + 1) }, "spec.replication.maxLag", messageMaxLag,
 		},
+		"a negative slowQueryTime": {
+			func(s *spec) { s.Monitoring.SlowQueryTime = duration(-time.Second) }, "spec.monitoring.slowQueryTime", messageSlowQueryTime,
+		},
 		"an impatient maxAckDelay": {
 			func(s *spec) { s.Replication.MaxAckDelay = duration(2*time.Second - 1) }, "spec.replication.maxAckDelay", messageMaxAckDelay,
 		},

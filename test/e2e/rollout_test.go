@@ -104,6 +104,8 @@ func TestCoreRollingUpdate(t *testing.T) {
 	c := rolloutCluster(t, "one_instance", time.Second)
 	expectOneRestartEach(t, c, followRollout(t, c, mysqlv1.ReasonAllUpToDate, func() { changeSpec(t, c, withVariable("back_log", "77")) }))
 	expectVariable(t, c, "back_log", "77")
+	t.Run("spec.monitoring changes without a restart", func(t *testing.T) { monitoringChangesOnline(t, read(t, c)) })
+	t.Run("top shows queries and lock waits", func(t *testing.T) { topShowsQueriesAndLockWaits(t, read(t, c)) })
 }
 
 // Each change is made to one cluster under load.

@@ -50,7 +50,8 @@ type Registration struct {
 	Component Component
 	// Services are added to the manager's gRPC server. They can be called while Run is not running.
 	Services []server.Service
-	// Collectors are added to the metrics endpoint. They must answer from a cache: a scrape waits for all collectors.
+	// Collectors are added to the metrics endpoint. A scrape waits for all of them, so each must answer within a second
+	// whatever mysqld does.
 	Collectors []prometheus.Collector
 	// Endpoints are added to the probe port, by path. They are not authenticated, so they must not change anything.
 	Endpoints map[string]http.Handler

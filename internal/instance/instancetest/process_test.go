@@ -19,6 +19,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance"
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
+	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
@@ -84,6 +85,7 @@ func runManager(file string) error {
 	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Timeouts
 	cfg.Components = component.Set{
 		binloghold.New(cfg.Paths),
+		collector.New(cfg.Paths),
 		numbering.New(cfg.Paths),
 		querylog.New(cfg.Paths),
 		scheduler.New(cfg.Paths, cmp.Or(s.EventsOwner, s.Namespace+"/"+s.Cluster)),

@@ -37,6 +37,9 @@ func Each(ctx context.Context, db Querier, query string, columns []any, row func
 
 // Reader accumulates the statistics of one server. It is not safe for concurrent use.
 type Reader struct {
+	// TotalsOnly makes Read skip the statistics of each query.
+	TotalsOnly bool
+
 	totals  totals
 	queries queries
 	// attributed is the number of client statements when the queries were last read.
@@ -53,7 +56,7 @@ func (r *Reader) Read(ctx context.Context, db Querier) (Reading, error) {
 		return Reading{}, err
 	}
 	// Scanning the digest table is the costly part, and an idle server does not need it.
-	if calls := r.totals.reported.Calls; calls != r.attributed {
+	if calls := r.totals.reported.Calls; calls != r.attributed && !r.TotalsOnly {
 		if err := r.queries.read(ctx, db, now); err != nil {
 			return Reading{}, err
 		}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package top
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/activity"
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+const (
+	// readTimeout is the time for all queries together.
+	readTimeout = 20 * time.Second
+	// maxRows limits the running statements and the lock waits of a report.
+	maxRows = 100
+
+	sessionsQuery = statements.Select + `THREAD_ID, PROCESSLIST_ID, COALESCE(PROCESSLIST_USER, ''), COALESCE(PROCESSLIST_TIME, 0),
+		IF(PROCESSLIST_COMMAND = 'Sleep', '', COALESCE(PROCESSLIST_INFO, PROCESSLIST_COMMAND, '')),
+		COALESCE(PROCESSLIST_COMMAND, '') IN ('Query', 'Execute')
+		FROM performance_schema.threads WHERE PROCESSLIST_ID IS NOT NULL`
+	// rowWaitsQuery omits the table, because reading data_locks can stall InnoDB while many rows are locked.
+	rowWaitsQuery = statements.Select + `COALESCE(REQUESTING_THREAD_ID, 0), COALESCE(BLOCKING_THREAD_ID, 0), 'row'
+		FROM performance_schema.data_lock_waits`
+	// metadataWaitsQuery lists the holders of an object that a session waits for. The name of a user-level
+	// lock is a literal, so it is omitted.
+	metadataWaitsQuery = statements.Select + `w.OWNER_THREAD_ID, COALESCE(h.OWNER_THREAD_ID, 0),
+			CONCAT('metadata ', COALESCE(NULLIF(CONCAT_WS('.', w.OBJECT_SCHEMA, IF(w.OBJECT_TYPE = 'USER LEVEL LOCK', NULL, w.OBJECT_NAME)), ''), LOWER(w.OBJECT_TYPE)))
+		FROM performance_schema.metadata_locks w STRAIGHT_JOIN performance_schema.metadata_locks h IGNORE INDEX (OBJECT_TYPE)
+			ON h.OBJECT_TYPE = w.OBJECT_TYPE AND COALESCE(h.OBJECT_SCHEMA, '') = COALESCE(w.OBJECT_SCHEMA, '')
+			AND COALESCE(h.OBJECT_NAME, '') = COALESCE(w.OBJECT_NAME, '')
+		WHERE w.LOCK_STATUS = 'PENDING' AND h.LOCK_STATUS = 'GRANTED' AND h.OWNER_THREAD_ID != w.OWNER_THREAD_ID`
+)
+
+// Observe reports what the clients do during the next interval.
+func Observe(ctx context.Context, paths layout.Paths, interval time.Duration) (activity.Report, error) {
+	if interval < activity.MinInterval || interval > activity.MaxInterval {
+		return activity.Report{}, fmt.Errorf("the interval must be between %s and %s", activity.MinInterval, activity.MaxInterval)
+	}
+	ctx, cancel := context.WithTimeout(ctx, interval+readTimeout)
+	defer cancel()
+	db, err := mysql.OpenPool(paths.Socket(), naming.AccountManager, func() (string, error) {
+		c, err := paths.ReadCredentials()
+		return c.Manager, err
+	}, 1)
+	if err != nil {
+		return activity.Report{}, err
+	}
+	defer func() { _ = db.Close() }() // it only read
+	if err := db.PingContext(ctx); err != nil {
+		return activity.Report{}, fmt.Errorf("connect to mysqld: %w", err)
+	}
+	report, err := measure(ctx, db, interval)
+	if err == nil {
+		err = addSessions(ctx, db, &report)
+	}
+	return report, err
+}
+
+func measure(ctx context.Context, db statements.Querier, interval time.Duration) (activity.Report, error) {
+	reader := statements.NewReader()
+	before, err := reader.Read(ctx, db)
+	if err != nil {
+		return activity.Report{}, err
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(time.Until(before.At.Add(interval))):
+	}
+	after, err := reader.Read(ctx, db)
+	if err != nil {
+		return activity.Report{}, err
+	}
+	work := after.Since(before)
+	report := activity.Report{Seconds: after.At.Sub(before.At).Seconds(), Total: activity.Work(work.Total)}
+	for _, q := range work.Queries {
+		report.Queries = append(report.Queries, activity.Query{Work: activity.Work(q.Stats), Schema: q.Schema, Digest: q.Digest, Text: q.Text})
+	}
+	return report, nil
+}
+
+// addSessions adds the running statements and the lock waits.
+func addSessions(ctx context.Context, db statements.Querier, report *activity.Report) error {
+	waits, err := readWaits(ctx, db)
+	if err != nil {
+		return err
+	}
+	var (
+		thread  uint64
+		s       activity.Session
+		running bool
+	)
+	sessions := map[uint64]activity.Session{}
+	err = statements.Each(ctx, db, sessionsQuery, []any{&thread, &s.ID, &s.User, &s.Seconds, &s.Text, &running}, func() {
+		s.User, s.Text = statements.Printable(s.User), statements.Normalize(s.Text)
+		sessions[thread] = s
+		if running && s.Seconds > 0 && statements.IsClient(s.User) {
+			report.Running = append(report.Running, s)
+		}
+	})
+	if err != nil {
+		return fmt.Errorf("read the sessions: %w", err)
+	}
+	for waiting, w := range waits {
+		if s, found := sessions[waiting]; found {
+			report.LockWaits = append(report.LockWaits, activity.LockWait{Lock: statements.Printable(w.lock), Waiting: s, Blocking: sessions[w.blocking]})
+		}
+	}
+	slices.SortFunc(report.Running, longestFirst)
+	slices.SortFunc(report.LockWaits, func(a, b activity.LockWait) int { return longestFirst(a.Waiting, b.Waiting) })
+	report.Running, report.LockWaits = report.Running[:min(len(report.Running), maxRows)], report.LockWaits[:min(len(report.LockWaits), maxRows)]
+	return nil
+}
+
+func longestFirst(a, b activity.Session) int {
+	return cmp.Or(cmp.Compare(b.Seconds, a.Seconds), cmp.Compare(a.ID, b.ID))
+}
+
+// wait is a lock that another thread holds or has requested earlier.
+type wait struct {
+	blocking uint64
+	lock     string
+}
+
+// readWaits returns one wait for each waiting thread. It prefers a blocker that does not wait itself, because ending
+// that session is what resolves a queue.
+func readWaits(ctx context.Context, db statements.Querier) (map[uint64]wait, error) {
+	var (
+		waiting uint64
+		w       wait
+	)
+	all := map[uint64][]wait{}
+	for _, query := range []string{rowWaitsQuery, metadataWaitsQuery} {
+		err := statements.Each(ctx, db, query, []any{&waiting, &w.blocking, &w.lock}, func() { all[waiting] = append(all[waiting], w) })
+		if err != nil {
+			return nil, fmt.Errorf("read the lock waits: %w", err)
+		}
+	}
+	chosen := make(map[uint64]wait, len(all))
+	for thread, waits := range all {
+		chosen[thread] = waits[max(0, slices.IndexFunc(waits, func(w wait) bool { return all[w.blocking] == nil }))]
+	}
+	return chosen, nil
+}
