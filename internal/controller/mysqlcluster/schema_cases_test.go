@@ -77,6 +77,9 @@ func changedOutputs() map[string]map[string]string {
 			"replicas": "5", "failover.delay": "7s", "switchover.timeout": "7s", "replication.minInSync": "3",
 			"replication.dataDurability": "Preferred", "replication.errantPolicy": "Manual", "replication.maxAckDelay": "7s",
 		},
+		"PrometheusRule": {
+			"monitoring.labels": "{release: prometheus}", "monitoring.disabledAlerts": "[MySQLDiskIsSlow]",
+		},
 		"scaling input": {"hibernate": "true", "storage.size": "5Gi", "storage.storageClassName": "fast"},
 		"update strategy": {
 			"updateStrategy.mode": "Manual", "updateStrategy.primary": "Supervised", "updateStrategy.soak": "7s", "updateStrategy.timeout": "7m",

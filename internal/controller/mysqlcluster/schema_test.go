@@ -155,6 +155,7 @@ func outputsOf(t *testing.T, cluster *mysqlv1.MySQLCluster) map[string]string {
 		"revision":          revision.Of(cluster).Name,
 		"Services":          resources.Services(in),
 		"NetworkPolicy":     []any{resources.WantsNetworkPolicies(cluster), built(resources.NetworkPolicy(in))},
+		"PrometheusRule":    resources.PrometheusRule(in).Object,
 		"connection Secret": resources.AppData(in, nil, nil),
 		"certificate":       certificateRequest(s, "c-0", pki.Pair{}).DNSNames,
 		"planner input":     viewSpec(cluster),
