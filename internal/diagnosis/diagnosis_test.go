@@ -40,8 +40,14 @@ func TestLoopIsDueAfterFiveMinutesOfCrashes(t *testing.T) {
 		at          func(second int) (*corev1.Pod, Server)
 		first, want int
 	}{
-		"container":                  {func(s int) (*corev1.Pod, Server) { return newPod(no, s/100, backoff), Server{} }, 0, 300},
-		"container, seen late":       {func(s int) (*corev1.Pod, Server) { return newPod(no, s/50, backoff), Server{} }, 200, 300},
+		"container":            {func(s int) (*corev1.Pod, Server) { return newPod(no, s/100, backoff), Server{} }, 0, 300},
+		"container, seen late": {func(s int) (*corev1.Pod, Server) { return newPod(no, s/50, backoff), Server{} }, 200, 300},
+		"mysqld, seen late": {func(s int) (*corev1.Pod, Server) {
+			if s == 200 {
+				return newPod(no, 0, running), Server{}
+			}
+			return newPod(no, 0, running), Server{Manager: "m", Exits: int64(s / 30), Down: true}
+		}, 200, 300},
 		"Ready between crashes":      {func(s int) (*corev1.Pod, Server) { return newPod(yes, 0, running), exits(s / 60) }, 0, 360},
 		"crash late in the recovery": {func(s int) (*corev1.Pod, Server) { return newPod(no, 0, running), exits(s / 400) }, 0, 1200},
 		"manager of 0.2.0":           {func(int) (*corev1.Pod, Server) { return newPod(no, 0, running), Server{Manager: "m", Down: true} }, 0, 300},

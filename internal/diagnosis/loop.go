@@ -51,7 +51,7 @@ func (l Loop) Observe(now time.Time, pod *corev1.Pod, server Server) Loop {
 		l.crashing, l.waits = false, 0
 		return l.expire(now)
 	}
-	first := l.pod == ""
+	first := l.pod == "" || l.server.Manager == "" && server.Manager != "" // the stream connects after the pod is seen
 	l, crashes := l.count(pod, server)
 	if l.waits++; !server.Down && !slices.ContainsFunc(containers(pod), awaitsRestart) {
 		l.waits = 0
