@@ -83,7 +83,7 @@ func TestAuditSurvivesOpenSearchOutage(t *testing.T) {
 	}, 2*time.Minute, 3*time.Second).ShouldNot(gomega.BeEmpty(), "the API server calls the webhook once it trusts it")
 
 	cluster := newCluster(namespace, "db")
-	cluster.Annotations = map[string]string{naming.AnnotationPaused: "true"} // a conflict would repeat an admission
+	cluster.Annotations = map[string]string{naming.AnnotationPaused: "true"} // fewer status writes to conflict with
 	g.Expect(alice.Create(t.Context(), cluster)).To(gomega.Succeed())
 	changes := 0
 	// change alternates between 5 and 3 replicas for a while, and returns the median duration of a request.
@@ -115,8 +115,13 @@ func TestAuditSurvivesOpenSearchOutage(t *testing.T) {
 	}
 	generations := func(query string) (out []int64, err error) {
 		records, err := opensearch.Search[audit.Record](t.Context(), search, audit.DefaultIndex, "name:db AND "+query)
+		times := map[time.Time]bool{}
 		for _, r := range records {
-			out = append(out, r.Generation)
+			g.Expect(times).NotTo(gomega.HaveKey(r.Time), "a record is stored twice")
+			// After a conflict with a status write the API server admits a request again, which is a record of its own.
+			if times[r.Time] = true; r.Stage == audit.StageStored || !slices.Contains(out, r.Generation) {
+				out = append(out, r.Generation)
+			}
 		}
 		slices.Sort(out)
 		return out, err
@@ -126,5 +131,5 @@ func TestAuditSurvivesOpenSearchOutage(t *testing.T) {
 	g.Eventually(func() float64 { return metric(t, "audit_queue_length") }, time.Minute).Should(gomega.BeZero())
 	g.Expect(metric(t, "audit_records_lost_total")).To(gomega.BeZero())
 	g.Expect(metric(t, "scale_ins_total")).To(gomega.BeNumerically("==", changes/2))
-	t.Logf("each of %d generations has one Requested and one Stored record", len(want))
+	t.Logf("each of %d generations has its Requested record and one Stored record", len(want))
 }
