@@ -35,6 +35,9 @@ func fieldEdits() map[string]fieldEdit {
 		"backup.method":         {value: "Logical", test: backups + "TestEditedBackupSettingsApply", uses: "Method"},
 		"backup.retentionDays":  {value: "3", test: backups + "TestEditedBackupSettingsApply", uses: "RetentionDays"},
 		"backup.binlogArchive":  {value: "Disabled", test: backups + "TestEditedBackupSettingsApply", uses: "BinlogArchive"},
+		"readReplicas": {
+			value: "1", test: "test/e2e/readreplicas_test.go:TestCoreReadReplica", uses: "ReadReplicas",
+		},
 		"deletionPolicy": {
 			value: "Delete", test: clusters + "final_backup_test.go:TestBackupThenDeleteRetainsWritesAfterTheBackup", uses: "DeletionPolicy",
 		},
