@@ -313,7 +313,7 @@ func TestMessagesMatchCELRules(t *testing.T) {
 		source = append(source, text...)
 	}
 	said := map[string]bool{messageName: true, messageNameLength: true}
-	for _, rows := range []map[string]row{createRows(), objectRows(), updateRows()} {
+	for _, rows := range []map[string]row{createRows(), objectRows(), routerRows(), updateRows()} {
 		for _, r := range rows {
 			said[r.want] = true
 		}

@@ -8,6 +8,7 @@ import "maps"
 const uneditedSpec = `
 version: 9.7.4
 replicas: 3
+router: {maxReplicas: 4}
 storage: {size: 10Gi}
 resources: {limits: {memory: 1Gi}}
 bootstrap: {initdb: {database: app, owner: app}}
@@ -27,6 +28,7 @@ func fieldEdits() map[string]fieldEdit {
 	const backups, clusters = "internal/controller/backup/cluster_test.go:", "internal/controller/mysqlcluster/"
 	maps.Copy(edits, map[string]fieldEdit{
 		"bootstrap":               {value: "{initdb: {database: other, owner: app}}", refused: true},
+		"router.resources.claims": {value: "[{name: device}]", refused: true},
 		"backup.resources.claims": {value: "[{name: device}]", refused: true},
 
 		"backup.schedule":       {value: "0 2 * * *", test: backups + "TestClusterScheduleMakesUpOneRunAfterAPause", uses: "Schedule"},
@@ -68,6 +70,10 @@ func changedOutputs() map[string]map[string]string {
 			"services.ro.type": "NodePort", "services.ro.nodePort": "30002", "services.ro.annotations": "{team: shop}",
 			"services.rw.loadBalancerSourceRanges": "[192.0.2.0/24]", "services.ro.loadBalancerSourceRanges": "[192.0.2.0/24]",
 			"inheritedMetadata.labels": "{team: shop}", "inheritedMetadata.annotations": "{team: shop}",
+		},
+		"router": {
+			"router.replicas": "3", "router.maxReplicas": "5", "router.targetCPU": "50", "router.image": "example.com/haproxy:3",
+			"router.resources.limits": "{memory: 1Gi}", "router.resources.requests": "{cpu: 1}",
 		},
 		"NetworkPolicy": {
 			"networkPolicy.enabled": "false",

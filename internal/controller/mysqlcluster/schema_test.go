@@ -26,6 +26,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+	"github.com/keelson-dev/mysql-operator/internal/resources/router"
 	"github.com/keelson-dev/mysql-operator/internal/revision"
 	"github.com/keelson-dev/mysql-operator/internal/testing/checkout"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
@@ -161,6 +162,7 @@ func outputsOf(t *testing.T, cluster *mysqlv1.MySQLCluster) map[string]string {
 		"planner input":     viewSpec(cluster),
 		"scaling input":     []any{scalingInput.Hibernate, scalingInput.Storage},
 		"update strategy":   updateStrategy(cluster.Spec.UpdateStrategy, time.Date(2026, 1, 1, 5, 0, 0, 0, time.UTC)),
+		"router":            []any{built(router.Deployment(in, "")), router.Autoscaler(cluster)},
 		"lag limit":         maxLagOf(cluster),
 		"volume size":       s.wantedSize("c-0", claim),
 		"archiver":          built(backuppod.Archiver(in)),
