@@ -85,6 +85,14 @@ bench-rollout: ## Measure the write gap and the duration of a rolling restart, a
 bench-router: ## Measure the write gap of a node drain with and without the router (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestRouterDrain$$" ./test/bench)
 
+# AUTOPILOT_SECONDS is the length of the changing load. AUTOPILOT_RUNS replaces RUNS for the other two measurements.
+AUTOPILOT_SECONDS ?= 300
+AUTOPILOT_RUNS ?= 2
+
+.PHONY: bench-autopilot
+bench-autopilot: ## Measure the autopilot against fixed sizes, commits with read replicas, and a drain with the router.
+	$(call on_cluster,RUNS=$(AUTOPILOT_RUNS) AUTOPILOT_SECONDS=$(AUTOPILOT_SECONDS) go test -tags bench -count=1 -timeout 0 -v -run "^Test(Autopilot|ReadReplicaCommit|RouterDrain)$$" ./test/bench)
+
 .PHONY: bench-commit
 bench-commit: ## Measure commit latency and throughput, against other replication modes (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestCommit$$" ./test/bench)

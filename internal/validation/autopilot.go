@@ -5,6 +5,7 @@ package validation
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -18,18 +19,17 @@ const (
 	messageAutopilotWindow      = "window must be between 10s and 1h, for example 5m"
 	messageMaxQueryTime         = "maxQueryTime must be between 1s and 24h, for example 60s"
 	messageMaxIdleInTransaction = "maxIdleInTransaction must be between 1s and 24h, for example 5m"
+	messageGuardLimits          = "set maxQueryTime, maxIdleInTransaction or both"
+	messageGuardUsers           = "users may not name an account of the operator or of the server"
 )
 
 // validateAutopilot refuses bounds that the autopilot could not keep.
 func validateAutopilot(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorList {
-	const day, shortestWindow = 24 * time.Hour, 10 * time.Second
+	const shortestWindow = 10 * time.Second
 	a := s.Autopilot
 	errs := validateDuration(a.Window, shortestWindow, time.Hour, path.Child("window"), messageAutopilotWindow)
-	if g := a.Guard; g != nil {
-		errs = slices.Concat(errs,
-			validateDuration(g.MaxQueryTime, time.Second, day, path.Child("guard", "maxQueryTime"), messageMaxQueryTime),
-			validateDuration(g.MaxIdleInTransaction, time.Second, day, path.Child("guard", "maxIdleInTransaction"), messageMaxIdleInTransaction),
-		)
+	if a.Guard != nil {
+		errs = append(errs, validateGuard(a.Guard, path.Child("guard"))...)
 	}
 	if a.Reads != nil && a.Reads.MaxReplicas < s.ReadReplicas {
 		message := fmt.Sprintf("must be at least spec.readReplicas (%d), which is the lower bound", s.ReadReplicas)
@@ -40,6 +40,23 @@ func validateAutopilot(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.Erro
 			validateBound(&s.Resources, corev1.ResourceCPU, r.Max.CPU, path.Child("resources", "max", "cpu")),
 			validateBound(&s.Resources, corev1.ResourceMemory, r.Max.Memory, path.Child("resources", "max", "memory")),
 		)
+	}
+	return errs
+}
+
+func validateGuard(g *mysqlv1.AutopilotGuard, path *field.Path) field.ErrorList {
+	const day = 24 * time.Hour
+	errs := slices.Concat(
+		validateDuration(g.MaxQueryTime, time.Second, day, path.Child("maxQueryTime"), messageMaxQueryTime),
+		validateDuration(g.MaxIdleInTransaction, time.Second, day, path.Child("maxIdleInTransaction"), messageMaxIdleInTransaction),
+	)
+	if g.MaxQueryTime == nil && g.MaxIdleInTransaction == nil {
+		errs = append(errs, field.Required(path, messageGuardLimits))
+	}
+	for n, user := range g.Users {
+		if strings.HasPrefix(user, "keelson") || strings.HasPrefix(user, "mysql.") || user == "system user" || user == "event_scheduler" {
+			errs = append(errs, field.Invalid(path.Child("users").Index(n), user, messageGuardUsers))
+		}
 	}
 	return errs
 }

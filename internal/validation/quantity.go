@@ -39,7 +39,7 @@ func ReadSpec(from any) (*mysqlv1.MySQLClusterSpec, error) {
 
 // quantityFields returns the fields of a MySQLCluster and a PodSpec that are quantities or maps of quantities.
 func quantityFields() []string {
-	return []string{"divisor", "limits", "max", "maxSize", "memoryHeadroom", "overhead", "requests", "size", "sizeLimit", "volumeSize"}
+	return []string{"cpu", "divisor", "limits", "maxSize", "memory", "overhead", "requests", "size", "sizeLimit", "volumeSize"}
 }
 
 // hasOversizedQuantity searches the JSON value of the field name recursively. It checks only quantity fields, because a

@@ -99,6 +99,23 @@ func createRows() map[string]row {
 		"an impatient maxAckDelay": {
 			func(s *spec) { s.Replication.MaxAckDelay = duration(2*time.Second - 1) }, "spec.replication.maxAckDelay", messageMaxAckDelay,
 		},
+		"a window of a second": {func(s *spec) { s.Autopilot.Window = duration(time.Second) }, "spec.autopilot.window", messageAutopilotWindow},
+		"a guard without limits": {
+			func(s *spec) { s.Autopilot.Guard = &mysqlv1.AutopilotGuard{} }, "spec.autopilot.guard", messageGuardLimits,
+		},
+		"a guard for the operator": {
+			func(s *spec) {
+				s.Autopilot.Guard = &mysqlv1.AutopilotGuard{Users: []string{"keelson_manager"}, MaxQueryTime: duration(time.Minute)}
+			}, "spec.autopilot.guard.users[0]", messageGuardUsers,
+		},
+		"no time for a query": {
+			func(s *spec) { s.Autopilot.Guard = &mysqlv1.AutopilotGuard{MaxQueryTime: duration(0)} },
+			"spec.autopilot.guard.maxQueryTime", messageMaxQueryTime,
+		},
+		"no time to be idle": {
+			func(s *spec) { s.Autopilot.Guard = &mysqlv1.AutopilotGuard{MaxIdleInTransaction: duration(0)} },
+			"spec.autopilot.guard.maxIdleInTransaction", messageMaxIdleInTransaction,
+		},
 		"a negative soak": {func(s *spec) { s.UpdateStrategy.Soak = duration(-1) }, "spec.updateStrategy.soak", messageSoak},
 		"an update timeout of a second": {
 			func(s *spec) { s.UpdateStrategy.Timeout = duration(time.Second) }, "spec.updateStrategy.timeout", messageUpdateTimeout,

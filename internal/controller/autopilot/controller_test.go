@@ -168,6 +168,19 @@ func TestRedoLogIsSentWithTheUsersSettings(t *testing.T) {
 	}
 }
 
+func TestWindowDeterminesTheVerificationPeriod(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t, growMemory)
+	e.patch(`{"spec":{"autopilot":{"window":"2m"}}}`)
+	e.load = e.missPool
+	a := e.until("the verification begins", func(s mysqlv1.AutopilotStatus) bool {
+		return s.Action != nil && s.Action.Phase == mysqlv1.AutopilotVerifying
+	}).Action
+	if left := a.Deadline.Sub(e.clock.Now()); left < 5*time.Minute || left > 6*time.Minute {
+		t.Errorf("the verification lasts another %s, want almost three windows", left)
+	}
+}
+
 func TestOutOfMemoryRaisesTheLimitButNotThePool(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, growMemory)

@@ -47,6 +47,16 @@ func fieldEdits() map[string]fieldEdit {
 			value: "true", test: clusters + "scaling_test.go:TestDeletionProtectionHoldsClusterAndPVCsWithoutWebhook", uses: "DeletionProtection",
 		},
 	})
+	const autopilot = "internal/controller/autopilot/controller_test.go:"
+	maps.Copy(edits, map[string]fieldEdit{
+		"autopilot.mode":      {value: `"Off"`, test: autopilot + "TestMemoryGrowsInPlaceAndReturnsInTheSafeOrder", uses: `"mode"`},
+		"autopilot.window":    {value: "1m", test: autopilot + "TestWindowDeterminesTheVerificationPeriod", uses: `"window"`},
+		"autopilot.reads":     {value: "{maxReplicas: 2}", test: autopilot + "TestReadReplicaIsWantedUntilItsPodCannotBeCreated", uses: "maxReplicas"},
+		"autopilot.resources": {value: "{max: {memory: 2Gi}}", test: autopilot + "TestMemoryGrowsInPlaceAndReturnsInTheSafeOrder", uses: `"resources"`},
+		"autopilot.tuning":    {value: "{}", test: autopilot + "TestRedoLogIsSentWithTheUsersSettings", uses: `"tuning"`},
+		"autopilot.placement": {value: "{}", test: autopilot + "TestSwitchoverIsRequestedOnce", uses: `"placement"`},
+		"autopilot.guard":     {value: "{users: [app], maxQueryTime: 5s}", test: autopilot + "TestKillIsRecordedOnce", uses: `"guard"`},
+	})
 	return edits
 }
 
