@@ -99,7 +99,7 @@ func createRows() map[string]row {
 		"an impatient maxAckDelay": {
 			func(s *spec) { s.Replication.MaxAckDelay = duration(2*time.Second - 1) }, "spec.replication.maxAckDelay", messageMaxAckDelay,
 		},
-		"a window of a second": {func(s *spec) { s.Autopilot.Window = duration(time.Second) }, "spec.autopilot.window", messageAutopilotWindow},
+		"a brief autopilot window": {func(s *spec) { s.Autopilot.Window = duration(time.Second) }, "spec.autopilot.window", messageAutopilotWindow},
 		"a guard without limits": {
 			func(s *spec) { s.Autopilot.Guard = &mysqlv1.AutopilotGuard{} }, "spec.autopilot.guard", messageGuardLimits,
 		},
