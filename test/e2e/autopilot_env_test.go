@@ -24,7 +24,7 @@ import (
 )
 
 // autopilotTimeout is how long an action may take on a busy machine, from the start of the load to its result.
-const autopilotTimeout = 5 * time.Minute
+const autopilotTimeout = 4 * time.Minute
 
 // piloted is a cluster of an autopilot scenario.
 type piloted struct {

@@ -40,9 +40,13 @@ type mainStimuli struct {
 func newMainStimuli(t *testing.T, replicas int32) mainStimuli {
 	t.Helper()
 	p := newPiloted(t, replicas, nil)
-	m := mainStimuli{p, p.prepare(largeTable), p.sysbench(naming.ServiceRO, largeTable)}
-	p.start(m.rw, "select_random_points", "--rate=2", "--rand-type=uniform")
-	return m
+	return mainStimuli{p, p.prepare(largeTable), p.sysbench(naming.ServiceRO, largeTable)}
+}
+
+// useIndex starts the query that dropIndex slows down. It runs only after the other loads, because on two cores they
+// would raise its baseline to the time of a table scan.
+func (m mainStimuli) useIndex() {
+	m.start(m.rw, "select_random_points", "--rate=2", "--rand-type=uniform")
 }
 
 func (m mainStimuli) missThePool() (stop func()) {
@@ -50,10 +54,11 @@ func (m mainStimuli) missThePool() (stop func()) {
 }
 
 func (m mainStimuli) read() (stop func()) {
-	return m.start(m.ro, "oltp_read_only", "--rate=50", "--range_size=200", "--threads=6", "--time=5")
+	return m.start(m.ro, "oltp_read_only", "--rate=40", "--range_size=200", "--threads=6", "--time=5")
 }
 
 func (m mainStimuli) dropIndex() {
+	m.awaitExecutions(160)
 	mustLocal(m.t, m.c.Namespace, m.c.Status.HA.Primary, "DROP INDEX k_1 ON app.sbtest1")
 	m.awaitRecommendation("QuerySlower", "sbtest1")
 	m.awaitRecommendation("CostlyQuery", "sbtest1")
@@ -88,11 +93,12 @@ func TestAutopilotMain(t *testing.T) {
 		}
 		stop()
 
-		m.dropIndex()
+		m.useIndex()
 		m.awaitResults("BufferPoolMisses 768Mi Kept", "HighReadLoad 1 Kept", "LowReadLoad 0 Kept")
 		if list := read(t, m.c).Status.ReadReplicas; len(list) > 0 {
 			t.Errorf("read replicas: %+v", list)
 		}
+		m.dropIndex()
 	})
 	m.expectUndisturbed()
 	m.expectSameRoles()
@@ -129,7 +135,7 @@ func TestAutopilotRecommend(t *testing.T) {
 		stop = m.read()
 		m.awaitRecommendation("HighReadLoad", `{"spec":{"readReplicas":1}}`)
 		stop()
-		m.awaitExecutions(150)
+		m.useIndex()
 		m.dropIndex()
 	})
 	expectMemoryLimit(t, m.c, "512Mi")

@@ -86,8 +86,8 @@ func removeReadReplica(v *view) *Action {
 	count := v.value(ReadReplicas)
 	return &Action{Change: Change{
 		Job: ReadReplicas, Reason: LowReadLoad, From: count, To: count - 1,
-		Evidence: fmt.Sprintf("with one replica fewer, the read load of the last %s would have been %.2f per requested CPU",
-			v.windows(lowReadWindows), signals.Merge(traffic).Load()/capacity),
+		Evidence: fmt.Sprintf("with one replica fewer, the read load would have been below %.1f per requested CPU for %s, and %.2f lately",
+			lowReadLoad, v.windows(lowReadWindows), v.before(traffic).Load()/capacity),
 	}}
 }
 
