@@ -223,6 +223,18 @@ func TestActionWaits(t *testing.T) {
 	}
 }
 
+func TestPodWithoutTheAppliedValuesIsReportedUntilItHasThem(t *testing.T) {
+	w := newWorld()
+	for _, w.cluster.Pods = range []advise.Progress{{Obstacle: "infeasible"}, {Pending: "trying again"}} {
+		w.run(1, idle)
+		w.expectRecommendation(t, advise.NotApplied, "")
+	}
+	w.cluster.Pods = advise.Progress{}
+	if w.run(1, idle); len(w.last.Recommendations) > 0 {
+		t.Errorf("%+v", w.last.Recommendations)
+	}
+}
+
 func TestOutOfMemoryAddsHeadroomOncePerKill(t *testing.T) {
 	w := newWorld()
 	w.run(2, busyCPU)

@@ -6,7 +6,8 @@ import "fmt"
 
 // recommend lists the increases that are needed but will not be made, and the recent ones that did not work.
 func (v *view) recommend(d *Decision) {
-	if v.state.Action == nil && v.Pods.Obstacle != "" {
+	// Each new attempt is pending for a moment, which must not withdraw the recommendation.
+	if v.state.Action == nil && (v.Pods.Obstacle != "" || v.Pods.Pending != "" && v.recommended(NotApplied)) {
 		d.add(Recommendation{
 			Reason: NotApplied, Evidence: v.Pods.Obstacle,
 			Message: "An instance does not have the size or settings in status.autopilot.applied. Remove the obstacle, or change spec.autopilot.",
