@@ -173,10 +173,17 @@ func TestReportHoldsNoSecretOrLiteral(t *testing.T) {
 
 func TestEncodeKeepsCauseAndNewestLinesWithinLimit(t *testing.T) {
 	g := gomega.NewWithT(t)
-	log := strings.Repeat(mysqldError(start, strings.Repeat("x", 1000)), 200) + mysqldError(start, "page is corrupt")
+	log := strings.Repeat(logged(start, "msg", strings.Repeat("x", 1000)), 200) + mysqldError(start, "page is corrupt")
 	report := Build(start, &mysqlv1.MySQLCluster{}, []InstanceFacts{{Name: "db-0", Log: log}})
 	text, err := report.Encode(4000)
 	g.Expect(len(text), err).To(gomega.BeNumerically("<=", 4000))
 	g.Expect(string(text)).To(gomega.MatchRegexp(`(?s)DataCorruption.*log:.*page is corrupt.*truncated: true`))
 	g.Expect(report.Instances[0].Log).To(gomega.HaveLen(maxLogLines))
+}
+
+func TestRepeatedLogLinesDoNotDisplaceErrors(t *testing.T) {
+	noise := logged(start, "level", "INFO", "logger", "mysqld", "code", "MY-013541", "msg", "Doublewrite page")
+	lines := formatLog(parseLog(mysqldError(start, "first") + strings.Repeat(noise, 200) + mysqldError(start, "last")))
+	gomega.NewWithT(t).Expect(strings.Join(lines, "\n")).To(
+		gomega.MatchRegexp(`^.*first\n(.*Doublewrite page\n){3}.*\[197 more of MY-013541\]\n.*last$`))
 }

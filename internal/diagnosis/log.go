@@ -5,6 +5,7 @@ package diagnosis
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 
 const (
 	maxLogLines  = 80
+	maxRepeats   = 3
 	loggerMysqld = "mysqld"
 	levelError   = "ERROR"
 )
@@ -37,6 +39,8 @@ type logEntry struct {
 type logLine struct {
 	at   time.Time
 	text string
+	// code is mysqld's error code, if the line has one.
+	code string
 	// failure is false for a line that cannot be evidence of a cause.
 	failure bool
 }
@@ -66,6 +70,7 @@ func parseLine(text string) (logLine, bool) {
 	details := slices.DeleteFunc([]string{e.Message, e.Err, e.How, e.Reason}, func(s string) bool { return s == "" })
 	head := strings.TrimSpace(e.Level + " " + cmp.Or(e.Logger, "manager") + " " + e.Code)
 	return logLine{
+		code:    e.Code,
 		text:    head + ": " + Redact(strings.Join(details, ": ")),
 		failure: e.Level == levelError || e.How != "" || e.Logger == loggerMysqld && e.Code == "",
 	}, true
@@ -82,10 +87,22 @@ func (e logEntry) isShown() bool {
 	return true
 }
 
+// formatLog returns the last lines, and shortens each run of one error code. mysqld may log a line for every page that
+// it recovers, which would displace the errors.
 func formatLog(lines []logLine) []string {
 	var out []string
-	for _, line := range lines[max(0, len(lines)-maxLogLines):] {
+	repeats := 0
+	for i, line := range lines {
+		if repeats++; line.code == "" || i == 0 || lines[i-1].code != line.code {
+			repeats = 1
+		}
+		if repeats > maxRepeats+1 {
+			out = out[:len(out)-1] // the previous count
+		}
+		if repeats > maxRepeats {
+			line.text = fmt.Sprintf("[%d more of %s]", repeats-maxRepeats, line.code)
+		}
 		out = append(out, line.at.UTC().Format(time.RFC3339)+" "+line.text)
 	}
-	return out
+	return out[max(0, len(out)-maxLogLines):]
 }
