@@ -51,7 +51,7 @@ func (l Loop) Observe(now time.Time, pod *corev1.Pod, server Server) Loop {
 		l.crashing, l.waits = false, 0
 		return l.expire(now)
 	}
-	first := l.pod == "" || l.server.Manager == "" && server.Manager != "" // the stream connects after the pod is seen
+	first := l.isNewSource(server)
 	l, crashes := l.count(pod, server)
 	if l.waits++; !server.Down && !slices.ContainsFunc(containers(pod), awaitsRestart) {
 		l.waits = 0
@@ -67,6 +67,11 @@ func (l Loop) Observe(now time.Time, pod *corev1.Pod, server Server) Loop {
 		l.unhealthy = now
 	}
 	return l.expire(now)
+}
+
+// isNewSource reports whether this is the first observation of the pod or of its manager, whose stream connects later.
+func (l Loop) isNewSource(server Server) bool {
+	return l.pod == "" || l.server.Manager == "" && server.Manager != ""
 }
 
 // count returns the number of crashes since the previous observation.
