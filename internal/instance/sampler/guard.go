@@ -105,38 +105,77 @@ LEFT JOIN information_schema.INNODB_TRX x ON x.trx_mysql_thread_id = t.PROCESSLI
 LEFT JOIN performance_schema.events_statements_current s ON s.THREAD_ID = t.THREAD_ID AND s.NESTING_EVENT_LEVEL = 0
 WHERE t.NAME = 'thread/sql/one_connection' AND t.PROCESSLIST_ID <> CONNECTION_ID() AND `
 
+// sessionRow is a row of sessionsQuery.
+type sessionRow struct {
+	guard.Session
+
+	// event is the instrument of the running statement. nested counts the statements of stored programs within it.
+	state, text, event                       string
+	nested, runningMilliseconds, idleSeconds int64
+}
+
 func querySessions(ctx context.Context, conn *sql.Conn, filter string) ([]guard.Session, error) {
 	var (
-		sessions                                 []guard.Session
-		row                                      guard.Session
-		state, text, event                       string
-		runningMilliseconds, nested, idleSeconds int64
+		rows []sessionRow
+		r    sessionRow
 	)
 	columns := []any{
-		&row.Connection, &row.User, &row.Idle, &state, &text, &row.Event, &event, &runningMilliseconds, &nested,
-		&row.Transaction, &row.ChangedRows, &idleSeconds,
+		&r.Connection, &r.User, &r.Idle, &r.state, &r.text, &r.Event, &r.event, &r.runningMilliseconds, &r.nested,
+		&r.Transaction, &r.ChangedRows, &r.idleSeconds,
 	}
-	err := statements.Each(ctx, conn, sessionsQuery+"("+filter+")", columns, func() {
-		s := row
-		s.Age = time.Duration(idleSeconds) * time.Second
-		if !s.Idle {
-			s.Age = time.Duration(runningMilliseconds) * time.Millisecond
-			s.Select = isSelect(event, text, nested) && !isCommitting(state)
-			s.Text = shorten(statements.Normalize(text))
-		}
-		sessions = append(sessions, s)
-	})
-	if err != nil {
+	if err := statements.Each(ctx, conn, sessionsQuery+"("+filter+")", columns, func() { rows = append(rows, r) }); err != nil {
 		return nil, fmt.Errorf("read the sessions: %w", err)
+	}
+	if err := addPreparedTexts(ctx, conn, rows); err != nil {
+		return nil, fmt.Errorf("read the text of prepared statements: %w", err)
+	}
+	sessions := make([]guard.Session, 0, len(rows))
+	for _, row := range rows {
+		sessions = append(sessions, row.session())
 	}
 	return sessions, nil
 }
 
-// isSelect reports whether a running statement is a SELECT. While a prepared CALL runs, the text is that of a statement
-// in the procedure, and canceling it would leave the procedure half done.
-func isSelect(event, text string, nested int64) bool {
-	prepared := event == "statement/com/Execute" || event == "statement/sql/execute_sql"
-	return event == "statement/sql/select" || prepared && nested == 0 && guard.IsSelect(text)
+// addPreparedTexts supplies the text of prepared statements, which MySQL 8.0 omits from performance_schema. It reads
+// the deprecated process list only then, because that takes a global mutex.
+func addPreparedTexts(ctx context.Context, conn *sql.Conn, rows []sessionRow) error {
+	missing := map[int64]*sessionRow{}
+	for i, r := range rows {
+		if r.isPrepared() && r.text == "" {
+			missing[r.Connection] = &rows[i]
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	var (
+		connection int64
+		text       string
+	)
+	return statements.Each(ctx, conn, `SELECT ID, LEFT(INFO, 1024) FROM information_schema.PROCESSLIST WHERE INFO IS NOT NULL`,
+		[]any{&connection, &text}, func() {
+			if r := missing[connection]; r != nil {
+				r.text = text
+			}
+		})
+}
+
+func (r sessionRow) isPrepared() bool {
+	return r.event == "statement/com/Execute" || r.event == "statement/sql/execute_sql"
+}
+
+func (r sessionRow) session() guard.Session {
+	s := r.Session
+	if s.Idle {
+		s.Age = time.Duration(r.idleSeconds) * time.Second
+		return s
+	}
+	// While a prepared CALL runs, the text is that of a statement in the procedure. Canceling it would leave the procedure
+	// half done.
+	isSelect := r.event == "statement/sql/select" || r.isPrepared() && r.nested == 0 && guard.IsSelect(r.text)
+	s.Age, s.Select = time.Duration(r.runningMilliseconds)*time.Millisecond, isSelect && !isCommitting(r.state)
+	s.Text = shorten(statements.Normalize(r.text))
+	return s
 }
 
 // isCommitting recognizes the commit of a SELECT whose stored function has changed rows.
