@@ -170,8 +170,8 @@ func (r sessionRow) session() guard.Session {
 		s.Age = time.Duration(r.idleSeconds) * time.Second
 		return s
 	}
-	// While a prepared CALL runs, the text is that of a statement in the procedure. Canceling it would leave the procedure
-	// half done.
+	// While a prepared CALL runs, the text is that of a statement in the procedure. Canceling it would leave the
+	// procedure half done.
 	isSelect := r.event == "statement/sql/select" || r.isPrepared() && r.nested == 0 && guard.IsSelect(r.text)
 	s.Age, s.Select = time.Duration(r.runningMilliseconds)*time.Millisecond, isSelect && !isCommitting(r.state)
 	s.Text = shorten(statements.Normalize(r.text))
@@ -185,7 +185,7 @@ func isCommitting(state string) bool {
 }
 
 // blockersQuery lists the connections that hold a row lock or a table's metadata lock that another session waits for.
-// A row lock is attributed by its transaction, because its thread may be the waiter that made an implicit lock explicit.
+// A row lock is attributed by its transaction, because the thread of an implicit lock is that of the waiter.
 const blockersQuery = `SELECT x.trx_mysql_thread_id FROM performance_schema.data_lock_waits w
 JOIN information_schema.INNODB_TRX x ON x.trx_id = w.BLOCKING_ENGINE_TRANSACTION_ID
 UNION SELECT t.PROCESSLIST_ID FROM performance_schema.metadata_locks p

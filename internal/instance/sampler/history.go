@@ -15,6 +15,8 @@ const (
 	// A report holds the samples of sampleWindows windows, and the summaries of summaryWindows.
 	sampleWindows  = 15
 	summaryWindows = 300
+	// staleWindows is how long findings are reported after the last sample.
+	staleWindows = 2
 	// Summaries are kept for retention. maxSummaries is that many default windows, and bounds a shorter window's.
 	retention    = 7 * 24 * time.Hour
 	maxSummaries = int(retention / signals.DefaultWindow)
@@ -73,6 +75,10 @@ func (h *history) report(now time.Time) signals.Report {
 	r.Summaries = since(h.summaries, now.Add(-summaryWindows*h.Window))
 	r.Schema = h.schema
 	h.Detector.Report(&r, h.Window)
+	// Only a sample can withdraw a finding, so those of a fenced instance would otherwise last as long as it is fenced.
+	if n := len(r.Samples); n == 0 || now.Sub(r.Samples[n-1].Time) > staleWindows*h.Window {
+		r.Anomalies, r.Costly, r.Schema = nil, nil, nil
+	}
 	return r
 }
 

@@ -20,8 +20,8 @@ import (
 const (
 	// inspectWindows is the time between inspections.
 	inspectWindows = 12
-	// pauseFactor extends that time to a multiple of the last inspection's duration, so that inspecting takes at most 0.5%
-	// of one core however many tables there are.
+	// pauseFactor extends that time to a multiple of the last inspection's duration, so that inspecting takes at most
+	// 0.5% of one core however many tables there are.
 	pauseFactor    = 200
 	inspectTimeout = 2 * time.Minute
 	// userSchemas filters out the server's own schemas.
@@ -46,7 +46,7 @@ func (in *inspector) Run(ctx context.Context, env component.Env) error {
 	}
 	db.SetMaxIdleConns(0)
 	// The first inspection waits for a window, so that it does not compete with a server that has just started.
-	last, windows, pause := time.Now(), time.Duration(1), time.Duration(0)
+	last, windows, pause := time.Now(), 1, time.Duration(0)
 	for {
 		select {
 		case <-ctx.Done():
@@ -55,7 +55,7 @@ func (in *inspector) Run(ctx context.Context, env component.Env) error {
 		}
 		settings := in.store.settings(time.Now())
 		snapshot, _ := env.Latest()
-		if settings.Off || !isRunning(snapshot) || time.Since(last) < max(windows*settings.Window, pause) {
+		if settings.Off || !isRunning(snapshot) || time.Since(last) < max(time.Duration(windows)*settings.Window, pause) {
 			continue
 		}
 		if id := snapshot.GetServer().GetStartId(); id != in.startID {

@@ -73,6 +73,14 @@ func TestSamplesStayOrderedWhenTheClockIsSetBack(t *testing.T) {
 	}
 }
 
+func TestStoppedInstanceWithdrawsItsFindings(t *testing.T) {
+	h := &history{Window: time.Minute, schema: &signals.Schema{}}
+	now := fill(h, start, 10)
+	if h.report(now.Add(time.Minute)).Schema == nil || h.report(now.Add(3*time.Minute)).Schema != nil {
+		t.Error("findings do not last for two windows after the last sample")
+	}
+}
+
 func TestHistorySurvivesARestart(t *testing.T) {
 	h := &history{Window: time.Minute}
 	now := fill(h, start, 70)

@@ -53,7 +53,7 @@ type State struct {
 // sessions must include every session that broke a rule or that Verifying returns.
 func (g *State) Decide(sessions []Session, settings signals.Settings, now time.Time) (target Target, found bool) {
 	g.verify(sessions, settings.Window, now)
-	g.sightings = slices.DeleteFunc(g.sightings, func(s sighting) bool { return now.Sub(s.time) > signals.KillWindows*settings.Window })
+	g.expire(settings.Window, now)
 	enforce := settings.Guard.Enforce && len(settings.Guard.Users) > 0 && !g.stopped(settings.Window, now)
 	oldestFirst := slices.SortedStableFunc(slices.Values(sessions), func(a, b Session) int { return cmp.Compare(b.Age, a.Age) })
 	for _, s := range oldestFirst {
@@ -106,6 +106,7 @@ func (g *State) ForgetOffenders() { g.sightings = nil }
 
 // Report adds the offenders and the kills to a report.
 func (g *State) Report(r *signals.Report, window time.Duration, now time.Time) {
+	g.expire(window, now)
 	r.GuardStopped = g.stopped(window, now)
 	for _, s := range g.sightings {
 		r.Offenders = append(r.Offenders, s.offender)
@@ -115,6 +116,10 @@ func (g *State) Report(r *signals.Report, window time.Duration, now time.Time) {
 			r.Kills = append(r.Kills, k.Kill)
 		}
 	}
+}
+
+func (g *State) expire(window time.Duration, now time.Time) {
+	g.sightings = slices.DeleteFunc(g.sightings, func(s sighting) bool { return now.Sub(s.time) > signals.KillWindows*window })
 }
 
 func (g *State) stopped(window time.Duration, now time.Time) bool {

@@ -57,7 +57,7 @@ func TestGuardKillsOnlyWithinItsBounds(t *testing.T) {
 		if reports := len(report(g, now).Offenders) > 0; kills != tc.kills || reports != tc.reports {
 			t.Errorf("%s: kills %t, reports %t", name, kills, reports)
 		}
-		if g.Decide(nil, settings, now.Add(13*time.Minute)); len(report(g, now).Offenders) > 0 {
+		if len(report(g, now.Add(13*time.Minute)).Offenders) > 0 {
 			t.Errorf("%s: the offender is still reported after twelve windows", name)
 		}
 	}
