@@ -10,6 +10,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/monitoring"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 const messageOperatorAlert = "this alert is about the operator, not about one cluster: silence it in Alertmanager"
@@ -17,7 +18,8 @@ const messageOperatorAlert = "this alert is about the operator, not about one cl
 // validateAlerting checks spec.monitoring.labels and disabledAlerts. It applies only at admission: the operator ignores
 // a wrong entry, so that a typo does not stop it from updating the cluster.
 func validateAlerting(m *mysqlv1.MonitoringSpec, path *field.Path) field.ErrorList {
-	errs := metav1validation.ValidateLabels(m.Labels, path.Child("labels"))
+	labels := path.Child("labels")
+	errs := slices.Concat(validateKeys(m.Labels, labels, messageLabels, naming.IsOperatorLabel), metav1validation.ValidateLabels(m.Labels, labels))
 	known := monitoring.Names(monitoring.Cluster{}.Alerts())
 	for i, name := range m.DisabledAlerts {
 		at := path.Child("disabledAlerts").Index(i)

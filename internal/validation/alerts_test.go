@@ -23,6 +23,7 @@ func TestAlertingErrorsAreRejectedOnlyAtAdmission(t *testing.T) {
 			`spec.monitoring.disabledAlerts[1]: Unsupported value: "MysqlWritesHang": supported values: "MySQL`,
 		},
 		"an alert of the operator": {mysqlv1.MonitoringSpec{DisabledAlerts: []string{"MySQLAuditRecordsLost"}}, messageOperatorAlert},
+		"a reserved label":         {mysqlv1.MonitoringSpec{Labels: map[string]string{"app.kubernetes.io/name": "x"}}, messageLabels},
 		"an invalid label":         {mysqlv1.MonitoringSpec{Labels: map[string]string{"release": "two words"}}, "spec.monitoring.labels"},
 	} {
 		t.Run(name, func(t *testing.T) {
