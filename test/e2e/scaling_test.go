@@ -53,7 +53,7 @@ func hasInstances(t *testing.T, c *mysqlv1.MySQLCluster, n int) (now *mysqlv1.My
 		}
 		claims, err := dataPVCs(t.Context(), c)
 		status := now.Status
-		if err != nil || int(*now.Spec.Replicas) != n || int(status.Replicas) != n || len(claims) != n ||
+		if err != nil || int(*now.Spec.Replicas) != n || int(status.Replicas) != n || len(claims) != n+len(status.ReadReplicas) ||
 			status.ObservedGeneration != now.Generation || status.ScalingStep() != "" {
 			return fmt.Errorf("%d pods and %d PVCs of %d, want %d: %+v: %w", status.Replicas, len(claims), *now.Spec.Replicas, n, status.Scaling, err)
 		}
