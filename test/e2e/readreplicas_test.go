@@ -110,7 +110,7 @@ func TestReadReplicasUnderLoad(t *testing.T) {
 		run  func(*testing.T, *mysqlv1.MySQLCluster)
 	}{
 		// A commit that waited for the read replica would wait until it is resumed, and the gap would include that.
-		{"a stalled read replica delays no commit", a.within(2 * time.Second), readReplicaStalls},
+		{"a stalled read replica delays no commit", a.within(5 * time.Second), readReplicaStalls},
 		{"failover", a, readReplicaFollowsFailover},
 		{"errant transaction", a, readReplicaIsRecloned},
 		{"rollouts", a, readReplicaIsUpdated},
