@@ -6,6 +6,7 @@ import (
 	"context"
 	"net/http"
 
+	"github.com/go-logr/logr"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	controllermetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
@@ -17,12 +18,12 @@ import (
 
 // startAudit returns the recorder, and starts sending its records to the sink. Call stop after the manager has
 // returned. As one of the manager's runnables, the sender would stop before the webhooks, and miss their last records.
-func startAudit(ctx context.Context, mgr ctrl.Manager, config audit.SinkConfig) (recorder *audit.Recorder, stop func(), err error) {
+func startAudit(ctx context.Context, mgr ctrl.Manager, log logr.Logger, config audit.SinkConfig) (recorder *audit.Recorder, stop func(), err error) {
 	meter, err := metrics.NewAudit(controllermetrics.Registry, audit.LostQueueFull, audit.LostRejected)
 	if err != nil {
 		return nil, nil, err
 	}
-	recorder = &audit.Recorder{Log: ctrl.Log.WithName("audit"), Clock: clock.RealClock{}}
+	recorder = &audit.Recorder{Log: log, Clock: clock.RealClock{}}
 	watcher := &audittrail.Watcher{Recorder: recorder, Metrics: meter, Elected: mgr.Elected()}
 	if err := watcher.Watch(ctx, mgr.GetCache()); err != nil || config.URL == "" {
 		return recorder, func() {}, err

@@ -86,6 +86,15 @@ func TestReconcileLogsCarryCRName(t *testing.T) {
 	g.Expect([]any{line["crName"], line["reconcileID"], line["phase"]}).To(gomega.Equal([]any{"db", "1", "act"}))
 }
 
+func TestBurstOfAuditRecordsIsLoggedCompletely(t *testing.T) {
+	var out bytes.Buffer
+	recorder := &audit.Recorder{Log: newAuditLogger(zap.Options{DestWriter: &out}), Clock: clock.RealClock{}}
+	for range 1000 {
+		recorder.Record(audit.Record{})
+	}
+	gomega.NewWithT(t).Expect(bytes.Count(out.Bytes(), []byte("Audit record"))).To(gomega.Equal(1000))
+}
+
 func TestAuditSinkIsConfiguredFromEnvironment(t *testing.T) {
 	g := gomega.NewWithT(t)
 	environment := map[string]string{"AUDIT_SINK_URL": "https://search", "AUDIT_SINK_CREDENTIALS_PATH": "/c", "AUDIT_SINK_CA_FILE": "/ca"}

@@ -20,6 +20,15 @@ func newLogger(options *zap.Options) logr.Logger {
 	return zap.New(zap.UseFlagOptions(options), zap.RawZapOpts(named))
 }
 
+// newAuditLogger returns a logger that writes every line. The operator's logger drops all but each hundredth line when
+// one message repeats more than 100 times a second, unless its level is at least this verbose.
+func newAuditLogger(options zap.Options) logr.Logger {
+	const unsampled = zapcore.Level(-2)
+	options.Level = unsampled
+
+	return newLogger(&options).WithName("audit")
+}
+
 // crNameCore adds the key crName to the logger of each reconcile. controller-runtime gives that logger the keys
 // namespace and name, but a log line may use name again for a child object.
 type crNameCore struct{ zapcore.Core }

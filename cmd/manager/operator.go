@@ -185,7 +185,7 @@ func startOperator(ctx context.Context, config *rest.Config, options *operatorOp
 	if err != nil {
 		return err
 	}
-	auditor, stopAudit, err := startAudit(ctx, mgr, options.audit)
+	auditor, stopAudit, err := startAudit(ctx, mgr, newAuditLogger(options.logging), options.audit)
 	if err != nil {
 		return err
 	}

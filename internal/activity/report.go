@@ -21,6 +21,8 @@ type Report struct {
 	Running []Session `json:"running"`
 	// LockWaits are those at the end of the interval, the longest first.
 	LockWaits []LockWait `json:"lockWaits"`
+	// SessionsError says why Running and LockWaits could not be read.
+	SessionsError string `json:"sessionsError,omitempty"`
 }
 
 // Work is the sum of some statements.

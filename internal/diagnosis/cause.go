@@ -39,6 +39,8 @@ func rules() []rule {
 			"VolumeFailure", `input/output error|read-only file system|permission denied|error number (5|13|30)\b`,
 			"Check the volume, its mount options and the ownership of its files.",
 		},
+		{"NodeLimit", `io_setup\(\) failed|too many open files`, "Raise fs.aio-max-nr or the limit of open files on the node."},
+		{"FileLocked", `unable to lock `, "Another mysqld uses the volume. Stop it; the data is not damaged."},
 		{
 			"InvalidConfiguration", `unknown (variable|option|suffix)|error while setting value`,
 			"Correct or remove the setting in spec.mysql.config.",
@@ -50,7 +52,8 @@ func rules() []rule {
 		{
 			"DataCorruption", `corrupt|checksum mismatch|consists of zero bytes|data dictionary initialization failed|` +
 				`failed to initialize dd storage engine|missing redo log`,
-			"Re-clone the instance if another one is healthy; otherwise restore a backup.",
+			"Read the first error in the log, because other startup failures can look the same. If the data is damaged and another " +
+				"instance is healthy, re-clone this one. Otherwise copy the volume before you restore a backup, which may lack recent writes.",
 		},
 		{
 			"ServerCrash", `got signal \d+|assertion failure|failing assertion|signal: (segmentation|abort)`,

@@ -137,6 +137,8 @@ func TestReportNamesProbableCause(t *testing.T) {
 		"db-0 (Killed)":                {Pod: exited("mysql", "Error")},
 		"db-0 (AddedContainerFailure)": {Pod: exited("agent", "OOMKilled")},
 		"db-0 (VolumeFull)":            {Pod: down, Log: mysqldError(start, "Operating system error number 28 in a file operation.") + aborting},
+		"db-0 (NodeLimit)":             {Pod: down, Log: mysqldError(start, "io_setup() failed with EAGAIN after 5 attempts.") + aborting},
+		"db-0 (FileLocked)":            {Pod: down, Log: mysqldError(start, "Unable to lock ./ibdata1 error: 11") + aborting},
 		"db-0 (DataCorruption)":        {Pod: down, Log: aborting},
 		"db-0 (InvalidConfiguration)":  {Pod: down, Log: mysqldError(start, "unknown variable 'foo=1'.")},
 		"db-0 (ServerCrash)":           {Pod: down, Log: logged(start, "logger", "mysqld", "msg", "2026-01-02T03:04:00Z UTC - mysqld got signal 11 ;")},

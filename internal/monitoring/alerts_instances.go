@@ -95,7 +95,7 @@ func (c Cluster) capacityAlerts() []Alert {
 		{
 			Name: "MySQLConnectionsNearLimit", For: "2m", Severity: severityWarning,
 			Expr:        c.ofInstances("max by (pod) (" + connectionUse() + ") > 0.85"),
-			Summary:     pod + " uses more than 85% of the connections that are available to applications.",
+			Summary:     pod + " has more sessions than 85% of the limit for one account.",
 			Description: "New connections are refused at the limit. Look for blocked queries, shrink the connection pools, or raise max_connections.",
 		},
 		{

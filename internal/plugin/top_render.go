@@ -47,6 +47,9 @@ func (o topOptions) render(instance string, r activity.Report) string {
 		}
 		parts = append(parts, "Still running:\n"+o.table([]string{"SESSION", "TIME", "STATEMENT"}, rows))
 	}
+	if r.SessionsError != "" {
+		return strings.Join(append(parts, "The lock waits are unavailable: "+r.SessionsError), "\n\n")
+	}
 	return strings.Join(append(parts, o.lockWaits(r.LockWaits)), "\n\n")
 }
 

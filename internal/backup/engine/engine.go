@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path"
 	"slices"
 
 	"github.com/go-logr/logr"
@@ -96,7 +97,7 @@ func (r Runner) open(ctx context.Context) ([]*repository.Repository, error) {
 
 // findNamespace returns the preferred namespace if it has backups of the source, or else the only one that has.
 func findNamespace(ctx context.Context, store objectstore.Store, preferred, source string) (string, error) {
-	if own, err := store.Directories(ctx, preferred); err != nil || slices.Contains(own, source) {
+	if own, err := backedUpClusters(ctx, store, preferred); err != nil || slices.Contains(own, source) {
 		return preferred, err
 	}
 	namespaces, err := store.Directories(ctx, "")
@@ -105,7 +106,7 @@ func findNamespace(ctx context.Context, store objectstore.Store, preferred, sour
 	}
 	var matching, all []string
 	for _, namespace := range namespaces {
-		sources, err := store.Directories(ctx, namespace)
+		sources, err := backedUpClusters(ctx, store, namespace)
 		if err != nil {
 			return "", err
 		}
@@ -122,4 +123,22 @@ func findNamespace(ctx context.Context, store objectstore.Store, preferred, sour
 			"one of those that it has: %q", store, len(matching), source, all[:min(len(all), shown)]))
 	}
 	return matching[0], nil
+}
+
+// backedUpClusters returns the clusters of a namespace, except those that have stored only diagnosis reports.
+func backedUpClusters(ctx context.Context, store objectstore.Store, namespace string) (clusters []string, err error) {
+	names, err := store.Directories(ctx, namespace)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		content, err := store.Directories(ctx, path.Join(namespace, name))
+		if err != nil {
+			return nil, err
+		}
+		if !slices.Equal(content, []string{task.ReportDirectory}) {
+			clusters = append(clusters, name)
+		}
+	}
+	return clusters, nil
 }

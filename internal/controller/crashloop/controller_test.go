@@ -147,6 +147,18 @@ func TestIncidentGetsOneReportAcrossOperatorRestarts(t *testing.T) {
 	w.Expect(w.state().reports).NotTo(gomega.HaveKey(s.Latest))
 }
 
+func TestConfigMapOfAnEarlierClusterIsAdopted(t *testing.T) {
+	w := newWorld(t, nil)
+	left := &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: w.cluster.Namespace, Name: ConfigMapName("db"), Labels: resources.Selector(w.cluster)},
+		Data:       map[string]string{keyState: `{"reported":["db-0"]}`},
+	}
+	w.Expect(w.api.Create(t.Context(), left)).To(gomega.Succeed())
+	w.pass(8)
+	w.Expect(w.events.Events).To(gomega.HaveLen(1))
+	w.Expect(metav1.IsControlledBy(w.state().stored, w.cluster)).To(gomega.BeTrue())
+}
+
 func TestReportMovesToBackupStore(t *testing.T) {
 	w := newWorld(t, &mysqlv1.BackupSpec{})
 	w.pass(7)

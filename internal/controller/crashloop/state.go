@@ -68,11 +68,12 @@ func (r *Reconciler) load(ctx context.Context, cluster *mysqlv1.MySQLCluster) (*
 	if client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("get ConfigMap %s: %w", ConfigMapName(cluster.Name), err)
 	}
-	if !metav1.IsControlledBy(stored, cluster) {
+	// An earlier cluster of the same name may have left it behind. save then adopts it, with its reports.
+	if _, ours := stored.Data[keyState]; !metav1.IsControlledBy(stored, cluster) && (!ours || stored.Labels[naming.LabelCluster] != cluster.Name) {
 		return s, nil
 	}
 	s.stored = stored
-	if json.Unmarshal([]byte(stored.Data[keyState]), &s.progress) != nil {
+	if !metav1.IsControlledBy(stored, cluster) || json.Unmarshal([]byte(stored.Data[keyState]), &s.progress) != nil {
 		s.progress = progress{} // after a manual edit, one report too many is better than no more reports
 	}
 	maps.Copy(s.reports, stored.Data)
@@ -122,7 +123,11 @@ func (r *Reconciler) save(ctx context.Context, s *state) error {
 
 func (s *state) configMap() *corev1.ConfigMap {
 	if s.stored != nil {
-		return s.stored.DeepCopy()
+		out := s.stored.DeepCopy()
+		if !metav1.IsControlledBy(out, s.cluster) {
+			out.OwnerReferences = []metav1.OwnerReference{backuppod.OwnedBy(s.cluster, "MySQLCluster")}
+		}
+		return out
 	}
 	out := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
 		Namespace: s.cluster.Namespace, Name: ConfigMapName(s.cluster.Name),

@@ -132,7 +132,10 @@ func onlyClientWorkIsCounted(w *world) {
 }
 
 func everyNameIsServed(w *world) {
-	s := w.scrapeUntil("db-1", "the replica is read", func(s scraped) bool { return s[`mysql_collector_success{collector="replica"}`] == 1 })
+	s := w.scrapeUntil("db-1", "every collector succeeds", func(s scraped) bool {
+		failed := slices.ContainsFunc(s.with("mysql_collector_success{"), func(series string) bool { return s[series] != 1 })
+		return !failed && s[`mysql_collector_success{collector="replica"}`] == 1
+	})
 	names := collector.New(w.instances["db-1"].setup.Paths).Collectors[0].(*collector.Collector).Names()
 	for prefix, list := range exporterNames {
 		for name := range strings.FieldsSeq(list) {

@@ -21,6 +21,8 @@ const (
 	readTimeout = 20 * time.Second
 	// maxRows limits the running statements and the lock waits of a report.
 	maxRows = 100
+	// waitsLimit is needed because a queue of n sessions has about n²/2 waits.
+	waitsLimit = " LIMIT 50000"
 
 	sessionsQuery = statements.Select + `THREAD_ID, PROCESSLIST_ID, COALESCE(PROCESSLIST_USER, ''), COALESCE(PROCESSLIST_TIME, 0),
 		IF(PROCESSLIST_COMMAND = 'Sleep', '', COALESCE(PROCESSLIST_INFO, PROCESSLIST_COMMAND, '')),
@@ -28,7 +30,7 @@ const (
 		FROM performance_schema.threads WHERE PROCESSLIST_ID IS NOT NULL`
 	// rowWaitsQuery omits the table, because reading data_locks can stall InnoDB while many rows are locked.
 	rowWaitsQuery = statements.Select + `COALESCE(REQUESTING_THREAD_ID, 0), COALESCE(BLOCKING_THREAD_ID, 0), 'row'
-		FROM performance_schema.data_lock_waits`
+		FROM performance_schema.data_lock_waits` + waitsLimit
 	// metadataWaitsQuery lists the holders of an object that a session waits for. The name of a user-level
 	// lock is a literal, so it is omitted.
 	metadataWaitsQuery = statements.Select + `w.OWNER_THREAD_ID, COALESCE(h.OWNER_THREAD_ID, 0),
@@ -36,7 +38,7 @@ const (
 		FROM performance_schema.metadata_locks w STRAIGHT_JOIN performance_schema.metadata_locks h IGNORE INDEX (OBJECT_TYPE)
 			ON h.OBJECT_TYPE = w.OBJECT_TYPE AND COALESCE(h.OBJECT_SCHEMA, '') = COALESCE(w.OBJECT_SCHEMA, '')
 			AND COALESCE(h.OBJECT_NAME, '') = COALESCE(w.OBJECT_NAME, '')
-		WHERE w.LOCK_STATUS = 'PENDING' AND h.LOCK_STATUS = 'GRANTED' AND h.OWNER_THREAD_ID != w.OWNER_THREAD_ID`
+		WHERE w.LOCK_STATUS = 'PENDING' AND h.LOCK_STATUS = 'GRANTED' AND h.OWNER_THREAD_ID != w.OWNER_THREAD_ID` + waitsLimit
 )
 
 // Observe reports what the clients do during the next interval.
@@ -59,7 +61,10 @@ func Observe(ctx context.Context, paths layout.Paths, interval time.Duration) (a
 	}
 	report, err := measure(ctx, db, interval)
 	if err == nil {
-		err = addSessions(ctx, db, &report)
+		// A long lock queue can exceed the time limit of a query, and the rest of the report is most needed then.
+		if err := addSessions(ctx, db, &report); err != nil {
+			report.SessionsError = statements.Printable(err.Error())
+		}
 	}
 	return report, err
 }

@@ -33,6 +33,17 @@ func execute(t *testing.T, db *sql.DB, statements ...string) {
 	}
 }
 
+// readWithRetry repeats a read that exceeded its time limit, which happens on an overloaded machine.
+func readWithRetry(t *testing.T, reader *Reader, db *sql.DB) (reading Reading, err error) {
+	t.Helper()
+	for range 10 {
+		if reading, err = reader.Read(t.Context(), db); err == nil || !strings.Contains(err.Error(), "Error 3024") {
+			break
+		}
+	}
+	return reading, err
+}
+
 func TestReaderCountsEachClientStatementOnce(t *testing.T) {
 	s := mysqld.StartBare(t)
 	s.Query(t, `CREATE DATABASE app; CREATE USER app, keelson; GRANT ALL ON app.* TO app; GRANT ALL ON *.* TO keelson;
@@ -45,7 +56,7 @@ func TestReaderCountsEachClientStatementOnce(t *testing.T) {
 		if err := app.PingContext(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		reading, err := reader.Read(t.Context(), own)
+		reading, err := readWithRetry(t, reader, own)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -115,7 +126,7 @@ func TestReaderCountsEachClientStatementOnce(t *testing.T) {
 			done <- err
 		}()
 		for {
-			now, err := reader.Read(t.Context(), own)
+			now, err := readWithRetry(t, reader, own)
 			got := now.Since(before).Total
 			if err != nil || got.Calls != 0 {
 				t.Fatalf("the statement was not seen running: %+v, %v", got, err)
