@@ -47,7 +47,8 @@ func (v View) assignDonor(decisions []Decision) {
 }
 
 // donor prefers a read replica, because a member's stopped applier would lengthen a failover to it. The primary is the
-// donor only if no replica could be; a replica that is merely busy is waited for. It returns "" if there is no donor.
+// donor only if no replica could be, or if -ro would lose its last endpoint, because a donor serves no reads. A replica
+// that is merely busy is waited for. It returns "" if there is no donor.
 func (v View) donor(recipient Replica, decisions []Decision) string {
 	var replicas []Member
 	for _, d := range decisions {
@@ -56,8 +57,10 @@ func (v View) donor(recipient Replica, decisions []Decision) string {
 		}
 	}
 	incompatible := func(m Member) bool { return m.Version.CloneGroup() != recipient.Report.Server.CloneGroup() }
-	candidates := slices.DeleteFunc(append(replicas, v.Members...), incompatible)
-	if len(candidates) == 0 && !incompatible(v.Primary) {
+	replicas = append(replicas, v.Members...)
+	lastEndpoint := len(replicas) == 1 && replicas[0].MayDonate
+	candidates := slices.DeleteFunc(replicas, incompatible)
+	if (len(candidates) == 0 || lastEndpoint) && !incompatible(v.Primary) {
 		candidates = []Member{v.Primary}
 	}
 	for _, m := range candidates {

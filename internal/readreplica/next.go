@@ -5,6 +5,7 @@ package readreplica
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -32,14 +33,24 @@ func Next(v View) Plan {
 	return plan
 }
 
-// desired gives up the read replicas that have no data yet while a member needs a node. One of them may have taken the
-// member's node while the member's pod was being recreated.
+// raceWindow is how far apart two pods can be created and scheduled and still compete for the same room on a node.
+const raceWindow = 15 * time.Second
+
+// desired gives up read replicas while a member cannot be scheduled: one that may have taken the member's place while
+// the member's pod was being recreated, those above it, and those without data if each pod needs its own node.
 func (v View) desired() int {
 	n := v.Desired
+	if at := slices.IndexFunc(v.Replicas, v.displacedMember); at >= 0 {
+		n = min(n, at)
+	}
 	for v.MemberNeedsNode && n > 0 && v.Replicas[n-1].lacksData() {
 		n--
 	}
 	return n
+}
+
+func (v View) displacedMember(r Replica) bool {
+	return slices.ContainsFunc(v.Unschedulable, func(created time.Time) bool { return r.Pod.ScheduledAt.Sub(created).Abs() < raceWindow })
 }
 
 func (r Replica) lacksData() bool {

@@ -104,6 +104,9 @@ func TestNextScales(t *testing.T) {
 		{"PVC follows the pod", func(v *View, _, b *Replica) { v.Desired, b.Pod = 1, Pod{} }, "1, Serving*, Removing DeletePVC"},
 		{"PVC stays without a primary", func(v *View, _, b *Replica) { v.Desired, v.Open, b.Pod = 1, false, Pod{} }, "1, Serving*, Removing"},
 		{"stopped", func(v *View, _, _ *Replica) { v.Stopped = "hibernating" }, "0, Stopped, Stopped"},
+		{"one that displaced a member yields", func(v *View, a, b *Replica) {
+			v.Unschedulable, a.Pod.ScheduledAt, b.Pod.ScheduledAt = []time.Time{now}, now.Add(-time.Hour), now.Add(-time.Second)
+		}, "2, Serving*, Draining"},
 		{"a new one yields its node", func(v *View, _, b *Replica) { v.MemberNeedsNode = true; empty(b) }, "1, Serving*, Removing"},
 	})
 }
@@ -126,7 +129,12 @@ func TestNextRoutesReads(t *testing.T) {
 func TestNextClones(t *testing.T) {
 	run(t, []testCase{
 		{"from a read replica", func(_ *View, _, b *Replica) { empty(b) }, "2, Serving*, Pending Clone r0"},
-		{"one at a time, from a member", func(_ *View, a, b *Replica) { empty(a); empty(b) }, "2, Pending Clone m1, Pending"},
+		{"one at a time, from a member", func(v *View, a, b *Replica) {
+			v.Members = append(v.Members, Member{Name: "m2", Version: v97, MayDonate: true})
+			empty(a)
+			empty(b)
+		}, "2, Pending Clone m1, Pending"},
+		{"spares the last endpoint", func(_ *View, a, b *Replica) { empty(a); empty(b) }, "2, Pending Clone m0, Pending"},
 		{"from the only instance", func(v *View, a, b *Replica) { v.Members = nil; empty(a); empty(b) }, "2, Pending Clone m0, Pending"},
 		{"waits for a busy replica", func(v *View, a, b *Replica) { v.Members[0].MayDonate = false; empty(a); empty(b) }, "2, Pending, Pending"},
 		{"waits for another clone", func(_ *View, a, b *Replica) { a.Report.Cloning = true; empty(b) }, "2, Cloning, Pending"},

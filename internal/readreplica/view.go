@@ -26,8 +26,10 @@ type View struct {
 	MemberBusy bool
 	// MemberNeedsNode is true if a member cannot be scheduled and may not share a node with a read replica.
 	MemberNeedsNode bool
-	Update          Update
-	Primary         Member
+	// Unschedulable has the creation time of each member's pod that cannot be scheduled.
+	Unschedulable []time.Time
+	Update        Update
+	Primary       Member
 	// Members lists the replicas that are in sync or are about to be.
 	Members []Member
 	// Replicas has an entry for each possible ordinal.
@@ -61,6 +63,7 @@ type Replica struct {
 // Pod is the state of a read replica's pod. The zero value means that there is none.
 type Pod struct {
 	Exists, Scheduled, Terminating bool
+	ScheduledAt                    time.Time
 	// Selected is true if the pod has the label that the -ro Service selects.
 	Selected bool
 	Revision string

@@ -130,7 +130,7 @@ func TestReadReplicasUnderLoad(t *testing.T) {
 	})
 }
 
-// readReplicaIsNoMember verifies that it was cloned from the replica, and that the members' budget ignores it.
+// readReplicaIsNoMember verifies that its clone spared the only endpoint of -ro, and that the members' budget ignores it.
 func readReplicaIsNoMember(t *testing.T, c *mysqlv1.MySQLCluster) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
@@ -143,8 +143,8 @@ func readReplicaIsNoMember(t *testing.T, c *mysqlv1.MySQLCluster) {
 		if len(list.Items) == 0 {
 			return errors.New("there is no event for the clone")
 		}
-		if got := list.Items[0].Message; !strings.HasSuffix(got, naming.Instance(c.Name, 1)) {
-			t.Errorf("%q does not name the replica as the donor", got)
+		if got := list.Items[0].Message; !strings.HasSuffix(got, naming.Instance(c.Name, 0)) {
+			t.Errorf("%q does not name the primary as the donor", got)
 		}
 		return nil
 	})

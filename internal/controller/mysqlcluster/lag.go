@@ -16,6 +16,9 @@ import (
 // maxLag is the default of spec.replication.maxLag.
 const maxLag = 10 * time.Second
 
+// uptimeCap is the highest uptime that an instance reports.
+const uptimeCap = 10 * time.Second
+
 func maxLagOf(cluster *mysqlv1.MySQLCluster) time.Duration {
 	if d := cluster.Spec.Replication.MaxLag; d != nil {
 		return d.Duration
@@ -28,12 +31,16 @@ func rejoinLag(cluster *mysqlv1.MySQLCluster) time.Duration { return maxLagOf(cl
 
 // lagOf returns how stale a replica's data is. It is unknown while the applier is not running. A replica that is
 // disconnected from an open primary reports no lag but still becomes stale, so the disconnected time counts as lag, up
-// to the primary's uptime.
+// to the primary's uptime. An uptime at its cap is no limit; otherwise the lag would never exceed the default maxLag.
 func lagOf(replica, primary *wire.Snapshot) (lag time.Duration, known bool) {
 	server, source := replica.GetServer(), primary.GetServer()
 	lag = milliseconds(server.GetLagMilliseconds())
 	if source.GetOpen() {
-		lag = max(lag, milliseconds(min(server.GetReceiverDownMilliseconds(), source.GetUpMilliseconds())))
+		disconnected := milliseconds(server.GetReceiverDownMilliseconds())
+		if uptime := milliseconds(source.GetUpMilliseconds()); uptime < uptimeCap {
+			disconnected = min(disconnected, uptime)
+		}
+		lag = max(lag, disconnected)
 	}
 	return lag, server.GetLagMilliseconds() >= 0
 }

@@ -43,8 +43,9 @@ func (r *readReplicas) readReplicaView(s *readScope) readreplica.View {
 
 // addMember adds what a member needs for itself, and what it can offer as a donor.
 func (s *readScope) addMember(view *readreplica.View, name string) {
-	if s.cluster.Spec.Placement.RequireSeparateNodes && podFailure(s.pods[name]).Reason == mysqlv1.ReasonPodUnschedulable {
-		view.MemberNeedsNode = true
+	if pod := s.pods[name]; podFailure(pod).Reason == mysqlv1.ReasonPodUnschedulable {
+		view.MemberNeedsNode = s.cluster.Spec.Placement.RequireSeparateNodes
+		view.Unschedulable = append(view.Unschedulable, pod.CreationTimestamp.Time)
 	}
 	observed := s.observations[name]
 	switch state := observed.Snapshot.GetState(); {
@@ -118,6 +119,11 @@ func (r *readReplicas) viewReadReplica(s *readScope, name string) readreplica.Re
 		Revision: pod.Annotations[naming.AnnotationRevision], Applying: pod.Annotations[naming.AnnotationApplying] != "",
 		Online: r.isOnline(s, pod), Failure: reportingFailure(pod).Message,
 	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue {
+			out.Pod.ScheduledAt = c.LastTransitionTime.Time
+		}
+	}
 	if contact := s.lastContact(name); !contact.IsZero() {
 		out.Silence = s.now.Sub(contact)
 	}
@@ -178,20 +184,12 @@ func (s *readScope) readReplicaReport(name string) *readreplica.Report {
 	return out
 }
 
-// uptimeCap is the highest uptime that an instance reports.
-const uptimeCap = 10 * time.Second
-
-// readReplicaLag is lagOf, with a negative result for unknown. Once the primary's uptime has reached its cap, all of
-// the disconnected time counts. Otherwise a partitioned read replica would never exceed a maxLag of 10 s or more.
+// readReplicaLag is lagOf, with a negative result for unknown.
 func readReplicaLag(replica, primary *wire.Snapshot) time.Duration {
-	lag, known := lagOf(replica, primary)
-	switch source := primary.GetServer(); {
-	case !known:
-		return -1
-	case source.GetOpen() && milliseconds(source.GetUpMilliseconds()) >= uptimeCap:
-		return max(lag, milliseconds(replica.GetServer().GetReceiverDownMilliseconds()))
+	if lag, known := lagOf(replica, primary); known {
+		return lag
 	}
-	return lag
+	return -1
 }
 
 // whyBroken explains why only a clone lets an instance replicate again, or returns "". A clone does not help against a

@@ -5,6 +5,7 @@ package mysqlcluster
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -65,7 +66,7 @@ func (r *Reconciler) storeProgress(ctx context.Context, s *scope, p rollout.Prog
 // referencedRevisions returns the content of the revisions that the progress or a pod refers to.
 func referencedRevisions(s *scope, p rollout.Progress) []mysqlv1.RevisionStatus {
 	used := map[string]bool{p.LastGood: true, p.Adopted: true}
-	for _, pod := range s.pods {
+	for _, pod := range slices.AppendSeq(slices.Collect(maps.Values(s.pods)), maps.Values(s.readPods)) {
 		used[pod.Annotations[naming.AnnotationRevision]], used[pod.Annotations[naming.AnnotationApplying]] = true, true
 	}
 	var list []mysqlv1.RevisionStatus

@@ -58,5 +58,13 @@ func askPeers(ctx context.Context, env component.Env, names []string, before []p
 		})
 	}
 	wg.Wait()
-	return now
+	return withoutUnknownReadReplicas(now)
+}
+
+// withoutUnknownReadReplicas omits the read replicas that have never reported a set. One may never be scheduled, and
+// would then hold every binlog. If it does need a purged file, it is cloned again.
+func withoutUnknownReadReplicas(peers []peer) []peer {
+	return slices.DeleteFunc(peers, func(p peer) bool {
+		return p.executed.IsEmpty() && strings.HasSuffix(strings.TrimRight(p.name, "0123456789"), naming.ReadReplicaSet("")+"-")
+	})
 }
