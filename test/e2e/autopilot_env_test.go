@@ -177,3 +177,10 @@ func (p *piloted) whileWriting(scenario func()) {
 	got := verifyLoad(p.t, load, func(*framework.Load) { scenario() })
 	p.logf("the longest write gap was %d ms", got.GapMilliseconds)
 }
+
+// ownVolumes selects volumes that have their own file system, so that they can be slowed and report their own size.
+func ownVolumes(s *mysqlv1.MySQLClusterSpec) {
+	if env.StorageClass != "" {
+		s.Storage.StorageClassName = &env.StorageClass
+	}
+}

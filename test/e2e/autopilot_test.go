@@ -235,6 +235,7 @@ func TestAutopilotTuning(t *testing.T) {
 	p := newPiloted(t, 1, func(s *mysqlv1.MySQLClusterSpec) {
 		s.Storage.Size, s.Resources.Limits[corev1.ResourceMemory] = resource.MustParse("4Gi"), resource.MustParse("700Mi")
 		s.MySQL.Config = map[string]string{"innodb_io_capacity": "100", "innodb_io_capacity_max": "100"}
+		ownVolumes(s)
 	})
 	primary := p.c.Status.HA.Primary
 	mustLocal(t, p.c.Namespace, primary, `CREATE TABLE app.wide (id INT PRIMARY KEY, v VARBINARY(7000));
@@ -267,13 +268,10 @@ func TestAutopilotTuning(t *testing.T) {
 // A slow disk under the primary causes one switchover.
 func TestAutopilotPlacement(t *testing.T) {
 	t.Parallel()
-	p := newPiloted(t, 2, func(s *mysqlv1.MySQLClusterSpec) {
-		if env.StorageClass != "" {
-			s.Storage.StorageClassName = &env.StorageClass
-		}
-	})
+	p := newPiloted(t, 2, ownVolumes)
 	p.configure(`{"mode":"Auto","placement":{}}`)
-	p.whileWriting(func() {
+	// The fault limits the writes per second, so the disk is slow only under several busy writers.
+	verifyLoad(t, application(t, p.c).load(t, "-pause", thinkTime), func(*framework.Load) {
 		fast := disk(t, p.c, p.c.Status.HA.Primary, "slow", "fast")
 		p.awaitResults("PrimaryDiskSlow " + aReplica(p.c) + " Kept")
 		fast()

@@ -210,7 +210,6 @@ func TestActionWaits(t *testing.T) {
 			w.edit = func(s *signals.Sample) bool { s.OldestTransaction = time.Minute; return true }
 		}},
 		"while the user sets the pool": {largeData, func(w *world) { w.policy.PoolFixed = true }},
-		"for space on the volume":      {manyWrites, func(w *world) { w.adjust = func(c *advise.Cluster) { c.Instances[2].SpareBytes = mi } }},
 		"for the pods":                 {busyCPU, func(w *world) { w.cluster.Pods.Pending = "resizing" }},
 		"for samples":                  {busyCPU, func(w *world) { w.edit = func(s *signals.Sample) bool { return s.Time.Second() == 0 } }},
 	} {
@@ -221,6 +220,14 @@ func TestActionWaits(t *testing.T) {
 			w.expect(t)
 		})
 	}
+}
+
+func TestRedoLogDoesNotFillAVolume(t *testing.T) {
+	w := newWorld()
+	w.adjust = func(c *advise.Cluster) { c.Instances[2].SpareBytes = mi }
+	w.run(10, manyWrites)
+	w.expect(t)
+	w.expectRecommendation(t, advise.RedoLogFull, "spec.storage.size")
 }
 
 func TestPodWithoutTheAppliedValuesIsReportedUntilItHasThem(t *testing.T) {

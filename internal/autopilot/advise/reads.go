@@ -77,7 +77,10 @@ func addReadReplica(v *view) *Action {
 
 func removeReadReplica(v *view) *Action {
 	traffic, servers := readTraffic(v, lowReadWindows)
-	capacity := readCapacity(v, max(servers-1, 1))
+	if servers <= 1 {
+		return nil // the Service would have no endpoint
+	}
+	capacity := readCapacity(v, servers-1)
 	low := func(s *signals.Sample) bool { return s.Load() < lowReadLoad*capacity }
 	high := func(s *signals.Sample) bool { return s.Load() > highReadLoad*capacity }
 	if !v.holds(traffic, 1, low) || !v.calm(ReadReplicas, traffic, lowReadWindows, low, high) {

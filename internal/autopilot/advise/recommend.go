@@ -78,6 +78,8 @@ func (v *view) recommendIncrease(d *Decision, a *Action) {
 		if v.permitted(a.Job) {
 			d.AtBound = append(d.AtBound, a.Job)
 		}
+	case a.Job == Tuning && !hasSpace(v, a):
+		r.Message = "A volume has no room for a larger redo log. Raise spec.storage.size."
 	case v.permitted(a.Job):
 		return // the job acts as soon as it may
 	default:

@@ -42,8 +42,11 @@ func flushesPerMiB(s signals.Sample) float64 {
 
 // canGrowRedoLog reports whether the change enlarges the running redo log, and every volume has room for it.
 func canGrowRedoLog(v *view, a *Action) bool {
-	return a.To > v.before(v.primary().Samples).RedoCapacity &&
-		v.every(func(i *Instance) bool { return i.SpareBytes >= a.To-a.From })
+	return a.To > v.before(v.primary().Samples).RedoCapacity && hasSpace(v, a)
+}
+
+func hasSpace(v *view, a *Action) bool {
+	return v.every(func(i *Instance) bool { return i.SpareBytes >= a.To-a.From })
 }
 
 func shrinkRedoLog(v *view) *Action {
