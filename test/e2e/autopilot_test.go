@@ -243,7 +243,7 @@ func TestAutopilotTuning(t *testing.T) {
 		SELECT a.i * 80 + b.i, REPEAT('a', 7000) FROM n a, n b`)
 	var statements strings.Builder
 	for part := range 64 {
-		fmt.Fprintf(&statements, "UPDATE app.wide SET v = REPEAT(RANDOM_BYTES(10), 700) WHERE id BETWEEN %d AND %d; DO SLEEP(0.3);", part*100, part*100+99)
+		fmt.Fprintf(&statements, "UPDATE app.wide SET v = REPEAT(RANDOM_BYTES(10), 700) WHERE id BETWEEN %d AND %d; DO SLEEP(0.1);", part*100, part*100+99)
 	}
 	p.whileWriting(func() {
 		ctx, stop := context.WithCancel(t.Context())
@@ -258,6 +258,8 @@ func TestAutopilotTuning(t *testing.T) {
 				}
 			}
 		})
+		// The verification must compare with a writer that the redo log already throttles.
+		p.awaitRecommendation("RedoLogFull", `{"innodb_redo_log_capacity":"256M"}`)
 		p.configure(`{"mode":"Auto","tuning":{}}`)
 		p.awaitResults("RedoLogFull 256Mi Kept")
 	})
