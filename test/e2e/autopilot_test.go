@@ -272,9 +272,12 @@ func TestAutopilotPlacement(t *testing.T) {
 	t.Parallel()
 	p := newPiloted(t, 2, ownVolumes)
 	p.configure(`{"mode":"Auto","placement":{}}`)
-	// The fault limits the writes per second, so the disk is slow only under several busy writers.
-	verifyLoad(t, application(t, p.c).load(t, "-pause", thinkTime), func(*framework.Load) {
+	p.whileWriting(func() {
 		fast := disk(t, p.c, p.c.Status.HA.Primary, "slow", "fast")
+		// The fault limits the writes per second, so each write is slow only if others queue up with it.
+		const compete = `for n in 1 2 3; do dd if=/dev/zero of="$0/neighbor$n" bs=4k count=600 oflag=sync >/dev/null 2>&1 & done`
+		_, err := execute(t.Context(), p.c.Namespace, p.c.Status.HA.Primary, naming.ContainerMySQL, "sh", "-c", compete, naming.PathData)
+		must(t, err)
 		p.awaitResults("PrimaryDiskSlow " + aReplica(p.c) + " Kept")
 		fast()
 	})
