@@ -30,6 +30,7 @@ func TestRecordedSignalsLeadToTheScenariosActions(t *testing.T) {
 			advise.Memory:       {Floor: 512 * mi, Max: 768 * mi, Permitted: true},
 			advise.ReadReplicas: {Max: 1, Permitted: true},
 		}, []string{"BufferPoolMisses 512Mi 768Mi Kept", "HighReadLoad 0 1 Kept"}},
+		"cpu": {0.25, map[advise.Job]advise.Bounds{advise.CPU: {Floor: 250, Max: 330, Permitted: true}}, []string{"HighCPUUse 250m 330m Kept"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld()
