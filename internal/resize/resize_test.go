@@ -100,3 +100,18 @@ func TestTargetKeepsDefaultsOfLimitRange(t *testing.T) {
 		t.Errorf("Target = %v", target)
 	}
 }
+
+func TestUpdateKeepsTheAutopilotsAmountOfAnUneditedResource(t *testing.T) {
+	spec, applied := limits("cpu", "1", "memory", "1Gi"), limits("cpu", "3", "memory", "3Gi")
+	pod := podWith(applied, applied)
+	expect := func(to, want requirements, wantMemory int64) {
+		t.Helper()
+		if got, memory := UpdateTarget(pod, to, spec); !sameAmounts(got, Target(pod, want)) || memory != wantMemory {
+			t.Errorf("UpdateTarget(%v) = %v, %d", to, got, memory)
+		}
+	}
+	expect(limits("cpu", "2", "memory", "1Gi"), limits("cpu", "2", "memory", "1Gi"), 1<<30)
+	pod.Annotations = map[string]string{naming.AnnotationAutopilot: "resized/1"}
+	expect(limits("cpu", "2", "memory", "1Gi"), limits("cpu", "2", "memory", "3Gi"), 0)
+	expect(limits("cpu", "1", "memory", "2Gi"), limits("cpu", "3", "memory", "2Gi"), 2<<30)
+}

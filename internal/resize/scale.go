@@ -4,9 +4,12 @@ package resize
 
 import (
 	"cmp"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // Amount returns a quantity in millicores or bytes.
@@ -46,4 +49,28 @@ func Scale(r corev1.ResourceRequirements, name corev1.ResourceName, size int64) 
 		}
 	}
 	return out
+}
+
+// UpdateTarget is Target for a rollout. It also returns the memory to size mysqld for, or 0 to keep it. A pod that the
+// autopilot has changed keeps its amount of each resource that is the same in spec and all earlier specs. Otherwise an
+// edit of the CPU would shrink its memory.
+func UpdateTarget(pod *corev1.Pod, spec corev1.ResourceRequirements, earlier ...corev1.ResourceRequirements) (target corev1.ResourceRequirements, memory int64) {
+	if pod.Annotations[naming.AnnotationAutopilot] == "" {
+		target = Target(pod, spec)
+		return target, Memory(target)
+	}
+	edited := *spec.DeepCopy()
+	for _, name := range resizable() {
+		if !slices.ContainsFunc(earlier, func(r corev1.ResourceRequirements) bool {
+			return !r.Limits[name].Equal(spec.Limits[name]) || !r.Requests[name].Equal(spec.Requests[name])
+		}) {
+			delete(edited.Limits, name)
+			delete(edited.Requests, name)
+		}
+	}
+	target = Target(pod, edited)
+	if Memory(edited) == 0 {
+		return target, 0
+	}
+	return target, Memory(target)
 }

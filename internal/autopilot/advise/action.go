@@ -55,7 +55,7 @@ func (v *view) advance(d *Decision) {
 		v.revert(d, "the mode changed before the change was applied")
 	case !v.policy.Auto:
 		v.finish(d, Inconclusive, "the mode changed")
-	case a.Reason.IsReduction() && v.undoReduction(d):
+	case v.undoHarm(d):
 	case a.Phase == Applying:
 		v.awaitApply(d)
 	default:
@@ -63,13 +63,20 @@ func (v *view) advance(d *Decision) {
 	}
 }
 
-// undoReduction reverts the current action if the job needs to grow again, and reports whether it did.
-func (v *view) undoReduction(d *Decision) bool {
-	needed := rulesOf(v.state.Action.Job).grow(v)
-	if needed != nil {
-		v.revert(d, "the capacity is needed: "+needed.Evidence)
+// undoHarm reverts a reduction if the job needs to grow again, and a larger buffer pool after an out-of-memory kill for
+// which no memory can be added. It reports whether it did.
+func (v *view) undoHarm(d *Decision) bool {
+	switch a := v.state.Action; {
+	case a.Reason.IsReduction():
+		if needed := rulesOf(a.Job).grow(v); needed != nil {
+			v.revert(d, "the capacity is needed: "+needed.Evidence)
+		}
+	case a.Reason == BufferPoolMisses:
+		if killed := v.find(func(i *Instance) bool { return i.OutOfMemoryAt.After(a.Start) }); killed != nil {
+			v.revert(d, killed.Name+" ran out of memory with the larger buffer pool; raise spec.autopilot.resources.max.memory")
+		}
 	}
-	return needed != nil
+	return d.Reverting
 }
 
 func (v *view) awaitApply(d *Decision) {

@@ -95,10 +95,11 @@ func measureMemory(v *view, a *Action) outcome {
 // afterOutOfMemory returns the increase for a recent kill that no change of the memory has followed, or nil.
 func afterOutOfMemory(v *view) *Action {
 	handled := v.state.LastAction[Memory]
-	if a := v.state.Action; a != nil && a.Reason == OutOfMemory {
-		if a.Phase != Verifying {
-			return nil
-		}
+	switch a := v.state.Action; {
+	case a == nil:
+	case a.Reason == OutOfMemory && a.Phase != Verifying, a.Reason == BufferPoolMisses && a.Phase == Reverting:
+		return nil
+	case a.Reason == OutOfMemory:
 		handled = a.Deadline.Add(-v.windows(verifyWindows))
 	}
 	killed := v.find(func(i *Instance) bool {

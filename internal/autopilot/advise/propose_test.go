@@ -258,6 +258,17 @@ func TestOutOfMemoryAddsHeadroomOncePerKill(t *testing.T) {
 	}
 }
 
+func TestLargerPoolIsRevertedAfterOutOfMemoryAtTheMaximum(t *testing.T) {
+	w := newWorld()
+	w.bound(advise.Memory, func(b *advise.Bounds) { b.Max = 1536 * mi })
+	w.run(2, largeData)
+	killed := w.now
+	w.adjust = func(c *advise.Cluster) { c.Instances[1].OutOfMemoryAt = killed }
+	w.run(8, largeData)
+	w.expect(t, "BufferPoolMisses 1024Mi 1536Mi Reverted")
+	w.expectRecommendation(t, advise.ChangeReverted, "db-1 ran out of memory")
+}
+
 func TestPlacement(t *testing.T) {
 	// start makes the disks of some instances slow, and moves the primary role as the action asks.
 	start := func(slow ...string) *world {

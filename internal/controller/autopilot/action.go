@@ -81,13 +81,15 @@ func (r *Reconciler) switchOver(ctx context.Context, s *scope, a *advise.Action)
 	ha, id := s.cluster.Status.HA, fmt.Sprintf("autopilot-%d", a.Start.Unix())
 	waiting := advise.Progress{Pending: "waiting for the switchover"}
 	switch {
+	case ha.Step != "":
+		return waiting, nil
 	case ha.Primary == a.Target:
 		return advise.Progress{}, nil
 	case ha.Primary != a.Source:
 		return advise.Progress{Obstacle: ha.Primary + " became the primary instead"}, nil
 	case ha.Answered == id:
 		return advise.Progress{Obstacle: "the switchover was refused or aborted; see the cluster's events"}, nil
-	case !s.policy.Auto || !s.policy.Bounds[advise.Placement].Permitted || !s.now.Before(a.Deadline) || s.hasPromoteRequest():
+	case !s.mayRequest(a):
 		return waiting, nil
 	}
 	updated := s.cluster.DeepCopy()
@@ -97,6 +99,10 @@ func (r *Reconciler) switchOver(ctx context.Context, s *scope, a *advise.Action)
 	}
 	s.cluster = updated
 	return waiting, nil
+}
+
+func (s *scope) mayRequest(a *advise.Action) bool {
+	return s.policy.Auto && s.policy.Bounds[advise.Placement].Permitted && s.now.Before(a.Deadline) && !s.hasPromoteRequest()
 }
 
 // hasPromoteRequest reports whether a request for this cluster is waiting. One by a user must not be replaced.

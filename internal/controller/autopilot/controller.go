@@ -136,9 +136,10 @@ func isIdle(c *mysqlv1.MySQLCluster) bool {
 		isTrue(c, mysqlv1.ConditionHibernated)
 }
 
-// haQuietTime returns how long to wait because a failover or a switchover may be under way.
+// haQuietTime returns how long to wait because a failover or a switchover may be under way. One that is overdue does
+// not count, because instances that keep running out of memory may be the cause.
 func haQuietTime(c *mysqlv1.MySQLCluster, now time.Time) time.Duration {
-	if c.Status.HA.Step != "" {
+	if ha := c.Status.HA; ha.Step != "" && ha.StepDeadline != nil && now.Before(ha.StepDeadline.Time) {
 		return haQuiet
 	}
 	if n := len(c.Status.Decisions); n > 0 {

@@ -45,6 +45,13 @@ func TestMemoryGrowsInPlaceAndReturnsInTheSafeOrder(t *testing.T) {
 	e.deletePod(replica)
 	delete(e.settings, replica)
 	e.createPod(replica)
+	e.setStatus(func(s *mysqlv1.MySQLClusterStatus) { s.Rollout = &mysqlv1.RolloutStatus{Instance: primary} })
+	e.expectSteps()
+	e.setStatus(func(s *mysqlv1.MySQLClusterStatus) {
+		s.Rollout, s.ReadReplicas = nil, []mysqlv1.ReadReplicaStatus{{Name: "db--read-0", State: mysqlv1.ReadReplicaUpdating}}
+	})
+	e.expectSteps()
+	e.setStatus(func(s *mysqlv1.MySQLClusterStatus) { s.ReadReplicas = nil })
 	e.expectSteps("db-1 container 200m 384Mi/768Mi", "db-1 mysqld 768Mi")
 
 	e.patch(`{"spec":{"autopilot":{"resources":null}}}`)
@@ -150,7 +157,7 @@ func TestRecommendationsChangeNothingAndTheirPatchesApply(t *testing.T) {
 func TestRedoLogIsSentWithTheUsersSettings(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, `{"mode":"Auto","tuning":{}}`)
-	e.patch(`{"spec":{"mysql":{"config":{"wait_timeout":"77"}}}}`)
+	e.patch(`{"spec":{"mysql":{"config":{"wait_timeout":"77"}},"monitoring":{"topQueries":7,"slowQueryTime":"1s"}}}`)
 	for _, name := range []string{primary, replica} {
 		e.deletePod(name)
 		e.createPod(name)
@@ -163,8 +170,10 @@ func TestRedoLogIsSentWithTheUsersSettings(t *testing.T) {
 	}
 	e.finish(mysqlv1.AutopilotKept)
 	e.expectSteps("db-1 mysqld 512Mi", "db-0 mysqld 512Mi")
-	if got := e.settings[primary].GetSettings(); !strings.Contains(got, `{"innodb_redo_log_capacity":"256M","wait_timeout":"77"}`) {
-		t.Errorf("settings %s", got)
+	for _, want := range []string{`"innodb_redo_log_capacity":"256M"`, `"wait_timeout":"77"`, "long_query_time", ":7"} {
+		if got := e.settings[primary].GetSettings(); !strings.Contains(got, want) {
+			t.Errorf("the settings %s lack %s", got, want)
+		}
 	}
 }
 
@@ -189,8 +198,14 @@ func TestOutOfMemoryRaisesTheLimitButNotThePool(t *testing.T) {
 		Reason: "OOMKilled", FinishedAt: metav1.NewTime(e.clock.Now().Add(-time.Minute)),
 	}
 	e.must(e.api.Status().Update(t.Context(), pod))
+	// An election that is overdue does not keep the action from starting.
+	e.setStatus(func(s *mysqlv1.MySQLClusterStatus) {
+		s.HA.Step, s.HA.StepDeadline = "Elect", new(metav1.NewMicroTime(e.clock.Now().Add(-time.Second)))
+	})
+	e.until("the action starts", func(s mysqlv1.AutopilotStatus) bool { return s.Action != nil })
+	e.patch(`{}`)
 	e.finish(mysqlv1.AutopilotKept)
-	e.expectSteps("db-1 container 200m 307Mi/614Mi", "db-1 mysqld 512Mi", "db-0 container 200m 307Mi/614Mi", "db-0 mysqld 512Mi")
+	e.expectSteps("db-1 mysqld 512Mi", "db-1 container 200m 307Mi/614Mi", "db-0 mysqld 512Mi", "db-0 container 200m 307Mi/614Mi")
 }
 
 func TestReadReplicaIsWantedUntilItsPodCannotBeCreated(t *testing.T) {
@@ -239,6 +254,20 @@ func TestKillIsRecordedOnce(t *testing.T) {
 	e.expectNoWrites()
 	if got := e.eventReasons(); !slices.Equal(got, []string{"SessionInterrupted"}) || len(e.audited) != 1 {
 		t.Errorf("events %q, audit records %+v", got, e.audited)
+	}
+}
+
+func TestKillsDoNotEvictTheLastRecordOfAJob(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t, growMemory)
+	e.load = e.missPool
+	e.finish(mysqlv1.AutopilotKept)
+	for n := range int64(10) {
+		e.kills = append(e.kills, signals.Kill{Offender: signals.Offender{Rule: signals.LongQuery, Connection: n}, Time: e.clock.Now()})
+	}
+	e.reconcile()
+	if h := e.status().History; len(h) != 10 || h[0].Job != mysqlv1.JobMemory {
+		t.Errorf("history %+v", h)
 	}
 }
 

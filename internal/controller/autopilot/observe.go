@@ -163,13 +163,20 @@ func (s *scope) readReplica(count int64) string {
 func (s *scope) busy() bool {
 	c := s.cluster
 	if c.Status.ObservedGeneration != c.Generation || !isTrue(c, mysqlv1.ConditionReady) || !isTrue(c, mysqlv1.ConditionUpToDate) ||
-		isTrue(c, mysqlv1.ConditionProgressing) || c.Spec.Hibernate || isRestoring(c) {
+		isTrue(c, mysqlv1.ConditionProgressing) || c.Spec.Hibernate || isRestoring(c) || s.disrupted() {
 		return true
 	}
 	return slices.ContainsFunc(s.instances, func(i *instance) bool {
 		reported := i.observed.Snapshot
 		return reported.GetLending() || reported.GetState() == wire.State_STATE_CLONING || !i.readReplica && !s.hasGoal(i.pod)
 	})
+}
+
+// disrupted reports whether an instance is being updated or the primary is changing. No other pod may be disturbed.
+func (s *scope) disrupted() bool {
+	status := &s.cluster.Status
+	return status.HA.Step != "" || status.Rollout != nil && status.Rollout.Instance != "" && !status.Rollout.Stalled ||
+		slices.ContainsFunc(status.ReadReplicas, func(r mysqlv1.ReadReplicaStatus) bool { return r.State == mysqlv1.ReadReplicaUpdating })
 }
 
 func isRestoring(c *mysqlv1.MySQLCluster) bool {

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"strings"
@@ -21,9 +20,9 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resize"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -96,6 +95,9 @@ func (r *Reconciler) convergePod(ctx context.Context, s *scope, i *instance) (ad
 	if !s.hasGoal(i.pod) || i.pod.Status.Phase != corev1.PodRunning {
 		return advise.Progress{Pending: "the pod is being created or updated"}, nil
 	}
+	if i.running() && s.disrupted() {
+		return advise.Progress{Pending: "another instance is being updated, or the primary is changing"}, nil
+	}
 	// The pod is marked first, so that a change that is only partly applied is undone too. A pod that the autopilot has
 	// never resized keeps its resources, which a mutating webhook may have set.
 	mark, target := markChanging, resize.Requested(i.pod)
@@ -112,6 +114,14 @@ func (r *Reconciler) convergePod(ctx context.Context, s *scope, i *instance) (ad
 	}
 	if !i.running() {
 		return r.enlargeStopped(ctx, i.pod, target, step)
+	}
+	return r.changeRunning(ctx, s, i, target, step)
+}
+
+// changeRunning takes a step, and marks the pod once it has the applied values.
+func (r *Reconciler) changeRunning(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements, step resize.Step) (advise.Progress, error) {
+	if a := s.state.Action; a != nil && a.Reason == advise.OutOfMemory {
+		step.ServerFirst = true // an instance that has not been given a size sizes its pool for the new limit
 	}
 	p, err := r.take(ctx, s, i, target, step)
 	if s.changing = p.Pending != ""; err != nil || p != (advise.Progress{}) {
@@ -173,12 +183,13 @@ func (r *Reconciler) resizePod(ctx context.Context, pod *corev1.Pod, target core
 
 // applySettings sends the settings of the pod's revision together with the applied ones, and sizes mysqld for target.
 func (r *Reconciler) applySettings(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements) (advise.Progress, error) {
-	config := map[string]string{}
+	effective, config := s.goal.Apply(s.cluster), map[string]string{}
 	maps.Copy(config, appliedSettings(s.state))
-	maps.Copy(config, mycnf.Merge(s.goal.Spec.MySQL.Config, s.goal.Spec.MySQL.MyCnf))
-	text, err := json.Marshal(mycnf.Settings{Version: s.goal.Spec.Version, Config: config})
+	maps.Copy(config, effective.Spec.MySQL.Config)
+	effective.Spec.MySQL.Config = config
+	text, err := resources.SettingsFile(effective)
 	if err != nil {
-		return advise.Progress{}, fmt.Errorf("write MySQL settings: %w", err)
+		return advise.Progress{}, err
 	}
 	request := &wire.SettingsRequest{Settings: string(text), MemoryBytes: resize.Memory(target) - s.state.Headroom}
 	reply, err := r.Instances.ApplySettings(ctx, i.key, request)

@@ -54,11 +54,24 @@ func (s *scope) status(d advise.Decision, found advice.Result) *mysqlv1.Autopilo
 	if d.Finished != nil {
 		out.History = append(out.History, recordStatus(d.Finished))
 	}
-	out.History = out.History[max(len(out.History)-maxListed, 0):]
+	out.History = trimHistory(out.History)
 	if equality.Semantic.DeepEqual(out, mysqlv1.AutopilotStatus{}) {
 		return nil
 	}
 	return &out
+}
+
+// trimHistory drops the oldest records, except the last one of each job, on which its cooldown's meaning depends.
+func trimHistory(history []mysqlv1.AutopilotRecord) []mysqlv1.AutopilotRecord {
+	for n := 0; len(history) > maxListed && n < len(history); {
+		job := history[n].Job
+		if slices.ContainsFunc(history[n+1:], func(r mysqlv1.AutopilotRecord) bool { return r.Job == job }) {
+			history = slices.Delete(history, n, n+1)
+		} else {
+			n++
+		}
+	}
+	return history[max(len(history)-maxListed, 0):]
 }
 
 // setCondition sets or removes PerformanceNormal. A new cluster gets it once it is Ready, so that the write does not

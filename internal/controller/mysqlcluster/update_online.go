@@ -59,7 +59,7 @@ func (r *Reconciler) applyOnline(ctx context.Context, s *scope, instance string,
 	// the pod has them. The pod is not compared with the spec, because a mutating webhook may have changed it.
 	good, _ := revision.Stored(s.cluster, s.progress().LastGood)
 	if revision.Diff(from, to).Resources || revision.Diff(good, to).Resources {
-		result, err = r.resizeInstance(ctx, s, instance, to)
+		result, err = r.resizeInstance(ctx, s, instance, to, from.Spec.Resources, good.Spec.Resources)
 	} else {
 		result, err = r.applySettings(ctx, s, instance, to, 0)
 	}
@@ -74,13 +74,13 @@ func (r *Reconciler) applyOnline(ctx context.Context, s *scope, instance string,
 }
 
 // resizeInstance takes the next step toward the resources and the settings of a revision.
-func (r *Reconciler) resizeInstance(ctx context.Context, s *scope, instance string, to revision.Revision) (rollout.OnlineResult, error) {
+func (r *Reconciler) resizeInstance(ctx context.Context, s *scope, instance string, to revision.Revision, earlier ...corev1.ResourceRequirements) (rollout.OnlineResult, error) {
 	pod := s.pods[instance]
-	target := resize.Target(pod, to.Spec.Resources)
+	target, memory := resize.UpdateTarget(pod, to.Spec.Resources, earlier...)
 	step := resize.Next(pod, target, s.now)
 	switch step.Action {
 	case resize.ActionNone:
-		return r.applySettings(ctx, s, instance, to, resize.Memory(target))
+		return r.applySettings(ctx, s, instance, to, memory)
 	case resize.ActionWait:
 		return rollout.OnlineResult{Message: step.Message}, nil
 	case resize.ActionRestart:
@@ -93,7 +93,7 @@ func (r *Reconciler) resizeInstance(ctx context.Context, s *scope, instance stri
 		if err != nil || result.State != rollout.OnlineInProgress {
 			return result, err
 		}
-		if result, err = r.applySettings(ctx, s, instance, to, resize.Memory(target)); err != nil || result.State != rollout.OnlineDone {
+		if result, err = r.applySettings(ctx, s, instance, to, memory); err != nil || result.State != rollout.OnlineDone {
 			return result, err
 		}
 	}
