@@ -30,6 +30,11 @@ test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the tests of the main modu
 	$(call gotest,unit,.,-race -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$' ./internal/instance/instancetest ./...)
 	@$(MAKE) --no-print-directory fuzz FUZZED=./internal/gtid FUZZTIME=1x # exercises the target that the nightly workflow runs
 
+.PHONY: debian-packages
+debian-packages: ## Install the Debian packages that the tests need (root).
+	apt-get update
+	sed 's/#.*//' hack/debian-packages.txt | xargs apt-get install -y --no-install-recommends
+
 .PHONY: test-slow
 test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that test/slow-tests.txt lists.
 	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \

@@ -41,6 +41,5 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-      - name: Install the Debian packages
-        run: apt-get update && sed 's/#.*//' hack/debian-packages.txt | xargs apt-get install -y --no-install-recommends
+      - run: make debian-packages
       - run: make test-slow
