@@ -413,6 +413,14 @@ spec:
         path: bootstrap
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          readReplicas is the number of asynchronous replicas that serve reads through the Service <name>-ro, from 0 to 8.
+          They are additional to replicas. Commits never wait for them, and they are never promoted. Lowering the number
+          deletes read replicas and their PVCs. See docs/read-replicas.md.
+        displayName: Read replicas
+        path: readReplicas
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:podCount
       - description: replication configures write durability and replica lag.
         displayName: Replication
         path: replication
@@ -454,6 +462,12 @@ spec:
         path: imagePullSecrets
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: autopilot configures automatic scaling and tuning. By default
+          it only recommends. See docs/autopilot.md.
+        displayName: Autopilot
+        path: autopilot
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
           MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
@@ -483,9 +497,21 @@ spec:
         path: inheritedMetadata
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: monitoring configures metrics, alerts and the slow query log.
+        displayName: Monitoring
+        path: monitoring
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: networkPolicy configures who may connect to the instances.
         displayName: Network policy
         path: networkPolicy
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
+          primary, and balance reads. Removing it deletes them.
+        displayName: Router
+        path: router
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: services configures the Services <name>-rw and <name>-ro.
@@ -753,10 +779,12 @@ spec:
           - ""
           resources:
           - configmaps
-          - serviceaccounts
+          - persistentvolumeclaims
+          - secrets
           - services
           verbs:
           - create
+          - delete
           - get
           - list
           - patch
@@ -771,6 +799,7 @@ spec:
           - ""
           resources:
           - namespaces
+          - pods/log
           verbs:
           - get
         - apiGroups:
@@ -779,18 +808,6 @@ spec:
           - nodes
           verbs:
           - list
-          - watch
-        - apiGroups:
-          - ""
-          resources:
-          - persistentvolumeclaims
-          - secrets
-          verbs:
-          - create
-          - delete
-          - get
-          - list
-          - patch
           - watch
         - apiGroups:
           - ""
@@ -808,6 +825,16 @@ spec:
           - pods/resize
           verbs:
           - patch
+        - apiGroups:
+          - ""
+          resources:
+          - serviceaccounts
+          verbs:
+          - create
+          - get
+          - list
+          - patch
+          - watch
         - apiGroups:
           - apiextensions.k8s.io
           resourceNames:
@@ -837,6 +864,17 @@ spec:
           resources:
           - deployments
           - statefulsets
+          verbs:
+          - create
+          - delete
+          - get
+          - list
+          - patch
+          - watch
+        - apiGroups:
+          - autoscaling
+          resources:
+          - horizontalpodautoscalers
           verbs:
           - create
           - delete
@@ -941,6 +979,7 @@ spec:
           - poddisruptionbudgets
           verbs:
           - create
+          - delete
           - get
           - list
           - patch
@@ -1021,6 +1060,8 @@ spec:
                 env:
                 - name: RELATED_IMAGE_MYSQL_9_7_4
                   value: docker.io/library/mysql:9.7.4
+                - name: RELATED_IMAGE_HAPROXY
+                  value: docker.io/library/haproxy:3.2
                 - name: WATCH_NAMESPACE
                   valueFrom:
                     fieldRef:
@@ -1139,8 +1180,38 @@ spec:
     name: manager
   - image: docker.io/library/mysql:9.7.4
     name: mysql-9-7-4
+  - image: docker.io/library/haproxy:3.2
+    name: haproxy
   version: 0.3.0
   webhookdefinitions:
+  - admissionReviewVersions:
+    - v1
+    containerPort: 443
+    deploymentName: mysql-operator-controller-manager
+    failurePolicy: Ignore
+    generateName: audit.mysql.keelson.dev
+    matchPolicy: Equivalent
+    rules:
+    - apiGroups:
+      - mysql.keelson.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      - DELETE
+      resources:
+      - mysqlclusters
+      - mysqlclusters/scale
+      - mysqlbackups
+      - mysqlbackups/scale
+      - mysqlbackupschedules
+      - mysqlrestores
+    sideEffects: NoneOnDryRun
+    targetPort: 9443
+    timeoutSeconds: 3
+    type: ValidatingAdmissionWebhook
+    webhookPath: /audit-mysql-keelson-dev-v1
   - admissionReviewVersions:
     - v1
     containerPort: 443

@@ -715,7 +715,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:5f7c48a17499796e8a0bc53bd2d907fdc357fce1abae720162cf928ff8243032
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d47dcf7fe2a5f2fdf023c01310e79f052a3a4229bb2c7706c4e487267060a730
 name: keelson-mysql-operator.v0.3.0
 package: keelson-mysql-operator
 properties:
@@ -1157,6 +1157,14 @@ properties:
           path: bootstrap
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: |-
+            readReplicas is the number of asynchronous replicas that serve reads through the Service <name>-ro, from 0 to 8.
+            They are additional to replicas. Commits never wait for them, and they are never promoted. Lowering the number
+            deletes read replicas and their PVCs. See docs/read-replicas.md.
+          displayName: Read replicas
+          path: readReplicas
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:podCount
         - description: replication configures write durability and replica lag.
           displayName: Replication
           path: replication
@@ -1198,6 +1206,12 @@ properties:
           path: imagePullSecrets
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: autopilot configures automatic scaling and tuning. By default
+            it only recommends. See docs/autopilot.md.
+          displayName: Autopilot
+          path: autopilot
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: |-
             deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
             MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
@@ -1227,9 +1241,21 @@ properties:
           path: inheritedMetadata
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: monitoring configures metrics, alerts and the slow query log.
+          displayName: Monitoring
+          path: monitoring
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: networkPolicy configures who may connect to the instances.
           displayName: Network policy
           path: networkPolicy
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: |-
+            router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
+            primary, and balance reads. Removing it deletes them.
+          displayName: Router
+          path: router
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: services configures the Services <name>-rw and <name>-ro.
@@ -1522,8 +1548,10 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:5f7c48a17499796e8a0bc53bd2d907fdc357fce1abae720162cf928ff8243032
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d47dcf7fe2a5f2fdf023c01310e79f052a3a4229bb2c7706c4e487267060a730
   name: ""
+- image: docker.io/library/haproxy:3.2
+  name: haproxy
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4
 - image: ghcr.io/keelson-dev/mysql-operator:v0.3.0

@@ -27,6 +27,18 @@ manager:
     renewDeadline: ""
     retryPeriod: ""
 
+  ## Elasticsearch-compatible sink for audit records. The Secrets must be in the operator's namespace.
+  ##
+  audit:
+    ## For example https://search.example.com:9200. If empty, records are only logged.
+    url: ""
+    ## Index, alias or data stream (default: keelson-audit)
+    index: ""
+    ## Secret with the key apiKey, or with username and password
+    credentialsSecret: ""
+    ## Secret with the key ca.crt (default: the system's CAs)
+    caSecret: ""
+
   ## Health probes.
   ## The manager serves the liveness (/healthz) and readiness (/readyz) endpoints on this port.
   ##

@@ -18,6 +18,28 @@ import (
 func ForKind(kind schema.GroupVersionKind) interface{} {
 	switch kind {
 	// Group=mysql.keelson.dev, Version=v1
+	case v1.SchemeGroupVersion.WithKind("AutopilotAction"):
+		return &apiv1.AutopilotActionApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotChange"):
+		return &apiv1.AutopilotChangeApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotGuard"):
+		return &apiv1.AutopilotGuardApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotReads"):
+		return &apiv1.AutopilotReadsApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotRecommendation"):
+		return &apiv1.AutopilotRecommendationApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotRecord"):
+		return &apiv1.AutopilotRecordApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotResourceBounds"):
+		return &apiv1.AutopilotResourceBoundsApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotResources"):
+		return &apiv1.AutopilotResourcesApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotSpec"):
+		return &apiv1.AutopilotSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotStatus"):
+		return &apiv1.AutopilotStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotValues"):
+		return &apiv1.AutopilotValuesApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("BackupSpec"):
 		return &apiv1.BackupSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("BootstrapSpec"):
@@ -48,6 +70,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.MaintenanceWindowApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MemberStatus"):
 		return &apiv1.MemberStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MonitoringSpec"):
+		return &apiv1.MonitoringSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLBackup"):
 		return &apiv1.MySQLBackupApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLBackupSchedule"):
@@ -88,6 +112,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.PodTemplateSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("Progress"):
 		return &apiv1.ProgressApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ReadReplicaStatus"):
+		return &apiv1.ReadReplicaStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RecoverySpec"):
 		return &apiv1.RecoverySpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RecoveryTarget"):
@@ -102,6 +128,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.RevisionStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RolloutStatus"):
 		return &apiv1.RolloutStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RouterSpec"):
+		return &apiv1.RouterSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ScalingStatus"):
 		return &apiv1.ScalingStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ScalingStorageStatus"):

@@ -25,6 +25,244 @@ func Parser() *typed.Parser {
 var parserOnce sync.Once
 var parser *typed.Parser
 var schemaYAML = typed.YAMLObject(`types:
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotAction
+  map:
+    fields:
+    - name: before
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: deadline
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: evidence
+      type:
+        scalar: string
+    - name: from
+      type:
+        scalar: string
+    - name: job
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotJob
+    - name: message
+      type:
+        scalar: string
+    - name: phase
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotPhase
+    - name: reason
+      type:
+        scalar: string
+    - name: startTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: to
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotGuard
+  map:
+    fields:
+    - name: maxIdleInTransaction
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: maxQueryTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: users
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotJob
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotMode
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotPhase
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotPlacement
+  map:
+    elementType:
+      scalar: untyped
+      list:
+        elementType:
+          namedType: __untyped_atomic_
+        elementRelationship: atomic
+      map:
+        elementType:
+          namedType: __untyped_deduced_
+        elementRelationship: separable
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotReads
+  map:
+    fields:
+    - name: maxReplicas
+      type:
+        scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotRecommendation
+  map:
+    fields:
+    - name: evidence
+      type:
+        scalar: string
+    - name: job
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotJob
+    - name: message
+      type:
+        scalar: string
+    - name: patch
+      type:
+        scalar: string
+    - name: reason
+      type:
+        scalar: string
+    - name: sql
+      type:
+        scalar: string
+    - name: subject
+      type:
+        scalar: string
+    - name: time
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotRecord
+  map:
+    fields:
+    - name: evidence
+      type:
+        scalar: string
+    - name: from
+      type:
+        scalar: string
+    - name: job
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotJob
+    - name: message
+      type:
+        scalar: string
+    - name: reason
+      type:
+        scalar: string
+    - name: result
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotResult
+    - name: startTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: time
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: to
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotResourceBounds
+  map:
+    fields:
+    - name: cpu
+      type:
+        namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+    - name: memory
+      type:
+        namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotResources
+  map:
+    fields:
+    - name: max
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotResourceBounds
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotResult
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotSpec
+  map:
+    fields:
+    - name: guard
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotGuard
+    - name: mode
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotMode
+    - name: placement
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotPlacement
+    - name: reads
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotReads
+    - name: resources
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotResources
+    - name: tuning
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotTuning
+    - name: window
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotStatus
+  map:
+    fields:
+    - name: action
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotAction
+    - name: applied
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotValues
+    - name: basis
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotValues
+    - name: cooldownUntil
+      type:
+        map:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: guardStopped
+      type:
+        scalar: boolean
+    - name: history
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotRecord
+          elementRelationship: atomic
+    - name: lastActionTime
+      type:
+        map:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime
+    - name: recommendations
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotRecommendation
+          elementRelationship: atomic
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotTuning
+  map:
+    elementType:
+      scalar: untyped
+      list:
+        elementType:
+          namedType: __untyped_atomic_
+        elementRelationship: atomic
+      map:
+        elementType:
+          namedType: __untyped_deduced_
+        elementRelationship: separable
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotValues
+  map:
+    fields:
+    - name: memoryHeadroom
+      type:
+        namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+    - name: readReplicas
+      type:
+        scalar: numeric
+    - name: resources
+      type:
+        namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: settings
+      type:
+        map:
+          elementType:
+            scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.BackupDeletionPolicy
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.BackupMethod
@@ -375,6 +613,26 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.MonitoringSpec
+  map:
+    fields:
+    - name: disabledAlerts
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
+    - name: labels
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: slowQueryTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: topQueries
+      type:
+        scalar: numeric
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackup
   map:
     fields:
@@ -634,6 +892,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLClusterSpec
   map:
     fields:
+    - name: autopilot
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotSpec
     - name: backup
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.BackupSpec
@@ -667,6 +928,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: inheritedMetadata
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.InheritedMetadata
+    - name: monitoring
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MonitoringSpec
     - name: mysql
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLSpec
@@ -679,6 +943,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: podTemplate
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.PodTemplateSpec
+    - name: readReplicas
+      type:
+        scalar: numeric
     - name: replicas
       type:
         scalar: numeric
@@ -689,6 +956,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: resources
       type:
         namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: router
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RouterSpec
     - name: services
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ServicesSpec
@@ -710,6 +980,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLClusterStatus
   map:
     fields:
+    - name: autopilot
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotStatus
     - name: backup
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterBackupStatus
@@ -753,6 +1026,14 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: primary
       type:
         scalar: string
+    - name: readReplicas
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.ReadReplicaStatus
+          elementRelationship: associative
+          keys:
+          - name
     - name: readyReplicas
       type:
         scalar: numeric
@@ -970,6 +1251,29 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: totalBytes
       type:
         scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.ReadReplicaState
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ReadReplicaStatus
+  map:
+    fields:
+    - name: deadline
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: message
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+    - name: revision
+      type:
+        scalar: string
+    - name: serving
+      type:
+        scalar: boolean
+    - name: state
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ReadReplicaState
 - name: com.github.keelson-dev.mysql-operator.api.v1.RecoverySpec
   map:
     fields:
@@ -1140,6 +1444,24 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.RolloutWait
 - name: com.github.keelson-dev.mysql-operator.api.v1.RolloutWait
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.RouterSpec
+  map:
+    fields:
+    - name: image
+      type:
+        scalar: string
+    - name: maxReplicas
+      type:
+        scalar: numeric
+    - name: replicas
+      type:
+        scalar: numeric
+    - name: resources
+      type:
+        namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: targetCPU
+      type:
+        scalar: numeric
 - name: com.github.keelson-dev.mysql-operator.api.v1.ScalingStatus
   map:
     fields:

@@ -88,6 +88,129 @@ spec:
           spec:
             description: spec is the desired state of the cluster.
             properties:
+              autopilot:
+                description: autopilot configures automatic scaling and tuning. By
+                  default it only recommends. See docs/autopilot.md.
+                properties:
+                  guard:
+                    description: guard permits canceling long queries and closing
+                      idle transactions that block others.
+                    properties:
+                      maxIdleInTransaction:
+                        description: |-
+                          maxIdleInTransaction is how long a transaction that blocks others may be idle before its connection is closed, from
+                          1s to 24h. If it is unset, none is closed.
+                        type: string
+                        x-kubernetes-validations:
+                        - message: maxIdleInTransaction must be between 1s and 24h,
+                            for example 5m
+                          rule: duration(self) >= duration('1s') && duration(self)
+                            <= duration('24h')
+                      maxQueryTime:
+                        description: maxQueryTime is how long a SELECT may run before
+                          it is canceled, from 1s to 24h. If it is unset, none is
+                          canceled.
+                        type: string
+                        x-kubernetes-validations:
+                        - message: maxQueryTime must be between 1s and 24h, for example
+                            60s
+                          rule: duration(self) >= duration('1s') && duration(self)
+                            <= duration('24h')
+                      users:
+                        description: users lists up to 32 MySQL user names whose sessions
+                          the guard may interrupt.
+                        items:
+                          maxLength: 32
+                          minLength: 1
+                          type: string
+                        maxItems: 32
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: set
+                        x-kubernetes-validations:
+                        - message: users may not name an account of the operator or
+                            of the server
+                          rule: self.all(u, !u.startsWith('keelson') && !u.startsWith('mysql.')
+                            && u != 'system user' && u != 'event_scheduler')
+                    required:
+                    - users
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set maxQueryTime, maxIdleInTransaction or both
+                      rule: has(self.maxQueryTime) || has(self.maxIdleInTransaction)
+                  mode:
+                    description: |-
+                      mode is Recommend (the default), which only reports recommendations, Auto, which lets the configured jobs act, or
+                      Off. Leaving Auto keeps the applied values. Removing a job's block returns them to the spec.
+                    enum:
+                    - "Off"
+                    - Recommend
+                    - Auto
+                    type: string
+                  placement:
+                    description: placement permits a switchover away from a primary
+                      whose disk is slow.
+                    type: object
+                  reads:
+                    description: reads permits adding read replicas to spec.readReplicas,
+                      and removing them again.
+                    properties:
+                      maxReplicas:
+                        description: maxReplicas is the largest number of read replicas,
+                          from 1 to 8. It must be at least spec.readReplicas.
+                        format: int32
+                        maximum: 8
+                        minimum: 1
+                        type: integer
+                    required:
+                    - maxReplicas
+                    type: object
+                  resources:
+                    description: resources permits resizing the instances in place,
+                      between spec.resources and a maximum.
+                    properties:
+                      max:
+                        description: |-
+                          max is the largest size of the mysql container. It bounds the limit, or the request if there is no limit. A
+                          resource that it does not name is not resized.
+                        minProperties: 1
+                        properties:
+                          cpu:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            description: cpu is the most CPU, for example 4. spec.resources
+                              must have a CPU request or limit that does not exceed
+                              it.
+                            pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                            x-kubernetes-int-or-string: true
+                          memory:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            description: |-
+                              memory is the most memory, for example 8Gi. spec.resources must have a memory request or limit that does not
+                              exceed it.
+                            pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                    required:
+                    - max
+                    type: object
+                  tuning:
+                    description: tuning permits changing innodb_redo_log_capacity,
+                      unless spec.mysql sets it.
+                    type: object
+                  window:
+                    description: |-
+                      window is the period over which a signal must hold, from 10s to 1h. The default is 5m. Verification periods and
+                      cooldowns are multiples of it.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: window must be between 10s and 1h, for example 5m
+                      rule: duration(self) >= duration('10s') && duration(self) <=
+                        duration('1h')
+                type: object
               backup:
                 description: backup configures scheduled backups and the binlog archive
                   for point-in-time recovery.
@@ -521,6 +644,57 @@ spec:
                         || k in [''statefulset.kubernetes.io/pod-name'', ''apps.kubernetes.io/pod-index'',
                         ''controller-revision-hash'', ''pod-template-hash'', ''controller-uid'',
                         ''job-name''])'
+                type: object
+              monitoring:
+                description: monitoring configures metrics, alerts and the slow query
+                  log.
+                properties:
+                  disabledAlerts:
+                    description: disabledAlerts lists alerts to omit from the cluster's
+                      PrometheusRule, by name. docs/monitoring.md lists the alerts.
+                    items:
+                      maxLength: 64
+                      minLength: 1
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      labels are added to the cluster's PodMonitor, PrometheusRule and dashboard, for example to match the selectors of a
+                      Prometheus. The prefix mysql.keelson.dev/ and the keys app.kubernetes.io/name, app.kubernetes.io/component and
+                      app.kubernetes.io/managed-by are reserved.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: the label prefix mysql.keelson.dev/ and the labels
+                        app.kubernetes.io/name, component and managed-by are reserved
+                        for the operator
+                      rule: '!self.exists(k, k.startsWith(''mysql.keelson.dev/'')
+                        || k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/managed-by''])'
+                  slowQueryTime:
+                    description: |-
+                      slowQueryTime enables the slow query log for statements that take longer than this, from 0s to 1h, for example
+                      500ms. The statements are written to the container log with their literals, which may be sensitive. It sets
+                      slow_query_log and long_query_time, so spec.mysql may not set them too. A change is applied without a restart.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: slowQueryTime must be between 0s and 1h, for example
+                        500ms
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('1h')
+                  topQueries:
+                    description: |-
+                      topQueries is how many of the costliest queries each instance exports as metrics, from 0 to 100. The default is 20.
+                      The metrics contain the text of each query without its literals; with 0 they contain no SQL text. A change is
+                      applied without a restart.
+                    format: int32
+                    maximum: 100
+                    minimum: 0
+                    type: integer
                 type: object
               mysql:
                 description: mysql configures the MySQL server.
@@ -2260,6 +2434,15 @@ spec:
                       capabilities, as the restricted Pod Security Standard requires.
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
+              readReplicas:
+                description: |-
+                  readReplicas is the number of asynchronous replicas that serve reads through the Service <name>-ro, from 0 to 8.
+                  They are additional to replicas. Commits never wait for them, and they are never promoted. Lowering the number
+                  deletes read replicas and their PVCs. See docs/read-replicas.md.
+                format: int32
+                maximum: 8
+                minimum: 0
+                type: integer
               replicas:
                 default: 3
                 description: |-
@@ -2389,6 +2572,116 @@ spec:
                       More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                     type: object
                 type: object
+              router:
+                description: |-
+                  router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
+                  primary, and balance reads. Removing it deletes them.
+                properties:
+                  image:
+                    description: |-
+                      image is a container image to use instead of the official haproxy image. It must have HAProxy 2.6 or later on PATH,
+                      be able to run as any non-root user, and have the stop signal SIGUSR1.
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                    x-kubernetes-validations:
+                    - message: image may not contain white space
+                      rule: '!self.matches(''[[:space:]]'')'
+                  maxReplicas:
+                    description: |-
+                      maxReplicas adds a HorizontalPodAutoscaler that runs between replicas and this many pods, at most 64. It needs the
+                      resource metrics API, which metrics-server provides.
+                    format: int32
+                    maximum: 64
+                    minimum: 1
+                    type: integer
+                  replicas:
+                    description: replicas is the number of router pods, from 1 to
+                      64. The default is 2. With maxReplicas, it is the minimum.
+                    format: int32
+                    maximum: 64
+                    minimum: 1
+                    type: integer
+                  resources:
+                    description: |-
+                      resources are the compute resources of each router pod. If CPU is not mentioned, 100m is requested. If memory is
+                      not mentioned, 64Mi is requested and the limit is 256Mi.
+                    properties:
+                      claims:
+                        description: |-
+                          Claims lists the names of resources, defined in spec.resourceClaims,
+                          that are used by this container.
+
+                          This field depends on the
+                          DynamicResourceAllocation feature gate.
+
+                          This field is immutable. It can only be set for containers.
+                        items:
+                          description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                          properties:
+                            name:
+                              description: |-
+                                Name must match the name of one entry in pod.spec.resourceClaims of
+                                the Pod where this field is used. It makes that resource available
+                                inside a container.
+                              type: string
+                            request:
+                              description: |-
+                                Request is the name chosen for a request in the referenced claim.
+                                If empty, everything from the claim is made available, otherwise
+                                only the result of this request.
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Limits describes the maximum amount of compute resources allowed.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Requests describes the minimum amount of compute resources required.
+                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                    type: object
+                  targetCPU:
+                    description: |-
+                      targetCPU is the average CPU use that the autoscaler aims for, in percent of the CPU request, from 1 to 1000. The
+                      default is 70.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                type: object
+                x-kubernetes-validations:
+                - fieldPath: .maxReplicas
+                  message: maxReplicas may not be less than replicas (default 2),
+                    which is the autoscaler's minimum
+                  rule: '!has(self.maxReplicas) || self.maxReplicas >= (has(self.replicas)
+                    ? self.replicas : 2)'
+                - fieldPath: .targetCPU
+                  message: 'targetCPU has no effect without an autoscaler: set maxReplicas,
+                    or remove targetCPU'
+                  rule: '!has(self.targetCPU) || has(self.maxReplicas)'
               services:
                 description: services configures the Services <name>-rw and <name>-ro.
                 properties:
@@ -2725,6 +3018,353 @@ spec:
               status is the observed state of the cluster. observedGeneration is -1 until the operator has reconciled it, because
               tools that wait for readiness (Flux, helm --wait) treat an object without a status as ready.
             properties:
+              autopilot:
+                description: autopilot is what the autopilot has applied, is doing
+                  and recommends. Do not edit it.
+                properties:
+                  action:
+                    description: action is the change that is being applied, verified
+                      or reverted.
+                    properties:
+                      before:
+                        additionalProperties:
+                          type: string
+                        description: before holds the measurements from before the
+                          change, with which the verification compares.
+                        maxProperties: 8
+                        type: object
+                      deadline:
+                        description: deadline is when the phase ends at the latest.
+                        format: date-time
+                        type: string
+                      evidence:
+                        description: evidence is the measurement that caused the change.
+                        maxLength: 1024
+                        type: string
+                      from:
+                        description: 'from is the value before the change: a count,
+                          a quantity or an instance name.'
+                        maxLength: 128
+                        type: string
+                      job:
+                        description: job is ReadReplicas, CPU, Memory, Tuning, Placement
+                          or Guard.
+                        maxLength: 32
+                        type: string
+                      message:
+                        description: message is the result of the verification, or
+                          why the change was undone.
+                        maxLength: 1024
+                        type: string
+                      phase:
+                        description: phase is Applying, Verifying or Reverting.
+                        maxLength: 32
+                        type: string
+                      reason:
+                        description: reason names the rule that caused the change,
+                          for example BufferPoolMisses.
+                        maxLength: 64
+                        type: string
+                      startTime:
+                        description: startTime is when the change was decided.
+                        format: date-time
+                        type: string
+                      to:
+                        description: to is the value after the change.
+                        maxLength: 128
+                        type: string
+                    type: object
+                  applied:
+                    description: applied holds the values that replace those of the
+                      spec.
+                    properties:
+                      memoryHeadroom:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        description: memoryHeadroom is the part of the memory that
+                          was added after out-of-memory kills. The buffer pool does
+                          not use it.
+                        pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                        x-kubernetes-int-or-string: true
+                      readReplicas:
+                        description: readReplicas is the number of read replicas.
+                        format: int32
+                        type: integer
+                      resources:
+                        description: resources are the CPU and memory of the mysql
+                          container.
+                        properties:
+                          claims:
+                            description: |-
+                              Claims lists the names of resources, defined in spec.resourceClaims,
+                              that are used by this container.
+
+                              This field depends on the
+                              DynamicResourceAllocation feature gate.
+
+                              This field is immutable. It can only be set for containers.
+                            items:
+                              description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                              properties:
+                                name:
+                                  description: |-
+                                    Name must match the name of one entry in pod.spec.resourceClaims of
+                                    the Pod where this field is used. It makes that resource available
+                                    inside a container.
+                                  type: string
+                                request:
+                                  description: |-
+                                    Request is the name chosen for a request in the referenced claim.
+                                    If empty, everything from the claim is made available, otherwise
+                                    only the result of this request.
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            type: array
+                            x-kubernetes-list-map-keys:
+                            - name
+                            x-kubernetes-list-type: map
+                          limits:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                              x-kubernetes-int-or-string: true
+                            description: |-
+                              Limits describes the maximum amount of compute resources allowed.
+                              More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                            type: object
+                          requests:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                              x-kubernetes-int-or-string: true
+                            description: |-
+                              Requests describes the minimum amount of compute resources required.
+                              If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                              otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                              More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                            type: object
+                        type: object
+                      settings:
+                        additionalProperties:
+                          type: string
+                        description: settings are MySQL system variables.
+                        maxProperties: 8
+                        type: object
+                    type: object
+                  basis:
+                    description: |-
+                      basis holds the values of the spec that the applied values replace. If the spec no longer matches one, the applied
+                      value is dropped.
+                    properties:
+                      memoryHeadroom:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        description: memoryHeadroom is the part of the memory that
+                          was added after out-of-memory kills. The buffer pool does
+                          not use it.
+                        pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                        x-kubernetes-int-or-string: true
+                      readReplicas:
+                        description: readReplicas is the number of read replicas.
+                        format: int32
+                        type: integer
+                      resources:
+                        description: resources are the CPU and memory of the mysql
+                          container.
+                        properties:
+                          claims:
+                            description: |-
+                              Claims lists the names of resources, defined in spec.resourceClaims,
+                              that are used by this container.
+
+                              This field depends on the
+                              DynamicResourceAllocation feature gate.
+
+                              This field is immutable. It can only be set for containers.
+                            items:
+                              description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                              properties:
+                                name:
+                                  description: |-
+                                    Name must match the name of one entry in pod.spec.resourceClaims of
+                                    the Pod where this field is used. It makes that resource available
+                                    inside a container.
+                                  type: string
+                                request:
+                                  description: |-
+                                    Request is the name chosen for a request in the referenced claim.
+                                    If empty, everything from the claim is made available, otherwise
+                                    only the result of this request.
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            type: array
+                            x-kubernetes-list-map-keys:
+                            - name
+                            x-kubernetes-list-type: map
+                          limits:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                              x-kubernetes-int-or-string: true
+                            description: |-
+                              Limits describes the maximum amount of compute resources allowed.
+                              More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                            type: object
+                          requests:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                              x-kubernetes-int-or-string: true
+                            description: |-
+                              Requests describes the minimum amount of compute resources required.
+                              If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                              otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                              More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                            type: object
+                        type: object
+                      settings:
+                        additionalProperties:
+                          type: string
+                        description: settings are MySQL system variables.
+                        maxProperties: 8
+                        type: object
+                    type: object
+                  cooldownUntil:
+                    additionalProperties:
+                      format: date-time
+                      type: string
+                    description: cooldownUntil is the time before which a job starts
+                      no action, by job.
+                    maxProperties: 8
+                    type: object
+                  guardStopped:
+                    description: guardStopped is true while the query guard is stopped
+                      because it has interrupted too many sessions.
+                    type: boolean
+                  history:
+                    description: history lists the last ten finished actions, oldest
+                      first.
+                    items:
+                      description: AutopilotRecord is a finished action.
+                      properties:
+                        evidence:
+                          description: evidence is the measurement that caused the
+                            change.
+                          maxLength: 1024
+                          type: string
+                        from:
+                          description: 'from is the value before the change: a count,
+                            a quantity or an instance name.'
+                          maxLength: 128
+                          type: string
+                        job:
+                          description: job is ReadReplicas, CPU, Memory, Tuning, Placement
+                            or Guard.
+                          maxLength: 32
+                          type: string
+                        message:
+                          description: message is the result of the verification,
+                            or why the change was undone.
+                          maxLength: 1024
+                          type: string
+                        reason:
+                          description: reason names the rule that caused the change,
+                            for example BufferPoolMisses.
+                          maxLength: 64
+                          type: string
+                        result:
+                          description: result is Kept, Reverted, Inconclusive or Failed.
+                          maxLength: 32
+                          type: string
+                        startTime:
+                          description: startTime is when the change was decided.
+                          format: date-time
+                          type: string
+                        time:
+                          description: time is when the action finished.
+                          format: date-time
+                          type: string
+                        to:
+                          description: to is the value after the change.
+                          maxLength: 128
+                          type: string
+                      type: object
+                    maxItems: 10
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  lastActionTime:
+                    additionalProperties:
+                      format: date-time
+                      type: string
+                    description: |-
+                      lastActionTime is when each job last finished an action. A job ignores older signals, so that none is acted on
+                      twice.
+                    maxProperties: 8
+                    type: object
+                  recommendations:
+                    description: recommendations lists up to ten changes that the
+                      autopilot suggests but does not make.
+                    items:
+                      description: AutopilotRecommendation is a change that the autopilot
+                        suggests.
+                      properties:
+                        evidence:
+                          description: evidence is the measurement at the time of
+                            the recommendation.
+                          maxLength: 1024
+                          type: string
+                        job:
+                          description: job is the job that made the recommendation,
+                            or Advice for queries and schemas.
+                          maxLength: 32
+                          type: string
+                        message:
+                          description: message says what to change.
+                          maxLength: 1024
+                          type: string
+                        patch:
+                          description: patch is a JSON merge patch for the MySQLCluster
+                            that applies the recommendation.
+                          maxLength: 1024
+                          type: string
+                        reason:
+                          description: reason names the rule that applies, for example
+                            BufferPoolMisses.
+                          maxLength: 64
+                          type: string
+                        sql:
+                          description: sql is a statement that applies the recommendation.
+                            The operator never runs it.
+                          maxLength: 1024
+                          type: string
+                        subject:
+                          description: subject is the query digest, table or index
+                            that the recommendation concerns, if any.
+                          maxLength: 256
+                          type: string
+                        time:
+                          description: time is when the recommendation was first made.
+                          format: date-time
+                          type: string
+                      type: object
+                    maxItems: 10
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               backup:
                 description: backup summarizes the backups and the recoverable range.
                 properties:
@@ -3234,6 +3874,49 @@ spec:
                   ha.primary.
                 maxLength: 64
                 type: string
+              readReplicas:
+                description: readReplicas is the state of each read replica, by ordinal.
+                  Do not edit it.
+                items:
+                  description: ReadReplicaStatus is the state of one read replica.
+                  properties:
+                    deadline:
+                      description: deadline is when the state Draining or Updating
+                        ends at the latest.
+                      format: date-time
+                      type: string
+                    message:
+                      description: message explains the state.
+                      maxLength: 1024
+                      type: string
+                    name:
+                      description: name is the name of the read replica and of its
+                        pod.
+                      maxLength: 64
+                      minLength: 1
+                      type: string
+                    revision:
+                      description: revision is the revision of the spec that the pod
+                        runs.
+                      maxLength: 64
+                      type: string
+                    serving:
+                      description: serving is true if the read replica is selected
+                        by the Service <name>-ro.
+                      type: boolean
+                    state:
+                      description: state is Pending, Cloning, CatchingUp, Serving,
+                        Updating, Diverged, Unreachable, Draining, Removing or Stopped.
+                      maxLength: 32
+                      type: string
+                  required:
+                  - name
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               readyReplicas:
                 description: readyReplicas is the number of instances that are Ready.
                 format: int32
@@ -3659,6 +4342,10 @@ spec:
         - message: the name of a MySQLCluster must be a DNS label that begins with
             a letter (a-z, 0-9 and '-'), because Service names are derived from it
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+        - message: the name of a MySQLCluster may not end in --read, because that
+            suffix names the read replicas of another cluster
+          optionalOldSelf: true
+          rule: oldSelf.hasValue() || !self.metadata.name.endsWith('--read')
         - fieldPath: .spec.version
           message: the MySQL series of a running cluster can be raised one step at
             a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be

@@ -92,6 +92,18 @@ spec:
         {{- with (.Values.manager.leaderElection).retryPeriod }}
         - --leader-elect-retry-period={{ . }}
         {{- end }}
+        {{- with (.Values.manager.audit).url }}
+        - {{ printf "--audit-sink-url=%s" . | quote }}
+        {{- end }}
+        {{- with (.Values.manager.audit).index }}
+        - {{ printf "--audit-sink-index=%s" . | quote }}
+        {{- end }}
+        {{- if (.Values.manager.audit).credentialsSecret }}
+        - --audit-sink-credentials-path=/etc/keelson/audit/credentials
+        {{- end }}
+        {{- if (.Values.manager.audit).caSecret }}
+        - --audit-sink-ca-file=/etc/keelson/audit/ca/ca.crt
+        {{- end }}
         {{- range .Values.manager.args }}
         - {{ tpl . $ }}
         {{- end }}
@@ -151,9 +163,17 @@ spec:
           {{- else }}
           {}
           {{- end }}
+        {{- $mounts := .Values.manager.extraVolumeMounts | default list }}
+        {{- $volumes := .Values.manager.extraVolumes | default list }}
+        {{- range $name, $secret := dict "credentials" (.Values.manager.audit).credentialsSecret "ca" (.Values.manager.audit).caSecret }}
+        {{- if $secret }}
+        {{- $mounts = append $mounts (dict "name" (print "audit-" $name) "mountPath" (print "/etc/keelson/audit/" $name) "readOnly" true) }}
+        {{- $volumes = append $volumes (dict "name" (print "audit-" $name) "secret" (dict "secretName" $secret "optional" true)) }}
+        {{- end }}
+        {{- end }}
         volumeMounts:
-          {{- if .Values.manager.extraVolumeMounts }}
-          {{- toYaml .Values.manager.extraVolumeMounts | nindent 10 }}
+          {{- if $mounts }}
+          {{- toYaml $mounts | nindent 10 }}
           {{- else }}
           []
           {{- end }}
@@ -171,8 +191,8 @@ spec:
       topologySpreadConstraints: {{ toYaml . | nindent 10 }}
       {{- end }}
       volumes:
-        {{- if .Values.manager.extraVolumes }}
-        {{- toYaml .Values.manager.extraVolumes | nindent 8 }}
+        {{- if $volumes }}
+        {{- toYaml $volumes | nindent 8 }}
         {{- else }}
         []
         {{- end }}

@@ -7,10 +7,12 @@ rules:
   - ""
   resources:
   - configmaps
-  - serviceaccounts
+  - persistentvolumeclaims
+  - secrets
   - services
   verbs:
   - create
+  - delete
   - get
   - list
   - patch
@@ -25,6 +27,7 @@ rules:
   - ""
   resources:
   - namespaces
+  - pods/log
   verbs:
   - get
 - apiGroups:
@@ -33,18 +36,6 @@ rules:
   - nodes
   verbs:
   - list
-  - watch
-- apiGroups:
-  - ""
-  resources:
-  - persistentvolumeclaims
-  - secrets
-  verbs:
-  - create
-  - delete
-  - get
-  - list
-  - patch
   - watch
 - apiGroups:
   - ""
@@ -62,6 +53,16 @@ rules:
   - pods/resize
   verbs:
   - patch
+- apiGroups:
+  - ""
+  resources:
+  - serviceaccounts
+  verbs:
+  - create
+  - get
+  - list
+  - patch
+  - watch
 - apiGroups:
   - apiextensions.k8s.io
   resourceNames:
@@ -91,6 +92,17 @@ rules:
   resources:
   - deployments
   - statefulsets
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - autoscaling
+  resources:
+  - horizontalpodautoscalers
   verbs:
   - create
   - delete
@@ -195,6 +207,7 @@ rules:
   - poddisruptionbudgets
   verbs:
   - create
+  - delete
   - get
   - list
   - patch

@@ -9,6 +9,34 @@ webhooks:
     service:
       name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
       namespace: {{ .Release.Namespace }}
+      path: /audit-mysql-keelson-dev-v1
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: audit.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    - DELETE
+    resources:
+    - mysqlclusters
+    - mysqlclusters/scale
+    - mysqlbackups
+    - mysqlbackups/scale
+    - mysqlbackupschedules
+    - mysqlrestores
+  sideEffects: NoneOnDryRun
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
+      namespace: {{ .Release.Namespace }}
       path: /validate-mysql-keelson-dev-v1-mysqlbackup
   failurePolicy: Ignore
   matchPolicy: Equivalent

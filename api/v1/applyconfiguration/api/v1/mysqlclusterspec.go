@@ -19,6 +19,10 @@ type MySQLClusterSpecApplyConfiguration struct {
 	// it loses two, writes stop until a second instance is in sync again. See docs/high-availability.md for the durability
 	// guarantees and their exceptions.
 	Replicas *int32 `json:"replicas,omitempty"`
+	// readReplicas is the number of asynchronous replicas that serve reads through the Service <name>-ro, from 0 to 8.
+	// They are additional to replicas. Commits never wait for them, and they are never promoted. Lowering the number
+	// deletes read replicas and their PVCs. See docs/read-replicas.md.
+	ReadReplicas *int32 `json:"readReplicas,omitempty"`
 	// version is the MySQL version, of series 8.0 (from 8.0.32), 8.4 or 9.7, for example 9.7.4. It selects the image
 	// docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
 	// image is required. An existing cluster can be upgraded one series at a time; see docs/upgrades.md.
@@ -54,12 +58,19 @@ type MySQLClusterSpecApplyConfiguration struct {
 	TLS *TLSSpecApplyConfiguration `json:"tls,omitempty"`
 	// services configures the Services <name>-rw and <name>-ro.
 	Services *ServicesSpecApplyConfiguration `json:"services,omitempty"`
+	// router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
+	// primary, and balance reads. Removing it deletes them.
+	Router *RouterSpecApplyConfiguration `json:"router,omitempty"`
 	// networkPolicy configures who may connect to the instances.
 	NetworkPolicy *NetworkPolicySpecApplyConfiguration `json:"networkPolicy,omitempty"`
+	// monitoring configures metrics, alerts and the slow query log.
+	Monitoring *MonitoringSpecApplyConfiguration `json:"monitoring,omitempty"`
 	// inheritedMetadata is added to every object that the operator creates for the cluster.
 	InheritedMetadata *InheritedMetadataApplyConfiguration `json:"inheritedMetadata,omitempty"`
 	// updateStrategy configures how changes to the spec are applied to running instances.
 	UpdateStrategy *UpdateStrategySpecApplyConfiguration `json:"updateStrategy,omitempty"`
+	// autopilot configures automatic scaling and tuning. By default it only recommends. See docs/autopilot.md.
+	Autopilot *AutopilotSpecApplyConfiguration `json:"autopilot,omitempty"`
 	// hibernate stops all instances and keeps their PVCs. Set it to false to start them again.
 	Hibernate *bool `json:"hibernate,omitempty"`
 	// deletionProtection rejects requests to delete the MySQLCluster.
@@ -81,6 +92,14 @@ func MySQLClusterSpec() *MySQLClusterSpecApplyConfiguration {
 // If called multiple times, the Replicas field is set to the value of the last call.
 func (b *MySQLClusterSpecApplyConfiguration) WithReplicas(value int32) *MySQLClusterSpecApplyConfiguration {
 	b.Replicas = &value
+	return b
+}
+
+// WithReadReplicas sets the ReadReplicas field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ReadReplicas field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithReadReplicas(value int32) *MySQLClusterSpecApplyConfiguration {
+	b.ReadReplicas = &value
 	return b
 }
 
@@ -206,11 +225,27 @@ func (b *MySQLClusterSpecApplyConfiguration) WithServices(value *ServicesSpecApp
 	return b
 }
 
+// WithRouter sets the Router field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Router field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithRouter(value *RouterSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.Router = value
+	return b
+}
+
 // WithNetworkPolicy sets the NetworkPolicy field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the NetworkPolicy field is set to the value of the last call.
 func (b *MySQLClusterSpecApplyConfiguration) WithNetworkPolicy(value *NetworkPolicySpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
 	b.NetworkPolicy = value
+	return b
+}
+
+// WithMonitoring sets the Monitoring field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Monitoring field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithMonitoring(value *MonitoringSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.Monitoring = value
 	return b
 }
 
@@ -227,6 +262,14 @@ func (b *MySQLClusterSpecApplyConfiguration) WithInheritedMetadata(value *Inheri
 // If called multiple times, the UpdateStrategy field is set to the value of the last call.
 func (b *MySQLClusterSpecApplyConfiguration) WithUpdateStrategy(value *UpdateStrategySpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
 	b.UpdateStrategy = value
+	return b
+}
+
+// WithAutopilot sets the Autopilot field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Autopilot field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithAutopilot(value *AutopilotSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.Autopilot = value
 	return b
 }
 

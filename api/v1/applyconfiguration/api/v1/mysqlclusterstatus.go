@@ -28,6 +28,8 @@ type MySQLClusterStatusApplyConfiguration struct {
 	Primary *string `json:"primary,omitempty"`
 	// instances is the state of each instance, by ordinal.
 	Instances []InstanceStatusApplyConfiguration `json:"instances,omitempty"`
+	// readReplicas is the state of each read replica, by ordinal. Do not edit it.
+	ReadReplicas []ReadReplicaStatusApplyConfiguration `json:"readReplicas,omitempty"`
 	// ha is the stored state on which all high-availability decisions are based. The operator writes it only by
 	// compare-and-swap. Do not edit it.
 	HA *HAStatusApplyConfiguration `json:"ha,omitempty"`
@@ -37,6 +39,8 @@ type MySQLClusterStatusApplyConfiguration struct {
 	Rollout *RolloutStatusApplyConfiguration `json:"rollout,omitempty"`
 	// scaling is the progress of scale-in, volume replacement and hibernation. Do not edit it.
 	Scaling *ScalingStatusApplyConfiguration `json:"scaling,omitempty"`
+	// autopilot is what the autopilot has applied, is doing and recommends. Do not edit it.
+	Autopilot *AutopilotStatusApplyConfiguration `json:"autopilot,omitempty"`
 	// mysql is the version of the cluster's data. It is unset until the primary has started.
 	MySQL *MySQLStatusApplyConfiguration `json:"mysql,omitempty"`
 	// backup summarizes the backups and the recoverable range.
@@ -117,6 +121,19 @@ func (b *MySQLClusterStatusApplyConfiguration) WithInstances(values ...*Instance
 	return b
 }
 
+// WithReadReplicas adds the given value to the ReadReplicas field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the ReadReplicas field.
+func (b *MySQLClusterStatusApplyConfiguration) WithReadReplicas(values ...*ReadReplicaStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithReadReplicas")
+		}
+		b.ReadReplicas = append(b.ReadReplicas, *values[i])
+	}
+	return b
+}
+
 // WithHA sets the HA field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the HA field is set to the value of the last call.
@@ -151,6 +168,14 @@ func (b *MySQLClusterStatusApplyConfiguration) WithRollout(value *RolloutStatusA
 // If called multiple times, the Scaling field is set to the value of the last call.
 func (b *MySQLClusterStatusApplyConfiguration) WithScaling(value *ScalingStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
 	b.Scaling = value
+	return b
+}
+
+// WithAutopilot sets the Autopilot field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Autopilot field is set to the value of the last call.
+func (b *MySQLClusterStatusApplyConfiguration) WithAutopilot(value *AutopilotStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	b.Autopilot = value
 	return b
 }
 
