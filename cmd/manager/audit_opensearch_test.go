@@ -91,10 +91,10 @@ func TestAuditSurvivesOpenSearchOutage(t *testing.T) {
 		var took []time.Duration
 		ctx, cancel := context.WithTimeout(t.Context(), duration)
 		defer cancel()
-		wait.UntilWithContext(ctx, func(context.Context) {
+		wait.UntilWithContext(ctx, func(ctx context.Context) {
 			patch := fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, 5-changes%2*2)
 			began := time.Now()
-			g.Expect(alice.Patch(t.Context(), cluster, client.RawPatch(types.MergePatchType, patch))).To(gomega.Succeed())
+			g.Expect(alice.Patch(context.WithoutCancel(ctx), cluster, client.RawPatch(types.MergePatchType, patch))).To(gomega.Succeed())
 			took, changes = append(took, time.Since(began)), changes+1
 		}, 500*time.Millisecond)
 		slices.Sort(took)

@@ -117,8 +117,8 @@ func answer(from, to string) string {
 	errs := validation.ValidateUpdate(clusterOf(from), clusterOf(to))
 	if len(errs) == 0 {
 		evidence := version.EvidenceNone
-		if change := from + " " + to; change == "8.0.32 8.4.2" || change == "8.4.2 9.7.4" {
-			evidence = version.EvidenceRun // TestUpgradeFrom80To97
+		if change := from + " " + to; slices.Contains([]string{"8.0.32 8.4.2", "8.4.2 9.7.4", "8.4.0 8.4.2", "8.4.2 8.4.0"}, change) {
+			evidence = version.EvidenceRun // TestUpgradeFrom80To97 and TestUpgradeOfAPatchAndBack
 		}
 		return "Allowed, and applied by a rolling update; " + shown(evidence)
 	}

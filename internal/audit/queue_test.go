@@ -157,8 +157,14 @@ func TestQueueRetriesFailedRequest(t *testing.T) {
 		status int
 		body   string
 	}{
-		{429, ""}, {503, ""}, {401, ""}, {404, ""}, {307, ""}, {200, "<html>"},
-		{200, `{"items":[{"create":{"status":201}}]}`}, {200, `{"items":[{},{}]}`},
+		{429, ""},
+		{503, ""},
+		{401, ""},
+		{404, ""},
+		{307, ""},
+		{200, "<html>"},
+		{200, `{"items":[{"create":{"status":201}}]}`},
+		{200, `{"items":[{},{}]}`},
 	} {
 		t.Run(fmt.Sprint(test), func(t *testing.T) {
 			mock := &bulkServer{whole: func(n int, _ []string) (int, string) {

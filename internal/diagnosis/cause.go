@@ -126,12 +126,18 @@ func gatherEvidence(now time.Time, facts InstanceFacts, why string, log []logLin
 		}
 	}
 	out = append(out, why)
+	return slices.DeleteFunc(append(out, recentWarnings(now, facts)...), func(text string) bool { return text == "" })
+}
+
+// recentWarnings omits failed probes until they have restarted a container. Every new pod fails a few while it starts.
+func recentWarnings(now time.Time, facts InstanceFacts) (out []string) {
+	restarted := facts.Pod != nil && slices.ContainsFunc(containers(facts.Pod), func(c corev1.ContainerStatus) bool { return c.RestartCount > 0 })
 	for _, e := range summarizeEvents(facts.Events) {
-		if e.Type == corev1.EventTypeWarning && now.Sub(e.Last) < evidenceAge {
+		if e.Type == corev1.EventTypeWarning && now.Sub(e.Last) < evidenceAge && (restarted || e.Reason != "Unhealthy") {
 			out = append(out, e.Reason+": "+e.Message)
 		}
 	}
-	return slices.DeleteFunc(out, func(text string) bool { return text == "" })
+	return out
 }
 
 // describeFailure returns how a container last failed, or "".

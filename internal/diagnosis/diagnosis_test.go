@@ -153,6 +153,17 @@ func TestReportNamesProbableCause(t *testing.T) {
 	}
 }
 
+func TestFailedProbeIsACauseOnlyAfterARestart(t *testing.T) {
+	failed := corev1.Event{Type: corev1.EventTypeWarning, Reason: "Unhealthy", Message: "Startup probe failed"}
+	failed.LastTimestamp.Time = start
+	for restarts, want := range []string{"db-0 (Unknown)", "db-0 (ProbeFailure)"} {
+		facts := InstanceFacts{Name: "db-0", Pod: newPod(corev1.ConditionFalse, restarts, running), Events: []corev1.Event{failed}}
+		if got := Build(start, &mysqlv1.MySQLCluster{}, []InstanceFacts{facts}).Summary(); got != want {
+			t.Errorf("after %d restarts the summary is %q, want %q", restarts, got, want)
+		}
+	}
+}
+
 func TestReportHoldsNoSecretOrLiteral(t *testing.T) {
 	const leak = "Duplicate entry 'hunter2'"
 	pod := newPod(corev1.ConditionFalse, 4, backoff)

@@ -47,7 +47,23 @@ func instanceNames(c *mysqlv1.MySQLCluster) []string {
 
 // checkInstance returns an error if the cluster has no such instance.
 func checkInstance(c *mysqlv1.MySQLCluster, instance string) error {
-	if names := instanceNames(c); !slices.Contains(names, instance) {
+	if naming.IsReadReplica(c.Name, instance) {
+		return fmt.Errorf("%s is a read replica, and this command applies only to members", instance)
+	}
+	return checkOneOf(c, instanceNames(c), instance)
+}
+
+// podNames returns the members and the read replicas.
+func podNames(c *mysqlv1.MySQLCluster) []string {
+	names := instanceNames(c)
+	for _, r := range c.Status.ReadReplicas {
+		names = append(names, r.Name)
+	}
+	return names
+}
+
+func checkOneOf(c *mysqlv1.MySQLCluster, names []string, instance string) error {
+	if !slices.Contains(names, instance) {
 		return fmt.Errorf("%s has no instance %s; it has %s", c.Name, instance, strings.Join(names, ", "))
 	}
 	return nil

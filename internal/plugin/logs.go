@@ -88,9 +88,9 @@ func (s session) logs(ctx context.Context, c *mysqlv1.MySQLCluster, args []strin
 	if o.since < 0 {
 		return errors.New("--since must be a positive duration, such as 10m")
 	}
-	instances := instanceNames(c)
+	instances := podNames(c)
 	if len(args) > 0 {
-		if err := checkInstance(c, args[0]); err != nil {
+		if err := checkOneOf(c, instances, args[0]); err != nil {
 			return err
 		}
 		instances = args

@@ -35,14 +35,10 @@ omitted. The command works while the operator is down.`,
 }
 
 func (s session) diagnose(ctx context.Context, c *mysqlv1.MySQLCluster, args []string) error {
-	names := instanceNames(c)
-	for _, replica := range c.Status.ReadReplicas {
-		names = append(names, replica.Name)
-	}
-	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	names := slices.Compact(slices.Sorted(slices.Values(podNames(c))))
 	if len(args) > 0 {
-		if !slices.Contains(names, args[0]) {
-			return checkInstance(c, args[0])
+		if err := checkOneOf(c, names, args[0]); err != nil {
+			return err
 		}
 		names = args
 	}

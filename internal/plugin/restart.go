@@ -3,7 +3,6 @@
 package plugin
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -103,7 +102,7 @@ func (s session) restart(ctx context.Context, c *mysqlv1.MySQLCluster, instance 
 
 // checkRestart returns an error, with advice, if the operator would refuse the restart. The operator checks again.
 func checkRestart(c *mysqlv1.MySQLCluster, pods map[string]corev1.Pod, instance string, now time.Time) error {
-	if err := cmp.Or(checkRequestable(c, instance), checkAwake(c)); err != nil {
+	if err := errors.Join(checkRequestable(c, instance), checkAwake(c)); err != nil {
 		return err
 	}
 	if step, refused := rollout.Refusal(restartView(c, pods), instance); refused {

@@ -85,7 +85,10 @@ func (o shellOptions) target(c *mysqlv1.MySQLCluster, args []string) (shellTarge
 	if err != nil {
 		return shellTarget{}, err
 	}
-	i, _ := instanceStatus(c, instance)
+	i, isMember := instanceStatus(c, instance)
+	if !isMember {
+		i, _ = instanceStatus(c, haStatus(c).Primary) // a read replica has at least the primary's series
+	}
 	if i.State == stateFenced {
 		return shellTarget{}, fmt.Errorf("%s is fenced; run `kubectl mysql unfence -n %s %s %s` to start it", instance, c.Namespace, c.Name, instance)
 	}
@@ -111,7 +114,7 @@ func (o shellOptions) instance(c *mysqlv1.MySQLCluster, args []string) (string, 
 	case len(args) > 0 && o.replica && args[0] == primary:
 		return "", fmt.Errorf("%s is the primary; name a replica, or omit the instance", primary)
 	case len(args) > 0:
-		return args[0], checkInstance(c, args[0])
+		return args[0], checkOneOf(c, podNames(c), args[0])
 	case o.replica:
 		return readyReplica(c)
 	case primary == "":
@@ -125,6 +128,11 @@ func readyReplica(c *mysqlv1.MySQLCluster) (string, error) {
 	ready := slices.DeleteFunc(slices.Clone(c.Status.Instances), func(i mysqlv1.InstanceStatus) bool {
 		return !i.Ready || i.Name == haStatus(c).Primary
 	})
+	for _, r := range c.Status.ReadReplicas {
+		if r.Serving {
+			ready = append(ready, mysqlv1.InstanceStatus{Name: r.Name})
+		}
+	}
 	if len(ready) == 0 {
 		return "", fmt.Errorf("%s has no Ready replica; omit --replica to use the primary", c.Name)
 	}

@@ -61,7 +61,7 @@ func (r Replica) lacksData() bool {
 func (v View) pods(desired int, decisions []Decision) int32 {
 	var n, highest int32
 	for ordinal, r := range v.Replicas {
-		count := int32(ordinal) + 1 //nolint:gosec // at most 8
+		count := int32(ordinal) + 1
 		if r.Pod.Exists {
 			highest = count
 		}

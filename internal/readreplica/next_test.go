@@ -82,6 +82,7 @@ func run(t *testing.T, cases []testCase) {
 	}
 }
 
+//nolint:dupword // one state for each read replica
 func TestNextScales(t *testing.T) {
 	run(t, []testCase{
 		{"at rest", func(*View, *Replica, *Replica) {}, "2, Serving*, Serving*"},

@@ -78,8 +78,10 @@ func failedOn(all []mysqlv1.ReadReplicaStatus, revision string) string {
 	return ""
 }
 
+func (p Pod) isLive() bool { return p.Exists && !p.Terminating }
+
 func (v View) isOutdated(r Replica) bool {
-	return r.Pod.Exists && !r.Pod.Terminating && (r.Pod.Revision != v.Update.Target || r.Pod.Applying)
+	return r.Pod.isLive() && (r.Pod.Revision != v.Update.Target || r.Pod.Applying)
 }
 
 // update continues the update of one read replica, or begins the next.
@@ -90,7 +92,7 @@ func (v View) update(decisions []Decision) {
 		switch r := v.replica(d.Name); {
 		case d.State == mysqlv1.ReadReplicaDraining:
 		case d.State == mysqlv1.ReadReplicaRemoving:
-			busy = busy || r.Pod.Exists && !r.Pod.Terminating
+			busy = busy || r.Pod.isLive()
 		case v.Update.TemplateReady && v.isStuck(r, *d):
 			d.Action, busy = ActionDeletePod, true
 		case isWithin(r.Stored, mysqlv1.ReadReplicaUpdating, v.Now):

@@ -61,6 +61,14 @@ func validateGuard(g *mysqlv1.AutopilotGuard, path *field.Path) field.ErrorList 
 	return errs
 }
 
+// warnOfGuardUsers does not refuse the name, because a user name may contain an at sign.
+func warnOfGuardUsers(s *mysqlv1.MySQLClusterSpec) string {
+	if g := s.Autopilot.Guard; g != nil && slices.ContainsFunc(g.Users, func(user string) bool { return strings.Contains(user, "@") }) {
+		return "spec.autopilot.guard.users: a name of the form user@host matches no session; give the user name without the host"
+	}
+	return ""
+}
+
 // validateBound checks the maximum of one resource against its size in the spec.
 func validateBound(r *corev1.ResourceRequirements, name corev1.ResourceName, most *resource.Quantity, path *field.Path) field.ErrorList {
 	if most == nil {

@@ -36,3 +36,11 @@ func TestImpossibleAutopilotBoundsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestGuardUserWithAHostCausesAWarning(t *testing.T) {
+	c := &mysqlv1.MySQLCluster{}
+	c.Spec.Autopilot.Guard = &mysqlv1.AutopilotGuard{Users: []string{"app@%"}}
+	if got := strings.Join(validation.Warnings(c), "\n"); !strings.Contains(got, "without the host") {
+		t.Errorf("warnings = %q", got)
+	}
+}

@@ -31,7 +31,10 @@ const (
 // Warnings returns the warnings for a cluster, in field order.
 func Warnings(c *mysqlv1.MySQLCluster) []string {
 	var out []string
-	for _, warning := range []string{warnOfInstances(&c.Spec), warnOfEndOfLife(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec), warnOfDeletion(&c.Spec)} {
+	for _, warning := range []string{
+		warnOfInstances(&c.Spec), warnOfEndOfLife(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec),
+		warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec),
+	} {
 		if warning != "" {
 			out = append(out, warning)
 		}

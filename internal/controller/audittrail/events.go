@@ -22,6 +22,8 @@ type Events struct {
 }
 
 // Eventf implements the EventRecorder of client-go.
+//
+//nolint:revive // the interface has that many arguments
 func (e Events) Eventf(regarding, related runtime.Object, eventType, reason, action, note string, args ...any) {
 	e.Next.Eventf(regarding, related, eventType, reason, action, note, args...)
 	cluster, ok := regarding.(*mysqlv1.MySQLCluster)

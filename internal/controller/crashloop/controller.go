@@ -91,7 +91,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	if err != nil || cluster.DeletionTimestamp != nil || cluster.Annotations[naming.AnnotationPaused] == "true" {
 		r.histories.Delete(request.NamespacedName)
-		return ctrl.Result{}, nil
+		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	return r.run(ctx, cluster).Result()
 }

@@ -5,6 +5,7 @@ package mysqlcluster
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
@@ -48,7 +49,7 @@ func (r *readReplicas) labelReadReplicas(ctx context.Context, s *readScope, plan
 
 // execute carries out the action of one decision.
 func (r *readReplicas) execute(ctx context.Context, s *readScope, d readreplica.Decision) error {
-	if d.Action != readreplica.ActionNone && d.Action != readreplica.ActionApply {
+	if !slices.Contains([]readreplica.Action{readreplica.ActionNone, readreplica.ActionApply}, d.Action) {
 		logr.FromContextOrDiscard(ctx).Info("Acting on a read replica", naming.LogInstance, d.Name, naming.LogKind, d.Action,
 			"from", d.From, naming.LogReason, d.Message)
 	}

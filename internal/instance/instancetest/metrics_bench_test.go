@@ -55,11 +55,11 @@ func TestInsightBenchmark(t *testing.T) {
 	b.measureScrapes("one table")
 	b.createTables()
 	b.measureScrapes(strconv.Itoa(*insightTables) + " tables")
-	b.row("Manager's resident memory after that", "", "%.1f MiB", b.managerMiB("VmRSS"))
+	b.rowf("Manager's resident memory after that", "", "%.1f MiB", b.managerMiB("VmRSS"))
 	_, _ = fmt.Fprintf(os.Stdout, "\n| Measurement | Result | Target |\n|---|--:|---|\n%s\n", &b.table)
 }
 
-func (b *insightBench) row(name, target, format string, values ...any) {
+func (b *insightBench) rowf(name, target, format string, values ...any) {
 	fmt.Fprintf(&b.table, "| %s | %s | %s |\n", name, fmt.Sprintf(format, values...), target)
 }
 
@@ -93,7 +93,7 @@ func (b *insightBench) measureThroughput() {
 	run(2) // fills the caches
 	var with, without []float64
 	for i := range 2 * *insightRounds {
-		// The order A B B A cancels a steady drift of the machine's speed.
+		// The order ABBA cancels a steady drift of the machine's speed.
 		if i%4 == 0 || i%4 == 3 {
 			without = append(without, run(*insightSeconds))
 			continue
@@ -104,9 +104,9 @@ func (b *insightBench) measureThroughput() {
 		scraper.Wait()
 	}
 	const format = "%.0f/s (%.0f to %.0f)"
-	b.row("sysbench transactions without scraping", "", format, middle(without), slices.Min(without), slices.Max(without))
-	b.row("With a scrape every "+b.interval.String(), "", format, middle(with), slices.Min(with), slices.Max(with))
-	b.row("Throughput change", "within 2%", "%+.1f%%", 100*(middle(with)/middle(without)-1))
+	b.rowf("sysbench transactions without scraping", "", format, middle(without), slices.Min(without), slices.Max(without))
+	b.rowf("With a scrape every "+b.interval.String(), "", format, middle(with), slices.Min(with), slices.Max(with))
+	b.rowf("Throughput change", "within 2%", "%+.1f%%", 100*(middle(with)/middle(without)-1))
 }
 
 func (b *insightBench) measureIdle() {
@@ -116,8 +116,8 @@ func (b *insightBench) measureIdle() {
 		b.scrapeMidway()
 		time.Sleep(b.interval / 2)
 	}
-	b.row("Idle manager's CPU, scraped", "at most 2% of a core", "%.1f%%", 100*(b.managerSeconds()-before)/time.Since(began).Seconds())
-	b.row("Idle manager's resident memory", "at most 44 MiB", "%.1f MiB (%.1f anonymous)", b.managerMiB("VmRSS"), b.managerMiB("RssAnon"))
+	b.rowf("Idle manager's CPU, scraped", "at most 2% of a core", "%.1f%%", 100*(b.managerSeconds()-before)/time.Since(began).Seconds())
+	b.rowf("Idle manager's resident memory", "at most 44 MiB", "%.1f MiB (%.1f anonymous)", b.managerMiB("VmRSS"), b.managerMiB("RssAnon"))
 }
 
 func (b *insightBench) managerFile(name string) string {
@@ -150,9 +150,9 @@ func (b *insightBench) measureScrapes(with string) {
 			times[port] = append(times[port], b.scrape(port))
 		}
 	}
-	b.row("Scrape time with "+with, "no slower than the exporter", "%.1f ms", middle(times[b.n.setup.Ports.Metrics]))
-	b.row("mysqld_exporter with binlogs, threads and digests", "", "%.1f ms", middle(times[b.fullExporter]))
-	b.row("mysqld_exporter with its defaults", "", "%.1f ms", middle(times[b.exporter]))
+	b.rowf("Scrape time with "+with, "no slower than the exporter", "%.1f ms", middle(times[b.n.setup.Ports.Metrics]))
+	b.rowf("mysqld_exporter with binlogs, threads and digests", "", "%.1f ms", middle(times[b.fullExporter]))
+	b.rowf("mysqld_exporter with its defaults", "", "%.1f ms", middle(times[b.exporter]))
 }
 
 // createTables creates the tables, which also gives each a row in the digest table. They share a tablespace, because

@@ -36,7 +36,7 @@ func forWrites(s *wire.Snapshot) verdict {
 
 // forReads matches the -ro Service: a pod gets connections while it is selected, Ready and not terminating, and keeps
 // its sessions when it is no longer selected.
-func forReads(s *wire.Snapshot, selected bool) verdict { //nolint:revive // input data, not a mode flag
+func forReads(s *wire.Snapshot, selected bool) verdict {
 	switch {
 	case !s.GetReady():
 		return down

@@ -55,7 +55,7 @@ func TestWithMysqld(t *testing.T) {
 		CREATE DATABASE shop; GRANT ALL ON shop.* TO app@localhost, other@localhost; USE shop;
 		CREATE TABLE small (id INT PRIMARY KEY, v INT); INSERT INTO small VALUES (1, 0), (2, 0), (3, 0), (4, 0);
 		CREATE TABLE big (id INT PRIMARY KEY, k INT, v INT, KEY k (k)); SET cte_max_recursion_depth = %[2]d;
-		INSERT INTO big WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < %[2]d) SELECT n, n, 0 FROM s`,
+		INSERT INTO big WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < %[2]d) SELECT n AS id, n AS k, 0 FROM s`,
 		naming.AccountManager, rows))
 	manager, err := mysql.OpenPool(server.Socket, naming.AccountManager, func() (string, error) { return "", nil }, 2)
 	must(t, err)

@@ -90,6 +90,8 @@ func (r Reading) Since(earlier Reading) Reading {
 const picosecond = 1e-12
 
 // counters is a row of a summary table.
+//
+//nolint:recvcheck // only scanning needs a pointer
 type counters struct{ calls, picoseconds, errors, examined, sent uint64 }
 
 // since returns the increase over an earlier value of the row.

@@ -67,8 +67,13 @@ func TestAutoIncrementIsComparedWithItsType(t *testing.T) {
 		next       uint64
 		percent    int64
 	}{
-		{"int", 1_280_000_000, 0}, {"int", 1_500_000_000, 69}, {"int unsigned", 1_500_000_000, 0}, {"tinyint(1)", 127, 99},
-		{"int(10) unsigned zerofill", 3_000_000_000, 69}, {"bigint unsigned", 3 << 62, 75}, {"double", 1 << 62, 0},
+		{"int", 1_280_000_000, 0},
+		{"int", 1_500_000_000, 69},
+		{"int unsigned", 1_500_000_000, 0},
+		{"tinyint(1)", 127, 99},
+		{"int(10) unsigned zerofill", 3_000_000_000, 69},
+		{"bigint unsigned", 3 << 62, 75},
+		{"double", 1 << 62, 0},
 	} {
 		in := (&Usage{}).Inspect(now)
 		in.AddAutoIncrement(signals.AutoIncrement{Type: tc.columnType}, tc.next)
