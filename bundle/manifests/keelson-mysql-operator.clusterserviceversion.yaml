@@ -88,7 +88,7 @@ metadata:
           }
         }
       ]
-    capabilities: Basic Install
+    capabilities: Deep Insights
     categories: Database
     certified: "false"
     containerImage: ghcr.io/keelson-dev/mysql-operator:v0.3.0
@@ -722,13 +722,19 @@ spec:
       StorageClass, or hibernate a cluster.
     * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
     * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
-    * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
+    * **Read scaling.** Asynchronous read replicas that commits never wait for, and an optional HAProxy router.
+    * **Monitoring.** Database and query metrics, alerts with runbooks, a dashboard, and an audit trail of every change.
+    * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do. A
+      crash-looping instance gets a report with its probable cause.
+    * **Autopilot.** Within your bounds, it adds and removes read replicas, resizes CPU and memory, tunes InnoDB and moves the
+      primary away from a slow disk. It reverts what did not help, and reports queries that have become slower.
 
     ## Limitations
 
     * An upgrade to the next MySQL series cannot be rolled back after its switchover.
-    * Patch changes, the rollback of an upgrade and a failover during a rolling update have not been tested on Kubernetes.
-    * There are no query metrics and no autopilot.
+    * The rollback of an upgrade between series has not been tested on Kubernetes.
+    * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
+    * Users and databases are created with SQL. You cannot supply your own TLS certificates.
 
     The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
     cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.

@@ -715,7 +715,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d47dcf7fe2a5f2fdf023c01310e79f052a3a4229bb2c7706c4e487267060a730
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:7c93ba65567ae3148571660771a06a8774070973f4453a168799c7f0f39422ba
 name: keelson-mysql-operator.v0.3.0
 package: keelson-mysql-operator
 properties:
@@ -837,7 +837,7 @@ properties:
             }
           }
         ]
-      capabilities: Basic Install
+      capabilities: Deep Insights
       categories: Database
       certified: "false"
       containerImage: ghcr.io/keelson-dev/mysql-operator:v0.3.0
@@ -1466,13 +1466,19 @@ properties:
         StorageClass, or hibernate a cluster.
       * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
       * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
-      * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do.
+      * **Read scaling.** Asynchronous read replicas that commits never wait for, and an optional HAProxy router.
+      * **Monitoring.** Database and query metrics, alerts with runbooks, a dashboard, and an audit trail of every change.
+      * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do. A
+        crash-looping instance gets a report with its probable cause.
+      * **Autopilot.** Within your bounds, it adds and removes read replicas, resizes CPU and memory, tunes InnoDB and moves the
+        primary away from a slow disk. It reverts what did not help, and reports queries that have become slower.
 
       ## Limitations
 
       * An upgrade to the next MySQL series cannot be rolled back after its switchover.
-      * Patch changes, the rollback of an upgrade and a failover during a rolling update have not been tested on Kubernetes.
-      * There are no query metrics and no autopilot.
+      * The rollback of an upgrade between series has not been tested on Kubernetes.
+      * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
+      * Users and databases are created with SQL. You cannot supply your own TLS certificates.
 
       The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
       cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.
@@ -1548,7 +1554,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d47dcf7fe2a5f2fdf023c01310e79f052a3a4229bb2c7706c4e487267060a730
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:7c93ba65567ae3148571660771a06a8774070973f4453a168799c7f0f39422ba
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy
