@@ -130,7 +130,7 @@ func TestReadReplicasUnderLoad(t *testing.T) {
 	})
 }
 
-// readReplicaIsNoMember verifies that its clone spared the only endpoint of -ro, and that the members' budget ignores it.
+// readReplicaIsNoMember verifies that the primary was its donor, and that the members' budget ignores it.
 func readReplicaIsNoMember(t *testing.T, c *mysqlv1.MySQLCluster) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {

@@ -173,6 +173,8 @@ type Record struct {
 }
 
 // State is what the autopilot stores between decisions.
+//
+//nolint:recvcheck // only this package changes it
 type State struct {
 	// Applied holds the values that are above their floor.
 	Applied map[Job]int64

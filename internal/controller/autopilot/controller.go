@@ -87,12 +87,12 @@ func clusterChanged(e event.UpdateEvent) bool {
 		if !ok {
 			return ""
 		}
-		text := fmt.Sprint(c.Generation, c.DeletionTimestamp, isPaused(c), c.Status.Primary, c.Status.ReadyReplicas,
-			isTrue(c, mysqlv1.ConditionReady), isTrue(c, mysqlv1.ConditionUpToDate))
+		states := make([]mysqlv1.ReadReplicaState, 0, len(c.Status.ReadReplicas))
 		for _, replica := range c.Status.ReadReplicas {
-			text += " " + string(replica.State)
+			states = append(states, replica.State)
 		}
-		return text
+		return fmt.Sprint(c.Generation, c.DeletionTimestamp, isPaused(c), c.Status.Primary, c.Status.ReadyReplicas,
+			isTrue(c, mysqlv1.ConditionReady), isTrue(c, mysqlv1.ConditionUpToDate), states)
 	}
 	return digest(e.ObjectOld) != digest(e.ObjectNew)
 }
@@ -113,7 +113,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	if err != nil || isIdle(cluster) {
 		r.Metrics.Forget(metrics.Cluster{Namespace: request.Namespace, Name: request.Name})
-		return ctrl.Result{}, nil
+		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	if wait := haQuietTime(cluster, r.Clock.Now()); wait > 0 {
 		return ctrl.Result{RequeueAfter: wait}, nil

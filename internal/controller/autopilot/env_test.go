@@ -74,9 +74,10 @@ type env struct {
 
 func newEnv(t *testing.T, spec string) *env {
 	t.Helper()
+	now := time.Now() //nolint:forbidigo // the API server's timestamps are real
 	e := &env{
 		t: t, api: server.Client(t), key: client.ObjectKey{Namespace: server.Namespace(t), Name: "db"},
-		clock: clocktesting.NewFakePassiveClock(time.Now().Add(time.Hour)), sink: kubeevents.NewFakeRecorder(100),
+		clock: clocktesting.NewFakePassiveClock(now.Add(time.Hour)), sink: kubeevents.NewFakeRecorder(100),
 		registry: prometheus.NewRegistry(), settings: map[string]*wire.SettingsRequest{}, load: func(string, *signals.Sample) {},
 	}
 	var err error
