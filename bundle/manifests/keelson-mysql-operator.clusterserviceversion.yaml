@@ -88,7 +88,7 @@ metadata:
           }
         }
       ]
-    capabilities: Deep Insights
+    capabilities: Auto Pilot
     categories: Database
     certified: "false"
     containerImage: ghcr.io/keelson-dev/mysql-operator:v0.3.0

@@ -715,7 +715,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:7c93ba65567ae3148571660771a06a8774070973f4453a168799c7f0f39422ba
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:11e1ada174caa7acc736010deee433048f13d63158d6ebf51fccfed919efe835
 name: keelson-mysql-operator.v0.3.0
 package: keelson-mysql-operator
 properties:
@@ -837,7 +837,7 @@ properties:
             }
           }
         ]
-      capabilities: Deep Insights
+      capabilities: Auto Pilot
       categories: Database
       certified: "false"
       containerImage: ghcr.io/keelson-dev/mysql-operator:v0.3.0
@@ -1554,7 +1554,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:7c93ba65567ae3148571660771a06a8774070973f4453a168799c7f0f39422ba
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:11e1ada174caa7acc736010deee433048f13d63158d6ebf51fccfed919efe835
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

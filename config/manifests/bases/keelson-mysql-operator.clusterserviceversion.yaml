@@ -7,7 +7,7 @@ metadata:
   annotations:
     # The release date. The generator would write the current time, so the bundle would not be reproducible.
     createdAt: "2026-12-26T00:00:00Z"
-    capabilities: Deep Insights
+    capabilities: Auto Pilot
     categories: Database
     certified: "false"
     description: Replicated MySQL on Kubernetes that loses no acknowledged write when the primary is lost.
