@@ -56,4 +56,7 @@ linters:
       # everywhere else would only add nil checks to every reader.
       - text: '(optional|required)fields: .*(should be a pointer|does not need to be a pointer)'
         linters: [kubeapilinter]
+      # The keys are the autopilot's jobs, and only the operator writes these maps.
+      - text: 'nomaps: field AutopilotStatus\.(CooldownUntil|LastActionTime) '
+        linters: [kubeapilinter]
 issues: {max-issues-per-linter: 0, max-same-issues: 0}
