@@ -51,12 +51,13 @@ bundle: manifests $(TOOL_operator-sdk) $(TOOL_kustomize) ## Generate the OLM bun
 	go run ./hack/bundle -base $(OLM_CSV) -icon docs/icon.svg -openshift $(OLM_OPENSHIFT) \
 		-builder "$$(go list -C tools/operator-sdk -m -f '{{.Version}}' github.com/operator-framework/operator-sdk)"
 
-# operator-sdk exits with 0 despite warnings, but catalog reviewers reject bundles that have them.
+# operator-sdk exits with 0 despite warnings, but catalog reviewers reject bundles that have them. The exception is its warning
+# about every RBAC rule for HorizontalPodAutoscalers: a rule names no API version, and the operator uses autoscaling/v2.
 .PHONY: lint-bundle
 lint-bundle: $(TOOL_operator-sdk) ## Validate bundle/ as OperatorHub does. Warnings are errors.
 	@mkdir -p _output
 	$(TOOL_operator-sdk) bundle validate ./bundle --select-optional suite=operatorframework --optional-values=k8s-version=1.37 2>&1 | tee _output/bundle.log
-	@! grep -iE 'level=(warn|error)' _output/bundle.log >/dev/null
+	@! grep -iE 'level=(warn|error)' _output/bundle.log | grep -v 'Migrate the API(s) for horizontalpodautoscalers: ([^ ]*ClusterPermissions[^ ]*)"$$'
 
 .PHONY: scorecard
 scorecard: $(TOOL_operator-sdk) ## Run the scorecard tests of bundle/ on the cluster of your KUBECONFIG.
