@@ -29,8 +29,8 @@ var server kubeapi.Server
 
 func TestMain(m *testing.M) { server.Main(m) }
 
-// newWriter returns a Writer with exactly the permissions that OLM grants the operator.
-func newWriter(t *testing.T) *Writer {
+// newWriter returns a Writer with exactly the permissions that OLM grants the operator, less the withheld verbs.
+func newWriter(t *testing.T, withheld ...string) *Writer {
 	t.Helper()
 	text, err := os.ReadFile("../../../bundle/manifests/keelson-mysql-operator.clusterserviceversion.yaml")
 	if err != nil {
@@ -54,6 +54,10 @@ func newWriter(t *testing.T) *Writer {
 	admin, namespace := server.Client(t), server.Namespace(t)
 	for _, granted := range bundle.Spec.Install.Spec.ClusterPermissions {
 		name := namespace + "-" + granted.ServiceAccountName
+		for i := range granted.Rules {
+			rule := &granted.Rules[i]
+			rule.Verbs = slices.DeleteFunc(rule.Verbs, func(verb string) bool { return len(rule.Verbs) > 1 && slices.Contains(withheld, verb) })
+		}
 		create(t, admin, &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name}, Rules: granted.Rules})
 		create(t, admin, &rbacv1.ClusterRoleBinding{
 			ObjectMeta: metav1.ObjectMeta{Name: name},
@@ -104,9 +108,9 @@ func TestEveryKindIsWrittenOnceItExists(t *testing.T) {
 }
 
 // Until they are garbage-collected, the objects belong to the deleted ServiceAccount, and OpenShift requires delete
-// permission to change their owner.
+// permission to change their owner. The operator lacks it only for optional kinds, so the test withholds it for all.
 func TestReinstalledOperatorRetriesWithinSeconds(t *testing.T) {
-	w, admin := newWriter(t), server.Client(t)
+	w, admin := newWriter(t, "delete"), server.Client(t)
 	if err := w.Write(t.Context()); err != nil {
 		t.Fatal(err)
 	}
