@@ -43,6 +43,12 @@ const (
 	//   - True: they are. Reason Valid.
 	//   - False: a renewal failed or the CA expires soon (Expiring), or the CA Secret is unusable (Invalid).
 	ConditionCertificatesValid ConditionType = "CertificatesValid"
+	// ConditionServerCertificateReady indicates whether the instances present the certificate of spec.tls.secretRef. It
+	// is absent if that field is not set.
+	//   - True: all running instances present it. Reason CertificateServed.
+	//   - False: the instances are loading it (CertificateLoading), the Secret is missing or unusable
+	//     (CertificateRejected), or a pod has to be restarted first (CertificateNeedsRestart).
+	ConditionServerCertificateReady ConditionType = "ServerCertificateReady"
 	// ConditionPaused indicates whether reconciliation is paused.
 	//   - True: the annotation mysql.keelson.dev/paused is "true". Reason PausedByUser.
 	//   - False: the operator is reconciling the cluster. Reason NotPaused.
@@ -153,6 +159,17 @@ const (
 	ReasonExpiring Reason = "Expiring"
 	// ReasonCertificateInvalid means that the CA Secret is unusable. Delete it to have a new CA created.
 	ReasonCertificateInvalid Reason = "Invalid"
+	// ReasonCertificateServed means that all running instances present the certificate of spec.tls.secretRef.
+	ReasonCertificateServed Reason = "CertificateServed"
+	// ReasonCertificateLoading means that the instances are loading the certificate of spec.tls.secretRef, which takes a
+	// few minutes. The message names the instances that the operator is waiting for.
+	ReasonCertificateLoading Reason = "CertificateLoading"
+	// ReasonCertificateRejected means that the Secret of spec.tls.secretRef is missing or unusable. The previous
+	// certificate stays in use until it expires. The message says what to fix.
+	ReasonCertificateRejected Reason = "CertificateRejected"
+	// ReasonCertificateNeedsRestart means that a pod runs an instance manager that predates spec.tls.secretRef. Restart
+	// the cluster with kubectl mysql restart.
+	ReasonCertificateNeedsRestart Reason = "CertificateNeedsRestart"
 	// ReasonScalingIn means that the cluster has more instances than spec.replicas. They are removed one at a time while
 	// the remaining instances are in sync. The message says what the operator is doing or waiting for.
 	ReasonScalingIn Reason = "ScalingIn"

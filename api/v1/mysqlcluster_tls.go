@@ -9,9 +9,15 @@ type TLSSpec struct {
 	// +optional
 	Required *bool `json:"required,omitempty"`
 
+	// secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
+	// example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing
+	// and removing the certificate restarts nothing. By default the operator issues the certificate. See docs/tls.md.
+	// +optional
+	SecretRef *ObjectReference `json:"secretRef,omitzero"`
+
 	// extraDNSNames are added to the server certificate, so that clients can verify it under other names, for example
 	// db.example.com or *.db.example.com. A change reissues the certificates, and the instances load them within about two
-	// minutes without a restart.
+	// minutes without a restart. With secretRef, they are names that the certificate in that Secret must be valid for.
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:items:MaxLength=253
 	// +listType=set

@@ -1901,6 +1901,11 @@ func (in *TLSSpec) DeepCopyInto(out *TLSSpec) {
 		*out = new(bool)
 		**out = **in
 	}
+	if in.SecretRef != nil {
+		in, out := &in.SecretRef, &out.SecretRef
+		*out = new(ObjectReference)
+		**out = **in
+	}
 	if in.ExtraDNSNames != nil {
 		in, out := &in.ExtraDNSNames, &out.ExtraDNSNames
 		*out = make([]string, len(*in))

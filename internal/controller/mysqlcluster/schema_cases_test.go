@@ -40,6 +40,9 @@ func fieldEdits() map[string]fieldEdit {
 		"readReplicas": {
 			value: "1", test: "test/e2e/readreplicas_test.go:TestCoreReadReplica", uses: "ReadReplicas",
 		},
+		"tls.secretRef.name": {
+			value: "db-server", test: "test/e2e/servercert_test.go:TestServerCertificateFromSecret", uses: "SecretRef",
+		},
 		"deletionPolicy": {
 			value: "Delete", test: clusters + "final_backup_test.go:TestBackupThenDeleteRetainsWritesAfterTheBackup", uses: "DeletionPolicy",
 		},
