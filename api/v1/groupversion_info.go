@@ -14,7 +14,8 @@ var GroupVersion = schema.GroupVersion{Group: "mysql.keelson.dev", Version: "v1"
 // SchemeBuilder registers these types with a scheme.
 var SchemeBuilder = runtime.NewSchemeBuilder(func(s *runtime.Scheme) error {
 	s.AddKnownTypes(GroupVersion, &MySQLCluster{}, &MySQLClusterList{}, &MySQLBackup{}, &MySQLBackupList{},
-		&MySQLBackupSchedule{}, &MySQLBackupScheduleList{}, &MySQLRestore{}, &MySQLRestoreList{})
+		&MySQLBackupSchedule{}, &MySQLBackupScheduleList{}, &MySQLRestore{}, &MySQLRestoreList{},
+		&MySQLDatabase{}, &MySQLDatabaseList{}, &MySQLUser{}, &MySQLUserList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil
 })

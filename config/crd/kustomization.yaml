@@ -3,6 +3,8 @@ resources:
 - bases/mysql.keelson.dev_mysqlbackups.yaml
 - bases/mysql.keelson.dev_mysqlbackupschedules.yaml
 - bases/mysql.keelson.dev_mysqlrestores.yaml
+- bases/mysql.keelson.dev_mysqldatabases.yaml
+- bases/mysql.keelson.dev_mysqlusers.yaml
 # +kubebuilder:scaffold:crdkustomizeresource
 
 patches:

@@ -4,4 +4,6 @@ resources:
 - mysql_v1_mysqlbackup.yaml
 - mysql_v1_mysqlbackupschedule.yaml
 - mysql_v1_mysqlrestore.yaml
+- mysql_v1_mysqldatabase.yaml
+- mysql_v1_mysqluser.yaml
 # +kubebuilder:scaffold:manifestskustomizesamples
