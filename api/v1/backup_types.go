@@ -78,17 +78,20 @@ type StorageAccess struct {
 	// s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
 	// optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="S3 credentials",order=20
 	S3SecretRef *ObjectReference `json:"s3SecretRef,omitzero"`
 
 	// encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
 	// with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Encryption key",order=21,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	EncryptionSecretRef *ObjectReference `json:"encryptionSecretRef,omitzero"`
 
 	// serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
 	// credentials from its web identity token. The S3 Secret is then optional.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Service account",order=22,xDescriptors={"urn:alm:descriptor:io.kubernetes:ServiceAccount","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
 }
 

@@ -82,6 +82,7 @@ type MySQLBackupScheduleSpec struct {
 
 	// method for a cluster. The default is the cluster's. An external server is always dumped with mysqldump.
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Method",order=9,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:select:Physical","urn:alm:descriptor:com.tectonic.ui:select:Logical"}
 	Method BackupMethod `json:"method,omitempty"`
 
 	// databaseHost is the host name or IP address of an external server.
@@ -95,29 +96,35 @@ type MySQLBackupScheduleSpec struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=65535
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="External port",order=10,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:number","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	DatabasePort int32 `json:"databasePort,omitempty"`
 
 	// databaseName is the database to dump. The default is every database except MySQL's system schemas.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="External database",order=11,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	DatabaseName string `json:"databaseName,omitempty"`
 
 	// databaseUser is the account on the external server. The default is root.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="External user",order=12,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	DatabaseUser string `json:"databaseUser,omitempty"`
 
 	// passwordSecretRef selects the password of databaseUser. The default is the key password of the Secret db-secret.
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="External password",order=13,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	PasswordSecretRef *SecretKeyReference `json:"passwordSecretRef,omitzero"`
 
 	// tls configures the connection to the external server.
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="External TLS",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	TLS *ExternalTLS `json:"tls,omitempty"`
 
 	// image provides mysqldump for an external server. The default is the operator's default MySQL image.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Client image",order=15,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Image string `json:"image,omitempty"`
 
 	// s3Bucket is the bucket for the backups. With s3Prefix it is another way to write an s3:// backupPath.
@@ -130,6 +137,7 @@ type MySQLBackupScheduleSpec struct {
 	// s3Prefix is the key prefix in s3Bucket.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="S3 prefix",order=16,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	S3Prefix string `json:"s3Prefix,omitempty"`
 
 	// backupPath is where the backups are stored. For a cluster, the default is its storagePath.

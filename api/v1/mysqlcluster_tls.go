@@ -13,6 +13,7 @@ type TLSSpec struct {
 	// example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing
 	// and removing the certificate restarts nothing. By default the operator issues the certificate. See docs/tls.md.
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Server certificate",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	SecretRef *ObjectReference `json:"secretRef,omitzero"`
 
 	// extraDNSNames are added to the server certificate, so that clients can verify it under other names, for example

@@ -15,7 +15,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:printcolumn:name="Stage",type=string,JSONPath=`.status.progress.stage`
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Complete")].message`,priority=1
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
-// +operator-sdk:csv:customresourcedefinitions:displayName="MySQL Restore",resources={{Job,v1,""},{Pod,v1,""},{Event,v1,""}},order=5
+// +operator-sdk:csv:customresourcedefinitions:displayName="MySQL Restore",resources={{Job,v1,""},{Pod,v1,""},{Event,v1,""}},order=7
 type MySQLRestore struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object's metadata.
