@@ -68,6 +68,11 @@ rules:
   - apiextensions.k8s.io
   resourceNames:
   - mysqlbackups.mysql.keelson.dev
+  - mysqlbackupschedules.mysql.keelson.dev
+  - mysqlclusters.mysql.keelson.dev
+  - mysqldatabases.mysql.keelson.dev
+  - mysqlrestores.mysql.keelson.dev
+  - mysqlusers.mysql.keelson.dev
   resources:
   - customresourcedefinitions
   verbs:

@@ -4,14 +4,12 @@ package backup
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
@@ -27,12 +25,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 )
 
-// +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,resourceNames=mysqlbackups.mysql.keelson.dev,verbs=get
-
 const (
 	// deleteTimeout bounds how long the finalizer keeps a MySQLBackup. After it, the data is left to retention.
 	deleteTimeout = time.Hour
-	crdName       = "mysqlbackups." + naming.Group
 	deleteSuffix  = "delete"
 )
 
@@ -105,12 +100,11 @@ func (r *Reconciler) deleteData(ctx context.Context, backup *mysqlv1.MySQLBackup
 	if err := r.Client.Get(ctx, key, &batchv1.Job{}); err == nil {
 		return r.Poll(ctx, key, now)
 	}
-	crd := &apiextensionsv1.CustomResourceDefinition{}
-	if err := r.Uncached.Get(ctx, client.ObjectKey{Name: crdName}, crd); err != nil {
-		return taskpod.Observation{}, fmt.Errorf("get CRD %s: %w", crdName, err)
-	}
-	if crd.DeletionTimestamp != nil {
-		return taskpod.Failed("the CRD is being deleted"), nil
+	switch cause, err := kube.UninstallCause(ctx, r.Uncached, backup); {
+	case err != nil:
+		return taskpod.Observation{}, err
+	case cause != "":
+		return taskpod.Failed("%s", cause), nil
 	}
 	if busy, err := r.storeIsBusy(ctx, backup); err != nil || busy {
 		return taskpod.Observation{}, err
