@@ -95,8 +95,20 @@ func (r *Reconciler) deleteOrphans(ctx context.Context, s *scope) error {
 // deletionComplete is the value of found.deleting once the finalizer is removed and there is no status left to write.
 const deletionComplete = "gone"
 
-// deleteData deletes the PVCs and the Secrets that hold the passwords for their data.
+// isUninstalling reports whether the deletion of the operator's CRDs overrides the cluster's deletion policy.
+func (r *Reconciler) isUninstalling(ctx context.Context, s *scope) (bool, error) {
+	cause, err := kube.UninstallCause(ctx, r.Uncached, s.cluster)
+	if cause != "" {
+		s.found.events = append(s.found.events, events.DeletionPolicyIgnored(cause))
+	}
+	return cause != "", err
+}
+
+// deleteData deletes the PVCs and the Secrets that hold the passwords for their data, unless the CRDs are deleted.
 func (r *Reconciler) deleteData(ctx context.Context, s *scope) error {
+	if retain, err := r.isUninstalling(ctx, s); err != nil || retain {
+		return err
+	}
 	if err := r.deleteClaims(ctx, s); err != nil {
 		return err
 	}

@@ -60,6 +60,19 @@ func (r *Reconciler) takeFinalBackup(ctx context.Context, s *scope) (mysqlv1.Del
 	if s.cluster.Annotations[naming.AnnotationFinalBackupFailed] != "" {
 		return mysqlv1.DeletionRetain, nil
 	}
+	// Without its CRD the backup cannot be created or read, and waiting for it would keep the other CRDs terminating.
+	switch retain, err := r.isUninstalling(ctx, s); {
+	case err != nil:
+		return waiting, err
+	case retain:
+		return mysqlv1.DeletionRetain, nil
+	}
+	return r.advanceFinalBackup(ctx, s)
+}
+
+// advanceFinalBackup creates or observes the MySQLBackup. It returns the policy that now applies.
+func (r *Reconciler) advanceFinalBackup(ctx context.Context, s *scope) (mysqlv1.DeletionPolicy, error) {
+	const waiting = mysqlv1.DeletionBackupThenDelete
 	name := naming.WithSuffix(s.cluster.Name, "final-"+naming.ShortHash(string(s.cluster.UID)))
 	backup := &mysqlv1.MySQLBackup{}
 	err := r.Uncached.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: name}, backup)
