@@ -18,7 +18,6 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/controller/audittrail"
-	"github.com/keelson-dev/mysql-operator/internal/controller/integrations"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/controller/storageversion"
 	"github.com/keelson-dev/mysql-operator/internal/controller/upgradeable"
@@ -43,7 +42,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 	}
 	// This comes first, so that a crash-looping operator can still release its OperatorCondition and let OLM install a
 	// fixed release. If clusters exist, OLM also needs the conversion webhook; see docs/upgrades.md.
-	if err := addOLM(ctx, mgr, uncached, options); err != nil {
+	if err := errors.Join(addOLM(ctx, mgr, uncached, options), addIntegrations(ctx, mgr, uncached, options)); err != nil {
 		return err
 	}
 	features, err := addFeatures(mgr)
@@ -123,8 +122,7 @@ func addMigrator(ctx context.Context, mgr ctrl.Manager, uncached client.Client) 
 	return nil
 }
 
-// addOLM maintains the Upgradeable condition and creates the objects that a bundle cannot hold. Without OLM it does
-// nothing.
+// addOLM maintains the Upgradeable condition. Only OLM v0 has an OperatorCondition; otherwise it does nothing.
 func addOLM(ctx context.Context, mgr ctrl.Manager, uncached client.Client, options *operatorOptions) error {
 	if options.conditionName == "" {
 		return nil
@@ -137,11 +135,6 @@ func addOLM(ctx context.Context, mgr ctrl.Manager, uncached client.Client, optio
 	if err := reconciler.Release(ctx); err != nil {
 		// Do not stop managing clusters because of this.
 		ctrl.Log.WithName("setup").Error(err, "Failed to release an overdue Upgradeable condition")
-	}
-
-	writer := &integrations.Writer{Client: uncached, Namespace: options.podNamespace, Clock: clock.RealClock{}}
-	if err := mgr.Add(writer); err != nil {
-		return fmt.Errorf("add integrations: %w", err)
 	}
 
 	return reconciler.SetupWithManager(mgr)
