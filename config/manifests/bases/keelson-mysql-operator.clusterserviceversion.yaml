@@ -27,9 +27,12 @@ metadata:
     features.operators.openshift.io/token-auth-azure: "false"
     features.operators.openshift.io/token-auth-gcp: "false"
     operator.openshift.io/uninstall-message: >-
-      Uninstalling does not remove MySQLClusters, their pods, PVCs, Secrets or backups. The databases keep serving until their
-      certificates expire, which takes at least 30 days. Without the operator there is no failover and no scheduled backup, and the
-      deletion of a MySQLCluster does not complete. If you no longer need the MySQLClusters, delete them first.
+      With OLM v0, uninstalling does not remove MySQLClusters, their pods, PVCs, Secrets or backups. The databases keep serving until
+      their certificates expire, which takes at least 30 days for those that the operator issues. Without the operator there is no
+      failover, no scheduled backup and no change of users, and the deletion of its resources does not complete. If you no longer need
+      the MySQLClusters, delete them first. With OLM v1, deleting the ClusterExtension deletes the CRDs and every MySQLCluster, which
+      stops the databases. Their PVCs, credential Secrets and backups are kept regardless of deletionPolicy, and are used again when
+      you reinstall the operator and apply the same manifests.
   labels:
     operatorframework.io/arch.amd64: supported
     operatorframework.io/arch.arm64: supported
@@ -56,6 +59,10 @@ spec:
       encryption and scheduled restore drills.
     * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
       cluster, with nothing but the bucket.
+    * **Users and databases.** MySQLUser and MySQLDatabase manage accounts, grants and schemas. Each user gets a connection
+      Secret, and the old password stays valid for a grace period after a change.
+    * **TLS.** The operator issues and renews certificates. Clients can instead be served your own certificate, for example from
+      cert-manager, which is reloaded without a restart.
     * **Rolling updates.** A change is tested on one replica first, and is rolled back automatically if it fails.
     * **Upgrades and scaling.** Upgrade from MySQL 8.0 to 8.4 to 9.7, add or remove instances, resize them in place, change the
       StorageClass, or hibernate a cluster.
@@ -73,10 +80,11 @@ spec:
     * An upgrade to the next MySQL series cannot be rolled back after its switchover.
     * The rollback of an upgrade between series has not been tested on Kubernetes.
     * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
-    * Users and databases are created with SQL. You cannot supply your own TLS certificates.
+    * Your own certificate is only for clients. Replication and the operator always use the cluster's CA.
 
     The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
-    cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.
+    cgroup v2, OpenShift and OLM v1 have not been tested. This is an alpha release: use it only with data of which you have
+    another copy.
 
     ## Prerequisites
 
@@ -103,7 +111,16 @@ spec:
     ## Upgrades
 
     Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
-    The operator holds back its next upgrade until the instances have been restarted, so automatic approval is safe.
+    With OLM v0, the operator holds back its next upgrade until the instances have been restarted, so automatic approval is safe.
+
+    ## Uninstalling
+
+    With OLM v0, uninstalling does not remove MySQLClusters, their pods, PVCs, Secrets or backups. The databases keep serving, but
+    without failover. Reinstall within 30 days, before certificates expire.
+
+    **With OLM v1, deleting the ClusterExtension deletes the CRDs and every MySQLCluster, which stops the databases.** Their PVCs,
+    credential Secrets and backups are kept regardless of `deletionPolicy`, and are used again when you reinstall the operator and
+    apply the same manifests.
 
     ## Links
 
