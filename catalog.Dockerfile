@@ -1,5 +1,5 @@
 # syntax=docker/dockerfile:1
-# The catalog's image for those who have Docker. `make images-olm` makes one without it.
+# The catalog's image for those who have Docker. `make olm-push` makes one without it.
 ARG OPM_IMAGE=quay.io/operator-framework/opm:v1.73.0
 
 FROM ${OPM_IMAGE} AS cache

@@ -73,7 +73,7 @@ bundle-release: ## Store the bundle of this release, with images by digest. The 
 	@rm -rf _output/bundle && mkdir -p _output && cp -r bundle _output/bundle
 	$(MAKE) --no-print-directory bundle USE_IMAGE_DIGESTS=true
 	sed -i 's/^\( *createdAt:\).*/\1 "'"$$(date -u +%Y-%m-%dT00:00:00Z)"'"/' bundle/manifests/*.clusterserviceversion.yaml
-	$(MAKE) --no-print-directory lint-bundle
+	$(MAKE) --no-print-directory lint-bundle scan-bundle
 	cd test/olm && go test -count=1 ./... -run '^(TestImages|TestValidators|TestCommunityPipeline)$$' -release
 	mv bundle '$(RELEASED_BUNDLES)/$(VERSION)' && mv _output/bundle bundle
 	$(MAKE) --no-print-directory catalog
@@ -114,10 +114,14 @@ images-bundles:
 	@for dir in $(RELEASED_BUNDLES)/*/; do version="$$(basename "$$dir")"; $(DEVIMAGES) bundle --dir "$(ROOT)/$$dir" \
 		--image "$(BUNDLE_IMAGE):v$$version" --arch '$(subst linux/,,$(PLATFORMS))' --out "$(IMAGE_DIR)/bundle-$$version.tar"; done
 
+# This catalog is for tests, and is never published. It offers the next release in every channel, as the published
+# catalog will after the promotions, so that the upgrade of a stable-v0 Subscription can be tested before the release.
 .PHONY: images-olm
-images-olm: $(TOOL_opm) images-bundles ## Build the bundle and catalog images as OCI archives in dist/images, without Docker.
+images-olm: $(TOOL_opm) images-bundles ## Build the bundle images and a test catalog as OCI archives in dist/images, without Docker.
 	$(DEVIMAGES) bundle --dir $(ROOT)/bundle --image '$(BUNDLE_IMG)' --arch '$(subst linux/,,$(PLATFORMS))' --out '$(IMAGE_DIR)/bundle.tar'
-	$(DEVIMAGES) catalog --dir $(ROOT)/catalog/mysql-operator $(CATALOG_SERVES) --image '$(CATALOG_IMG)' --arch "$(CATALOG_ARCH)" --out '$(IMAGE_DIR)/catalog.tar'
+	$(render_catalog) --bundle $(ROOT)/bundle --promoted --out $(ROOT)/_output/catalog-promoted/catalog.yaml
+	$(TOOL_opm) validate _output/catalog-promoted
+	$(DEVIMAGES) catalog --dir $(ROOT)/_output/catalog-promoted $(CATALOG_SERVES) --image '$(CATALOG_IMG)' --arch "$(CATALOG_ARCH)" --out '$(IMAGE_DIR)/catalog.tar'
 
 # NEXT is a test-only version: bundle/ with a higher number, so that a test can upgrade from this release. Its image is
 # kept out of IMAGE_DIR, so it is never pushed.

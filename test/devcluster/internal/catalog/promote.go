@@ -52,6 +52,25 @@ func Promote(file, released, channel, version string) error {
 	return t.write(file)
 }
 
+// promoteCandidates appends to every channel the newer releases of its candidate channel, as Promote would.
+func (t *template) promoteCandidates() error {
+	for _, c := range t.of(schemaChannel) {
+		channel, pkg := text(c, "name"), text(c, "package")
+		_, major, _ := strings.Cut(channel, "-")
+		offered, candidates := t.names(channel), t.names(stages()[0]+"-"+major)
+		if len(offered) == 0 {
+			continue
+		}
+		newer := candidates[slices.Index(candidates, offered[len(offered)-1])+1:]
+		for _, release := range newer {
+			if err := t.promote(channel, pkg, strings.TrimPrefix(release, pkg+".v")); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // staged rejects a release that is not yet in the preceding channel. An unreleased version may be only in the first
 // channel, because it would otherwise reach all users as soon as it is published.
 func (t *template) staged(released, channel, pkg, version string) error {

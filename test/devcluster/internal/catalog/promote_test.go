@@ -112,3 +112,34 @@ func TestPromoteRejectsInvalidRequests(t *testing.T) {
 		})
 	}
 }
+
+// The catalog that is tested before a release must have the upgrade paths that users get after its promotions.
+func TestPromotedCandidatesMatchRealPromotions(t *testing.T) {
+	t.Parallel()
+	bundles := "- schema: olm.bundle\n  image: example.com/op:v1.2.3\n- schema: olm.bundle\n  image: example.com/op:v1.3.0\n"
+	promoted, preview, released := write(t, head+tail+bundles), write(t, head+tail+bundles), t.TempDir()
+	for _, version := range []string{"1.2.3", "1.3.0"} {
+		if err := errors.Join(os.Mkdir(filepath.Join(released, version), 0o755), Promote(promoted, released, "fast-v1", version)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	in, err := readTemplate(preview)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The second call has nothing left to promote.
+	if err := errors.Join(in.promoteCandidates(), in.promoteCandidates(), in.write(preview)); err != nil {
+		t.Fatal(err)
+	}
+	channels := func(file string) string {
+		content, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, rest, _ := strings.Cut(string(content), schemaChannel)
+		return rest
+	}
+	if diff := cmp.Diff(channels(promoted), channels(preview)); diff != "" {
+		t.Errorf("channels mismatch (-promoted +preview):\n%s", diff)
+	}
+}

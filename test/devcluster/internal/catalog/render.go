@@ -34,6 +34,7 @@ type Renderer struct {
 	Bundle   string   // directory with the next release's bundle; if empty, only releases are offered
 	Image    string   // repository in which bundles are published; the template's own when empty
 	Arches   []string // of the bundles' images
+	Promoted bool     // offer every candidate in all channels, to test the catalog before the promotions
 }
 
 // Render returns the catalog as YAML.
@@ -49,15 +50,9 @@ func (r Renderer) Render(ctx context.Context) ([]byte, error) {
 	}
 	defer stop()
 
-	t, err := readTemplate(r.Template)
+	t, err := r.template()
 	if err != nil {
 		return nil, err
-	}
-	if err := r.addIcon(t); err != nil {
-		return nil, err
-	}
-	if r.Bundle == "" {
-		t.withhold(r.isReleased)
 	}
 	var published []string // pairs of local and published names
 	for _, bundle := range t.of(schemaBundle) {
@@ -77,6 +72,23 @@ func (r Renderer) Render(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	return []byte(strings.NewReplacer(published...).Replace(string(catalog))), nil
+}
+
+// template returns the template with the icon and the releases that this catalog offers.
+func (r Renderer) template() (*template, error) {
+	t, err := readTemplate(r.Template)
+	if err != nil {
+		return nil, err
+	}
+	if r.Bundle == "" {
+		t.withhold(r.isReleased)
+	}
+	if r.Promoted {
+		if err := t.promoteCandidates(); err != nil {
+			return nil, err
+		}
+	}
+	return t, r.addIcon(t)
 }
 
 // serve starts an in-memory registry on the loopback interface.
