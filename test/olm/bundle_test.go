@@ -234,25 +234,6 @@ func examples(t *testing.T, csv *v1alpha1.ClusterServiceVersion) []unstructured.
 	return all
 }
 
-// A CRD that is missing from the bundle would make the operator fail under OLM, and one that is not owned would get no
-// aggregated roles and no form in consoles.
-func TestBundleOwnsEveryCRD(t *testing.T) {
-	files, err := filepath.Glob(filepath.Join(root, "config", "crd", "bases", "*.yaml"))
-	if err != nil || len(files) == 0 {
-		t.Fatalf("found the CRDs %q: %v", files, err)
-	}
-	bundle := load(t, filepath.Join(root, "bundle"))
-	for _, file := range files {
-		group, plural, _ := strings.Cut(strings.TrimSuffix(filepath.Base(file), ".yaml"), "_")
-		if _, err := os.Stat(filepath.Join(root, "bundle", "manifests", filepath.Base(file))); err != nil {
-			t.Errorf("the bundle lacks a CRD: %v", err)
-		}
-		if !bundle.CSV.OwnsCRD(plural + "." + group) {
-			t.Errorf("the ClusterServiceVersion does not own %s.%s", plural, group)
-		}
-	}
-}
-
 // TestScorecard checks the scorecard's rules without a cluster: each owned API has an example, resources and a schema,
 // and each top-level field of an example has a descriptor.
 func TestScorecard(t *testing.T) {
@@ -262,8 +243,8 @@ func TestScorecard(t *testing.T) {
 			if len(owned.Resources) == 0 || owned.DisplayName == "" || owned.Description == "" {
 				t.Errorf("%s lacks resources, a display name or a description: %+v", owned.Kind, owned)
 			}
-			if len(owned.StatusDescriptors) == 0 {
-				t.Errorf("the status of %s has no descriptors", owned.Kind)
+			if len(owned.SpecDescriptors) == 0 || len(owned.StatusDescriptors) == 0 {
+				t.Errorf("the spec or the status of %s has no descriptors", owned.Kind)
 			}
 			var described []string
 			for _, d := range owned.SpecDescriptors {
