@@ -7,7 +7,7 @@ MODULES = . $(patsubst %/go.mod,%,$(wildcard test/*/go.mod))
 ##@ Check
 
 .PHONY: check
-check: drift vet lint lint-modules lint-api lint-proto lint-kustomize lint-chart lint-workflows lint-bundle test-imports vulncheck ## Run all static checks.
+check: drift vet lint lint-modules lint-api lint-proto lint-kustomize lint-chart lint-workflows lint-bundle test-imports vulncheck scan-image scan-bundle ## Run all static checks.
 	@echo "check: passed"
 
 .PHONY: fmt
@@ -73,3 +73,25 @@ vulncheck: $(TOOL_govulncheck) $(VULNDB_DIR)/index/modules.json ## Check for kno
 	@mkdir -p _output
 	$(TOOL_govulncheck) -format json -db "file://$(VULNDB_DIR)" ./... > _output/vulncheck.json
 	go run ./hack/vulncheck hack/vulncheck/accepted.txt < _output/vulncheck.json
+
+# SCAN_ARCHIVE is an OCI archive to scan instead of a new build, such as that of `make images-operator`. The new build is
+# only for this machine's architecture, which the end-to-end tests compile anyway.
+SCAN_ARCHIVE ?=
+SCAN_DIR := $(ROOT)/_output/scan
+
+# Unlike vulncheck, this sees the toolchain and the modules that the binary records. The binary is stripped, so govulncheck
+# reports every vulnerability of a linked module, whether or not the code reaches it.
+.PHONY: scan-image
+scan-image: $(TOOL_govulncheck) $(VULNDB_DIR)/index/modules.json ## Scan the operator's image: user, files, modes and known vulnerabilities (SCAN_ARCHIVE=…).
+	@rm -rf '$(SCAN_DIR)' && mkdir -p '$(SCAN_DIR)/bin'
+	$(if $(SCAN_ARCHIVE),,$(MAKE) --no-print-directory images-operator IMAGE_DIR='$(SCAN_DIR)' PLATFORMS="linux/$$(go env GOARCH)")
+	$(DEVIMAGES) scan '$(or $(abspath $(SCAN_ARCHIVE)),$(SCAN_DIR)/mysql-operator.tar)' '$(SCAN_DIR)/bin'
+	for program in '$(SCAN_DIR)'/bin/*; do $(TOOL_govulncheck) -mode binary -format json -db "file://$(VULNDB_DIR)" "$$program"; done > '$(SCAN_DIR)/report.json'
+	@cat hack/vulncheck/accepted.txt hack/vulncheck/accepted-image.txt > '$(SCAN_DIR)/accepted.txt'
+	go run ./hack/vulncheck '$(SCAN_DIR)/accepted.txt' < '$(SCAN_DIR)/report.json'
+
+SCAN_BUNDLE ?= bundle
+
+.PHONY: scan-bundle
+scan-bundle: $(TOOL_kube-score) ## Scan the bundle's manifests: kube-score, the restricted Pod Security Standard and risky RBAC permissions.
+	go run -C test/olm ./cmd/scan -bundle '$(abspath $(SCAN_BUNDLE))' -kube-score $(TOOL_kube-score) -accepted cmd/scan/accepted.txt

@@ -125,40 +125,49 @@ func (p Pusher) Push(ctx context.Context, archive string) (string, error) {
 		return "", fmt.Errorf("create work directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(work) }()
-	s := Store{Dir: filepath.Join(work, "store")}
-	if err := os.MkdirAll(BlobDir(s.Dir), 0o755); err != nil {
-		return "", fmt.Errorf("create work directory: %w", err)
-	}
-	if err := s.unpack(archive, work); err != nil {
-		return "", fmt.Errorf("unpack %s: %w", archive, err)
-	}
-	index, err := layout.ImageIndexFromPath(work)
+	index, content, err := Open(archive, work)
 	if err != nil {
-		return "", fmt.Errorf("%w: %s: %w", ErrArchive, archive, err)
+		return "", err
 	}
-	manifest, err := index.IndexManifest()
-	if err != nil {
-		return "", fmt.Errorf("%w: %s: %w", ErrArchive, archive, err)
-	}
-	if len(manifest.Manifests) != 1 {
-		return "", fmt.Errorf("%w: %s holds %d images", ErrArchive, archive, len(manifest.Manifests))
-	}
-	to := imageName(manifest.Manifests[0])
+	to := imageName(content)
 	target, err := name.ParseReference(to)
 	if err != nil {
 		return "", fmt.Errorf("parse name: %w", err)
 	}
 	options := []remote.Option{remote.WithContext(ctx), remote.WithAuthFromKeychain(p.Keys)}
 	if !p.Replace {
-		err = isFree(target, manifest.Manifests[0].Digest, options...)
+		err = isFree(target, content.Digest, options...)
 	}
 	if err == nil {
-		err = write(target, index, manifest.Manifests[0], options...)
+		err = write(target, index, content, options...)
 	}
 	if err != nil {
 		return "", fmt.Errorf("push %s: %w", to, err)
 	}
 	return to, nil
+}
+
+// Open unpacks an OCI archive into the directory work. It returns the archive's index and its only entry.
+func Open(archive, work string) (v1.ImageIndex, v1.Descriptor, error) {
+	s := Store{Dir: filepath.Join(work, "store")}
+	if err := os.MkdirAll(BlobDir(s.Dir), 0o755); err != nil {
+		return nil, v1.Descriptor{}, fmt.Errorf("create work directory: %w", err)
+	}
+	if err := s.unpack(archive, work); err != nil {
+		return nil, v1.Descriptor{}, fmt.Errorf("unpack %s: %w", archive, err)
+	}
+	index, err := layout.ImageIndexFromPath(work)
+	if err != nil {
+		return nil, v1.Descriptor{}, fmt.Errorf("%w: %s: %w", ErrArchive, archive, err)
+	}
+	manifest, err := index.IndexManifest()
+	if err != nil {
+		return nil, v1.Descriptor{}, fmt.Errorf("%w: %s: %w", ErrArchive, archive, err)
+	}
+	if len(manifest.Manifests) != 1 {
+		return nil, v1.Descriptor{}, fmt.Errorf("%w: %s holds %d images", ErrArchive, archive, len(manifest.Manifests))
+	}
+	return index, manifest.Manifests[0], nil
 }
 
 // isFree returns an error if the tag refers to an image with a different digest.
