@@ -42,6 +42,7 @@ func runOperator(args []string) error {
 		return err
 	}
 	ctrl.SetLogger(newLogger(&options.logging))
+	limitMemory()
 
 	if proxies := ignoredProxies(); len(proxies) > 0 && options.audit.URL == "" {
 		ctrl.Log.WithName("setup").Info("Ignoring the proxy settings, because the operator connects only within the cluster", "ignored", proxies)
@@ -86,6 +87,7 @@ func cacheOptions(namespaces []string) (cache.Options, error) {
 	}
 	out := cache.Options{
 		DefaultLabelSelector: labels.NewSelector().Add(*ours),
+		DefaultTransform:     kube.Trim,
 		ByObject: map[client.Object]cache.ByObject{
 			&mysqlv1.MySQLCluster{}:        {Label: labels.Everything(), SyncPeriod: new(kube.ResyncInterval)},
 			&mysqlv1.MySQLBackup{}:         {Label: labels.Everything()},
@@ -126,6 +128,10 @@ func newManager(ctx context.Context, config *rest.Config, options *operatorOptio
 		Client: client.Options{Cache: &client.CacheOptions{
 			Unstructured: true, EnableReadYourWritesConsistency: new(true),
 		}},
+		NewClient: func(config *rest.Config, options client.Options) (client.Client, error) {
+			return newClient(ctx, config, options)
+		},
+		PprofBindAddress:       options.pprofAddress,
 		WebhookServer:          options.webhookServer(served),
 		Metrics:                options.metrics(),
 		HealthProbeBindAddress: options.probeAddress,
@@ -145,6 +151,20 @@ func newManager(ctx context.Context, config *rest.Config, options *operatorOptio
 	}
 
 	return mgr, nil
+}
+
+// newClient returns the manager's client, which reads from the manager's cache.
+func newClient(ctx context.Context, config *rest.Config, options client.Options) (client.Client, error) {
+	c, err := client.New(config, options)
+	if err != nil {
+		return nil, fmt.Errorf("create client: %w", err)
+	}
+	indexer, ok := options.Cache.Reader.(client.FieldIndexer)
+	if !ok {
+		return nil, errors.New("the cache does not support indexes")
+	}
+
+	return kube.ListByCluster(ctx, c, indexer)
 }
 
 // readyTimeout is how long a readiness check waits for the caches. It is below the kubelet's one-second timeout.

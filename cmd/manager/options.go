@@ -31,6 +31,7 @@ type operatorOptions struct {
 	metricsSecure   bool
 	metricsCertPath string
 	probeAddress    string
+	pprofAddress    string
 	leaderElection  bool
 	lease           leaseTimes
 	clusterDomain   string
@@ -63,6 +64,7 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 	flags.BoolVar(&o.metricsSecure, "metrics-secure", true, "Serve metrics over HTTPS, with authentication and authorization by the API server.")
 	flags.StringVar(&o.metricsCertPath, "metrics-cert-path", "", "Directory with tls.crt and tls.key for the metrics endpoint. If empty, a self-signed certificate is used.")
 	flags.StringVar(&o.probeAddress, "health-probe-bind-address", ":8081", "Address of /healthz and /readyz.")
+	flags.StringVar(&o.pprofAddress, "pprof-bind-address", "0", "Address of the Go profiler, which has no authentication; 0 disables it.")
 	flags.BoolVar(&o.leaderElection, "leader-elect", false, "Enable leader election, so that only one operator replica acts at a time.")
 	flags.BoolVar(&o.enableHTTP2, "enable-http2", false, "Enable HTTP/2 for the metrics and webhook servers.")
 	flags.IntVar(&o.webhookPort, "webhook-port", 9443, "Port of the admission and conversion webhooks; -1 disables them.")

@@ -82,32 +82,24 @@ const reapplyAfter = 10 * time.Minute
 
 // isApplied reports whether there is nothing to write. Otherwise it returns the attempt to record.
 func isApplied[T client.Object, C Configuration](c *Client, kind Kind[T, C], live T, owner string, want C) (bool, attempt, error) {
-	same, err := owns(c, kind, live, owner, want)
-	if err != nil || same {
-		return same, attempt{}, err
-	}
-	text, err := json.Marshal(want)
-	if err != nil {
+	digest := sha256.New()
+	if err := json.NewEncoder(digest).Encode(want); err != nil {
 		return false, attempt{}, fmt.Errorf("encode the desired state of %s: %w", live.GetName(), err)
 	}
-	this := attempt{owned{live.GetUID(), owner}, live.GetResourceVersion(), sha256.Sum256(text)}
-	_, attempts := c.attempts.Get(this)
-	return attempts, this, nil
-}
-
-// owns reports whether owner's fields of live are exactly those of want.
-func owns[T client.Object, C Configuration](c *Client, kind Kind[T, C], live T, owner string, want C) (bool, error) {
-	key := owned{live.GetUID(), owner}
-	known, _ := c.read.Get(key)
-	if last, ok := known.(extracted); ok && last.version == live.GetResourceVersion() {
-		return equality.Semantic.DeepEqual(want, last.fields), nil
+	this := attempt{owned{live.GetUID(), owner}, live.GetResourceVersion(), [sha256.Size]byte(digest.Sum(nil))}
+	if last, _ := c.matches.Get(this.of); last == this {
+		return true, attempt{}, nil
 	}
 	got, err := kind.Extract(live, owner)
 	if err != nil {
-		return false, fmt.Errorf("read field ownership of %s: %w", live.GetName(), err)
+		return false, attempt{}, fmt.Errorf("read field ownership of %s: %w", live.GetName(), err)
 	}
-	c.read.Add(key, extracted{live.GetResourceVersion(), got})
-	return equality.Semantic.DeepEqual(want, got), nil
+	if equality.Semantic.DeepEqual(want, got) {
+		c.matches.Add(this.of, this)
+		return true, attempt{}, nil
+	}
+	_, attempted := c.attempts.Get(this)
+	return attempted, this, nil
 }
 
 // listTimeout limits how long List waits for writes in progress.
@@ -140,15 +132,20 @@ func IsManaged(object client.Object, owner string) bool {
 		slices.ContainsFunc(object.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Manager == owner })
 }
 
-// cacheSize limits the number of objects whose fields a Client caches. Each takes a few kilobytes.
-const cacheSize = 4096
+const (
+	// cacheSize limits the number of recent attempts and of namespaces that a Client remembers.
+	cacheSize = 4096
+	// matchesSize limits the number of objects that a Client remembers as up to date. A cluster has about 20, and each
+	// takes 300 bytes.
+	matchesSize = 65536
+)
 
-// Client is the client for Apply. It caches the fields extracted from each object, because extraction would otherwise
-// take a third of the operator's CPU time: while a replica joins, each object is checked about 40 times a second.
+// Client is the client for Apply. It remembers which version of each object matched which desired state, because
+// extracting the owned fields would otherwise take a third of the operator's CPU time.
 type Client struct {
 	client.Client
 	uncached client.Reader
-	read     *lru.Cache            // maps owned to extracted
+	matches  *lru.Cache            // maps owned to the attempt that needed no write
 	attempts *cache.LRUExpireCache // recent attempts
 	// namespaces maps a name to the result of NamespaceAssignsUsers.
 	namespaces *cache.LRUExpireCache
@@ -157,7 +154,7 @@ type Client struct {
 // NewClient returns a Client that reads and writes through c, and uses uncached for objects missing from the cache.
 func NewClient(c client.Client, uncached client.Reader) *Client {
 	return &Client{
-		Client: c, uncached: uncached, read: lru.New(cacheSize),
+		Client: c, uncached: uncached, matches: lru.New(matchesSize),
 		attempts: cache.NewLRUExpireCache(cacheSize), namespaces: cache.NewLRUExpireCache(cacheSize),
 	}
 }
@@ -175,9 +172,4 @@ func (c *Client) Find(ctx context.Context, key client.ObjectKey, object client.O
 type owned struct {
 	object types.UID
 	owner  string
-}
-
-type extracted struct {
-	version string // the object's resourceVersion
-	fields  any
 }

@@ -35,8 +35,13 @@ func TestApplyRereadsChangedObject(t *testing.T) {
 		live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "db", Namespace: "shop"}, Data: map[string]string{"port": step.port}}
 		live.SetUID(types.UID(step.uid))
 		live.SetResourceVersion(step.version)
-		if same, err := owns(c, kind, live, "owner", want); err != nil || same != step.same || read != step.read {
-			t.Errorf("step %d: owns() = %t, %v after reading %d times, want %t after %d", i, same, err, read, step.same, step.read)
+		if same, _, err := isApplied(c, kind, live, "owner", want); err != nil || same != step.same || read != step.read {
+			t.Errorf("step %d: isApplied() = %t, %v after reading %d times, want %t after %d", i, same, err, read, step.same, step.read)
 		}
+	}
+	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "db", Namespace: "shop", UID: "a", ResourceVersion: "3"}, Data: want.Data}
+	changed := corev1ac.ConfigMap("db", "shop").WithData(map[string]string{"port": "3308"})
+	if same, _, err := isApplied(c, kind, live, "owner", changed); same || err != nil {
+		t.Errorf("isApplied() = %t, %v for another desired state of an unchanged object", same, err)
 	}
 }

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kube
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+// Trim is the cache's transform. It drops the large parts that no controller reads: the managedFields of pods, PVCs and
+// StatefulSets that Apply does not need, and the text of dashboards. Cached objects of these kinds must therefore be
+// written with a patch, never with an update.
+func Trim(object any) (any, error) {
+	switch o := object.(type) {
+	case *corev1.Pod:
+		keepAppliedFields(o)
+	case *corev1.PersistentVolumeClaim:
+		keepAppliedFields(o)
+	case *appsv1.StatefulSet:
+		keepAppliedFields(o)
+	case *corev1.ConfigMap:
+		if o.Name == naming.Dashboard(o.Labels[naming.LabelCluster]) {
+			for key, text := range o.Data {
+				o.Data[key] = abbreviate(text)
+			}
+		}
+	}
+	return object, nil
+}
+
+func keepAppliedFields(object metav1.Object) {
+	applied := slices.DeleteFunc(object.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
+		return entry.Operation != metav1.ManagedFieldsOperationApply
+	})
+	object.SetManagedFields(slices.Clone(applied))
+}
+
+// abbreviate replaces a text with its hash, unless it is no longer than that. It is idempotent, as a transform must be.
+func abbreviate(text string) string {
+	if len(text) <= hex.EncodedLen(sha256.Size) {
+		return text
+	}
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:])
+}
+
+// Dashboards is the kind ConfigMap for applying want, a dashboard of which the cache holds only the hash.
+func Dashboards(want *corev1ac.ConfigMapApplyConfiguration) Kind[*corev1.ConfigMap, *corev1ac.ConfigMapApplyConfiguration] {
+	kind := ConfigMaps()
+	extract := kind.Extract
+	kind.Extract = func(live *corev1.ConfigMap, owner string) (*corev1ac.ConfigMapApplyConfiguration, error) {
+		got, err := extract(live, owner)
+		if err != nil {
+			return nil, err
+		}
+		for key, text := range want.Data {
+			if stored, ok := got.Data[key]; ok && stored == abbreviate(text) {
+				got.Data[key] = text
+			}
+		}
+		return got, nil
+	}
+	return kind
+}
