@@ -47,6 +47,7 @@ type Reconciler struct {
 	firstSeen   firstSeen
 	drift       recordedDrift
 	preflights  preflightCache
+	triage      triage
 }
 
 // step is one step of a reconcile. Its name is the phase in the logs.
@@ -92,6 +93,7 @@ func (r *Reconciler) topology() []step {
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	started := r.Clock.Now()
 	ctx, requests := kube.WithRequests(ctx)
+	r.triage.unsettle(request.NamespacedName)
 	s, err := r.load(ctx, request)
 	if err != nil {
 		return kube.Retry(err).Result()
@@ -102,6 +104,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	out := r.run(ctx, s)
 	out = out.Merge(r.report(ctx, s))
 	r.exportFailure(s, out)
+	r.triage.record(s, out)
 	r.Metrics.Reconciled(metrics.Reconcile{
 		Outcome:  out.Name(),
 		Duration: r.Clock.Since(started),

@@ -27,8 +27,8 @@ type Instances interface {
 	Forget(namespace, cluster string, keep map[string]bool)
 	// Send sends one order (a wire.*Order message) and returns a refusal as a gRPC status. It takes at most a few seconds.
 	Send(ctx context.Context, key client.Key, order any) error
-	// Changes delivers the key of each instance whose state changed.
-	Changes() <-chan client.Key
+	// Changes announces each instance whose state changed.
+	Changes() <-chan client.Change
 }
 
 // Target identifies the pod of an instance and how to connect to it.
@@ -136,4 +136,4 @@ func (p *Pool) Send(ctx context.Context, key client.Key, order any) error {
 }
 
 // Changes implements Instances.
-func (p *Pool) Changes() <-chan client.Key { return p.pool.Changes() }
+func (p *Pool) Changes() <-chan client.Change { return p.pool.Changes() }

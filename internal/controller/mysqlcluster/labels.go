@@ -41,7 +41,7 @@ func (r *Reconciler) reconcileLabels(ctx context.Context, s *scope) kube.Outcome
 			return kube.Retry(failed) // the old primary may still have the label
 		}
 	}
-	return s.watchLag()
+	return r.followLag(s)
 }
 
 func (r *Reconciler) applyLabels(ctx context.Context, s *scope, name string, labels map[string]string) error {

@@ -62,6 +62,7 @@ func (r *Reconciler) load(ctx context.Context, request ctrl.Request) (*scope, er
 func (r *Reconciler) forget(request ctrl.Request) {
 	r.Instances.Forget(request.Namespace, request.Name, nil)
 	r.credentials.forget(request.NamespacedName)
+	r.triage.forget(request.NamespacedName)
 	r.haCache.forget(request.NamespacedName)
 	r.firstSeen.forget(request.NamespacedName)
 	r.Metrics.Forget(metrics.Cluster{Namespace: request.Namespace, Name: request.Name})

@@ -42,9 +42,17 @@ func (r *Reconciler) observe(ctx context.Context, s *scope) error {
 	return r.observeNodes(ctx, s)
 }
 
+// instanceObjects returns the options that list the cluster's pods or PVCs.
+func (s *scope) instanceObjects() []client.ListOption {
+	return []client.ListOption{
+		client.InNamespace(s.cluster.Namespace), client.MatchingLabels(resources.Selector(s.cluster)),
+		client.UnsafeDisableDeepCopyOption(s.readOnly),
+	}
+}
+
 func (r *Reconciler) observePods(ctx context.Context, s *scope) error {
 	list := &corev1.PodList{}
-	if err := r.Client.List(ctx, list, client.InNamespace(s.cluster.Namespace), client.MatchingLabels(resources.Selector(s.cluster))); err != nil {
+	if err := r.Client.List(ctx, list, s.instanceObjects()...); err != nil {
 		return fmt.Errorf("list pods: %w", err)
 	}
 	s.pods, s.readPods = map[string]*corev1.Pod{}, map[string]*corev1.Pod{}
@@ -61,7 +69,7 @@ func (r *Reconciler) observePods(ctx context.Context, s *scope) error {
 
 func (r *Reconciler) observeClaims(ctx context.Context, s *scope) error {
 	list := &corev1.PersistentVolumeClaimList{}
-	if err := r.Client.List(ctx, list, client.InNamespace(s.cluster.Namespace), client.MatchingLabels(resources.Selector(s.cluster))); err != nil {
+	if err := r.Client.List(ctx, list, s.instanceObjects()...); err != nil {
 		return fmt.Errorf("list PVCs: %w", err)
 	}
 	s.claims = claimsByInstance(s.cluster.Name, list)

@@ -148,7 +148,7 @@ func desiredStatefulSet(s *scope) (*appsv1ac.StatefulSetApplyConfiguration, erro
 func (r *Reconciler) reconcileMonitoring(ctx context.Context, s *scope) kube.Outcome {
 	dashboard, failed := resources.Dashboard(s.in)
 	if failed == nil {
-		_, _, failed = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.ConfigMaps(), dashboard)
+		_, _, failed = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.Dashboards(dashboard), dashboard)
 	}
 	if r.Monitoring() {
 		failed = errors.Join(failed, r.applyMonitoring(ctx, s, resources.PodMonitor(s.in)))

@@ -25,6 +25,6 @@ func (r *Reconciler) requeue(ctx context.Context, request ctrl.Request, out kube
 		r.Retries.Forget(request)
 	}
 	// Clusters from the initial list get a low queue priority, and would keep it across their own requeues.
-	result.Priority = new(0)
+	result.Priority = new(r.triage.priority(request.NamespacedName))
 	return result, err
 }

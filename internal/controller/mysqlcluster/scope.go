@@ -29,6 +29,7 @@ type scope struct {
 	paused   bool
 	standby  bool  // another operator is the leader
 	invalid  error // validation errors of the spec
+	readOnly bool  // pods and PVCs are shared with the cache
 
 	set             *appsv1.StatefulSet // nil if it does not exist
 	pods            map[string]*corev1.Pod

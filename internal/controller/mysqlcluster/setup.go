@@ -3,7 +3,6 @@
 package mysqlcluster
 
 import (
-	"context"
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -16,14 +15,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // Options configures the controller's concurrency and retries.
@@ -67,9 +63,10 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 		b = b.Watches(kind, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
 	}
 	b = b.Watches(&corev1.Node{}, r.toClustersOn(), builder.WithPredicates(nodeChanged()))
-	changes := make(chan event.GenericEvent)
-	b = b.WatchesRawSource(source.Channel(changes, &handler.EnqueueRequestForObject{}))
-	if err := mgr.Add(r.forwardChanges(changes)); err != nil {
+	b = b.Watches(&corev1.Pod{}, expediteFailingPrimary())
+	wakeups := make(chan event.TypedGenericEvent[wakeup])
+	b = b.WatchesRawSource(source.Channel(wakeups, enqueueWakeup()))
+	if err := mgr.Add(r.forwardChanges(wakeups)); err != nil {
 		return fmt.Errorf("watch instances: %w", err)
 	}
 	if err := b.Complete(r); err != nil {
@@ -79,27 +76,4 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 		return err
 	}
 	return (&standby{r, mgr.Elected()}).setup(mgr, options)
-}
-
-// forwardChanges triggers a reconcile of a cluster when one of its instances reports a change.
-func (r *Reconciler) forwardChanges(to chan<- event.GenericEvent) manager.Runnable {
-	return manager.RunnableFunc(func(ctx context.Context) error {
-		for {
-			select {
-			case <-ctx.Done():
-				return nil
-			case key := <-r.Instances.Changes():
-				if naming.IsReadReplica(key.Cluster, key.Instance) {
-					continue // their controller polls
-				}
-				cluster := &mysqlv1.MySQLCluster{}
-				cluster.Namespace, cluster.Name = key.Namespace, key.Cluster
-				select {
-				case <-ctx.Done():
-					return nil
-				case to <- event.GenericEvent{Object: cluster}:
-				}
-			}
-		}
-	})
 }

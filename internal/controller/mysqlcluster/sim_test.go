@@ -5,7 +5,6 @@ package mysqlcluster
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -13,12 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
-	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/planner/plannertest"
+	"github.com/keelson-dev/mysql-operator/internal/testing/modelwire"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -33,7 +30,7 @@ type simInstances struct {
 	orders  int
 	// passwords are the last passwords sent to each instance: its own, then its members'.
 	passwords map[string][]string
-	changes   chan client.Key
+	changes   chan client.Change
 	// versions are those of the mysqld in each pod's image.
 	versions map[string]string
 	// data holds the version of the data of each incarnation. If it is nil, all data is of dataSeries97.
@@ -55,7 +52,7 @@ func newSim(cluster types.NamespacedName, n int, c clock.PassiveClock) *simInsta
 	}
 	return &simInstances{
 		clock: c, cluster: cluster, world: world, tracked: map[string]types.UID{}, passwords: map[string][]string{},
-		changes: make(chan client.Key, 1), versions: map[string]string{},
+		changes: make(chan client.Change, 1), versions: map[string]string{},
 	}
 }
 
@@ -102,7 +99,7 @@ func (s *simInstances) refuses(name string) bool {
 }
 
 func (s *simInstances) snapshot(name string, r planner.Report) *wire.Snapshot {
-	out := toSnapshot(name, r)
+	out := modelwire.Snapshot(name, r)
 	out.MysqlVersion, out.Volume = s.versions[name], s.volumes[name]
 	if lag := s.lag[name]; lag > 0 && out.GetServer() != nil {
 		out.Server.LagMilliseconds = lag.Milliseconds()
@@ -131,30 +128,14 @@ func (s *simInstances) Send(_ context.Context, key client.Key, order any) error 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.orders++
-	o := planner.Order{Instance: key.Instance}
-	var header *wire.Order
 	switch m := order.(type) {
 	case *wire.VersionOrder:
 		s.changeVersion(key.Instance, m)
 		return nil
-	case *wire.InitializeOrder:
-		header, o.Kind, o.Database, o.Owner = m.GetOrder(), planner.OrderInitialize, m.GetDatabase(), m.GetOwner()
-	case *wire.CloneOrder:
-		header, o.Kind, o.Donor, o.Reprovision = m.GetOrder(), planner.OrderClone, m.GetDonor(), m.GetReprovision()
-	case *wire.RewindOrder:
-		header, o.Kind, o.Discard = m.GetOrder(), planner.OrderRewind, gtid.MustParse(m.GetDiscard())
 	case *wire.RoleOrder:
-		header, o.Kind = m.GetOrder(), planner.OrderSetRole
-		o.Role, o.InSync, o.MinInSync = convert.Role(m.GetRole()), convert.Members(m.GetInSync()), int(m.GetMinInSync())
-		o.Members, o.WaitFor, o.Open = convert.Members(m.GetMembers()), int(m.GetWaitFor()), m.GetOpen()
-		o.Drain = m.GetDrain()
-		o.Replaces, o.ReplacesWaitFor = convert.Members(m.GetReplaces()), int(m.GetReplacesWaitFor())
-		o.Source, o.Acking = m.GetSource(), m.GetAcking()
 		s.remember(key.Instance, m)
 	}
-	s.world.Deliver(planner.HA{
-		ClusterUID: header.GetClusterUid(), Epoch: header.GetEpoch(), Revision: header.GetRevision(), Primary: header.GetPrimary(),
-	}, o)
+	s.world.Deliver(modelwire.Order(key.Instance, order))
 	return nil
 }
 
@@ -166,7 +147,7 @@ func (s *simInstances) remember(instance string, m *wire.RoleOrder) {
 	s.passwords[instance] = list
 }
 
-func (s *simInstances) Changes() <-chan client.Key { return s.changes }
+func (s *simInstances) Changes() <-chan client.Change { return s.changes }
 
 // act lets every instance do what it was told, which takes none of them longer than this.
 func (s *simInstances) act() {
@@ -229,73 +210,15 @@ func (s *simInstances) isReady(name string) bool {
 		if !known || i.Name != name {
 			continue
 		}
-		return ready(report)
+		return modelwire.Ready(report)
 	}
 	return false
-}
-
-func ready(report planner.Report) bool {
-	marker, _ := report.Marker.Get()
-	server, running := report.Server.Get()
-	return running && (server.Open || marker.Role == planner.RoleReplica)
 }
 
 func (s *simInstances) orderCount() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.orders
-}
-
-// toSnapshot is the inverse of convert.Report.
-func toSnapshot(name string, r planner.Report) *wire.Snapshot {
-	out := &wire.Snapshot{
-		Instance: name, State: wire.State(wire.State_value["STATE_"+strings.ToUpper(string(r.State))]), Why: r.Why,
-		Offline: r.Offline, Intact: r.Intact, AppliedEpoch: r.AppliedEpoch, AppliedRevision: r.AppliedRevision,
-		Ready: ready(r), StopRequested: r.StopRequested, Lending: r.Donating, CannotRewind: r.CannotRewind,
-		DownMilliseconds: int64(r.DownFor / time.Millisecond),
-	}
-	if errant, ok := r.Errant.Get(); ok {
-		out.Errant = new(errant.String())
-	}
-	if m, ok := r.Marker.Get(); ok {
-		out.Marker = &wire.Marker{
-			ClusterUid: m.ClusterUID, Incarnation: m.Incarnation, Epoch: m.Epoch, Revision: m.Revision, Primary: m.Primary,
-			Role: wire.Role(wire.Role_value["ROLE_"+strings.ToUpper(string(m.Role))]), InSync: fromMembers(m.InSync, nil),
-			MinInSync: int32(m.MinInSync), Members: fromMembers(m.Members, nil), WaitFor: int32(m.WaitFor),
-			Open: m.Open, Drain: m.Drain, Acking: m.Acking, Source: m.Source, Initialized: m.Initialized,
-		}
-	}
-	if g, ok := r.GTID.Get(); ok {
-		out.Gtid = &wire.GTIDs{
-			Executed: g.Executed.String(), Received: g.Received.String(), Owned: g.Owned.String(), Purged: g.Purged.String(),
-		}
-	}
-	if s, ok := r.Server.Get(); ok {
-		out.Server = &wire.Server{
-			StartId: s.StartID, ServerUuid: s.ServerUUID, SourceEnabled: s.SourceEnabled, WaitFor: int32(s.WaitFor),
-			WaitSessions: int32(s.WaitSessions), Open: s.Open, Barrier: s.Barrier.String(), ReplicaEnabled: s.ReplicaEnabled,
-			ReplicaStatus: s.ReplicaStatus, ApplierRunning: s.ApplierRunning, ApplierError: s.ApplierError,
-			ReceiverError: s.ReceiverError, NeedsClone: s.NeedsClone,
-			ReceiverDownMilliseconds: int64(s.ReceiverDown / time.Millisecond), DumpAccounts: dumpAccounts(s.ConnectedReplicas),
-			Receiver: wire.ReceiverState_RECEIVER_STATE_CONNECTING, Closed: s.Closed,
-			OldestWaitMilliseconds: int64(s.OldestWait / time.Millisecond), UpMilliseconds: int64(s.UpFor / time.Millisecond),
-		}
-		if s.ReceiverConnected {
-			out.Server.Receiver = wire.ReceiverState_RECEIVER_STATE_CONNECTED
-		}
-	}
-	return out
-}
-
-func dumpAccounts(followers []string) []string {
-	var out []string
-	for _, name := range followers {
-		if n, ok := naming.Ordinal("c", name); ok {
-			out = append(out, naming.AccountReplication(n))
-		}
-	}
-	slices.Sort(out)
-	return out
 }
 
 // grow makes room for more instances.

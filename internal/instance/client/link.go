@@ -43,7 +43,7 @@ var errSilent = errors.New("no heartbeat received")
 type link struct {
 	key      Key
 	endpoint Endpoint
-	notify   func()
+	notify   func(Change)
 	ctx      context.Context //nolint:containedctx // the life of this stream, ended by stop
 	cancel   context.CancelFunc
 	next     *link // replaces this link once connected; guarded by the pool's lock
@@ -52,12 +52,13 @@ type link struct {
 	obs        Observation
 	conn       *grpc.ClientConn // nil while disconnected
 	notified   *wire.Snapshot   // the snapshot of the last notification
+	state      *wire.Snapshot   // notified without its progress
 	notifiedAt time.Time
 	// ordered is when the instance last accepted an order.
 	ordered time.Time
 }
 
-func newLink(ctx context.Context, key Key, e Endpoint, notify func()) *link {
+func newLink(ctx context.Context, key Key, e Endpoint, notify func(Change)) *link {
 	ctx, cancel := context.WithCancel(ctx)
 	return &link{key: key, endpoint: e, notify: notify, ctx: ctx, cancel: cancel}
 }
@@ -154,6 +155,8 @@ func (l *link) dial() (*grpc.ClientConn, error) {
 	dialer := &net.Dialer{Timeout: dialTimeout}
 	return grpc.NewClient("passthrough:///"+l.endpoint.Address,
 		grpc.WithTransportCredentials(credentials.NewTLS(l.endpoint.TLS)),
+		// crypto/tls already buffers what it reads. A second buffer would take 32 KiB for each instance.
+		grpc.WithReadBufferSize(0),
 		// The name is resolved at each dial: gRPC's own resolver would keep an old pod's address for 30 s.
 		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
 			return dialer.DialContext(ctx, "tcp", address)
@@ -189,14 +192,16 @@ func (l *link) accept(s *wire.Snapshot, reconnected bool) {
 		return
 	}
 	l.obs.Snapshot = s
-	switch {
-	case reconnected, !onlyProgress(l.notified, s), !sameGTIDs(l.notified, s) && l.shouldNotifyProgress(now):
-	default:
+	state := withoutProgress(s)
+	progress := !reconnected && proto.Equal(l.state, state)
+	if progress && commitsWait(l.notified) == commitsWait(s) && (sameGTIDs(l.notified, s) || !l.shouldNotifyProgress(now)) {
 		return
 	}
-	l.notified, l.notifiedAt = s, now
-	l.notify()
+	l.notified, l.state, l.notifiedAt = s, state, now
+	l.notify(Change{Key: l.key, Progress: progress})
 }
+
+func commitsWait(s *wire.Snapshot) bool { return s.GetServer().GetWaitSessions() > 0 }
 
 func (l *link) shouldNotifyProgress(now time.Time) bool {
 	return now.Sub(l.notifiedAt) >= progressEvery || now.Sub(l.ordered) < eagerWindow
@@ -208,7 +213,7 @@ func (l *link) down(err error) {
 	wasUp := l.obs.Connected
 	l.obs.Connected, l.obs.Err = false, err
 	if wasUp && l.ctx.Err() == nil {
-		l.notify()
+		l.notify(Change{Key: l.key})
 	}
 }
 

@@ -7,9 +7,9 @@ import (
 	"sync"
 )
 
-// notifier is an unbounded, deduplicating queue of keys.
+// notifier is an unbounded, deduplicating queue of changes.
 type notifier struct {
-	out   chan Key
+	out   chan Change
 	wake  chan struct{}
 	state *pending
 }
@@ -17,19 +17,21 @@ type notifier struct {
 type pending struct {
 	mu   sync.Mutex
 	keys []Key
-	in   map[Key]bool
+	in   map[Key]Change
 }
 
 func newNotifier() notifier {
-	return notifier{out: make(chan Key), wake: make(chan struct{}, 1), state: &pending{in: map[Key]bool{}}}
+	return notifier{out: make(chan Change), wake: make(chan struct{}, 1), state: &pending{in: map[Key]Change{}}}
 }
 
-func (n notifier) add(key Key) {
+func (n notifier) add(change Change) {
 	n.state.mu.Lock()
-	if !n.state.in[key] {
-		n.state.in[key] = true
-		n.state.keys = append(n.state.keys, key)
+	if earlier, queued := n.state.in[change.Key]; queued {
+		change.Progress = change.Progress && earlier.Progress
+	} else {
+		n.state.keys = append(n.state.keys, change.Key)
 	}
+	n.state.in[change.Key] = change
 	n.state.mu.Unlock()
 	select {
 	case n.wake <- struct{}{}:
@@ -37,21 +39,21 @@ func (n notifier) add(key Key) {
 	}
 }
 
-func (n notifier) next() (Key, bool) {
+func (n notifier) next() (Change, bool) {
 	n.state.mu.Lock()
 	defer n.state.mu.Unlock()
 	if len(n.state.keys) == 0 {
-		return Key{}, false
+		return Change{}, false
 	}
-	key := n.state.keys[0]
+	change := n.state.in[n.state.keys[0]]
 	n.state.keys = n.state.keys[1:]
-	delete(n.state.in, key)
-	return key, true
+	delete(n.state.in, change.Key)
+	return change, true
 }
 
 func (n notifier) run(ctx context.Context) {
 	for {
-		key, ok := n.next()
+		change, ok := n.next()
 		if !ok {
 			select {
 			case <-ctx.Done():
@@ -63,7 +65,7 @@ func (n notifier) run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case n.out <- key:
+		case n.out <- change:
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -20,6 +21,16 @@ var ErrUnknown = errors.New("instance is not in the pool")
 // Key names one instance of one cluster.
 type Key struct {
 	Namespace, Cluster, Instance string
+}
+
+func (k Key) cluster() Key { return Key{Namespace: k.Namespace, Cluster: k.Cluster} }
+
+// Change announces that an instance has reported something new.
+type Change struct {
+	Key
+
+	// Progress is true if the instance has only processed transactions.
+	Progress bool
 }
 
 // Endpoint is an instance's address and TLS configuration.
@@ -58,12 +69,14 @@ type Pool struct {
 
 	mu    sync.Mutex
 	links map[Key]*link
+	// members holds the keys of each cluster, under a Key without an instance.
+	members map[Key][]Key
 }
 
 // NewPool returns an empty pool. Its streams close when ctx is canceled or Close is called.
 func NewPool(ctx context.Context) *Pool {
 	ctx, cancel := context.WithCancel(ctx)
-	p := &Pool{ctx: ctx, cancel: cancel, links: map[Key]*link{}, notifier: newNotifier()}
+	p := &Pool{ctx: ctx, cancel: cancel, links: map[Key]*link{}, members: map[Key][]Key{}, notifier: newNotifier()}
 	p.wg.Go(func() { p.notifier.run(ctx) })
 	return p
 }
@@ -77,7 +90,7 @@ func (p *Pool) Close() {
 // Changes delivers the key of an instance whose state changed: immediately for states, roles, errors, barriers and
 // connection changes, and at most once a second for GTID progress. Keys are coalesced, so a slow reader misses no
 // instance and reads the latest state with Get.
-func (p *Pool) Changes() <-chan Key { return p.notifier.out }
+func (p *Pool) Changes() <-chan Change { return p.notifier.out }
 
 // Ensure maintains a stream to the instance at e, replacing one with another address or other certificates, and keeps
 // the last snapshot. It does not block. A stream with new certificates replaces the old one only once it is connected,
@@ -92,10 +105,11 @@ func (p *Pool) Ensure(key Key, e Endpoint) {
 	if old != nil && old.targets(e) {
 		return
 	}
-	l := newLink(p.ctx, key, e, func() { p.notifier.add(key) })
+	l := newLink(p.ctx, key, e, p.notifier.add)
 	switch {
 	case old == nil:
 		p.links[key] = l
+		p.members[key.cluster()] = append(p.members[key.cluster()], key)
 	case old.endpoint.Address == e.Address:
 		old.setNext(l)
 	default:
@@ -114,19 +128,17 @@ func (p *Pool) Forget(key Key) {
 		l.stop()
 		delete(p.links, key)
 	}
+	cluster := key.cluster()
+	if p.members[cluster] = slices.DeleteFunc(p.members[cluster], func(k Key) bool { return k == key }); len(p.members[cluster]) == 0 {
+		delete(p.members, cluster)
+	}
 }
 
 // Keys returns the instances of one cluster that are in the pool, in no order.
 func (p *Pool) Keys(namespace, cluster string) []Key {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	var keys []Key
-	for k := range p.links {
-		if k.Namespace == namespace && k.Cluster == cluster {
-			keys = append(keys, k)
-		}
-	}
-	return keys
+	return slices.Clone(p.members[Key{Namespace: namespace, Cluster: cluster}])
 }
 
 // Get returns the latest observation. ok is false if the instance has not reported since Ensure.
@@ -201,11 +213,7 @@ func (p *Pool) link(key Key) *link {
 	return l
 }
 
-// onlyProgress reports whether two snapshots differ only in fields that change constantly on a busy server.
-func onlyProgress(a, b *wire.Snapshot) bool {
-	return proto.Equal(withoutProgress(a), withoutProgress(b))
-}
-
+// withoutProgress returns a copy of a snapshot without the values that change constantly on a busy server.
 func withoutProgress(s *wire.Snapshot) *wire.Snapshot {
 	if s == nil {
 		return nil
@@ -221,7 +229,7 @@ func withoutProgress(s *wire.Snapshot) *wire.Snapshot {
 	}
 	if c.Server != nil {
 		c.Server.LagMilliseconds = 0
-		c.Server.WaitSessions = min(c.Server.GetWaitSessions(), 1)
+		c.Server.WaitSessions = 0
 		c.Server.OldestWaitMilliseconds = min(c.Server.GetOldestWaitMilliseconds()/time.Second.Milliseconds(), 1)
 		c.Server.UpMilliseconds = min(c.Server.GetUpMilliseconds(), 1)
 		c.Server.ReceiverDownMilliseconds = min(c.Server.GetReceiverDownMilliseconds(), 1)

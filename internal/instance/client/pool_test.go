@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -116,7 +117,7 @@ func changed(t *testing.T, p *Pool) {
 	t.Helper()
 	select {
 	case k := <-p.Changes():
-		if k != key {
+		if k.Key != key {
 			t.Fatalf("the key is %v", k)
 		}
 	case <-time.After(20 * time.Second):
@@ -326,29 +327,58 @@ func TestInstanceConnectionsBypassProxy(t *testing.T) {
 	}
 }
 
-func TestOnlyProgress(t *testing.T) {
+func TestChangesTellProgressFromState(t *testing.T) {
 	base := func() *wire.Snapshot {
 		return &wire.Snapshot{Sequence: 1, Gtid: &wire.GTIDs{Executed: "a"}, Server: &wire.Server{LagMilliseconds: 1, WaitSessions: 2}}
 	}
+	progress, state := []Change{{Key: key, Progress: true}}, []Change{{Key: key}}
 	cases := map[string]struct {
 		change func(*wire.Snapshot)
-		want   bool
+		want   []Change
 	}{
-		"more transactions":       {func(s *wire.Snapshot) { s.Sequence, s.Gtid.Executed = 2, "b" }, true},
-		"another lag":             {func(s *wire.Snapshot) { s.Server.LagMilliseconds = 9 }, true},
-		"fewer waiting commits":   {func(s *wire.Snapshot) { s.Server.WaitSessions = 1 }, true},
-		"no waiting commit":       {func(s *wire.Snapshot) { s.Server.WaitSessions = 0 }, false},
-		"a barrier":               {func(s *wire.Snapshot) { s.Server.Barrier = "a" }, false},
-		"the sets became unknown": {func(s *wire.Snapshot) { s.Gtid = nil }, false},
-		"another state":           {func(s *wire.Snapshot) { s.State = wire.State_STATE_DOWN }, false},
+		"a heartbeat":             {func(s *wire.Snapshot) { s.Sequence = 2 }, nil},
+		"more transactions":       {func(s *wire.Snapshot) { s.Sequence, s.Gtid.Executed = 2, "b" }, progress},
+		"another lag":             {func(s *wire.Snapshot) { s.Server.LagMilliseconds = 9 }, nil},
+		"fewer waiting commits":   {func(s *wire.Snapshot) { s.Server.WaitSessions = 1 }, nil},
+		"no waiting commit":       {func(s *wire.Snapshot) { s.Server.WaitSessions = 0 }, progress},
+		"a commit waits for long": {func(s *wire.Snapshot) { s.Server.OldestWaitMilliseconds = 1000 }, state},
+		"a barrier":               {func(s *wire.Snapshot) { s.Server.Barrier = "a" }, state},
+		"the sets became unknown": {func(s *wire.Snapshot) { s.Gtid = nil }, state},
+		"another state":           {func(s *wire.Snapshot) { s.State = wire.State_STATE_DOWN }, state},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
+			var got []Change
+			l := newLink(t.Context(), key, Endpoint{}, func(change Change) { got = append(got, change) })
+			l.received(base())
+			got, l.notifiedAt = nil, time.Time{}
 			s := base()
 			c.change(s)
-			if got := onlyProgress(base(), s); got != c.want {
-				t.Errorf("onlyProgress() = %v, want %v", got, c.want)
+			if l.received(s); !slices.Equal(got, c.want) {
+				t.Errorf("the changes are %v, want %v", got, c.want)
 			}
 		})
+	}
+}
+
+func TestProgressDoesNotHideQueuedStateChange(t *testing.T) {
+	for _, first := range []bool{true, false} {
+		n := newNotifier()
+		n.add(Change{Key: key, Progress: first})
+		n.add(Change{Key: key, Progress: !first})
+		if got, _ := n.next(); got != (Change{Key: key}) {
+			t.Errorf("the change is %v, want a change of state", got)
+		}
+	}
+}
+
+func TestKeysListOneCluster(t *testing.T) {
+	p, f := pool(t), serve(t, &instance{})
+	other := Key{Namespace: "other", Cluster: key.Cluster, Instance: key.Instance}
+	p.Ensure(key, f.endpoint)
+	p.Ensure(other, f.endpoint)
+	p.Forget(key)
+	if got := slices.Concat(p.Keys(key.Namespace, key.Cluster), p.Keys(other.Namespace, other.Cluster)); !slices.Equal(got, []Key{other}) {
+		t.Errorf("the keys are %v, want only %v", got, other)
 	}
 }

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+const (
+	// priorityUrgent is the queue priority of a cluster whose clients may be blocked. Other work has 0 or less.
+	priorityUrgent = 100
+	// checkInterval is the shortest time between two progress checks of a cluster. It is short enough for a missed
+	// heartbeat to be noticed before the failure threshold.
+	checkInterval = time.Second
+	// steadyInterval is the longest time for which progress checks replace the reconciles of a cluster.
+	steadyInterval = time.Minute
+)
+
+// triage remembers from the last reconcile of each cluster how much attention it needs (ADR 0057).
+type triage struct {
+	mu       sync.Mutex
+	clusters map[types.NamespacedName]attention
+	// checks is nil unless the reconciler runs in a manager.
+	checks checkQueue
+}
+
+type attention struct {
+	urgent bool
+	// steadyUntil is zero if every change must be reconciled.
+	steadyUntil time.Time
+	checkedAt   time.Time
+}
+
+func (t *triage) get(key types.NamespacedName) attention {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.clusters[key]
+}
+
+// update changes the entry of a cluster, if it has one.
+func (t *triage) update(key types.NamespacedName, change func(*attention)) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if a, ok := t.clusters[key]; ok {
+		change(&a)
+		t.clusters[key] = a
+	}
+}
+
+// unsettle makes every change of a cluster trigger a reconcile, until one finds the cluster steady.
+func (t *triage) unsettle(key types.NamespacedName) {
+	t.update(key, func(a *attention) { a.steadyUntil = time.Time{} })
+}
+
+// record stores the result of a reconcile.
+func (t *triage) record(s *scope, out kube.Outcome) {
+	a := attention{urgent: s.isUrgent(), checkedAt: s.now}
+	// The planner also asks for a requeue if a heartbeat is a millisecond late.
+	done := out.Name() == kube.Done().Name() || out.Err() == nil && out.Reason() == mysqlv1.Reason(planner.ReasonHealthy)
+	if done && !s.found.fastPath && s.isSteady() {
+		a.steadyUntil = s.now.Add(kube.Jitter(steadyInterval))
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.clusters == nil {
+		t.clusters = map[types.NamespacedName]attention{}
+	}
+	t.clusters[client.ObjectKeyFromObject(s.cluster)] = a
+}
+
+func (t *triage) forget(key types.NamespacedName) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	delete(t.clusters, key)
+}
+
+// priority returns the queue priority of a cluster.
+func (t *triage) priority(key types.NamespacedName) int {
+	if t.get(key).urgent {
+		return priorityUrgent
+	}
+	return 0
+}
+
+// isUrgent reports whether clients may be waiting for the next decision.
+func (s *scope) isUrgent() bool {
+	failing := func(m mysqlv1.MemberStatus) bool { return s.observations[m.Name].isFailing(s.now) }
+	return s.ha().Bootstrapped && (s.found.fastPath || s.changesPrimary() || slices.ContainsFunc(s.ha().InSync, failing))
+}
+
+// isSteady reports whether the planner has nothing to do, and all instances are well and keep up.
+func (s *scope) isSteady() bool {
+	d := s.found.decision
+	if !s.found.planned || d.Reason != planner.ReasonHealthy || d.Persist != nil || len(d.Orders) > 0 {
+		return false
+	}
+	return !slices.ContainsFunc(s.names(), func(name string) bool {
+		o := s.observations[name]
+		return s.pods[name] == nil || !o.Snapshot.GetReady() || o.isFailing(s.now) || isReplica(o.Snapshot) && s.lags(name)
+	})
+}
+
+// isFailing reports whether an instance shows a sign that can precede a failover or block commits. One that is being
+// provisioned, or that the operator is still connecting to, does not.
+func (o Observation) isFailing(now time.Time) bool {
+	if o.Snapshot == nil || o.Err != nil {
+		return o.Err != nil
+	}
+	if !o.Snapshot.GetMarker().GetInitialized() {
+		return false
+	}
+	server := o.Snapshot.GetServer()
+	return now.Sub(o.Received) > heartbeatTimeout || o.Snapshot.GetState() != wire.State_STATE_RUNNING ||
+		o.Snapshot.GetStopRequested() || o.Snapshot.GetHang() != nil ||
+		server.GetReceiverDownMilliseconds() > 0 || milliseconds(server.GetOldestWaitMilliseconds()) >= time.Second
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"context"
+	"errors"
+	"sync"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+)
+
+// checkTimeout limits how long a progress check waits for the cache, because the checks of other clusters wait for it.
+const checkTimeout = kube.SoonInterval
+
+type (
+	// checkQueue holds the steady clusters that are due for a progress check.
+	checkQueue   = workqueue.TypedDelayingInterface[types.NamespacedName]
+	requestQueue = workqueue.TypedRateLimitingInterface[reconcile.Request]
+)
+
+// wakeup is a request to reconcile a cluster.
+type wakeup struct {
+	cluster  types.NamespacedName
+	priority int
+}
+
+func (w wakeup) addTo(queue requestQueue) {
+	request := reconcile.Request{NamespacedName: w.cluster}
+	if ordered, ok := queue.(priorityqueue.PriorityQueue[reconcile.Request]); ok {
+		ordered.AddWithOpts(priorityqueue.AddOpts{Priority: &w.priority}, request)
+		return
+	}
+	queue.Add(request)
+}
+
+func enqueueWakeup() handler.TypedEventHandler[wakeup, reconcile.Request] {
+	return handler.TypedFuncs[wakeup, reconcile.Request]{
+		GenericFunc: func(_ context.Context, e event.TypedGenericEvent[wakeup], queue requestQueue) { e.Object.addTo(queue) },
+	}
+}
+
+// expediteFailingPrimary moves a cluster to the front of the queue if the pod of its primary is not Ready or is
+// terminating. An operator that has just started has no other sign of which clusters need it first.
+func expediteFailingPrimary() handler.EventHandler {
+	expedite := func(object client.Object, queue requestQueue) {
+		if pod, ok := object.(*corev1.Pod); ok && pod.Labels[naming.LabelRole] == naming.RolePrimary && !isReady(pod) {
+			wakeup{types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[naming.LabelCluster]}, priorityUrgent}.addTo(queue)
+		}
+	}
+	return handler.Funcs{
+		CreateFunc: func(_ context.Context, e event.CreateEvent, queue requestQueue) { expedite(e.Object, queue) },
+		UpdateFunc: func(_ context.Context, e event.UpdateEvent, queue requestQueue) { expedite(e.ObjectNew, queue) },
+	}
+}
+
+// forwardChanges triggers a reconcile or a progress check of a cluster when one of its instances reports a change.
+func (r *Reconciler) forwardChanges(to chan<- event.TypedGenericEvent[wakeup]) manager.Runnable {
+	r.triage.checks = workqueue.NewTypedDelayingQueue[types.NamespacedName]()
+	return manager.RunnableFunc(func(ctx context.Context) error {
+		wake := func(w wakeup) {
+			select {
+			case <-ctx.Done():
+			case to <- event.TypedGenericEvent[wakeup]{Object: w}:
+			}
+		}
+		var checker sync.WaitGroup
+		checker.Go(func() { r.runChecks(ctx, wake) })
+		defer checker.Wait()
+		defer r.triage.checks.ShutDown()
+		for {
+			select {
+			case <-ctx.Done():
+				return nil
+			case change := <-r.Instances.Changes():
+				r.route(change, wake)
+			}
+		}
+	})
+}
+
+// route passes a change to the reconciler, unless it is only the progress of a steady cluster.
+func (r *Reconciler) route(change instances.Change, wake func(wakeup)) {
+	if naming.IsReadReplica(change.Cluster, change.Instance) {
+		return // their controller polls
+	}
+	key, now := types.NamespacedName{Namespace: change.Namespace, Name: change.Cluster}, r.Clock.Now()
+	switch a := r.triage.get(key); {
+	case change.Progress && now.Before(a.steadyUntil):
+		r.triage.checks.AddAfter(key, a.checkedAt.Add(checkInterval).Sub(now))
+	case a.urgent || r.Instances.Observe(change.Key).isFailing(now):
+		wake(wakeup{key, priorityUrgent})
+	default:
+		wake(wakeup{cluster: key})
+	}
+}
+
+func (r *Reconciler) runChecks(ctx context.Context, wake func(wakeup)) {
+	for {
+		key, stopped := r.triage.checks.Get()
+		if stopped {
+			return
+		}
+		r.checkProgress(ctx, key, wake)
+		r.triage.checks.Done(key)
+	}
+}
+
+// checkProgress runs the planner without acting, and triggers a reconcile unless the cluster is still steady. A
+// reconcile also builds and compares every child object, which is too costly to do every second for every cluster.
+func (r *Reconciler) checkProgress(ctx context.Context, key types.NamespacedName, wake func(wakeup)) {
+	s, err := r.planReadOnly(ctx, key)
+	if err == nil && s.now.Before(r.triage.get(key).steadyUntil) && s.isSteady() {
+		r.triage.update(key, func(a *attention) { a.checkedAt = s.now })
+		if wait := s.found.decision.Wait; wait > 0 {
+			r.triage.checks.AddAfter(key, min(wait, checkInterval))
+		} else if s.watchLag() != kube.Done() {
+			r.triage.checks.AddAfter(key, kube.LagInterval)
+		}
+		return
+	}
+	r.triage.unsettle(key)
+	if err == nil && s.isUrgent() {
+		wake(wakeup{key, priorityUrgent})
+		return
+	}
+	wake(wakeup{key, r.triage.priority(key)}) // the reconcile reports an error
+}
+
+// planReadOnly returns a scope with the planner's decision. Its objects are shared with the cache.
+func (r *Reconciler) planReadOnly(ctx context.Context, key types.NamespacedName) (*scope, error) {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
+	cluster, set := &mysqlv1.MySQLCluster{}, &appsv1.StatefulSet{}
+	if err := errors.Join(r.Client.Get(ctx, key, cluster, client.UnsafeDisableDeepCopy),
+		r.Client.Get(ctx, client.ObjectKey{Namespace: key.Namespace, Name: naming.StatefulSet(key.Name)}, set, client.UnsafeDisableDeepCopy)); err != nil {
+		return nil, err
+	}
+	s := &scope{
+		cluster: cluster, set: set, in: resources.Input{Cluster: cluster, Platform: r.Platform},
+		readOnly: true, observations: map[string]Observation{},
+	}
+	if err := errors.Join(r.observePods(ctx, s), r.observeClaims(ctx, s), r.observeNodes(ctx, s)); err != nil {
+		return nil, err
+	}
+	s.now = r.Clock.Now()
+	for name := range s.pods {
+		s.observations[name] = r.Instances.Observe(r.key(s, name))
+	}
+	s.view = buildView(s)
+	s.found.decision, s.found.planned = r.Plan(s.view), true
+	return s, nil
+}
+
+// followLag arranges to look at a cluster again while a replica has transactions to apply. On a busy cluster that is
+// most of the time, so a progress check is used if possible.
+func (r *Reconciler) followLag(s *scope) kube.Outcome {
+	out := s.watchLag()
+	if out == kube.Done() || r.triage.checks == nil || !s.isSteady() {
+		return out
+	}
+	r.triage.checks.AddAfter(client.ObjectKeyFromObject(s.cluster), kube.LagInterval)
+	return kube.Done()
+}
