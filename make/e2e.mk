@@ -129,6 +129,17 @@ bench-insight: ## Measure the cost of the database metrics against mysqld_export
 	go test -tags bench -count=1 -timeout 0 -v -run '^TestInsightBenchmark$$' ./internal/instance/instancetest \
 		-insight.seconds '$(INSIGHT_SECONDS)' -insight.rounds '$(INSIGHT_ROUNDS)' -insight.tables '$(INSIGHT_TABLES)'
 
+# FLEET_SIZES lists the numbers of clusters. FLEET_FLAGS passes further flags, such as -fleet.profiles=DIRECTORY.
+FLEET_SIZES ?= 100 1000
+FLEET_FLAGS ?=
+
+.PHONY: bench-fleet
+bench-fleet: ## Measure one operator with many simulated clusters and a real API server, on Linux (FLEET_SIZES=…).
+	$(GO_BUILD) -o bin/ ./cmd/manager
+	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; export KUBEBUILDER_ASSETS="$$assets"; \
+	go test -tags bench -count=1 -timeout 0 -v -run '^TestFleet$$' ./test/fleet \
+		-fleet.manager '$(CURDIR)/bin/manager' -fleet.sizes '$(FLEET_SIZES)' $(FLEET_FLAGS)
+
 .PHONY: cluster-kubeconfig
 cluster-kubeconfig:
 	@$(DEVCLUSTER) --name '$(DEVCLUSTER_NAME)' kubeconfig
