@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package compat
+
+import (
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/keelson-dev/mysql-operator/internal/monitoring"
+)
+
+var checkout = os.DirFS("../..")
+
+func records(t *testing.T) []Record {
+	t.Helper()
+	all, err := Records(checkout)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+func recordOf(t *testing.T, release string) Record {
+	t.Helper()
+	for _, r := range records(t) {
+		if r.Release == release {
+			return r
+		}
+	}
+	t.Fatalf("release %s has no record; run make release-record VERSION=%[1]s", release)
+	return Record{}
+}
+
+func surfaceOf(t *testing.T, tree fs.FS) []string {
+	t.Helper()
+	facts, err := Surface(tree)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return facts
+}
+
+// lost returns the facts of a release that a surface lacks. The tests of cmd/manager check the manager's flags.
+func lost(r Record, surface []string) []string {
+	return Missing(r.Facts, slices.Concat(surface, r.WithPrefix(ManagerPrefix)))
+}
+
+func TestSurfaceOfEarlierReleasesIsKept(t *testing.T) {
+	current := surfaceOf(t, checkout)
+	for _, r := range records(t) {
+		for _, fact := range lost(r, current) {
+			t.Errorf("removed or changed since %s: %s", r.Release, fact)
+		}
+	}
+}
+
+func TestEveryReleaseHasARecord(t *testing.T) {
+	text, err := fs.ReadFile(checkout, "make/olm.mk")
+	if err != nil {
+		t.Fatal(err)
+	}
+	releases := regexp.MustCompile(`(?m)^RELEASED := 0\.1\.0=\w+ (.+)$`).FindSubmatch(text) // 0.1.0 is deprecated
+	if releases == nil {
+		t.Fatal("make/olm.mk does not list the releases in RELEASED")
+	}
+	for release := range strings.FieldsSeq(string(releases[1])) {
+		number, _, _ := strings.Cut(release, "=")
+		if r := recordOf(t, number); len(r.Manifests) == 0 || len(r.WithPrefix(ManagerPrefix)) == 0 {
+			t.Errorf("the record of %s lacks manifests or flags", number)
+		}
+	}
+}
+
+// A name in the source code does not prove that a PrometheusRule gets the alert.
+func TestAlertsOfEarlierReleasesAreBuilt(t *testing.T) {
+	var built []string
+	cluster := monitoring.Cluster{Namespace: "shop", Name: "db", Replicas: 3}
+	for _, name := range monitoring.Names(slices.Concat(cluster.Alerts(), monitoring.OperatorAlerts())) {
+		built = append(built, "alert "+name)
+	}
+	for _, r := range records(t) {
+		for _, fact := range Missing(r.WithPrefix("alert "), built) {
+			t.Errorf("removed since %s: %s", r.Release, fact)
+		}
+	}
+}
+
+// edited is a checkout in which some files are replaced.
+type edited struct {
+	fs.FS
+	files fstest.MapFS
+}
+
+func (e edited) ReadFile(name string) ([]byte, error) {
+	if file := e.files[name]; file != nil {
+		return file.Data, nil
+	}
+	return fs.ReadFile(e.FS, name)
+}
+
+func TestBreakingChangesAreDetected(t *testing.T) {
+	const crd = "config/crd/bases/mysql.keelson.dev_mysqlclusters.yaml"
+	changes := []struct{ file, from, to, want string }{
+		{crd, " maxSize:", " maximumSize:", "crd MySQLCluster v1 .spec.storage.maxSize optional"},
+		{crd, "default: Reclone", "default: Manual", `.errantPolicy string, default "Reclone"`},
+		{crd, "- Preferred\n", "- Soft\n", `allows "Preferred"`},
+		{"api/v1/conditions.go", `"PrimaryOpen"`, `"Writable"`, `const ReasonPrimaryOpen Reason = "PrimaryOpen"`},
+		{"api/v1/mysqlcluster_types.go", "Replicas *int32", "Replicas *int64", "field MySQLClusterSpec.Replicas *int32"},
+		{"api/v1/applyconfiguration/api/v1/storagespec.go", ") WithSize(", ") SetSize(", "StorageSpecApplyConfiguration) WithSize("},
+		{"internal/naming/labels.go", `"/paused"`, `"/suspended"`, "annotation mysql.keelson.dev/paused"},
+		{"docs/reference/metrics.md", "| kind, result |", "| kind |", "metric mysql_operator_orders_total"},
+		{"docs/reference/events.md", "`PrimaryChanged`", "`NewPrimary`", "event PrimaryChanged Normal"},
+		{"internal/monitoring/alerts_instances.go", `"MySQLWritesHang"`, `"MySQLCommitsHang"`, "alert MySQLWritesHang"},
+		{chartDir + "/values.yaml", "\nnetworkPolicy:", "\npolicies:", "helm-value .networkPolicy.enabled"},
+	}
+	tree := edited{checkout, fstest.MapFS{}}
+	for _, c := range changes {
+		text, err := tree.ReadFile(c.file)
+		if err != nil || !strings.Contains(string(text), c.from) {
+			t.Fatalf("%s lacks %q: %v", c.file, c.from, err)
+		}
+		tree.files[c.file] = &fstest.MapFile{Data: []byte(strings.ReplaceAll(string(text), c.from, c.to))}
+	}
+	got := strings.Join(lost(recordOf(t, "0.2.0"), surfaceOf(t, tree)), "\n")
+	for _, c := range changes {
+		if !strings.Contains(got, c.want) {
+			t.Errorf("replacing %q with %q in %s did not report %q", c.from, c.to, c.file, c.want)
+		}
+	}
+}
