@@ -7,13 +7,18 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // Ask returns the stored marker and freshly read GTID sets. Callers decide from the reply what may be discarded, so it
 // never comes from a snapshot (HA rule A8).
-func (m *Manager) Ask(ctx context.Context, _ *wire.AskRequest) (*wire.AskReply, error) {
+func (m *Manager) Ask(ctx context.Context, request *wire.AskRequest) (*wire.AskReply, error) {
 	reply := &wire.AskReply{Instance: m.cfg.Instance, StopRequested: m.stopRequested()}
+	if request.GetInstance() == naming.IdentityBackup {
+		status := m.certs.Status()
+		reply.ServerFingerprint, reply.ServerAnchors = status.Fingerprint, status.Anchors
+	}
 	if m.quarantine != "" {
 		return reply, nil
 	}

@@ -138,10 +138,12 @@ func (m *Manager) snapshot(v view) *wire.Snapshot {
 		Volume: wireVolume(m.volume),
 	}
 	m.fillInbox(s)
+	s.ServerCertificate = &wire.ServerCertificate{}
 	if m.store == nil {
 		return s
 	}
 	rec, found := m.store.Get()
+	s.ServerCertificate = wireServerCertificate(m.certs.Status(), v, rec.Order)
 	if found {
 		s.Marker = rec.Wire(m.cfg.BootID)
 	}

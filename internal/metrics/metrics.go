@@ -66,7 +66,7 @@ func New(registry prometheus.Registerer) (*Operator, error) {
 			Name: prefix + "cluster_reconcile_failing", Help: "Whether the last reconcile of the cluster had an error.",
 		}, byCluster),
 		expiry: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: prefix + "cluster_certificate_expiry_timestamp_seconds", Help: "When the first certificate of an instance expires.",
+			Name: prefix + "cluster_certificate_expiry_timestamp_seconds", Help: "When the first certificate of an instance expires, including the one from spec.tls.secretRef.",
 		}, byCluster),
 	}
 	for _, c := range []prometheus.Collector{

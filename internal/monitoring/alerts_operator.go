@@ -12,7 +12,7 @@ func (c Cluster) operationAlerts() []Alert {
 			Name: "MySQLCertificateExpiring", For: "0m", Severity: severityWarning,
 			Expr:        "min(" + c.ofOperator("mysql_operator_cluster_certificate_expiry_timestamp_seconds{SCOPE}") + ") - time() < 21 * 86400",
 			Summary:     "A certificate of " + c.id() + " expires within 21 days.",
-			Description: "Replication and failover stop working when it expires. The condition CertificatesValid says why it is not renewed.",
+			Description: "Clients or replicas cannot connect once it expires. See the conditions CertificatesValid and ServerCertificateReady.",
 		},
 		{
 			Name: "MySQLReconcileFailing", For: "15m", Severity: severityWarning,

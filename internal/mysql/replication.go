@@ -34,6 +34,8 @@ type Source struct {
 	First bool
 	// CA, Cert and Key are files for mutual TLS with the source.
 	CA, Cert, Key string
+	// AnyHostName verifies the source's certificate against CA only, and not against Host.
+	AnyHostName bool
 }
 
 // ConfigureSource points the stopped receiver at a source. The applier must keep running: with both threads stopped,
@@ -50,8 +52,12 @@ func (s *Server) ConfigureSource(ctx context.Context, src Source) error {
 	}
 	fmt.Fprintf(&b, `, SOURCE_CONNECT_RETRY = %d, SOURCE_RETRY_COUNT = %d, SOURCE_HEARTBEAT_PERIOD = %d`,
 		sourceRetry, retries, heartbeat)
-	fmt.Fprintf(&b, `, SOURCE_SSL = 1, SOURCE_SSL_VERIFY_SERVER_CERT = 1, SOURCE_SSL_CA = %s, SOURCE_SSL_CERT = %s, SOURCE_SSL_KEY = %s`,
-		quote(src.CA), quote(src.Cert), quote(src.Key))
+	verifyName := 1
+	if src.AnyHostName {
+		verifyName = 0
+	}
+	fmt.Fprintf(&b, `, SOURCE_SSL = 1, SOURCE_SSL_VERIFY_SERVER_CERT = %d, SOURCE_SSL_CA = %s, SOURCE_SSL_CERT = %s, SOURCE_SSL_KEY = %s`,
+		verifyName, quote(src.CA), quote(src.Cert), quote(src.Key))
 	return s.exec(ctx, "configure source", b.String())
 }
 

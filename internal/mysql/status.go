@@ -77,6 +77,8 @@ type Channel struct {
 	SourcePort int
 	SourceUser string
 	SourceUUID string
+	// AnyHostName is true if the source's certificate need not name SourceHost.
+	AnyHostName bool
 
 	Receiver      Receiver
 	Applier       bool
@@ -300,6 +302,7 @@ func channel(row map[string]sql.NullString) (Channel, error) {
 		Receiver: Receiver(row["Replica_IO_Running"].String), Applier: row["Replica_SQL_Running"].String == "Yes",
 		Received: received, ReceiverErrno: errno, ReceiverError: withoutAttempt(row["Last_IO_Error"].String),
 		ApplierError: row["Last_SQL_Error"].String, LagSeconds: lag, Filtered: isFiltered(row),
+		AnyHostName: row["Source_SSL_Verify_Server_Cert"].String == "No",
 	}, nil
 }
 

@@ -42,6 +42,7 @@ func objectRows() map[string]row {
 		"an exception outside the block": {
 			withSpec("networkPolicy: {clients: [{ipBlock: {cidr: 10.0.0.0/8, except: [11.0.0.0/16]}}]}"), clients + ".ipBlock.except[0]", messageExcept,
 		},
+		"the operator's TLS Secret": {withSpec("tls: {secretRef: {name: db-tls}}"), "spec.tls.secretRef.name", messageOwnTLSSecret},
 		"a DNS name with a port":    {withSpec("tls: {extraDNSNames: ['db.example.com:3306']}"), "spec.tls.extraDNSNames[0]", messageDNSName},
 		"a DNS name beyond ASCII":   {withSpec("tls: {extraDNSNames: [bücher.example]}"), "spec.tls.extraDNSNames[0]", messageDNSName},
 		"an IP address as DNS name": {withSpec("tls: {extraDNSNames: [203.0.113.7]}"), "spec.tls.extraDNSNames[0]", messageIPAddress},

@@ -30,6 +30,7 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 		validateConfig(&c.Spec.MySQL, spec.Child("mysql")),
 		validateBootstrap(c.Spec.Bootstrap, spec.Child("bootstrap")),
 		validateObjects(&c.Spec, spec),
+		validateTLSSecret(c.Name, c.Spec.TLS.SecretRef, spec.Child("tls", "secretRef")),
 		validatePullSecrets(&c.Spec, spec.Child("imagePullSecrets")),
 		validatePodTemplate(c.Name, c.Spec.PodTemplate, spec.Child("podTemplate")),
 		validatePolicy(c.Spec.DeletionPolicy, spec.Child("deletionPolicy")),

@@ -67,6 +67,10 @@ func examples() map[string]proto.Message {
 			Instance: "db-0", State: wire.State_STATE_RUNNING,
 			Drift: &wire.Drift{RevertedAtMilliseconds: 1767225600000, Variables: []string{`wait_timeout from "1" to "60"`}},
 		},
+		"snapshot-certificate": &wire.Snapshot{
+			Instance: "db-0", ServerCertificate: &wire.ServerCertificate{Revision: "0a1b", Fingerprint: "2c3d", Refusal: "key too small"},
+		},
+		"answer-certificate": &wire.AskReply{Instance: "db-0", ServerFingerprint: "2c3d", ServerAnchors: []byte("PEM")},
 		"snapshot-full": &wire.Snapshot{
 			Instance: "db-0", State: wire.State_STATE_RUNNING, Volume: &wire.Volume{SizeBytes: 10 << 30, UsedBytes: 10 << 30, Slow: true},
 			Hang: &wire.Hang{Kind: wire.HangKind_HANG_KIND_DISK, Milliseconds: 3000, Why: "the volume takes no writes: no space left on device", Full: true},

@@ -984,13 +984,14 @@ type Snapshot struct {
 	Hang             *Hang `protobuf:"bytes,25,opt,name=hang,proto3" json:"hang,omitempty"` // absent unless mysqld hangs
 	// out_of_memory_at is when the kernel last OOM-killed mysqld, in Unix seconds; 0 if not since the manager started. If
 	// the whole container is killed, the pod's status reports it instead.
-	OutOfMemoryAt int64   `protobuf:"varint,26,opt,name=out_of_memory_at,json=outOfMemoryAt,proto3" json:"out_of_memory_at,omitempty"`
-	MysqldExits   int64   `protobuf:"varint,29,opt,name=mysqld_exits,json=mysqldExits,proto3" json:"mysqld_exits,omitempty"` // how often mysqld has exited since the manager started; releases before 0.3.0 report 0
-	Volume        *Volume `protobuf:"bytes,27,opt,name=volume,proto3" json:"volume,omitempty"`                               // absent until first measured
-	BackupLease   bool    `protobuf:"varint,28,opt,name=backup_lease,json=backupLease,proto3" json:"backup_lease,omitempty"` // with lending: the recipient is a backup, which an instance that needs a clone pre-empts
-	Drift         *Drift  `protobuf:"bytes,32,opt,name=drift,proto3" json:"drift,omitempty"`                                 // the latest; absent if there was none since the manager started
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	OutOfMemoryAt     int64              `protobuf:"varint,26,opt,name=out_of_memory_at,json=outOfMemoryAt,proto3" json:"out_of_memory_at,omitempty"`
+	MysqldExits       int64              `protobuf:"varint,29,opt,name=mysqld_exits,json=mysqldExits,proto3" json:"mysqld_exits,omitempty"`                  // how often mysqld has exited since the manager started; releases before 0.3.0 report 0
+	Volume            *Volume            `protobuf:"bytes,27,opt,name=volume,proto3" json:"volume,omitempty"`                                                // absent until first measured
+	BackupLease       bool               `protobuf:"varint,28,opt,name=backup_lease,json=backupLease,proto3" json:"backup_lease,omitempty"`                  // with lending: the recipient is a backup, which an instance that needs a clone pre-empts
+	Drift             *Drift             `protobuf:"bytes,32,opt,name=drift,proto3" json:"drift,omitempty"`                                                  // the latest; absent if there was none since the manager started
+	ServerCertificate *ServerCertificate `protobuf:"bytes,40,opt,name=server_certificate,json=serverCertificate,proto3" json:"server_certificate,omitempty"` // releases before 0.3.0 do not send it
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *Snapshot) Reset() {
@@ -1219,6 +1220,74 @@ func (x *Snapshot) GetDrift() *Drift {
 	return nil
 }
 
+func (x *Snapshot) GetServerCertificate() *ServerCertificate {
+	if x != nil {
+		return x.ServerCertificate
+	}
+	return nil
+}
+
+// ServerCertificate is an instance's use of the certificate from spec.tls.secretRef.
+type ServerCertificate struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Revision      string                 `protobuf:"bytes,1,opt,name=revision,proto3" json:"revision,omitempty"`       // identifies the loaded certificate and CAs; empty if there are none
+	Fingerprint   string                 `protobuf:"bytes,2,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"` // SHA-256 of the certificate that mysqld presents; empty for the operator's
+	Refusal       string                 `protobuf:"bytes,3,opt,name=refusal,proto3" json:"refusal,omitempty"`         // why mysqld did not load the certificate
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ServerCertificate) Reset() {
+	*x = ServerCertificate{}
+	mi := &file_wire_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ServerCertificate) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ServerCertificate) ProtoMessage() {}
+
+func (x *ServerCertificate) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ServerCertificate.ProtoReflect.Descriptor instead.
+func (*ServerCertificate) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *ServerCertificate) GetRevision() string {
+	if x != nil {
+		return x.Revision
+	}
+	return ""
+}
+
+func (x *ServerCertificate) GetFingerprint() string {
+	if x != nil {
+		return x.Fingerprint
+	}
+	return ""
+}
+
+func (x *ServerCertificate) GetRefusal() string {
+	if x != nil {
+		return x.Refusal
+	}
+	return ""
+}
+
 // Drift describes manual changes of variables that the instance has reverted.
 type Drift struct {
 	state                  protoimpl.MessageState `protogen:"open.v1"`
@@ -1230,7 +1299,7 @@ type Drift struct {
 
 func (x *Drift) Reset() {
 	*x = Drift{}
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1242,7 +1311,7 @@ func (x *Drift) String() string {
 func (*Drift) ProtoMessage() {}
 
 func (x *Drift) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1255,7 +1324,7 @@ func (x *Drift) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drift.ProtoReflect.Descriptor instead.
 func (*Drift) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{10}
+	return file_wire_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Drift) GetRevertedAtMilliseconds() int64 {
@@ -1284,7 +1353,7 @@ type Volume struct {
 
 func (x *Volume) Reset() {
 	*x = Volume{}
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1296,7 +1365,7 @@ func (x *Volume) String() string {
 func (*Volume) ProtoMessage() {}
 
 func (x *Volume) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1309,7 +1378,7 @@ func (x *Volume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Volume.ProtoReflect.Descriptor instead.
 func (*Volume) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{11}
+	return file_wire_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Volume) GetSizeBytes() int64 {
@@ -1346,7 +1415,7 @@ type Hang struct {
 
 func (x *Hang) Reset() {
 	*x = Hang{}
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1358,7 +1427,7 @@ func (x *Hang) String() string {
 func (*Hang) ProtoMessage() {}
 
 func (x *Hang) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1371,7 +1440,7 @@ func (x *Hang) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hang.ProtoReflect.Descriptor instead.
 func (*Hang) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{12}
+	return file_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Hang) GetKind() HangKind {
@@ -1436,7 +1505,7 @@ type Marker struct {
 
 func (x *Marker) Reset() {
 	*x = Marker{}
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1448,7 +1517,7 @@ func (x *Marker) String() string {
 func (*Marker) ProtoMessage() {}
 
 func (x *Marker) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1461,7 +1530,7 @@ func (x *Marker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marker.ProtoReflect.Descriptor instead.
 func (*Marker) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{13}
+	return file_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Marker) GetClusterUid() string {
@@ -1609,7 +1678,7 @@ type GTIDs struct {
 
 func (x *GTIDs) Reset() {
 	*x = GTIDs{}
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1621,7 +1690,7 @@ func (x *GTIDs) String() string {
 func (*GTIDs) ProtoMessage() {}
 
 func (x *GTIDs) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1634,7 +1703,7 @@ func (x *GTIDs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GTIDs.ProtoReflect.Descriptor instead.
 func (*GTIDs) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{14}
+	return file_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *GTIDs) GetExecuted() string {
@@ -1710,7 +1779,7 @@ type Server struct {
 
 func (x *Server) Reset() {
 	*x = Server{}
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1722,7 +1791,7 @@ func (x *Server) String() string {
 func (*Server) ProtoMessage() {}
 
 func (x *Server) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1735,7 +1804,7 @@ func (x *Server) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Server.ProtoReflect.Descriptor instead.
 func (*Server) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{15}
+	return file_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Server) GetStartId() string {
@@ -1946,7 +2015,7 @@ type Hearsay struct {
 
 func (x *Hearsay) Reset() {
 	*x = Hearsay{}
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1958,7 +2027,7 @@ func (x *Hearsay) String() string {
 func (*Hearsay) ProtoMessage() {}
 
 func (x *Hearsay) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1971,7 +2040,7 @@ func (x *Hearsay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hearsay.ProtoReflect.Descriptor instead.
 func (*Hearsay) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{16}
+	return file_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Hearsay) GetLacking() []string {
@@ -2000,7 +2069,7 @@ type CloneProgress struct {
 
 func (x *CloneProgress) Reset() {
 	*x = CloneProgress{}
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2012,7 +2081,7 @@ func (x *CloneProgress) String() string {
 func (*CloneProgress) ProtoMessage() {}
 
 func (x *CloneProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2025,7 +2094,7 @@ func (x *CloneProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloneProgress.ProtoReflect.Descriptor instead.
 func (*CloneProgress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{17}
+	return file_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *CloneProgress) GetDonor() string {
@@ -2065,7 +2134,7 @@ type AskRequest struct {
 
 func (x *AskRequest) Reset() {
 	*x = AskRequest{}
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2077,7 +2146,7 @@ func (x *AskRequest) String() string {
 func (*AskRequest) ProtoMessage() {}
 
 func (x *AskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2090,7 +2159,7 @@ func (x *AskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRequest.ProtoReflect.Descriptor instead.
 func (*AskRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{18}
+	return file_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AskRequest) GetInstance() string {
@@ -2110,13 +2179,17 @@ type AskReply struct {
 	// locked lists the replication accounts that are locked.
 	Locked        []string `protobuf:"bytes,5,rep,name=locked,proto3" json:"locked,omitempty"`
 	StopRequested bool     `protobuf:"varint,6,opt,name=stop_requested,json=stopRequested,proto3" json:"stop_requested,omitempty"` // SIGTERM was received; releases before 0.3.0 do not send it
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// server_fingerprint is ServerCertificate.fingerprint, and server_anchors holds the PEM CAs that verify that
+	// certificate. Only backup pods get them.
+	ServerFingerprint string `protobuf:"bytes,7,opt,name=server_fingerprint,json=serverFingerprint,proto3" json:"server_fingerprint,omitempty"`
+	ServerAnchors     []byte `protobuf:"bytes,8,opt,name=server_anchors,json=serverAnchors,proto3" json:"server_anchors,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2128,7 +2201,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2141,7 +2214,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{19}
+	return file_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *AskReply) GetInstance() string {
@@ -2186,6 +2259,20 @@ func (x *AskReply) GetStopRequested() bool {
 	return false
 }
 
+func (x *AskReply) GetServerFingerprint() string {
+	if x != nil {
+		return x.ServerFingerprint
+	}
+	return ""
+}
+
+func (x *AskReply) GetServerAnchors() []byte {
+	if x != nil {
+		return x.ServerAnchors
+	}
+	return nil
+}
+
 type LendCloneRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Recipient     string                 `protobuf:"bytes,1,opt,name=recipient,proto3" json:"recipient,omitempty"`
@@ -2195,7 +2282,7 @@ type LendCloneRequest struct {
 
 func (x *LendCloneRequest) Reset() {
 	*x = LendCloneRequest{}
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2207,7 +2294,7 @@ func (x *LendCloneRequest) String() string {
 func (*LendCloneRequest) ProtoMessage() {}
 
 func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2220,7 +2307,7 @@ func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneRequest.ProtoReflect.Descriptor instead.
 func (*LendCloneRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20}
+	return file_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *LendCloneRequest) GetRecipient() string {
@@ -2241,7 +2328,7 @@ type LendCloneReply struct {
 
 func (x *LendCloneReply) Reset() {
 	*x = LendCloneReply{}
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2253,7 +2340,7 @@ func (x *LendCloneReply) String() string {
 func (*LendCloneReply) ProtoMessage() {}
 
 func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2266,7 +2353,7 @@ func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneReply.ProtoReflect.Descriptor instead.
 func (*LendCloneReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{21}
+	return file_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *LendCloneReply) GetReady() bool {
@@ -2293,7 +2380,7 @@ type CommitEmptyRequest struct {
 
 func (x *CommitEmptyRequest) Reset() {
 	*x = CommitEmptyRequest{}
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2305,7 +2392,7 @@ func (x *CommitEmptyRequest) String() string {
 func (*CommitEmptyRequest) ProtoMessage() {}
 
 func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2318,7 +2405,7 @@ func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyRequest.ProtoReflect.Descriptor instead.
 func (*CommitEmptyRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{22}
+	return file_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *CommitEmptyRequest) GetClusterUid() string {
@@ -2343,7 +2430,7 @@ type CommitEmptyReply struct {
 
 func (x *CommitEmptyReply) Reset() {
 	*x = CommitEmptyReply{}
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2355,7 +2442,7 @@ func (x *CommitEmptyReply) String() string {
 func (*CommitEmptyReply) ProtoMessage() {}
 
 func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2368,7 +2455,7 @@ func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyReply.ProtoReflect.Descriptor instead.
 func (*CommitEmptyReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{23}
+	return file_wire_proto_rawDescGZIP(), []int{24}
 }
 
 var File_wire_proto protoreflect.FileDescriptor
@@ -2438,7 +2525,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x05drain\x18\x0f \x01(\bR\x05drain\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\x98\b\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xeb\b\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -2469,8 +2556,13 @@ const file_wire_proto_rawDesc = "" +
 	"\fmysqld_exits\x18\x1d \x01(\x03R\vmysqldExits\x12/\n" +
 	"\x06volume\x18\x1b \x01(\v2\x17.keelson.wire.v1.VolumeR\x06volume\x12!\n" +
 	"\fbackup_lease\x18\x1c \x01(\bR\vbackupLease\x12,\n" +
-	"\x05drift\x18  \x01(\v2\x16.keelson.wire.v1.DriftR\x05driftB\t\n" +
-	"\a_errant\"_\n" +
+	"\x05drift\x18  \x01(\v2\x16.keelson.wire.v1.DriftR\x05drift\x12Q\n" +
+	"\x12server_certificate\x18( \x01(\v2\".keelson.wire.v1.ServerCertificateR\x11serverCertificateB\t\n" +
+	"\a_errant\"k\n" +
+	"\x11ServerCertificate\x12\x1a\n" +
+	"\brevision\x18\x01 \x01(\tR\brevision\x12 \n" +
+	"\vfingerprint\x18\x02 \x01(\tR\vfingerprint\x12\x18\n" +
+	"\arefusal\x18\x03 \x01(\tR\arefusal\"_\n" +
 	"\x05Drift\x128\n" +
 	"\x18reverted_at_milliseconds\x18\x01 \x01(\x03R\x16revertedAtMilliseconds\x12\x1c\n" +
 	"\tvariables\x18\x02 \x03(\tR\tvariables\"Z\n" +
@@ -2555,7 +2647,7 @@ const file_wire_proto_rawDesc = "" +
 	"\bestimate\x18\x04 \x01(\x03R\bestimate\"(\n" +
 	"\n" +
 	"AskRequest\x12\x1a\n" +
-	"\binstance\x18\x01 \x01(\tR\binstance\"\xe3\x01\n" +
+	"\binstance\x18\x01 \x01(\tR\binstance\"\xb9\x02\n" +
 	"\bAskReply\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12/\n" +
 	"\x06marker\x18\x02 \x01(\v2\x17.keelson.wire.v1.MarkerR\x06marker\x12*\n" +
@@ -2563,7 +2655,9 @@ const file_wire_proto_rawDesc = "" +
 	"\vsource_uuid\x18\x04 \x01(\tR\n" +
 	"sourceUuid\x12\x16\n" +
 	"\x06locked\x18\x05 \x03(\tR\x06locked\x12%\n" +
-	"\x0estop_requested\x18\x06 \x01(\bR\rstopRequested\"0\n" +
+	"\x0estop_requested\x18\x06 \x01(\bR\rstopRequested\x12-\n" +
+	"\x12server_fingerprint\x18\a \x01(\tR\x11serverFingerprint\x12%\n" +
+	"\x0eserver_anchors\x18\b \x01(\fR\rserverAnchors\"0\n" +
 	"\x10LendCloneRequest\x12\x1c\n" +
 	"\trecipient\x18\x01 \x01(\tR\trecipient\"\xae\x01\n" +
 	"\x0eLendCloneReply\x12\x14\n" +
@@ -2631,7 +2725,7 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_wire_proto_goTypes = []any{
 	(Role)(0),                  // 0: keelson.wire.v1.Role
 	(State)(0),                 // 1: keelson.wire.v1.State
@@ -2647,25 +2741,26 @@ var file_wire_proto_goTypes = []any{
 	(*RoleOrder)(nil),          // 11: keelson.wire.v1.RoleOrder
 	(*RewindOrder)(nil),        // 12: keelson.wire.v1.RewindOrder
 	(*Snapshot)(nil),           // 13: keelson.wire.v1.Snapshot
-	(*Drift)(nil),              // 14: keelson.wire.v1.Drift
-	(*Volume)(nil),             // 15: keelson.wire.v1.Volume
-	(*Hang)(nil),               // 16: keelson.wire.v1.Hang
-	(*Marker)(nil),             // 17: keelson.wire.v1.Marker
-	(*GTIDs)(nil),              // 18: keelson.wire.v1.GTIDs
-	(*Server)(nil),             // 19: keelson.wire.v1.Server
-	(*Hearsay)(nil),            // 20: keelson.wire.v1.Hearsay
-	(*CloneProgress)(nil),      // 21: keelson.wire.v1.CloneProgress
-	(*AskRequest)(nil),         // 22: keelson.wire.v1.AskRequest
-	(*AskReply)(nil),           // 23: keelson.wire.v1.AskReply
-	(*LendCloneRequest)(nil),   // 24: keelson.wire.v1.LendCloneRequest
-	(*LendCloneReply)(nil),     // 25: keelson.wire.v1.LendCloneReply
-	(*CommitEmptyRequest)(nil), // 26: keelson.wire.v1.CommitEmptyRequest
-	(*CommitEmptyReply)(nil),   // 27: keelson.wire.v1.CommitEmptyReply
-	nil,                        // 28: keelson.wire.v1.Order.AddressesEntry
-	nil,                        // 29: keelson.wire.v1.LendCloneReply.SettingsEntry
+	(*ServerCertificate)(nil),  // 14: keelson.wire.v1.ServerCertificate
+	(*Drift)(nil),              // 15: keelson.wire.v1.Drift
+	(*Volume)(nil),             // 16: keelson.wire.v1.Volume
+	(*Hang)(nil),               // 17: keelson.wire.v1.Hang
+	(*Marker)(nil),             // 18: keelson.wire.v1.Marker
+	(*GTIDs)(nil),              // 19: keelson.wire.v1.GTIDs
+	(*Server)(nil),             // 20: keelson.wire.v1.Server
+	(*Hearsay)(nil),            // 21: keelson.wire.v1.Hearsay
+	(*CloneProgress)(nil),      // 22: keelson.wire.v1.CloneProgress
+	(*AskRequest)(nil),         // 23: keelson.wire.v1.AskRequest
+	(*AskReply)(nil),           // 24: keelson.wire.v1.AskReply
+	(*LendCloneRequest)(nil),   // 25: keelson.wire.v1.LendCloneRequest
+	(*LendCloneReply)(nil),     // 26: keelson.wire.v1.LendCloneReply
+	(*CommitEmptyRequest)(nil), // 27: keelson.wire.v1.CommitEmptyRequest
+	(*CommitEmptyReply)(nil),   // 28: keelson.wire.v1.CommitEmptyReply
+	nil,                        // 29: keelson.wire.v1.Order.AddressesEntry
+	nil,                        // 30: keelson.wire.v1.LendCloneReply.SettingsEntry
 }
 var file_wire_proto_depIdxs = []int32{
-	28, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
+	29, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
 	13, // 1: keelson.wire.v1.OrderReply.snapshot:type_name -> keelson.wire.v1.Snapshot
 	5,  // 2: keelson.wire.v1.InitializeOrder.order:type_name -> keelson.wire.v1.Order
 	9,  // 3: keelson.wire.v1.InitializeOrder.restore:type_name -> keelson.wire.v1.RestoreSource
@@ -2677,43 +2772,44 @@ var file_wire_proto_depIdxs = []int32{
 	7,  // 9: keelson.wire.v1.RoleOrder.replaces:type_name -> keelson.wire.v1.Member
 	5,  // 10: keelson.wire.v1.RewindOrder.order:type_name -> keelson.wire.v1.Order
 	1,  // 11: keelson.wire.v1.Snapshot.state:type_name -> keelson.wire.v1.State
-	17, // 12: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
-	18, // 13: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
-	19, // 14: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
-	21, // 15: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
-	16, // 16: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
-	15, // 17: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
-	14, // 18: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
-	2,  // 19: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
-	0,  // 20: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
-	7,  // 21: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
-	7,  // 22: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
-	20, // 23: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
-	3,  // 24: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
-	17, // 25: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
-	18, // 26: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
-	29, // 27: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
-	4,  // 28: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
-	8,  // 29: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
-	10, // 30: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
-	11, // 31: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
-	12, // 32: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
-	22, // 33: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
-	24, // 34: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
-	26, // 35: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
-	13, // 36: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
-	6,  // 37: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
-	6,  // 38: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
-	6,  // 39: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
-	6,  // 40: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
-	23, // 41: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
-	25, // 42: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
-	27, // 43: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
-	36, // [36:44] is the sub-list for method output_type
-	28, // [28:36] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	18, // 12: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
+	19, // 13: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
+	20, // 14: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
+	22, // 15: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
+	17, // 16: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
+	16, // 17: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
+	15, // 18: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
+	14, // 19: keelson.wire.v1.Snapshot.server_certificate:type_name -> keelson.wire.v1.ServerCertificate
+	2,  // 20: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
+	0,  // 21: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
+	7,  // 22: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
+	7,  // 23: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
+	21, // 24: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
+	3,  // 25: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
+	18, // 26: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
+	19, // 27: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
+	30, // 28: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
+	4,  // 29: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
+	8,  // 30: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
+	10, // 31: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
+	11, // 32: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
+	12, // 33: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
+	23, // 34: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
+	25, // 35: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
+	27, // 36: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
+	13, // 37: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
+	6,  // 38: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
+	6,  // 39: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
+	6,  // 40: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
+	6,  // 41: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
+	24, // 42: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
+	26, // 43: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
+	28, // 44: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
+	37, // [37:45] is the sub-list for method output_type
+	29, // [29:37] is the sub-list for method input_type
+	29, // [29:29] is the sub-list for extension type_name
+	29, // [29:29] is the sub-list for extension extendee
+	0,  // [0:29] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -2728,7 +2824,7 @@ func file_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   26,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

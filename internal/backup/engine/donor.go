@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -102,6 +103,9 @@ func (b clusterBackup) leaseDonor(ctx context.Context, name string, committed gt
 		return donor{}, err
 	}
 	if err = d.catchUp(ctx, committed); err == nil {
+		err = b.client.WriteCAFile(ctx, d.Instance, b.donorCAFile())
+	}
+	if err == nil {
 		d.lease, err = b.client.Lease(ctx, d.Instance)
 	}
 	if err != nil {
@@ -109,6 +113,9 @@ func (b clusterBackup) leaseDonor(ctx context.Context, name string, committed gt
 	}
 	return d, nil
 }
+
+// donorCAFile returns the file with the CAs that verify the leased donor.
+func (b clusterBackup) donorCAFile() string { return filepath.Join(b.Task.WorkDir, "donor-ca.crt") }
 
 // catchUp polls instead of waiting in the server, so that no statement outlasts the connection's read timeout.
 func (d donor) catchUp(ctx context.Context, committed gtid.Set) error {

@@ -63,7 +63,7 @@ func (b clusterBackup) logical(ctx context.Context, manifest *plan.Manifest) err
 		head, err = b.dump(ctx, b.upload, manifest, login{
 			password: credentials.BackupPassword,
 			options: append(tcpOptions(d.Host, d.MySQLPort, naming.AccountBackup), "--ssl-mode=VERIFY_CA",
-				"--ssl-ca="+credentials.CAFile, "--ssl-cert="+credentials.CertFile, "--ssl-key="+credentials.KeyFile),
+				"--ssl-ca="+b.donorCAFile(), "--ssl-cert="+credentials.CertFile, "--ssl-key="+credentials.KeyFile),
 		}, []string{"--set-gtid-purged=COMMENTED", "--all-databases"})
 		return err
 	})

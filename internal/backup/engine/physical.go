@@ -61,7 +61,7 @@ func (b clusterBackup) clone(ctx context.Context, directory string, manifest *pl
 	// A recipient must have every plugin that is active on the donor.
 	recipient, err := b.Programs.Start(ctx, scratch, append(flags,
 		"--plugin-load-add=mysql_clone.so;semisync_source.so;semisync_replica.so",
-		"--clone-ssl-ca="+credentials.CAFile, "--clone-ssl-cert="+credentials.CertFile, "--clone-ssl-key="+credentials.KeyFile)...)
+		"--clone-ssl-ca="+b.donorCAFile(), "--clone-ssl-cert="+credentials.CertFile, "--clone-ssl-key="+credentials.KeyFile)...)
 	if err != nil {
 		return err
 	}

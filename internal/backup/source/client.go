@@ -84,6 +84,7 @@ func (c *Client) Login(instance task.Instance, account string) (Login, error) {
 	config := c.managerTLS(instance)
 	// The cluster's tls_version may exclude TLS 1.3.
 	config.MinVersion, config.NextProtos = tls.VersionTLS12, nil
+	config.VerifyConnection = c.acceptUserCertificate(instance, config.VerifyConnection)
 	address := net.JoinHostPort(instance.Host, strconv.Itoa(instance.MySQLPort))
 	return Login{Address: address, User: account, Password: password, TLS: config}, nil
 }

@@ -69,6 +69,11 @@ func (c *Client) discard(instance task.Instance, conn *grpc.ClientConn) {
 
 // ask returns the marker of an instance of this timeline.
 func (c *Client) ask(ctx context.Context, instance task.Instance) (*wire.Marker, error) {
+	reply, err := c.askReply(ctx, instance)
+	return reply.GetMarker(), err
+}
+
+func (c *Client) askReply(ctx context.Context, instance task.Instance) (*wire.AskReply, error) {
 	conn, err := c.manager(instance)
 	if err != nil {
 		return nil, managerError(instance, err)
@@ -83,7 +88,7 @@ func (c *Client) ask(ctx context.Context, instance task.Instance) (*wire.Marker,
 	if uid := reply.GetMarker().GetClusterUid(); uid != c.timeline {
 		return nil, fmt.Errorf("instance %s has cluster UID %q instead of %q", instance.Name, uid, c.timeline)
 	}
-	return reply.GetMarker(), nil
+	return reply, nil
 }
 
 func managerError(instance task.Instance, err error) error {

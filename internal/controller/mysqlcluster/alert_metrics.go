@@ -4,7 +4,6 @@ package mysqlcluster
 
 import (
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
+	"github.com/keelson-dev/mysql-operator/internal/pki/servercert"
 )
 
 // exportFailure records whether a reconcile failed. The outcome alone does not show it, because a step that waits hides
@@ -28,7 +28,7 @@ func (r *Reconciler) exportFailure(s *scope, out kube.Outcome) {
 // exportCertificateExpiry records when the first certificate in the stored TLS Secret expires. That includes the CA,
 // because no certificate outlives its CA. ca.crt itself is skipped: it may still hold a CA that is being replaced.
 func (r *Reconciler) exportCertificateExpiry(s *scope, stored *corev1.Secret) {
-	var first time.Time
+	_, first := servercert.Describe(stored.Data[naming.KeyServerCertificate])
 	for key, text := range stored.Data {
 		if key == naming.KeyCACert || !strings.HasSuffix(key, naming.CertKey("")) {
 			continue

@@ -48,6 +48,7 @@ type Reconciler struct {
 	drift       recordedDrift
 	preflights  preflightCache
 	triage      triage
+	userSecrets userSecrets
 }
 
 // step is one step of a reconcile. Its name is the phase in the logs.

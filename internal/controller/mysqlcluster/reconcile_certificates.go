@@ -50,7 +50,10 @@ func (r *Reconciler) reconcileCertificates(ctx context.Context, s *scope) kube.O
 	if err != nil {
 		return kube.Retry(err)
 	}
-	return r.storeCertificates(ctx, s, data, issued)
+	if _, err := r.addServerCertificate(ctx, s, live, data); err != nil {
+		return kube.Retry(err)
+	}
+	return r.storeCertificates(ctx, s, data, issued).Merge(s.found.serverCertificate.outcome())
 }
 
 // renewCertificates only renews existing certificates, for a cluster that is paused or has an invalid spec. Without it,
@@ -63,10 +66,14 @@ func (r *Reconciler) renewCertificates(ctx context.Context, s *scope) kube.Outco
 	r.exportCertificateExpiry(s, live)
 	have := slices.DeleteFunc(s.certifiedNames(), func(name string) bool { return live.Data[naming.CertKey(name)] == nil })
 	data, issued, err := issueAll(s, have, live)
-	if err != nil || len(issued) == 0 {
-		return kube.From(err)
+	if err != nil {
+		return kube.Retry(err)
 	}
-	return r.storeCertificates(ctx, s, data, issued)
+	changed, err := r.addServerCertificate(ctx, s, live, data)
+	if err != nil || len(issued) == 0 && !changed {
+		return kube.From(err).Merge(s.found.serverCertificate.outcome())
+	}
+	return r.storeCertificates(ctx, s, data, issued).Merge(s.found.serverCertificate.outcome())
 }
 
 func (r *Reconciler) storeCertificates(ctx context.Context, s *scope, data map[string][]byte, issued []string) kube.Outcome {
@@ -222,6 +229,8 @@ func (r *Reconciler) loadCA(ctx context.Context, s *scope) kube.Outcome {
 	if err != nil {
 		return kube.Retry(err)
 	}
+	stored := storedServerState(trusted)
+	s.found.serverCertificate.clientCAs = stored.ClientCAs()
 	bundle, err := bundleOf(s, ca, trusted)
 	if err != nil {
 		return kube.Retry(err)

@@ -52,7 +52,7 @@ func (r *Reconciler) ensureAppSecret(ctx context.Context, s *scope) error {
 		return err
 	}
 	data, err := r.ensureSecret(ctx, s, naming.SecretApp(s.cluster.Name), []string{naming.KeyAppPassword}, func(kept map[string][]byte) *corev1ac.SecretApplyConfiguration {
-		data := resources.AppData(in, kept[naming.KeyAppPassword], s.secrets.clusterCA.bundle)
+		data := resources.AppData(in, kept[naming.KeyAppPassword], slices.Concat(s.secrets.clusterCA.bundle, s.found.serverCertificate.clientCAs))
 		return resources.RetainedSecret(s.in, naming.SecretApp(s.cluster.Name), data)
 	})
 	if n := len(data[naming.KeyAppPassword]); n > naming.MaxPassword {

@@ -57,7 +57,7 @@ func needsUserAction(reason mysqlv1.Reason) bool {
 		mysqlv1.ReasonImagePullFailed, mysqlv1.ReasonPodUnschedulable, mysqlv1.ReasonContainerFailing, mysqlv1.ReasonInvalidSpec,
 		mysqlv1.ReasonApplyFailed, mysqlv1.ReasonStorageGrowRefused, mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonExpiring, mysqlv1.ReasonCertificateInvalid,
 		mysqlv1.ReasonRestoreFailed, mysqlv1.ReasonStorageChangeRefused, mysqlv1.ReasonRolledBack, mysqlv1.ReasonPreflightFailed, mysqlv1.ReasonRolloutStalled,
-		mysqlv1.ReasonPodRefused,
+		mysqlv1.ReasonPodRefused, mysqlv1.ReasonCertificateRejected, mysqlv1.ReasonCertificateNeedsRestart,
 	}, reason)
 }
 
@@ -66,6 +66,7 @@ func needsUserAction(reason mysqlv1.Reason) bool {
 func conditionEvents(before, after []metav1.Condition) []events.Event {
 	recorded := []mysqlv1.ConditionType{
 		mysqlv1.ConditionAvailable, mysqlv1.ConditionReady, mysqlv1.ConditionUpToDate, mysqlv1.ConditionCertificatesValid,
+		mysqlv1.ConditionServerCertificateReady,
 	}
 	var out []events.Event
 	for _, c := range after {

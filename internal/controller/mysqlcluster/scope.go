@@ -73,6 +73,8 @@ type found struct {
 	connecting    bool   // the reconcile returned early to wait for streams
 	fastPath      bool   // the reconcile skipped everything except HA
 
+	serverCertificate serverCertificate
+
 	refusedPods map[string]string // why the API server refuses the pod, by instance
 }
 

@@ -45,7 +45,7 @@ func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 		Primary:            f.HA.Primary,
 		Instances:          instanceStatuses(s),
 		MySQL:              mysqlStatus(s),
-		Conditions:         s.cluster.Status.Conditions,
+		Conditions:         s.withServerCertificate(s.cluster.Status.Conditions),
 	}
 	if !f.Planned && f.Deleting == "" && s.cluster.Status.Phase != "" {
 		out.Phase = s.cluster.Status.Phase // it summarizes conditions that were left unchanged

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -17,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
+	"github.com/keelson-dev/mysql-operator/internal/pki/servercert"
 )
 
 const (
@@ -36,6 +39,9 @@ type Loader struct {
 	current   [3][]byte // the CA, certificate and key in use
 	checked   time.Time
 	reloadDue bool // mysqld has not loaded the current files yet
+	deferred  bool // the reload waits for mysqld to respond
+	user      userCertificate
+	status    atomic.Pointer[Status]
 }
 
 // NewLoader returns a Loader that has no certificates until Load succeeds.
@@ -46,7 +52,8 @@ func NewLoader(paths layout.Paths, identity pki.Identity, log logr.Logger) *Load
 // Refresh periodically loads renewed certificates and makes mysqld reload them. server is nil while mysqld does not
 // respond.
 func (l *Loader) Refresh(ctx context.Context, server *mysqld.Server) {
-	if time.Since(l.checked) < checkInterval {
+	urgent := l.awaitsUserCertificate(server) || l.deferred && server != nil
+	if !urgent && time.Since(l.checked) < checkInterval {
 		return
 	}
 	l.checked = time.Now()
@@ -55,12 +62,19 @@ func (l *Loader) Refresh(ctx context.Context, server *mysqld.Server) {
 		l.log.Error(err, "Failed to load certificates")
 	}
 	// The flag stays set until mysqld has the files, so that a failed or skipped reload is retried.
-	l.reloadDue = l.reloadDue || changed
-	if !l.reloadDue || server == nil {
+	l.reloadDue = l.reloadDue || changed || urgent
+	if l.reloadDue {
+		l.reloadOrDefer(ctx, server)
+	}
+}
+
+func (l *Loader) reloadOrDefer(ctx context.Context, server *mysqld.Server) {
+	if l.deferred = server == nil; l.deferred {
+		l.setStatus(l.user.wanted, "")
 		return
 	}
 	l.log.Info("Reloading certificates")
-	if err := server.DB.ReloadTLS(ctx); err != nil {
+	if err := l.reload(ctx, server); err != nil {
 		l.log.Error(err, "Failed to reload certificates")
 		return
 	}
@@ -77,16 +91,24 @@ func (l *Loader) Load() (changed bool, err error) {
 			return false, fmt.Errorf("read certificates: %w", err)
 		}
 	}
-	if bytes.Equal(files[0], l.current[0]) && bytes.Equal(files[1], l.current[1]) && bytes.Equal(files[2], l.current[2]) {
+	anchors, served, err := l.readUserFiles()
+	if err != nil {
+		return false, err
+	}
+	u, wanted := &l.user, servercert.Presented(served, time.Now())
+	before := [][]byte{l.current[0], l.current[1], l.current[2], u.anchors, u.mounted}
+	if wanted == u.wanted && slices.EqualFunc(before, [][]byte{files[0], files[1], files[2], anchors, served}, bytes.Equal) {
 		return false, nil
 	}
 	if err := l.store.Set(pki.Pair{CertPEM: files[1], KeyPEM: files[2]}, files[0]); err != nil {
 		return false, fmt.Errorf("load certificates: %w", err)
 	}
-	if err := l.copyForMysqld(files); err != nil {
+	// Only mysqld trusts the anchors. The manager's mutual TLS uses the store.
+	if err := l.copyForMysqld([3][]byte{slices.Concat(files[0], anchors), files[1], files[2]}); err != nil {
 		return false, err
 	}
-	l.current = files
+	l.current, u.anchors, u.mounted, u.wanted = files, anchors, served, wanted
+	l.setStatus(l.Status().Fingerprint, "")
 	return true, nil
 }
 

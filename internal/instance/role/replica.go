@@ -279,7 +279,13 @@ func (p *pass) pointsElsewhere(want Replica) bool {
 	}
 	refused := c.ReceiverErrno == erAccessDenied || c.ReceiverErrno == erAccountLocked
 	changed := want.Password != "" && p.Memory.configured != configKey(want) && (p.Memory.configured != "" || refused)
-	return changed && !p.losesReceived()
+	return (changed || p.verifiesDifferently(want)) && !p.losesReceived()
+}
+
+// verifiesDifferently reports whether the check of the source's host name must be switched on or off. Switching it on
+// can wait for the end of a donor lease.
+func (p *pass) verifiesDifferently(want Replica) bool {
+	return p.st.Channel.AnyHostName != want.AnyHostName && (want.AnyHostName || !want.Donor)
 }
 
 func (p *pass) hasSource(want Replica) bool {
@@ -332,7 +338,7 @@ func (p *pass) repoint(want Replica) error {
 		}
 		if err := p.DB.ConfigureSource(ctx, mysql.Source{
 			Host: want.Host, Port: want.Port, User: want.Account, Password: want.Password, First: first,
-			CA: want.CA, Cert: want.Cert, Key: want.Key,
+			CA: want.CA, Cert: want.Cert, Key: want.Key, AnyHostName: want.AnyHostName,
 		}); err != nil {
 			return err
 		}

@@ -43,6 +43,8 @@ type Replica struct {
 	Donor bool
 	// CA, Cert and Key are the receiver's TLS files.
 	CA, Cert, Key string
+	// AnyHostName is true if the source may present a user's certificate, which need not name it.
+	AnyHostName bool
 }
 
 // Memory records what the engine has done in one mysqld process. Each process starts with an empty one.

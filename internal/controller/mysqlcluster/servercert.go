@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/pki/servercert"
+)
+
+// serverCertificateInterval is how often a change of certificate is checked. Reports of read replicas trigger nothing.
+const serverCertificateInterval = 5 * time.Second
+
+// serverCertificate is the result of planning the certificate from spec.tls.secretRef.
+type serverCertificate struct {
+	// condition has no type if there is nothing to report.
+	condition kube.Condition
+	// clientCAs are added to ca.crt in the connection Secret.
+	clientCAs []byte
+	planned   bool
+	recheck   time.Duration // 0 for never
+}
+
+// storedServerState reads the progress from the TLS Secret. An unreadable state starts over.
+func storedServerState(live *corev1.Secret) servercert.State {
+	var state servercert.State
+	if json.Unmarshal(live.Data[naming.KeyServerState], &state) != nil {
+		return servercert.State{}
+	}
+	state.Anchors, state.Served = live.Data[naming.KeyServerAnchors], live.Data[naming.KeyServerCertificate]
+	return state
+}
+
+// addServerCertificate adds the keys for spec.tls.secretRef to data, and reports whether they differ from those in live.
+// A cluster that is paused or has an invalid spec keeps following the Secret that it already uses.
+func (r *Reconciler) addServerCertificate(ctx context.Context, s *scope, live *corev1.Secret, data map[string][]byte) (bool, error) {
+	state := storedServerState(live)
+	name := state.Secret
+	if s.mayChange() {
+		name = cmp.Or(s.cluster.Spec.TLS.SecretRef, &mysqlv1.ObjectReference{}).Name
+	}
+	s.found.serverCertificate = serverCertificate{planned: true}
+	if name == "" && len(state.Trusted) == 0 {
+		return false, nil
+	}
+	next := r.planServerCertificate(ctx, s, state, name)
+	// The stored CAs stay too, in case the Secret cannot be written and the instances keep the stored certificate.
+	both := servercert.State{Trusted: slices.Concat(state.Trusted, next.Trusted)}
+	s.found.serverCertificate.clientCAs = both.ClientCAs()
+	text, err := json.Marshal(next)
+	if err != nil {
+		return false, fmt.Errorf("encode the state of the server certificate: %w", err)
+	}
+	changed := false
+	for key, value := range map[string][]byte{
+		naming.KeyServerState: text, naming.KeyServerAnchors: next.Anchors, naming.KeyServerCertificate: next.Served,
+	} {
+		changed = changed || !bytes.Equal(live.Data[key], value)
+		if len(value) > 0 {
+			data[key] = value
+		}
+	}
+	return changed, nil
+}
+
+// planServerCertificate returns the next state, and records the condition and when to check again.
+func (r *Reconciler) planServerCertificate(ctx context.Context, s *scope, state servercert.State, name string) servercert.State {
+	var checked checkedSecret
+	found := &s.found.serverCertificate
+	if name != "" {
+		checked = r.checkUserSecret(ctx, s, name)
+		found.recheck = max(checked.until.Sub(s.now), time.Second)
+	}
+	instances, refusal := r.certificateReports(s)
+	step, err := servercert.Next(state, servercert.View{Secret: name, Want: checked.certificate, Instances: instances, Now: s.now})
+	if err != nil {
+		step, checked.problem = servercert.Step{State: state, Done: true}, err
+	}
+	if !step.Done {
+		found.recheck = serverCertificateInterval
+	}
+	if name != "" {
+		found.condition = serverCertificateCondition(name, step, checked.problem, refusal, s.now)
+	}
+	return step.State
+}
+
+// certificateReports returns the reports of all started pods, and one refusal by mysqld if there is any. A pod that
+// starts later mounts the current Secret.
+func (r *Reconciler) certificateReports(s *scope) (instances []servercert.Instance, refusal string) {
+	pods := map[string]*corev1.Pod{}
+	maps.Copy(pods, s.pods)
+	maps.Copy(pods, s.readPods)
+	for _, name := range slices.Sorted(maps.Keys(pods)) {
+		if pods[name].Status.PodIP == "" {
+			continue
+		}
+		instance := servercert.Instance{Name: name}
+		if seen := r.Instances.Observe(r.key(s, name)); seen.isLive(s.now) && seen.Snapshot.GetManagerId() != "" {
+			report := seen.Snapshot.GetServerCertificate()
+			instance.Reachable, instance.Outdated = true, report == nil
+			instance.Revision, instance.Fingerprint = report.GetRevision(), report.GetFingerprint()
+			if report.GetRefusal() != "" {
+				refusal = fmt.Sprintf("mysqld of %s did not load it (%s); see its log for the cause", name, report.GetRefusal())
+			}
+		}
+		instances = append(instances, instance)
+	}
+	return instances, refusal
+}
+
+func serverCertificateCondition(secret string, step servercert.Step, problem error, refusal string, now time.Time) kube.Condition {
+	c := kube.Condition{
+		Type: mysqlv1.ConditionServerCertificateReady, Status: metav1.ConditionFalse, Reason: mysqlv1.ReasonCertificateLoading,
+	}
+	_, expiry := servercert.Describe(step.State.Served)
+	switch {
+	case problem != nil:
+		inUse := "The instances present the operator's certificate"
+		if servercert.Presented(step.State.Served, now) != "" {
+			inUse = "The previous certificate stays in use until " + expiry.Format(time.RFC3339)
+		}
+		c.Reason, c.Message = mysqlv1.ReasonCertificateRejected, fmt.Sprintf("Secret %s cannot be used: %v. %s", secret, problem, inUse)
+	case len(step.Outdated) > 0:
+		c.Reason = mysqlv1.ReasonCertificateNeedsRestart
+		c.Message = "the instance manager of " + strings.Join(step.Outdated, ", ") + " predates spec.tls.secretRef; run kubectl mysql " +
+			"restart. Until then, the instances present the operator's certificate"
+	case refusal != "":
+		c.Reason, c.Message = mysqlv1.ReasonCertificateRejected, "Secret "+secret+" cannot be used: "+refusal
+	case len(step.Waiting) > 0:
+		c.Message = "waiting for " + strings.Join(step.Waiting, ", ") + " to load the certificate or the CA from Secret " + secret
+	case !step.Done:
+		c.Message = "waiting for the new CA to reach the pods that mount the connection Secret"
+	default:
+		c.Status, c.Reason = metav1.ConditionTrue, mysqlv1.ReasonCertificateServed
+		c.Message = "the instances present the certificate from Secret " + secret + ", which expires at " + expiry.Format(time.RFC3339)
+	}
+	return c
+}
+
+// outcome requests the next check.
+func (c serverCertificate) outcome() kube.Outcome {
+	if c.recheck == 0 {
+		return kube.Done()
+	}
+	return kube.Wait(c.recheck, c.condition.Reason)
+}
+
+// withServerCertificate sets or removes the condition. It leaves it unchanged if the certificates step did not run.
+func (s *scope) withServerCertificate(list []metav1.Condition) []metav1.Condition {
+	switch found := s.found.serverCertificate; {
+	case !found.planned:
+		return list
+	case found.condition.Type != "":
+		return kube.SetCondition(list, found.condition, s.cluster.Generation, s.now)
+	}
+	return slices.DeleteFunc(slices.Clone(list), func(c metav1.Condition) bool {
+		return c.Type == string(mysqlv1.ConditionServerCertificateReady)
+	})
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/pki/servercert"
+	"github.com/keelson-dev/mysql-operator/internal/testing/userca"
+)
+
+func TestLastGoodServerCertificateOutlivesItsSecret(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t, 1)
+	c, ca := e.cluster(1), userca.Root(t, "user", e.clock.Now())
+	leaf := ca.Issue(t, "db.example.com")
+	secret := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "server"},
+		Data:       map[string][]byte{"tls.crt": leaf.CertPEM, "tls.key": leaf.KeyPEM, "ca.crt": ca.CertPEM},
+	}
+	holds := func(name, key string, want []byte) bool {
+		stored := &corev1.Secret{}
+		e.must(e.r.Uncached.Get(t.Context(), client.ObjectKey{Namespace: c.Namespace, Name: name}, stored))
+		return bytes.Contains(stored.Data[key], want)
+	}
+	c.Spec.TLS.SecretRef = &mysqlv1.ObjectReference{Name: secret.Name}
+	e.create(secret)
+	e.create(c)
+	e.mustSettle()
+	e.mustBe(mysqlv1.ConditionServerCertificateReady, metav1.ConditionTrue, mysqlv1.ReasonCertificateServed)
+
+	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.TLS.SecretRef.Name = "missing" })
+	e.mustSettle()
+	got := e.mustBe(mysqlv1.ConditionServerCertificateReady, metav1.ConditionFalse, mysqlv1.ReasonCertificateRejected)
+	if !strings.Contains(got.Message, "does not exist") || !strings.Contains(got.Message, "stays in use") {
+		t.Errorf("the message is %q", got.Message)
+	}
+	if !holds(naming.SecretTLS(c.Name), naming.KeyServerCertificate, leaf.CertPEM) || !holds(naming.SecretApp(c.Name), naming.KeyCACert, ca.CertPEM) {
+		t.Error("the last good certificate or its CA is gone")
+	}
+
+	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.TLS.SecretRef = nil })
+	e.mustSettle()
+	condition := meta.FindStatusCondition(e.get().Status.Conditions, string(mysqlv1.ConditionServerCertificateReady))
+	if condition != nil || holds(naming.SecretTLS(c.Name), naming.KeyServerCertificate, leaf.CertPEM) {
+		t.Errorf("the certificate or the condition %v is left after the removal", condition)
+	}
+}
+
+func TestServerCertificateConditionNamesOutdatedInstances(t *testing.T) {
+	got := serverCertificateCondition("server", servercert.Step{Outdated: []string{"db-1"}}, nil, "", metav1.Now().Time)
+	if got.Reason != mysqlv1.ReasonCertificateNeedsRestart || !strings.Contains(got.Message, "db-1") {
+		t.Errorf("the condition is %+v", got)
+	}
+}
