@@ -71,6 +71,13 @@ func TestAuditWebhookRecordsRequests(t *testing.T) {
 			Spec:       mysqlv1.MySQLRestoreSpec{MySQLClusterRef: mysqlv1.ClusterReference{Name: "db"}},
 		}, func() {})
 	})
+	meta, ref := metav1.ObjectMeta{Namespace: namespace, Name: "shop"}, mysqlv1.ClusterReference{Name: "db"}
+	records("alice DELETE MySQLUser/ shop of db: 0 to 0", func() {
+		life(&mysqlv1.MySQLUser{ObjectMeta: meta, Spec: mysqlv1.MySQLUserSpec{MySQLClusterRef: ref}}, func() {})
+	})
+	records("alice DELETE MySQLDatabase/ shop of db: 0 to 0", func() {
+		life(&mysqlv1.MySQLDatabase{ObjectMeta: meta, Spec: mysqlv1.MySQLDatabaseSpec{MySQLClusterRef: ref}}, func() {})
+	})
 	mu.Lock()
 	defer mu.Unlock()
 	g.Expect(seen).NotTo(gomega.HaveKey(gomega.MatchRegexp("dry|UPDATE MySQLCluster/ ")), "a dry run or an empty update was recorded")

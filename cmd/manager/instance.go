@@ -16,6 +16,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance"
+	"github.com/keelson-dev/mysql-operator/internal/instance/accounts"
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
 	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
@@ -66,11 +67,13 @@ func runInstance(args []string) error {
 func instanceComponents(cfg instance.Config) component.Set {
 	paths := cfg.Paths
 	sampling, inspecting := sampler.New(paths)
+	shared := &component.SharedPool{} // a settings change can wait for a slow account statement (ADR 0055)
 	return component.Set{
+		accounts.NewService(paths, shared.DB),
 		binloghold.New(paths),
 		collector.New(paths),
 		numbering.New(paths),
-		online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit}),
+		shared.From(online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit})),
 		querylog.New(paths),
 		sampling, inspecting,
 		routing.New(paths, cfg.Namespace, cfg.Cluster),

@@ -92,6 +92,8 @@ func cacheOptions(namespaces []string) (cache.Options, error) {
 			&mysqlv1.MySQLCluster{}:        {Label: labels.Everything(), SyncPeriod: new(kube.ResyncInterval)},
 			&mysqlv1.MySQLBackup{}:         {Label: labels.Everything()},
 			&mysqlv1.MySQLBackupSchedule{}: {Label: labels.Everything()},
+			&mysqlv1.MySQLDatabase{}:       {Label: labels.Everything()},
+			&mysqlv1.MySQLUser{}:           {Label: labels.Everything()},
 			&mysqlv1.MySQLRestore{}:        {Label: labels.Everything()},
 			&batchv1.Job{}:                 {Label: tasks},
 			&corev1.Node{}:                 {Label: labels.Everything(), Transform: mysqlcluster.TrimNode},

@@ -53,6 +53,9 @@ func addWebhooks(ctx context.Context, mgr ctrl.Manager, options *operatorOptions
 	if err := webhookv1.SetupBackupKinds(mgr, clock.RealClock{}); err != nil {
 		return err
 	}
+	if err := webhookv1.SetupAccountKinds(mgr); err != nil {
+		return err
+	}
 	webhookv1.SetupAudit(mgr, auditor)
 	if err := mgr.AddReadyzCheck("webhooks", mgr.GetWebhookServer().StartedChecker()); err != nil {
 		return fmt.Errorf("add readiness check of webhooks: %w", err)

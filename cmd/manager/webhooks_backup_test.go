@@ -116,6 +116,8 @@ func (a admissionClient) testInvalidObjects(t *testing.T) {
 		{"MySQLBackupSchedule", external + `method: Physical`, "can only be dumped"},
 		{"MySQLBackupSchedule", external + ref, "either mysqlClusterRef"},
 		{"MySQLBackupSchedule", ref + `schedule: "@daily", databaseName: shop`, "external server only"},
+		{"MySQLUser", `mysqlClusterRef: {name: shop, namespace: other}`, "another namespace"},
+		{"MySQLDatabase", ref + `characterSet: latin1, collation: utf8mb4_bin`, "does not belong"},
 		{"MySQLRestore", ref + future, "in the future"},
 		{"MySQLRestore", ref + `target: {gtid: "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5"}`, "one transaction"},
 	} {

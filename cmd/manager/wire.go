@@ -83,7 +83,8 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		Retries:    options.rateLimiter(),
 	}
 	if err := errors.Join(addBackupControllers(mgr, reconciler, pool), addRouterController(mgr, reconciler, pool),
-		addAutopilot(mgr, reconciler, pool, auditor), addDiagnosis(mgr, reconciler, pool)); err != nil {
+		addAutopilot(mgr, reconciler, pool, auditor), addDiagnosis(mgr, reconciler, pool),
+		addAccountControllers(ctx, mgr, reconciler, pool)); err != nil {
 		return err
 	}
 

@@ -14,7 +14,9 @@ rules:
   - mysqlbackups
   - mysqlbackupschedules
   - mysqlclusters
+  - mysqldatabases
   - mysqlrestores
+  - mysqlusers
   verbs:
   - create
   - delete
@@ -30,7 +32,9 @@ rules:
   - mysqlbackups/status
   - mysqlbackupschedules/status
   - mysqlclusters/status
+  - mysqldatabases/status
   - mysqlrestores/status
+  - mysqlusers/status
   verbs:
   - get
 - apiGroups:

@@ -14,7 +14,9 @@ rules:
   - mysqlbackups
   - mysqlbackupschedules
   - mysqlclusters
+  - mysqldatabases
   - mysqlrestores
+  - mysqlusers
   verbs:
   - get
   - list
@@ -25,7 +27,9 @@ rules:
   - mysqlbackups/status
   - mysqlbackupschedules/status
   - mysqlclusters/status
+  - mysqldatabases/status
   - mysqlrestores/status
+  - mysqlusers/status
   verbs:
   - get
 - apiGroups:

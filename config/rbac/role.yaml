@@ -184,6 +184,8 @@ rules:
   - mysql.keelson.dev
   resources:
   - mysqlclusters
+  - mysqldatabases
+  - mysqlusers
   verbs:
   - get
   - list
@@ -196,6 +198,13 @@ rules:
   verbs:
   - patch
   - update
+- apiGroups:
+  - mysql.keelson.dev
+  resources:
+  - mysqldatabases/status
+  - mysqlusers/status
+  verbs:
+  - patch
 - apiGroups:
   - networking.k8s.io
   resources:

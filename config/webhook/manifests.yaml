@@ -58,6 +58,8 @@ webhooks:
     - mysqlbackups/scale
     - mysqlbackupschedules
     - mysqlrestores
+    - mysqldatabases
+    - mysqlusers
   sideEffects: NoneOnDryRun
   timeoutSeconds: 3
 - admissionReviewVersions:
@@ -133,6 +135,28 @@ webhooks:
     service:
       name: webhook-service
       namespace: system
+      path: /validate-mysql-keelson-dev-v1-mysqldatabase
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqldatabases.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqldatabases
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: webhook-service
+      namespace: system
       path: /validate-mysql-keelson-dev-v1-mysqlrestore
   failurePolicy: Ignore
   matchPolicy: Equivalent
@@ -146,5 +170,27 @@ webhooks:
     - CREATE
     resources:
     - mysqlrestores
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: webhook-service
+      namespace: system
+      path: /validate-mysql-keelson-dev-v1-mysqluser
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqlusers.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqlusers
   sideEffects: None
   timeoutSeconds: 3

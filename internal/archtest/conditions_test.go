@@ -36,7 +36,7 @@ func TestConditionsPage(t *testing.T) {
 		reasonSection("High-availability reasons", plannerReasons(t)) +
 		reasonSection("Other MySQLCluster reasons", constants(t, cluster, "Reason")) +
 		conditionSection("Backup and restore conditions", constants(t, others, "ConditionType")) +
-		reasonSection("Backup and restore reasons", constants(t, others, "Reason"))
+		reasonSection("Reasons of backups, restores, users and databases", constants(t, others, "Reason"))
 	compareOrUpdate(t, filepath.Join(root(t), "docs", "reference", "conditions.md"), []byte(page))
 }
 

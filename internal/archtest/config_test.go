@@ -59,7 +59,7 @@ func TestWebhooksNeverBlock(t *testing.T) {
 				name, _ := webhook["name"].(string)
 				want := []any{strings.Split(name, ".")[1]}
 				if name == "audit."+naming.Group {
-					want = []any{"mysqlclusters", "mysqlclusters/scale", "mysqlbackups", "mysqlbackups/scale", "mysqlbackupschedules", "mysqlrestores"}
+					want = []any{"mysqlclusters", "mysqlclusters/scale", "mysqlbackups", "mysqlbackups/scale", "mysqlbackupschedules", "mysqlrestores", "mysqldatabases", "mysqlusers"}
 				}
 				if diff := cmp.Diff(want, rule["resources"]); diff != "" {
 					t.Errorf("%v matches other resources (-want +got):\n%s", webhook["name"], diff)

@@ -126,9 +126,9 @@ func (t TakenError) Error() string {
 }
 
 // IsManaged reports whether the operator created or adopted an object: it has the cluster label, or fields owned by
-// owner.
+// owner. The Secrets of a MySQLUser have that label too, but a cluster must not overwrite them.
 func IsManaged(object client.Object, owner string) bool {
-	return object.GetLabels()[naming.LabelCluster] != "" ||
+	return object.GetLabels()[naming.LabelCluster] != "" && object.GetLabels()[naming.LabelUser] == "" ||
 		slices.ContainsFunc(object.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Manager == owner })
 }
 

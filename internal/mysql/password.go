@@ -23,9 +23,14 @@ func identifiedBy(plugin, password string) string {
 	if plugin != "mysql_native_password" {
 		return identified(password)
 	}
+	return `IDENTIFIED WITH mysql_native_password AS ` + quote(nativeHash(password))
+}
+
+// nativeHash returns the authentication string of mysql_native_password.
+func nativeHash(password string) string {
 	digest := sha1.Sum([]byte(password)) //nolint:gosec // as above
 	digest = sha1.Sum(digest[:])         //nolint:gosec // as above
-	return `IDENTIFIED WITH mysql_native_password AS ` + quote(fmt.Sprintf("*%X", digest))
+	return fmt.Sprintf("*%X", digest)
 }
 
 const (

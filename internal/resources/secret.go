@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -37,25 +38,29 @@ func secret(in Input, name string, data map[string][]byte) *corev1ac.SecretApply
 // if TLS is optional, so that they stay valid when spec.tls.required changes. None verifies the server, because the
 // location of ca.crt in the application's pod is unknown.
 func AppData(in Input, password, caCert []byte) map[string][]byte {
-	db := InitDB(in.Cluster)
-	host := naming.ServiceHost(in.Cluster.Namespace, naming.ServiceRW(in.Cluster.Name))
+	return ConnectionData(in.Cluster, InitDB(in.Cluster), password, caCert)
+}
+
+// ConnectionData is AppData for any account and database.
+func ConnectionData(cluster *mysqlv1.MySQLCluster, db mysqlv1.InitDBSpec, password, caCert []byte) map[string][]byte {
+	host := naming.ServiceHost(cluster.Namespace, naming.ServiceRW(cluster.Name))
 	port := strconv.Itoa(naming.PortMySQL)
 	address := net.JoinHostPort(host, port)
+	path := url.PathEscape(db.Database)
 	uri := func(option, value string) []byte {
 		u := url.URL{
 			Scheme: "mysql", User: url.UserPassword(db.Owner, string(password)), Host: address, Path: "/" + db.Database,
-			RawQuery: url.Values{option: {value}}.Encode(),
+			RawPath: "/" + path, RawQuery: url.Values{option: {value}}.Encode(),
 		}
 		return []byte(u.String())
 	}
-	path := url.PathEscape(db.Database)
 	return map[string][]byte{
 		naming.KeyAppHost:     []byte(host),
 		naming.KeyAppPort:     []byte(port),
 		naming.KeyAppDatabase: []byte(db.Database),
 		naming.KeyAppUsername: []byte(db.Owner),
 		naming.KeyAppPassword: password,
-		naming.KeyAppSSLMode:  []byte(sslMode(in.Cluster.Spec.TLS.Required)),
+		naming.KeyAppSSLMode:  []byte(sslMode(cluster.Spec.TLS.Required)),
 		naming.KeyAppURI:      uri("ssl-mode", naming.SSLModeRequired),
 		naming.KeyAppNodeURI:  uri("ssl", `{"rejectUnauthorized":false}`),
 		// No credentials: MariaDB Connector/J does not decode them, so some passwords could not be written.

@@ -31,6 +31,10 @@ func examples() map[string]proto.Message {
 		"version":          &wire.VersionOrder{Order: order(12, "db-0"), Incarnation: "i-1", Version: "8.4.2", Discard: true},
 		"preflight-reply":  &wire.PreflightReply{NativeAccounts: []string{"'old'@'%'"}, PreparedXa: true},
 		"marker-version":   &wire.Marker{Series: "8.4", Version: "8.4.2"},
+		"user-reply":       &wire.UserReply{Changes: []string{"a"}, Failures: []string{"b"}, Rotation: "c", PasswordPending: true, HasOldPassword: true, GtidExecuted: uuid0 + ":1-8"},
+		"user":             userRequest(),
+		"database":         &wire.DatabaseRequest{Term: userRequest().GetTerm(), Name: "shop", CharacterSet: "utf8mb4", Collation: "utf8mb4_bin"},
+		"database-reply":   &wire.DatabaseReply{Changes: []string{"a"}, CharacterSet: "utf8mb4", Collation: "utf8mb4_bin"},
 		"rewind":           &wire.RewindOrder{Order: order(11, "db-1"), Discard: uuid0 + ":8"},
 		"reply":            &wire.OrderReply{Snapshot: &wire.Snapshot{Instance: "db-1", State: wire.State_STATE_EMPTY, Sequence: 1}},
 		"snapshot-primary": snapshotOfPrimary(),
@@ -148,5 +152,13 @@ func snapshotOfReplica() *wire.Snapshot {
 			ApplierRunning: true, ReceiverError: "cannot connect", ApplierError: "cannot apply", NeedsClone: true, LagMilliseconds: -1,
 			ReceiverDownMilliseconds: 1500,
 		},
+	}
+}
+
+func userRequest() *wire.UserRequest {
+	return &wire.UserRequest{
+		Term: &wire.PrimaryTerm{ClusterUid: "c-1", Epoch: 2}, Name: "shop", Host: "%", MaxConnections: 5,
+		Grants:   []*wire.UserGrant{{Privileges: []string{"SELECT"}, Database: "shop", Table: "orders"}},
+		Password: []byte("new"), PublishedPassword: []byte("old"), InGracePeriod: true,
 	}
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package accounts keeps the operator's MySQL accounts, the application's password and the TLS requirement in sync with
-// the mounted Secrets.
+// the mounted Secrets. It also serves the operator's requests for MySQLUsers and MySQLDatabases.
 package accounts

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+
+	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqldatabase"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqluser"
+	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+)
+
+// addAccountControllers adds the controllers of MySQLDatabase and MySQLUser. They share the dependencies of the cluster
+// controller, which alone opens and closes the connections to the instances.
+func addAccountControllers(ctx context.Context, mgr ctrl.Manager, shared *mysqlcluster.Reconciler, pool *instances.Pool) error {
+	dependencies := sqlobject.Dependencies{
+		Client: shared.Client, Uncached: shared.Uncached, Instances: pool, Events: shared.Events, Clock: shared.Clock,
+	}
+
+	return errors.Join(mysqldatabase.Setup(ctx, mgr, dependencies), mysqluser.Setup(ctx, mgr, dependencies, pool))
+}

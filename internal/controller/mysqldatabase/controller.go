@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqldatabase
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqldatabases,verbs=get;list;patch;watch
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqldatabases/status,verbs=patch
+
+// Setup adds the controller to the manager.
+func Setup(ctx context.Context, mgr ctrl.Manager, shared sqlobject.Dependencies) error {
+	r := &sqlobject.Reconciler[*mysqlv1.MySQLDatabase]{Dependencies: shared, Kind: kind{}}
+	b, err := r.Builder(ctx, mgr)
+	if err == nil {
+		err = b.Complete(r)
+	}
+	if err != nil {
+		return fmt.Errorf("build controller mysqldatabase: %w", err)
+	}
+	return nil
+}
+
+type kind struct{}
+
+// New implements sqlobject.Kind.
+func (kind) New() *mysqlv1.MySQLDatabase { return &mysqlv1.MySQLDatabase{} }
+
+// NewList implements sqlobject.Kind.
+func (kind) NewList() client.ObjectList { return &mysqlv1.MySQLDatabaseList{} }
+
+// Describe implements sqlobject.Kind. Names that differ only in case are one claim, because they are one database on a
+// server with lower_case_table_names.
+func (kind) Describe(d *mysqlv1.MySQLDatabase) sqlobject.Description {
+	return sqlobject.Description{
+		Cluster: d.Spec.MySQLClusterRef, Name: nameOf(d), Identity: strings.ToLower(nameOf(d)),
+		Policy: cmp.Or(d.Spec.DeletionPolicy, mysqlv1.DropPolicyRetain), Status: &d.Status.SQLObjectStatus,
+	}
+}
+
+func nameOf(d *mysqlv1.MySQLDatabase) string { return cmp.Or(string(d.Spec.Name), d.Name) }
+
+// Validate implements sqlobject.Kind.
+func (kind) Validate(d *mysqlv1.MySQLDatabase, _ *mysqlv1.MySQLCluster) error {
+	return validation.ValidateDatabase(d).ToAggregate()
+}
+
+// Apply implements sqlobject.Kind.
+func (kind) Apply(ctx context.Context, d *mysqlv1.MySQLDatabase, primary sqlobject.Primary, claim func() error) ([]string, error) {
+	if err := claim(); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
+	defer cancel()
+	reply, err := primary.Accounts.ApplyDatabase(ctx, &wire.DatabaseRequest{
+		Term: primary.Term, Name: nameOf(d), CharacterSet: d.Spec.CharacterSet, Collation: d.Spec.Collation,
+	})
+	if err != nil {
+		return nil, err
+	}
+	d.Status.CharacterSet, d.Status.Collation = reply.GetCharacterSet(), reply.GetCollation()
+	return reply.GetChanges(), nil
+}
+
+// Drop implements sqlobject.Kind.
+func (kind) Drop(ctx context.Context, d *mysqlv1.MySQLDatabase, primary sqlobject.Primary) error {
+	ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
+	defer cancel()
+	_, err := primary.Accounts.DropDatabase(ctx, &wire.DatabaseRequest{Term: primary.Term, Name: nameOf(d)})
+	return err
+}
+
+// DeleteChildren implements sqlobject.Kind.
+func (kind) DeleteChildren(context.Context, *mysqlv1.MySQLDatabase) error { return nil }

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqluser
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlusers,verbs=get;list;patch;watch
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlusers/status,verbs=patch
+// +kubebuilder:rbac:groups="",resources=secrets,verbs=create;delete;get;list;patch;watch
+
+// bySecret is the cache index of the Secrets that a user reads or writes.
+const bySecret = "secret"
+
+// Snapshots has the latest reports of the instances. instances.Pool implements it.
+type Snapshots interface {
+	Get(key instances.Key) (instances.Observation, bool)
+}
+
+// Setup adds the controller to the manager.
+func Setup(ctx context.Context, mgr ctrl.Manager, shared sqlobject.Dependencies, snapshots Snapshots) error {
+	r := &sqlobject.Reconciler[*mysqlv1.MySQLUser]{Dependencies: shared, Kind: kind{shared, snapshots}}
+	if err := mgr.GetFieldIndexer().IndexField(ctx, &mysqlv1.MySQLUser{}, bySecret, secretNames); err != nil {
+		return fmt.Errorf("index MySQLUsers: %w", err)
+	}
+	b, err := r.Builder(ctx, mgr)
+	if err == nil {
+		// The cache holds only Secrets with the cluster label. The periodic check reads the others.
+		err = b.Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, secret client.Object) []ctrl.Request {
+			return r.Requests(ctx, secret.GetNamespace(), client.MatchingFields{bySecret: secret.GetName()})
+		}), builder.WithPredicates(kube.Changed())).Complete(r)
+	}
+	if err != nil {
+		return fmt.Errorf("build controller mysqluser: %w", err)
+	}
+	return nil
+}
+
+func secretNames(object client.Object) []string {
+	user, ok := object.(*mysqlv1.MySQLUser)
+	if !ok {
+		return nil
+	}
+	names := []string{user.Name, naming.SecretGeneratedPassword(user.Name), naming.SecretApp(user.Spec.MySQLClusterRef.Name)}
+	if ref := user.Spec.PasswordSecretRef; ref != nil {
+		names = append(names, ref.Name)
+	}
+	return names
+}
+
+type kind struct {
+	sqlobject.Dependencies
+	snapshots Snapshots
+}
+
+// New implements sqlobject.Kind.
+func (kind) New() *mysqlv1.MySQLUser { return &mysqlv1.MySQLUser{} }
+
+// NewList implements sqlobject.Kind.
+func (kind) NewList() client.ObjectList { return &mysqlv1.MySQLUserList{} }
+
+// Describe implements sqlobject.Kind.
+func (kind) Describe(user *mysqlv1.MySQLUser) sqlobject.Description {
+	return sqlobject.Description{
+		Cluster: user.Spec.MySQLClusterRef, Name: nameOf(user), Identity: nameOf(user) + "@" + hostOf(user),
+		Policy: cmp.Or(user.Spec.DeletionPolicy, mysqlv1.DropPolicyDelete), Status: &user.Status.SQLObjectStatus,
+	}
+}
+
+func nameOf(user *mysqlv1.MySQLUser) string { return cmp.Or(user.Spec.Name, user.Name) }
+
+func hostOf(user *mysqlv1.MySQLUser) string { return cmp.Or(user.Spec.Host, "%") }
+
+// Validate implements sqlobject.Kind.
+func (kind) Validate(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster) error {
+	var owner string
+	if cluster != nil {
+		owner = resources.InitDB(cluster).Owner
+	}
+	return validation.ValidateUser(user, owner).ToAggregate()
+}
+
+// Drop implements sqlobject.Kind.
+func (kind) Drop(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobject.Primary) error {
+	ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
+	defer cancel()
+	_, err := primary.Accounts.DropUser(ctx, &wire.UserRequest{Term: primary.Term, Name: nameOf(user), Host: hostOf(user)})
+	return err
+}

@@ -1,0 +1,300 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqluser_test
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	mysqldriver "github.com/go-sql-driver/mysql"
+	"github.com/onsi/gomega"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+	clocktesting "k8s.io/utils/clock/testing"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/config"
+	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
+	"sigs.k8s.io/yaml"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqldatabase"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqluser"
+	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/instance/accounts"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/testing/kubeapi"
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+var server kubeapi.Server
+
+func TestMain(m *testing.M) { server.Main(m) }
+
+// world runs both controllers with a real API server, and the Accounts service with a real mysqld. The test plays the
+// cluster controller.
+type world struct {
+	client.Client
+	namespace string
+	mysqld    *mysqld.Server
+	clock     *clocktesting.FakePassiveClock
+	accounts  wire.AccountsClient
+
+	epoch, writes atomic.Int64
+	// refusal is returned in place of running a request, and lostReply after running it.
+	refusal, lostReply atomic.Pointer[error]
+	// served counts the successful ApplyUser requests by user name and epoch.
+	served sync.Map
+	notes  sync.Map
+}
+
+func newWorld(t *testing.T) *world {
+	t.Helper()
+	w := &world{Client: server.Client(t), namespace: server.Namespace(t), clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0))}
+	w.mysqld = mysqld.StartBare(t, "--log-bin=binlog", "--sync-binlog=0", "--gtid-mode=ON", "--enforce-gtid-consistency=ON")
+	w.mysqld.Query(t, "CREATE USER keelson@localhost; GRANT ALL ON *.* TO keelson@localhost WITH GRANT OPTION")
+	w.serve(t)
+	w.create(t, &mysqlv1.MySQLCluster{}, "db", `{version: 9.7.4, replicas: 1, storage: {size: 1Gi}}`)
+	w.setSecret(t, "db-app", naming.KeyCACert, "the CA")
+	w.failOver(t)
+	w.runControllers(t)
+	return w
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (w *world) serve(t *testing.T) {
+	t.Helper()
+	dir := t.TempDir()
+	for _, key := range []string{naming.KeyManagerPassword, naming.KeyClonePassword, naming.KeyCatchupPassword, naming.KeyAppUsername} {
+		must(t, os.WriteFile(filepath.Join(dir, key), []byte("app"), 0o600))
+	}
+	db, err := mysql.OpenPool(w.mysqld.Socket, naming.AccountManager, func() (string, error) { return "", nil }, 1)
+	must(t, err)
+	registration := accounts.NewService(layout.Paths{Internal: dir, App: dir}, func() *sql.DB { return db })
+	must(t, registration.Component.Run(t.Context(), component.Env{Latest: func() (*wire.Snapshot, <-chan struct{}) {
+		return &wire.Snapshot{
+			Marker: &wire.Marker{Role: wire.Role_ROLE_PRIMARY, Open: true, Epoch: w.epoch.Load()}, Server: &wire.Server{Open: true},
+		}, nil
+	}}))
+	rpc := grpc.NewServer(grpc.UnaryInterceptor(w.intercept))
+	rpc.RegisterService(registration.Services[0].Desc, registration.Services[0].Impl)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	go func() { _ = rpc.Serve(listener) }()
+	conn, err := grpc.NewClient(listener.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	must(t, err)
+	t.Cleanup(func() {
+		rpc.Stop()
+		must(t, errors.Join(conn.Close(), db.Close()))
+	})
+	w.accounts = wire.NewAccountsClient(conn)
+}
+
+func (w *world) intercept(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+	if err := w.refusal.Load(); err != nil {
+		return nil, *err
+	}
+	reply, err := next(ctx, request)
+	if lost := w.lostReply.Load(); lost != nil {
+		return nil, *lost
+	}
+	if user, ok := request.(*wire.UserRequest); ok && err == nil {
+		w.served.Store(fmt.Sprint(user.GetName(), user.GetTerm().GetEpoch()), true)
+	}
+	return reply, err
+}
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+func (w *world) runControllers(t *testing.T) {
+	t.Helper()
+	api := rest.CopyConfig(server.Config(t))
+	api.Wrap(func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(r *http.Request) (*http.Response, error) {
+			if r.Method != http.MethodGet {
+				w.writes.Add(1)
+			}
+			return next.RoundTrip(r)
+		})
+	})
+	mgr, err := ctrl.NewManager(api, ctrl.Options{
+		Scheme: kubeapi.Scheme(t), Metrics: metricsserver.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: new(true)},
+		Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}},
+	})
+	must(t, err)
+	shared := sqlobject.Dependencies{
+		Client: kube.NewClient(mgr.GetClient(), mgr.GetAPIReader()), Uncached: mgr.GetAPIReader(), Instances: w,
+		Events: events.NewRecorder(w, w.clock), Clock: w.clock,
+	}
+	must(t, errors.Join(mysqldatabase.Setup(t.Context(), mgr, shared), mysqluser.Setup(t.Context(), mgr, shared, instances.NewPool(t.Context()))))
+	done := make(chan error)
+	go func() { done <- mgr.Start(t.Context()) }()
+	t.Cleanup(func() { must(t, <-done) })
+}
+
+func (w *world) Accounts(instances.Key) (wire.AccountsClient, error) { return w.accounts, nil }
+
+//nolint:revive // the interface has that many arguments
+func (w *world) Eventf(_, _ runtime.Object, _, reason, _, note string, args ...any) {
+	w.notes.Store(reason+": "+fmt.Sprintf(note, args...), true)
+}
+
+func (w *world) events() string {
+	var all strings.Builder
+	for note := range w.notes.Range {
+		fmt.Fprintln(&all, note)
+	}
+	return all.String()
+}
+
+func (w *world) key(name string) client.ObjectKey {
+	return client.ObjectKey{Namespace: w.namespace, Name: name}
+}
+
+func (w *world) tryCreate(t *testing.T, object client.Object, name, spec string) error {
+	t.Helper()
+	must(t, yaml.UnmarshalStrict([]byte("spec: "+spec), object))
+	object.SetNamespace(w.namespace)
+	object.SetName(name)
+	return w.Create(t.Context(), object)
+}
+
+func (w *world) create(t *testing.T, object client.Object, name, spec string) {
+	t.Helper()
+	must(t, w.tryCreate(t, object, name, spec))
+}
+
+func (w *world) user(t *testing.T, name, spec string) *mysqlv1.MySQLUser {
+	t.Helper()
+	user := &mysqlv1.MySQLUser{}
+	w.create(t, user, name, "{mysqlClusterRef: {name: db}, "+spec+"}")
+	return user
+}
+
+func (w *world) database(t *testing.T, name, spec string) *mysqlv1.MySQLDatabase {
+	t.Helper()
+	database := &mysqlv1.MySQLDatabase{}
+	w.create(t, database, name, "{mysqlClusterRef: {name: db}, "+spec+"}")
+	return database
+}
+
+func (w *world) patch(t *testing.T, object client.Object, patch string) error {
+	t.Helper()
+	return w.Patch(t.Context(), object, client.RawPatch(types.MergePatchType, []byte(patch)))
+}
+
+// failOver starts a new epoch, which makes the controllers check every object.
+func (w *world) failOver(t *testing.T) {
+	t.Helper()
+	cluster := &mysqlv1.MySQLCluster{}
+	must(t, w.Get(t.Context(), w.key("db"), cluster))
+	cluster.Status.HA = &mysqlv1.HAStatus{Bootstrapped: true, Opened: true, Primary: "db-0", Epoch: w.epoch.Add(1)}
+	meta.SetStatusCondition(&cluster.Status.Conditions, metav1.Condition{Type: "Available", Status: metav1.ConditionTrue, Reason: "PrimaryOpen"})
+	must(t, w.Status().Update(t.Context(), cluster))
+}
+
+// check returns when a user has been compared with MySQL again. Reconciles of one object do not overlap, so the second
+// request shows that the first reconcile has ended.
+func (w *world) check(t *testing.T, name string) {
+	t.Helper()
+	for range 2 {
+		w.failOver(t)
+		eventually(t, func() bool {
+			_, ok := w.served.Load(fmt.Sprint(name, w.epoch.Load()))
+			return ok
+		}).Should(gomega.BeTrue())
+	}
+}
+
+func (w *world) setSecret(t *testing.T, name, key, value string) {
+	t.Helper()
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name}}
+	_, err := ctrl.CreateOrUpdate(t.Context(), w, secret, func() error {
+		secret.Data = map[string][]byte{key: []byte(value)}
+		return nil
+	})
+	must(t, err)
+}
+
+// secret returns "" if the Secret does not exist.
+func (w *world) secret(t *testing.T, name, key string) string {
+	t.Helper()
+	secret := &corev1.Secret{}
+	must(t, client.IgnoreNotFound(w.Get(t.Context(), w.key(name), secret)))
+	return string(secret.Data[key])
+}
+
+// as runs a statement as a user.
+func (w *world) as(t *testing.T, user, password, statement string) error {
+	t.Helper()
+	login := mysqldriver.NewConfig()
+	login.Net, login.Addr, login.User, login.Passwd = "unix", w.mysqld.Socket, user, password
+	connector, err := mysqldriver.NewConnector(login)
+	must(t, err)
+	db := sql.OpenDB(connector)
+	_, err = db.ExecContext(t.Context(), statement)
+	return errors.Join(err, db.Close())
+}
+
+func eventually(t *testing.T, actual any) gomega.AsyncAssertion {
+	t.Helper()
+	return gomega.NewWithT(t).Eventually(actual, time.Minute, 20*time.Millisecond)
+}
+
+// reports waits for a reason of the Ready condition, and refreshes object.
+func (w *world) reports(t *testing.T, object client.Object, reason mysqlv1.Reason) {
+	t.Helper()
+	eventually(t, func() string {
+		must(t, w.Get(t.Context(), client.ObjectKeyFromObject(object), object))
+		var conditions []metav1.Condition
+		switch typed := object.(type) {
+		case *mysqlv1.MySQLUser:
+			conditions = typed.Status.Conditions
+		case *mysqlv1.MySQLDatabase:
+			conditions = typed.Status.Conditions
+		}
+		if c := meta.FindStatusCondition(conditions, "Ready"); c != nil && c.ObservedGeneration == object.GetGeneration() {
+			return c.Reason + ": " + c.Message
+		}
+		return ""
+	}).Should(gomega.HavePrefix(string(reason) + ": "))
+}
+
+func (w *world) remove(t *testing.T, object client.Object) {
+	t.Helper()
+	must(t, client.IgnoreNotFound(w.Delete(t.Context(), object)))
+	eventually(t, func() error { return w.Get(t.Context(), client.ObjectKeyFromObject(object), object) }).
+		Should(gomega.MatchError(gomega.ContainSubstring("not found")))
+}

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package sqlobject
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+const (
+	// dropTimeout is how long a deleted object waits for a cluster that cannot run its DROP statement. It is counted from
+	// the first failed attempt, so that a deletion during an outage of the operator is still carried out.
+	dropTimeout = 2 * time.Minute
+	// dropInterval is the delay between attempts.
+	dropInterval = 2 * time.Second
+)
+
+// finalizerChange adds or removes a finalizer, and reports whether that changed the object.
+type finalizerChange func(client.Object, string) bool
+
+// finalizerFor keeps the finalizer only where deletion has something to do.
+func finalizerFor(policy mysqlv1.DropPolicy, older string) finalizerChange {
+	if policy == mysqlv1.DropPolicyDelete && older == "" {
+		return controllerutil.AddFinalizer
+	}
+	return controllerutil.RemoveFinalizer
+}
+
+// patchFinalizer leaves object as it is, because the response would replace the status that is being computed.
+func (r *Reconciler[T]) patchFinalizer(ctx context.Context, object T, change finalizerChange) error {
+	after := r.clone(object)
+	if !change(after, naming.Finalizer) {
+		return nil
+	}
+	return kube.PatchExact(ctx, r.Client, object, after, naming.OwnerAccounts)
+}
+
+// finalize carries out deletionPolicy Delete.
+func (r *Reconciler[T]) finalize(ctx context.Context, s *scope[T]) (ctrl.Result, error) {
+	if !controllerutil.ContainsFinalizer(s.object, naming.Finalizer) {
+		return ctrl.Result{}, nil
+	}
+	if s.Policy != mysqlv1.DropPolicyDelete {
+		return r.release(ctx, s)
+	}
+	cause, err := r.bulkDeletionCause(ctx, s.object)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if cause != "" {
+		return r.release(ctx, s, events.NotDropped(s.Name, cause))
+	}
+	outcome := events.Dropped(s.Name)
+	if cause = r.retentionCause(s); cause != "" {
+		outcome = events.NotDropped(s.Name, cause)
+	} else if state := r.drop(ctx, s); state != nil {
+		if r.failingFor(s.object) < dropTimeout {
+			return r.awaitDrop(ctx, s, state)
+		}
+		outcome = events.NotDropped(s.Name, state.Message+"; drop it with SQL")
+	}
+	if err := r.Kind.DeleteChildren(ctx, s.object); err != nil {
+		return ctrl.Result{}, err
+	}
+	return r.release(ctx, s, outcome)
+}
+
+// bulkDeletionCause returns why the object is deleted as part of something larger, or "". The cluster's volumes may
+// outlive an uninstallation or a namespace, and must then keep their content.
+func (r *Reconciler[T]) bulkDeletionCause(ctx context.Context, object T) (string, error) {
+	namespace := &corev1.Namespace{}
+	if err := r.Uncached.Get(ctx, client.ObjectKey{Name: object.GetNamespace()}, namespace); err != nil {
+		return "", fmt.Errorf("get Namespace %s: %w", object.GetNamespace(), err)
+	}
+	if namespace.DeletionTimestamp != nil {
+		return "the namespace is being deleted", nil
+	}
+	return kube.UninstallCause(ctx, r.Uncached, object, "mysqldatabases", "mysqlusers")
+}
+
+// retentionCause returns why no DROP statement is attempted, or "".
+func (r *Reconciler[T]) retentionCause(s *scope[T]) string {
+	if other := heir(s.self, s.others); other != "" {
+		return "the object " + other + " also claims it"
+	}
+	if s.cluster == nil || s.cluster.DeletionTimestamp != nil {
+		return unavailable(s.Cluster.Name, s.cluster)
+	}
+	if err := r.Kind.Validate(s.object, s.cluster); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// drop returns nil if it succeeded.
+func (r *Reconciler[T]) drop(ctx context.Context, s *scope[T]) *NotReadyError {
+	primary, err := r.primary(s)
+	if err == nil {
+		err = r.Kind.Drop(ctx, s.object, primary)
+	}
+	if err == nil {
+		return nil
+	}
+	if state, _ := explain(err, s.Cluster.Name); state != nil {
+		return state
+	}
+	return &NotReadyError{mysqlv1.ReasonApplyFailed, err.Error()}
+}
+
+func (r *Reconciler[T]) awaitDrop(ctx context.Context, s *scope[T], state *NotReadyError) (ctrl.Result, error) {
+	stored := r.clone(s.object)
+	r.setReady(s, metav1.ConditionFalse, mysqlv1.ReasonDeleting, fmt.Sprintf(
+		"cannot drop %s yet: %s. If that lasts for %s, this object is deleted without dropping it", s.Name, state.Message, dropTimeout))
+	return ctrl.Result{RequeueAfter: dropInterval}, r.writeStatus(ctx, stored, s.object)
+}
+
+func (r *Reconciler[T]) release(ctx context.Context, s *scope[T], outcome ...events.Event) (ctrl.Result, error) {
+	r.Events.Publish(s.object, outcome)
+	return kube.From(client.IgnoreNotFound(r.patchFinalizer(ctx, s.object, controllerutil.RemoveFinalizer))).Result()
+}

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package sqlobject
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+const (
+	// RequestTimeout limits one request to the primary.
+	RequestTimeout = 20 * time.Second
+	// checkInterval is how often MySQL is compared with an object.
+	checkInterval = 30 * time.Second
+	// retryInterval is the shortest delay after a failure. It grows to checkInterval while the failure lasts.
+	retryInterval = time.Second
+	// outageTolerance is how long an object stays Ready while the primary does not accept requests. Without it, each
+	// restart of the operator would rewrite the status of every object twice.
+	outageTolerance = 30 * time.Second
+	// maxDrift is the length limit of status.lastDrift in the API's validation markers.
+	maxDrift = 1024
+)
+
+// Dependencies are what the reconcilers of both kinds need.
+type Dependencies struct {
+	Client    *kube.Client
+	Uncached  client.Reader
+	Instances Instances
+	Events    *events.Recorder
+	Clock     clock.PassiveClock
+}
+
+// Reconciler reconciles the objects of one kind.
+type Reconciler[T client.Object] struct {
+	Dependencies
+	Kind Kind[T]
+
+	// failures maps the key of an object to its current failure.
+	failures sync.Map
+}
+
+// failure records since when one generation of an object has been failing. Deletion starts a new generation.
+type failure struct {
+	generation int64
+	since      time.Time
+}
+
+// scope is the input of one reconcile.
+type scope[T client.Object] struct {
+	Description
+	object T
+	// cluster is nil if it does not exist.
+	cluster *mysqlv1.MySQLCluster
+	self    claimant
+	others  []claimant
+}
+
+// Reconcile reconciles one object.
+func (r *Reconciler[T]) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	object := r.Kind.New()
+	if err := r.Client.Get(ctx, request.NamespacedName, object); apierrors.IsNotFound(err) {
+		r.failures.Delete(request.NamespacedName)
+		return ctrl.Result{}, nil
+	} else if err != nil {
+		return ctrl.Result{}, fmt.Errorf("get %T: %w", object, err)
+	}
+	s, err := r.load(ctx, object)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if object.GetDeletionTimestamp() != nil {
+		return r.finalize(ctx, s)
+	}
+	stored := r.clone(object)
+	changes, failed := r.apply(ctx, s)
+	r.reportChanges(s, changes)
+	delay := r.reportResult(ctx, s, failed)
+	return ctrl.Result{RequeueAfter: kube.Jitter(delay)}, r.writeStatus(ctx, stored, object)
+}
+
+func (r *Reconciler[T]) load(ctx context.Context, object T) (*scope[T], error) {
+	s := &scope[T]{Description: r.Kind.Describe(object), object: object, self: r.claimant(object), cluster: &mysqlv1.MySQLCluster{}}
+	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: object.GetNamespace(), Name: s.Cluster.Name}, s.cluster); apierrors.IsNotFound(err) {
+		s.cluster = nil
+	} else if err != nil {
+		return nil, fmt.Errorf("get MySQLCluster %s: %w", s.Cluster.Name, err)
+	}
+	claimants, err := r.list(ctx, client.InNamespace(object.GetNamespace()), client.MatchingFields{byClaim: r.claimKey(object)})
+	for _, other := range claimants {
+		if other.GetName() != object.GetName() {
+			s.others = append(s.others, r.claimant(other))
+		}
+	}
+	return s, err
+}
+
+func (r *Reconciler[T]) claimant(object T) claimant {
+	return claimant{
+		name: object.GetName(), created: object.GetCreationTimestamp().Time,
+		applied: r.Kind.Describe(object).Status.AppliedGeneration > 0, deleting: object.GetDeletionTimestamp() != nil,
+	}
+}
+
+// apply sets the finalizer only on an object that manages its account or database. Otherwise deleting an object that
+// never worked would drop what another object or an administrator has created.
+func (r *Reconciler[T]) apply(ctx context.Context, s *scope[T]) ([]string, error) {
+	older := rival(s.self, s.others)
+	claim := sync.OnceValue(func() error {
+		return r.patchFinalizer(ctx, s.object, finalizerFor(s.Policy, older))
+	})
+	if s.self.applied || older != "" || s.Policy != mysqlv1.DropPolicyDelete {
+		if err := claim(); err != nil {
+			return nil, err
+		}
+	}
+	if older != "" {
+		return nil, &NotReadyError{mysqlv1.ReasonAlreadyClaimed, fmt.Sprintf(
+			"the older object %s already manages %s in MySQLCluster %s; delete one of the two", older, s.Name, s.Cluster.Name)}
+	}
+	if err := r.Kind.Validate(s.object, s.cluster); err != nil {
+		return nil, &NotReadyError{mysqlv1.ReasonInvalidSpec, err.Error()}
+	}
+	primary, err := r.primary(s)
+	if err != nil {
+		return nil, err
+	}
+	return r.Kind.Apply(ctx, s.object, primary, claim)
+}
+
+func (r *Reconciler[T]) primary(s *scope[T]) (Primary, error) {
+	if cause := unavailable(s.Cluster.Name, s.cluster); cause != "" {
+		return Primary{}, &NotReadyError{mysqlv1.ReasonWaitingForCluster, cause}
+	}
+	ha := s.cluster.Status.HA
+	accounts, err := r.Instances.Accounts(instances.Key{Namespace: s.cluster.Namespace, Cluster: s.cluster.Name, Instance: ha.Primary})
+	return Primary{Cluster: s.cluster, Term: &wire.PrimaryTerm{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch}, Accounts: accounts}, err
+}
+
+// reportChanges reports a change as drift if this generation had been applied before.
+func (r *Reconciler[T]) reportChanges(s *scope[T], changes []string) {
+	switch {
+	case len(changes) == 0:
+	case s.Status.AppliedGeneration != s.object.GetGeneration():
+		r.Events.Publish(s.object, []events.Event{events.SQLApplied(changes)})
+	default:
+		r.Events.Publish(s.object, []events.Event{events.SQLDriftReverted(changes)})
+		s.Status.LastDriftTime = new(metav1.NewTime(r.Clock.Now()))
+		s.Status.LastDrift = kube.Truncate(strings.Join(changes, "; "), maxDrift)
+	}
+}
+
+// reportResult sets the Ready condition, and returns the delay before the next reconcile.
+func (r *Reconciler[T]) reportResult(ctx context.Context, s *scope[T], failed error) time.Duration {
+	generation := s.object.GetGeneration()
+	if failed == nil {
+		r.failures.Delete(client.ObjectKeyFromObject(s.object))
+		s.Status.AppliedGeneration = generation
+		r.setReady(s, metav1.ConditionTrue, mysqlv1.ReasonApplied, "MySQL matches the spec")
+		return checkInterval
+	}
+	state, temporary := explain(failed, s.Cluster.Name)
+	if state == nil {
+		ctrl.LoggerFrom(ctx).Error(failed, "Failed to apply the object")
+		state, temporary = &NotReadyError{mysqlv1.ReasonApplyFailed, failed.Error()}, true
+	}
+	if state.Reason == mysqlv1.ReasonPasswordChangePending {
+		s.Status.AppliedGeneration = generation // the password is not part of the spec
+	}
+	lasted := r.failingFor(s.object)
+	wasReady := s.Status.ObservedGeneration == generation && meta.IsStatusConditionTrue(s.Status.Conditions, string(mysqlv1.ConditionReady))
+	if !temporary || !wasReady || lasted >= outageTolerance {
+		r.setReady(s, metav1.ConditionFalse, state.Reason, state.Message)
+	}
+	return retryDelay(lasted)
+}
+
+// retryDelay grows with the duration of a failure.
+func retryDelay(lasted time.Duration) time.Duration {
+	const share = 4
+	return min(max(lasted/share, retryInterval), checkInterval)
+}
+
+// failingFor records a failure, and returns how long the object has been failing.
+func (r *Reconciler[T]) failingFor(object T) time.Duration {
+	key := client.ObjectKeyFromObject(object)
+	value, _ := r.failures.Load(key)
+	f, ok := value.(failure)
+	if !ok || f.generation != object.GetGeneration() {
+		f = failure{object.GetGeneration(), r.Clock.Now()}
+		r.failures.Store(key, f)
+	}
+	return r.Clock.Since(f.since)
+}
+
+func (r *Reconciler[T]) setReady(s *scope[T], status metav1.ConditionStatus, reason mysqlv1.Reason, message string) {
+	s.Status.Name, s.Status.ObservedGeneration = s.Name, s.object.GetGeneration()
+	s.Status.Conditions = kube.SetCondition(s.Status.Conditions,
+		kube.Condition{Type: mysqlv1.ConditionReady, Status: status, Reason: reason, Message: message}, s.object.GetGeneration(), r.Clock.Now())
+}
+
+func (r *Reconciler[T]) writeStatus(ctx context.Context, stored, object T) error {
+	if equality.Semantic.DeepEqual(stored, object) {
+		return nil
+	}
+	if err := r.Client.Status().Patch(ctx, object, client.MergeFrom(stored)); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("write the status: %w", err)
+	}
+	return nil
+}
+
+func (r *Reconciler[T]) clone(object T) T {
+	clone, _ := object.DeepCopyObject().(T)
+	return clone
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package events
+
+import (
+	"strings"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+)
+
+// Reasons of the events of MySQLUsers and MySQLDatabases.
+const (
+	ReasonPasswordChanged mysqlv1.Reason = "PasswordChanged"
+	ReasonDropped         mysqlv1.Reason = "Dropped"
+	ReasonNotDropped      mysqlv1.Reason = "NotDropped"
+)
+
+// SQLApplied is recorded when the spec of a MySQLUser or MySQLDatabase has been applied to MySQL.
+func SQLApplied(changes []string) Event {
+	return normal(mysqlv1.ReasonApplied, "Apply", "Applied the spec: %s", strings.Join(changes, "; "))
+}
+
+// SQLDriftReverted is recorded when an account or a database no longer matched its MySQLUser or MySQLDatabase.
+func SQLDriftReverted(changes []string) Event {
+	return warning(ReasonDriftReverted, "Revert", "MySQL differed from the spec and was corrected: %s", strings.Join(changes, "; "))
+}
+
+// PasswordChanged is recorded when a MySQLUser gets a new password, and when its previous password is discarded.
+func PasswordChanged(step string) Event {
+	return normal(ReasonPasswordChanged, "ChangePassword", "The operator %s", step)
+}
+
+// Dropped is recorded when the account or database of a deleted MySQLUser or MySQLDatabase has been dropped.
+func Dropped(name string) Event {
+	return normal(ReasonDropped, "Drop", "Dropped %s", name)
+}
+
+// NotDropped is recorded when a MySQLUser or MySQLDatabase is deleted and its deletionPolicy Delete is not carried out.
+func NotDropped(name, cause string) Event {
+	return warning(ReasonNotDropped, "Drop", "Did not drop %s: %s", name, cause)
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package accounts
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"sync/atomic"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/keelson-dev/mysql-operator/internal/grants"
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/server"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/admin"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// NewService returns the component that serves the Accounts service. db returns a pool of one connection, which
+// serializes the requests, or nil if there is none yet.
+func NewService(paths layout.Paths, db func() *sql.DB) component.Registration {
+	s, operator := &service{paths: paths, db: db}, []string{naming.IdentityOperator}
+	return component.Registration{
+		Name: "accounts", Component: s,
+		Services: []server.Service{{
+			Desc: &wire.Accounts_ServiceDesc, Impl: s,
+			Callers: map[string][]string{"ApplyDatabase": operator, "DropDatabase": operator, "ApplyUser": operator, "DropUser": operator},
+		}},
+	}
+}
+
+type service struct {
+	wire.UnimplementedAccountsServer
+	paths layout.Paths
+	db    func() *sql.DB
+	env   atomic.Pointer[component.Env]
+}
+
+// Run implements component.Component. All work is done in the handlers.
+func (s *service) Run(_ context.Context, env component.Env) error {
+	s.env.Store(&env)
+	return nil
+}
+
+// ApplyDatabase implements wire.AccountsServer.
+func (s *service) ApplyDatabase(ctx context.Context, r *wire.DatabaseRequest) (*wire.DatabaseReply, error) {
+	reply := &wire.DatabaseReply{}
+	return reply, s.run(ctx, r.GetTerm(), grants.CheckDatabase(r.GetName()), func(session *admin.Session) error {
+		want := admin.Database{Name: r.GetName(), CharacterSet: r.GetCharacterSet(), Collation: r.GetCollation()}
+		have, changes, err := session.ApplyDatabase(ctx, want)
+		reply.Changes, reply.CharacterSet, reply.Collation = changes, have.CharacterSet, have.Collation
+		return err
+	})
+}
+
+// DropDatabase implements wire.AccountsServer.
+func (s *service) DropDatabase(ctx context.Context, r *wire.DatabaseRequest) (*wire.DatabaseReply, error) {
+	return &wire.DatabaseReply{}, s.run(ctx, r.GetTerm(), grants.CheckDatabase(r.GetName()), func(session *admin.Session) error {
+		return session.DropDatabase(ctx, r.GetName())
+	})
+}
+
+// ApplyUser implements wire.AccountsServer.
+func (s *service) ApplyUser(ctx context.Context, r *wire.UserRequest) (*wire.UserReply, error) {
+	owner, err := s.owner()
+	if err != nil {
+		return nil, err
+	}
+	want, reply := userOf(r), &wire.UserReply{}
+	return reply, s.run(ctx, r.GetTerm(), checkUser(want, owner), func(session *admin.Session) error {
+		result, err := session.ApplyUser(ctx, want)
+		if err != nil {
+			return err
+		}
+		reply.Changes, reply.Failures, reply.Rotation = result.Changes, result.Failures, result.Rotation
+		reply.PasswordPending, reply.HasOldPassword = result.PasswordPending, result.HasOldPassword
+		reply.GtidExecuted, err = session.Executed(ctx)
+		return err
+	})
+}
+
+// DropUser implements wire.AccountsServer.
+func (s *service) DropUser(ctx context.Context, r *wire.UserRequest) (*wire.UserReply, error) {
+	owner, err := s.owner()
+	if err != nil {
+		return nil, err
+	}
+	return &wire.UserReply{}, s.run(ctx, r.GetTerm(), grants.CheckUser(r.GetName(), owner), func(session *admin.Session) error {
+		return session.DropUser(ctx, userOf(r).Account)
+	})
+}
+
+// owner returns the name of the application's account.
+func (s *service) owner() (string, error) {
+	credentials, err := s.paths.ReadCredentials()
+	if err != nil {
+		return "", status.Error(codes.FailedPrecondition, err.Error())
+	}
+	return credentials.Owner, nil
+}
+
+func userOf(r *wire.UserRequest) admin.User {
+	user := admin.User{
+		Account: admin.Account{Name: r.GetName(), Host: r.GetHost()}, MaxConnections: r.GetMaxConnections(),
+		Password: string(r.GetPassword()), InGracePeriod: r.GetInGracePeriod(),
+	}
+	if published := r.GetPublishedPassword(); len(published) <= naming.MaxPassword {
+		user.Published = string(published) // a longer one cannot be valid, and hashing cost is quadratic in the length
+	}
+	for _, g := range r.GetGrants() {
+		user.Grants = append(user.Grants, grants.Grant{Privileges: g.GetPrivileges(), Database: g.GetDatabase(), Table: g.GetTable()})
+	}
+	return user
+}
+
+func checkUser(user admin.User, owner string) error {
+	if n := len(user.Password); n == 0 || n > naming.MaxPassword {
+		return fmt.Errorf("the password must have 1 to %d bytes", naming.MaxPassword)
+	}
+	errs := []error{grants.CheckUser(user.Name, owner)}
+	for _, g := range user.Grants {
+		errs = append(errs, g.Check())
+	}
+	return errors.Join(errs...)
+}
+
+// run calls work with a session, unless the request is invalid or this instance cannot accept it. It returns a gRPC
+// status.
+func (s *service) run(ctx context.Context, term *wire.PrimaryTerm, invalid error, work func(*admin.Session) error) error {
+	if invalid != nil {
+		return status.Error(codes.InvalidArgument, invalid.Error())
+	}
+	err := s.inSession(ctx, term, work)
+	switch _, refused := errors.AsType[*admin.RefusedError](err); {
+	case refused:
+		return status.Error(codes.Aborted, err.Error())
+	case err != nil:
+		return status.Error(codes.FailedPrecondition, err.Error())
+	}
+	return nil
+}
+
+func (s *service) inSession(ctx context.Context, term *wire.PrimaryTerm, work func(*admin.Session) error) error {
+	env, db := s.env.Load(), s.db()
+	if env == nil || db == nil {
+		return errors.New("the instance manager is starting")
+	}
+	gate := func() error {
+		snapshot, _ := env.Latest()
+		return checkPrimary(snapshot, term)
+	}
+	if err := gate(); err != nil {
+		return err
+	}
+	session, err := admin.Open(ctx, db, gate)
+	if err != nil {
+		return err
+	}
+	defer session.Close()
+	return work(session)
+}
+
+// checkPrimary returns why an account-management statement must not run now, or nil. It applies the rule of
+// Primary.AcceptsAccountStatements to a snapshot.
+func checkPrimary(snapshot *wire.Snapshot, term *wire.PrimaryTerm) error {
+	marker, running := snapshot.GetMarker(), snapshot.GetServer()
+	switch {
+	case marker.GetRole() != wire.Role_ROLE_PRIMARY || marker.GetClusterUid() != term.GetClusterUid() || marker.GetEpoch() != term.GetEpoch():
+		return fmt.Errorf("the instance is not the primary of epoch %d", term.GetEpoch())
+	case !marker.GetOpen() || marker.GetDrain() || !running.GetOpen():
+		return errors.New("the primary does not accept writes")
+	case running.GetSourceEnabled() && running.GetClients() < running.GetWaitFor():
+		return errors.New("too few replicas are connected to acknowledge a statement")
+	}
+	return nil
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package admin
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+)
+
+// Database is a database and its defaults.
+type Database struct{ Name, CharacterSet, Collation string }
+
+// ApplyDatabase creates a database, or changes the defaults that want sets. It returns the result and what it changed.
+func (s *Session) ApplyDatabase(ctx context.Context, want Database) (have Database, changes []string, err error) {
+	if have, err = s.readDatabase(ctx, want.Name); err != nil {
+		return have, nil, err
+	}
+	verb := "ALTER"
+	if have.Name == "" {
+		verb = "CREATE"
+	} else if satisfies(have.CharacterSet, want.CharacterSet) && satisfies(have.Collation, want.Collation) {
+		return have, nil, nil
+	}
+	statement := verb + " DATABASE " + mysql.QuoteName(want.Name)
+	if want.CharacterSet != "" {
+		statement += " CHARACTER SET " + mysql.Quote(want.CharacterSet)
+	}
+	if want.Collation != "" {
+		statement += " COLLATE " + mysql.Quote(want.Collation)
+	}
+	if err := s.write(ctx, statement, statement); err != nil {
+		return have, nil, err
+	}
+	have, err = s.readDatabase(ctx, want.Name)
+	return have, []string{statement}, err
+}
+
+// satisfies compares character sets or collations. MySQL reports the alias utf8 as utf8mb3.
+func satisfies(have, want string) bool {
+	return want == "" || want == have || want == strings.Replace(have, "utf8mb3", "utf8", 1)
+}
+
+// DropDatabase drops a database if it exists.
+func (s *Session) DropDatabase(ctx context.Context, name string) error {
+	if have, err := s.readDatabase(ctx, name); err != nil || have.Name == "" {
+		return err
+	}
+	statement := "DROP DATABASE " + mysql.QuoteName(name)
+	return s.write(ctx, statement, statement)
+}
+
+// readDatabase returns the zero value if the database does not exist.
+func (s *Session) readDatabase(ctx context.Context, name string) (d Database, err error) {
+	if s.server.LowerCaseNames {
+		name = strings.ToLower(name)
+	}
+	err = s.conn.QueryRowContext(ctx, `SELECT SCHEMA_NAME, DEFAULT_CHARACTER_SET_NAME, DEFAULT_COLLATION_NAME
+		FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ?`, name).Scan(&d.Name, &d.CharacterSet, &d.Collation)
+	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+		return d, fmt.Errorf("read the database: %w", err)
+	}
+	return d, nil
+}

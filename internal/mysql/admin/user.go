@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package admin
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+
+	"github.com/keelson-dev/mysql-operator/internal/grants"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+)
+
+// Account identifies an account.
+type Account struct{ Name, Host string }
+
+// String returns the account as SQL.
+func (a Account) String() string { return mysql.Quote(a.Name) + "@" + mysql.Quote(a.Host) }
+
+// User is the desired state of an account.
+type User struct {
+	Account
+	Grants         []grants.Grant
+	MaxConnections int32
+	// Password is the wanted password, and Published is the one that clients have.
+	Password, Published string
+	// InGracePeriod is true while the password before Published must stay valid.
+	InGracePeriod bool
+}
+
+// UserResult describes what ApplyUser did. It holds no credentials.
+type UserResult struct {
+	// Changes are the differences that were removed, and Failures are the privilege changes that MySQL refused.
+	Changes, Failures []string
+	// Rotation is the step of a password change that was taken, if any.
+	Rotation                        string
+	PasswordPending, HasOldPassword bool
+}
+
+// storedUser is a row of mysql.user.
+type storedUser struct {
+	exists                     bool
+	plugin, primary, secondary string
+	maxConnections             int32
+	expired                    bool
+	// restricted is true if the account is locked, or its password can expire.
+	restricted bool
+}
+
+// ApplyUser makes an account match want. If it returns no error, Password is valid unless PasswordPending is set.
+func (s *Session) ApplyUser(ctx context.Context, want User) (UserResult, error) {
+	var result UserResult
+	have, err := s.readUser(ctx, want.Account)
+	if err != nil {
+		return result, err
+	}
+	options := fmt.Sprintf("WITH MAX_USER_CONNECTIONS %d PASSWORD EXPIRE NEVER ACCOUNT UNLOCK", want.MaxConnections)
+	if !have.exists {
+		change := "CREATE USER " + want.String()
+		result.Changes = append(result.Changes, change)
+		err = s.write(ctx, change, change+" "+mysql.IdentifiedBy("", want.Password)+" "+options)
+	} else if err = s.applyPassword(ctx, have, want, &result); err == nil && (have.restricted || have.maxConnections != want.MaxConnections) {
+		change := "ALTER USER " + want.String() + " " + options
+		result.Changes = append(result.Changes, change)
+		err = s.write(ctx, change, change)
+	}
+	if err == nil {
+		err = s.applyPrivileges(ctx, want, &result)
+	}
+	return result, err
+}
+
+func (s *Session) applyPassword(ctx context.Context, have storedUser, want User, result *UserResult) error {
+	const change = "set the password"
+	alter, passwords := "ALTER USER "+want.String()+" ", have.compare(want)
+	result.HasOldPassword = passwords.HasSecondary
+	switch passwords.Next() {
+	case grants.Keep:
+	case grants.Postpone:
+		result.PasswordPending = true
+	case grants.Rotate:
+		result.Rotation, result.HasOldPassword = "set a new password and retained the previous one", true
+		return s.write(ctx, change, alter+mysql.IdentifiedBy(have.plugin, want.Password)+" RETAIN CURRENT PASSWORD")
+	case grants.Replace:
+		if passwords.Changing {
+			result.Rotation = "set a new password"
+		} else {
+			result.Changes = append(result.Changes, "reset the password")
+		}
+		return s.write(ctx, change, alter+mysql.IdentifiedBy(have.plugin, want.Password))
+	case grants.Discard:
+		result.Rotation, result.HasOldPassword = "discarded the previous password", false
+		return s.write(ctx, "discard the previous password", alter+"DISCARD OLD PASSWORD")
+	}
+	return nil
+}
+
+func (u storedUser) compare(want User) grants.Passwords {
+	slots := func(password string) grants.Slots {
+		return grants.Slots{
+			Primary:   !u.expired && mysql.PasswordMatches(password, u.primary),
+			Secondary: mysql.PasswordMatches(password, u.secondary),
+		}
+	}
+	p := grants.Passwords{
+		Wanted: slots(want.Password), Changing: want.Password != want.Published, InGracePeriod: want.InGracePeriod,
+		HasSecondary: u.secondary != "",
+		CanRetain:    u.primary != "" && (u.plugin == "caching_sha2_password" || u.plugin == "mysql_native_password"),
+	}
+	if p.Published = p.Wanted; p.Changing {
+		p.Published = slots(want.Published)
+	}
+	return p
+}
+
+// DropUser drops an account if it exists.
+func (s *Session) DropUser(ctx context.Context, account Account) error {
+	if have, err := s.readUser(ctx, account); err != nil || !have.exists {
+		return err
+	}
+	statement := "DROP USER " + account.String()
+	return s.write(ctx, statement, statement)
+}
+
+func (s *Session) readUser(ctx context.Context, a Account) (u storedUser, err error) {
+	err = s.conn.QueryRowContext(ctx, `SELECT TRUE, plugin, COALESCE(authentication_string, ''),
+			COALESCE(User_attributes ->> '$.additional_password', ''), max_user_connections, password_expired = 'Y',
+			account_locked = 'Y' OR NOT (password_lifetime <=> 0)
+		FROM mysql.user WHERE User = ? AND Host = ?`, a.Name, a.Host).
+		Scan(&u.exists, &u.plugin, &u.primary, &u.secondary, &u.maxConnections, &u.expired, &u.restricted)
+	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+		return u, fmt.Errorf("read the account: %w", err)
+	}
+	return u, nil
+}

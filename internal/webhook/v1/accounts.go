@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
+)
+
+// +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqldatabase,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqldatabases,verbs=create;update,versions=v1,name=validate.mysqldatabases.mysql.keelson.dev,admissionReviewVersions=v1
+// +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqluser,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlusers,verbs=create;update,versions=v1,name=validate.mysqlusers.mysql.keelson.dev,admissionReviewVersions=v1
+
+// SetupAccountKinds registers the validating webhooks of MySQLDatabase and MySQLUser.
+func SetupAccountKinds(mgr ctrl.Manager) error {
+	err := errors.Join(
+		ctrl.NewWebhookManagedBy(mgr, &mysqlv1.MySQLDatabase{}).WithValidator(rules[*mysqlv1.MySQLDatabase]{
+			kind: "MySQLDatabase", validate: validation.ValidateDatabase, warn: func(*mysqlv1.MySQLDatabase) []string { return nil },
+		}).Complete(),
+		ctrl.NewWebhookManagedBy(mgr, &mysqlv1.MySQLUser{}).WithValidator(userValidator{userRules(""), mgr.GetAPIReader()}).Complete(),
+	)
+	if err != nil {
+		return fmt.Errorf("build the webhooks of users and databases: %w", err)
+	}
+	return nil
+}
+
+func userRules(owner string) rules[*mysqlv1.MySQLUser] {
+	return rules[*mysqlv1.MySQLUser]{
+		kind:     "MySQLUser",
+		validate: func(user *mysqlv1.MySQLUser) field.ErrorList { return validation.ValidateUser(user, owner) },
+		warn:     func(*mysqlv1.MySQLUser) []string { return nil },
+	}
+}
+
+// userValidator also compares a new user with the application's account. An update cannot change the name.
+type userValidator struct {
+	rules[*mysqlv1.MySQLUser]
+	clusters client.Reader
+}
+
+// ValidateCreate accepts a user whose cluster cannot be read, because manifests are applied in any order. The
+// controller checks again.
+func (v userValidator) ValidateCreate(ctx context.Context, user *mysqlv1.MySQLUser) (admission.Warnings, error) {
+	cluster, owner := &mysqlv1.MySQLCluster{}, ""
+	if v.clusters.Get(ctx, client.ObjectKey{Namespace: user.Namespace, Name: user.Spec.MySQLClusterRef.Name}, cluster) == nil {
+		owner = resources.InitDB(cluster).Owner
+	}
+	return userRules(owner).ValidateCreate(ctx, user)
+}
