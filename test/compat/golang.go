@@ -47,8 +47,8 @@ func parsePackage(tree fs.FS, dir string) (goPackage, error) {
 	return p, nil
 }
 
-// namingFacts lists the labels, annotations and other names that appear in objects. The package is internal, so only the
-// values of its constants count.
+// namingFacts lists the labels, annotations and other names that appear in objects. The package is internal, so only
+// the values of its constants count.
 func namingFacts(tree fs.FS) ([]string, error) {
 	p, err := parsePackage(tree, "internal/naming")
 	if err != nil {

@@ -17,8 +17,8 @@ import (
 
 const chartDir = "charts/mysql-operator"
 
-// Surface returns the sorted facts of a checkout. The plugin's commands and the names of objects come from the code that
-// this package was compiled with. The flags of the manager are not included; see ManagerFlags.
+// Surface returns the sorted facts of a checkout. The plugin's commands and the names of objects come from the code
+// that this package was compiled with. The flags of the manager are not included; see ManagerFlags.
 func Surface(tree fs.FS) ([]string, error) {
 	facts := slices.Concat(pluginFacts(), objectNames())
 	for _, read := range []func(fs.FS) ([]string, error){
