@@ -35,12 +35,12 @@ func (s *Session) applyPrivileges(ctx context.Context, want User, result *UserRe
 
 func (s *Session) changePrivileges(ctx context.Context, a Account, c grants.Change) (change string, err error) {
 	if !c.Revoke {
-		change = "GRANT " + describe(c)
-		return change, s.write(ctx, change, change+" TO "+a.String())
+		change = "GRANT " + describe(abbreviate(c))
+		return change, s.write(ctx, change, "GRANT "+describe(c)+" TO "+a.String())
 	}
-	change = "REVOKE " + describe(c)
+	change = "REVOKE " + describe(abbreviate(c))
 	if c.Level != grants.Proxy {
-		return change, s.write(ctx, change, change+" FROM "+a.String())
+		return change, s.write(ctx, change, "REVOKE "+describe(c)+" FROM "+a.String())
 	}
 	// REVOKE PROXY needs the PROXY privilege, which GRANT ALL does not give to the manager's account.
 	err = s.write(ctx, change, fmt.Sprintf(
@@ -50,6 +50,15 @@ func (s *Session) changePrivileges(ctx context.Context, a Account, c grants.Chan
 		return change, err
 	}
 	return change, s.write(ctx, change, "FLUSH PRIVILEGES")
+}
+
+// abbreviate shortens a long list of privileges. The list for a GRANT ALL would fill an event and hide other changes.
+func abbreviate(c grants.Change) grants.Change {
+	const shown = 4
+	if n := len(c.Names); n > shown+1 {
+		c.Names = append(c.Names[:shown:shown], fmt.Sprintf("and %d more", n-shown))
+	}
+	return c
 }
 
 // describe returns the part of a GRANT or REVOKE statement between the verb and the account.
