@@ -61,8 +61,8 @@ spec:
       cluster, with nothing but the bucket.
     * **Users and databases.** MySQLUser and MySQLDatabase manage accounts, grants and schemas. Each user gets a connection
       Secret, and the old password stays valid for a grace period after a change.
-    * **TLS.** The operator issues and renews certificates. Clients can instead be served your own certificate, for example from
-      cert-manager, which is reloaded without a restart.
+    * **TLS.** The operator issues and renews certificates. The instances can instead present your own certificate, for example
+      from cert-manager, and reload it without a restart.
     * **Rolling updates.** A change is tested on one replica first, and is rolled back automatically if it fails.
     * **Upgrades and scaling.** Upgrade from MySQL 8.0 to 8.4 to 9.7, add or remove instances, resize them in place, change the
       StorageClass, or hibernate a cluster.
@@ -80,7 +80,8 @@ spec:
     * An upgrade to the next MySQL series cannot be rolled back after its switchover.
     * The rollback of an upgrade between series has not been tested on Kubernetes.
     * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
-    * Your own certificate is only for clients. Replication and the operator always use the cluster's CA.
+    * A MySQLUser cannot have roles, column privileges, `GRANT OPTION` or administrative privileges. Create such accounts with SQL.
+    * You can supply the server certificate, but not the cluster's internal CA. Client certificates from your CA are not accepted.
 
     The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
     cgroup v2, OpenShift and OLM v1 have not been tested. This is an alpha release: use it only with data of which you have
