@@ -57,6 +57,19 @@ metadata:
         },
         {
           "apiVersion": "mysql.keelson.dev/v1",
+          "kind": "MySQLDatabase",
+          "metadata": {
+            "name": "shop"
+          },
+          "spec": {
+            "characterSet": "utf8mb4",
+            "mysqlClusterRef": {
+              "name": "my-cluster"
+            }
+          }
+        },
+        {
+          "apiVersion": "mysql.keelson.dev/v1",
           "kind": "MySQLRestore",
           "metadata": {
             "name": "my-restore"
@@ -67,6 +80,30 @@ metadata:
             },
             "mysqlClusterRef": {
               "name": "cluster-to-overwrite"
+            }
+          }
+        },
+        {
+          "apiVersion": "mysql.keelson.dev/v1",
+          "kind": "MySQLUser",
+          "metadata": {
+            "name": "shop-api"
+          },
+          "spec": {
+            "grants": [
+              {
+                "database": "shop",
+                "privileges": [
+                  "SELECT",
+                  "INSERT",
+                  "UPDATE",
+                  "DELETE"
+                ]
+              }
+            ],
+            "maxConnections": 50,
+            "mysqlClusterRef": {
+              "name": "my-cluster"
             }
           }
         },
@@ -105,11 +142,16 @@ metadata:
     features.operators.openshift.io/token-auth-aws: "false"
     features.operators.openshift.io/token-auth-azure: "false"
     features.operators.openshift.io/token-auth-gcp: "false"
-    operator.openshift.io/uninstall-message: Uninstalling does not remove MySQLClusters,
-      their pods, PVCs, Secrets or backups. The databases keep serving until their
-      certificates expire, which takes at least 30 days. Without the operator there
-      is no failover and no scheduled backup, and the deletion of a MySQLCluster does
-      not complete. If you no longer need the MySQLClusters, delete them first.
+    operator.openshift.io/uninstall-message: With OLM v0, uninstalling does not remove
+      MySQLClusters, their pods, PVCs, Secrets or backups. The databases keep serving
+      until their certificates expire, which takes at least 30 days for those that
+      the operator issues. Without the operator there is no failover, no scheduled
+      backup and no change of users, and the deletion of its resources does not complete.
+      If you no longer need the MySQLClusters, delete them first. With OLM v1, deleting
+      the ClusterExtension deletes the CRDs and every MySQLCluster, which stops the
+      databases. Their PVCs, credential Secrets and backups are kept regardless of
+      deletionPolicy, and are used again when you reinstall the operator and apply
+      the same manifests.
     operatorframework.io/initialization-resource: '{"apiVersion":"mysql.keelson.dev/v1","kind":"MySQLCluster","metadata":{"name":"my-cluster"},"spec":{"replicas":3,"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}},"storage":{"size":"10Gi"},"version":"9.7.4"}}'
     operatorframework.io/suggested-namespace: mysql-operator-system
     operators.operatorframework.io/builder: operator-sdk-v1.42.2
@@ -199,6 +241,26 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:select:Retain
         - urn:alm:descriptor:com.tectonic.ui:select:Delete
+      - description: |-
+          s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
+          optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+        displayName: S3 credentials
+        path: s3SecretRef
+      - description: |-
+          encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+          with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+        displayName: Encryption key
+        path: encryptionSecretRef
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
+          credentials from its web identity token. The S3 Secret is then optional.
+        displayName: Service account
+        path: serviceAccountName
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:ServiceAccount
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
       - description: phase is Pending, Running, Completed or Failed.
         displayName: Phase
@@ -287,6 +349,78 @@ spec:
         path: backupPath
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
+      - description: method for a cluster. The default is the cluster's. An external
+          server is always dumped with mysqldump.
+        displayName: Method
+        path: method
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:select:Physical
+        - urn:alm:descriptor:com.tectonic.ui:select:Logical
+      - description: databasePort is the port of the external server. The default
+          is 3306.
+        displayName: External port
+        path: databasePort
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:number
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: databaseName is the database to dump. The default is every database
+          except MySQL's system schemas.
+        displayName: External database
+        path: databaseName
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: databaseUser is the account on the external server. The default
+          is root.
+        displayName: External user
+        path: databaseUser
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: passwordSecretRef selects the password of databaseUser. The default
+          is the key password of the Secret db-secret.
+        displayName: External password
+        path: passwordSecretRef
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: tls configures the connection to the external server.
+        displayName: External TLS
+        path: tls
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: image provides mysqldump for an external server. The default
+          is the operator's default MySQL image.
+        displayName: Client image
+        path: image
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: s3Prefix is the key prefix in s3Bucket.
+        displayName: S3 prefix
+        path: s3Prefix
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
+          optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+        displayName: S3 credentials
+        path: s3SecretRef
+      - description: |-
+          encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+          with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+        displayName: Encryption key
+        path: encryptionSecretRef
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
+          credentials from its web identity token. The S3 Secret is then optional.
+        displayName: Service account
+        path: serviceAccountName
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:ServiceAccount
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
       - description: lastBackupTime is when the most recent successful backup completed.
         displayName: Last backup
@@ -320,7 +454,16 @@ spec:
       - kind: ConfigMap
         name: ""
         version: v1
+      - kind: Deployment
+        name: ""
+        version: v1
       - kind: Event
+        name: ""
+        version: v1
+      - kind: HorizontalPodAutoscaler
+        name: ""
+        version: v2
+      - kind: Job
         name: ""
         version: v1
       - kind: NetworkPolicy
@@ -530,6 +673,54 @@ spec:
         path: updateStrategy
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
+          optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+        displayName: S3 credentials
+        path: backup.s3SecretRef
+      - description: |-
+          s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
+          optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+        displayName: S3 credentials
+        path: bootstrap.recovery.s3SecretRef
+      - description: |-
+          encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+          with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+        displayName: Encryption key
+        path: backup.encryptionSecretRef
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+          with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+        displayName: Encryption key
+        path: bootstrap.recovery.encryptionSecretRef
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
+          credentials from its web identity token. The S3 Secret is then optional.
+        displayName: Service account
+        path: backup.serviceAccountName
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:ServiceAccount
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
+          credentials from its web identity token. The S3 Secret is then optional.
+        displayName: Service account
+        path: bootstrap.recovery.serviceAccountName
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:ServiceAccount
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
+          example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing
+          and removing the certificate restarts nothing. By default the operator issues the certificate. See docs/tls.md.
+        displayName: Server certificate
+        path: tls.secretRef
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
       - description: |-
           phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable, Hibernating,
@@ -655,6 +846,67 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
       version: v1alpha1
+    - description: MySQLDatabase is a database in a MySQLCluster. A database that
+        already exists is adopted with its data.
+      displayName: MySQL Database
+      kind: MySQLDatabase
+      name: mysqldatabases.mysql.keelson.dev
+      resources:
+      - kind: Event
+        name: ""
+        version: v1
+      specDescriptors:
+      - description: mysqlClusterRef names the cluster. It is immutable.
+        displayName: Cluster
+        path: mysqlClusterRef
+      - description: name of the database in MySQL. The default is the name of this
+          object. It is immutable.
+        displayName: Database name
+        path: name
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: |-
+          characterSet is the default character set of new tables, for example utf8mb4. A change does not convert existing
+          tables. If neither it nor collation is set, a new database gets the server's default.
+        displayName: Character set
+        path: characterSet
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: collation is the default collation of new tables, for example
+          utf8mb4_bin. It must belong to characterSet.
+        displayName: Collation
+        path: collation
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: deletionPolicy determines whether deleting this object drops
+          the database and its data. The default is Retain.
+        displayName: Deletion policy
+        path: deletionPolicy
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:select:Retain
+        - urn:alm:descriptor:com.tectonic.ui:select:Delete
+      statusDescriptors:
+      - description: name of the database or user in MySQL.
+        displayName: Name in MySQL
+        path: name
+        x-descriptors:
+        - urn:alm:descriptor:text
+      - description: conditions holds the condition Ready.
+        displayName: Conditions
+        path: conditions
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.conditions
+      - description: characterSet is the default character set of the database.
+        displayName: Character set
+        path: characterSet
+        x-descriptors:
+        - urn:alm:descriptor:text
+      - description: collation is the default collation of the database.
+        displayName: Collation
+        path: collation
+        x-descriptors:
+        - urn:alm:descriptor:text
+      version: v1
     - description: |-
         MySQLRestore replaces the data of an existing MySQLCluster with an earlier state. The cluster keeps running until
         the restored data has been verified in a temporary volume. Deleting the object before then cancels the restore.
@@ -701,6 +953,92 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
       version: v1
+    - description: |-
+        MySQLUser is an account in a MySQLCluster. The operator writes its connection details to a Secret with the name of
+        this object. An account that already exists is adopted: its password and privileges are replaced.
+      displayName: MySQL User
+      kind: MySQLUser
+      name: mysqlusers.mysql.keelson.dev
+      resources:
+      - kind: Event
+        name: ""
+        version: v1
+      - kind: Secret
+        name: ""
+        version: v1
+      specDescriptors:
+      - description: mysqlClusterRef names the cluster. It is immutable.
+        displayName: Cluster
+        path: mysqlClusterRef
+      - description: |-
+          name of the user in MySQL. The default is the name of this object. It is immutable, and cannot contain a colon or
+          whitespace. The application's account of the cluster is not allowed.
+        displayName: User name
+        path: name
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: host is the host part of the account, for example 10.0.0.0/8
+          or 10.1.%. The default is %, any host. It is immutable.
+        displayName: Host
+        path: host
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: |-
+          grants are all privileges of the account. Any other privilege or role is revoked. The first database that they name
+          is the database in the connection Secret.
+        displayName: Grants
+        path: grants
+      - description: |-
+          maxConnections limits the simultaneous connections of the account on each instance. The default, 0, applies the
+          server's max_user_connections.
+        displayName: Maximum connections
+        path: maxConnections
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:number
+      - description: |-
+          passwordSecretRef selects the password. By default the operator generates one and stores it in the Secret
+          <name>-generated-password.
+        displayName: Password Secret
+        path: passwordSecretRef
+      - description: |-
+          passwordGracePeriod is how long the previous password stays valid after the connection Secret has received a new
+          one, from 0s to 720h. The default is 1h. A further password change waits until this period has ended.
+        displayName: Password grace period
+        path: passwordGracePeriod
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: |-
+          deletionPolicy determines whether deleting this object drops the account and deletes the Secrets that the operator
+          wrote for it. The default is Delete.
+        displayName: Deletion policy
+        path: deletionPolicy
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:select:Delete
+        - urn:alm:descriptor:com.tectonic.ui:select:Retain
+      statusDescriptors:
+      - description: name of the database or user in MySQL.
+        displayName: Name in MySQL
+        path: name
+        x-descriptors:
+        - urn:alm:descriptor:text
+      - description: conditions holds the condition Ready.
+        displayName: Conditions
+        path: conditions
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.conditions
+      - description: secretName is the name of the connection Secret. It is set once
+          the Secret has been written.
+        displayName: Connection Secret
+        path: secretName
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
+      - description: oldPasswordExpiryTime is when the previous password stops working.
+          It is absent if only one password is valid.
+        displayName: Old password expires
+        path: oldPasswordExpiryTime
+        x-descriptors:
+        - urn:alm:descriptor:timestamp
+      version: v1
   description: |
     ## About
 
@@ -717,6 +1055,10 @@ spec:
       encryption and scheduled restore drills.
     * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
       cluster, with nothing but the bucket.
+    * **Users and databases.** MySQLUser and MySQLDatabase manage accounts, grants and schemas. Each user gets a connection
+      Secret, and the old password stays valid for a grace period after a change.
+    * **TLS.** The operator issues and renews certificates. The instances can instead present your own certificate, for example
+      from cert-manager, and reload it without a restart.
     * **Rolling updates.** A change is tested on one replica first, and is rolled back automatically if it fails.
     * **Upgrades and scaling.** Upgrade from MySQL 8.0 to 8.4 to 9.7, add or remove instances, resize them in place, change the
       StorageClass, or hibernate a cluster.
@@ -734,10 +1076,12 @@ spec:
     * An upgrade to the next MySQL series cannot be rolled back after its switchover.
     * The rollback of an upgrade between series has not been tested on Kubernetes.
     * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
-    * Users and databases are created with SQL. You cannot supply your own TLS certificates.
+    * A MySQLUser cannot have roles, column privileges, `GRANT OPTION` or administrative privileges. Create such accounts with SQL.
+    * You can supply the server certificate, but not the cluster's internal CA. Client certificates from your CA are not accepted.
 
     The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
-    cgroup v2 and OpenShift have not been tested. This is an alpha release: use it only with data of which you have another copy.
+    cgroup v2, OpenShift and OLM v1 have not been tested. This is an alpha release: use it only with data of which you have
+    another copy.
 
     ## Prerequisites
 
@@ -764,7 +1108,16 @@ spec:
     ## Upgrades
 
     Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
-    The operator holds back its next upgrade until the instances have been restarted, so automatic approval is safe.
+    With OLM v0, the operator holds back its next upgrade until the instances have been restarted, so automatic approval is safe.
+
+    ## Uninstalling
+
+    With OLM v0, uninstalling does not remove MySQLClusters, their pods, PVCs, Secrets or backups. The databases keep serving, but
+    without failover. Reinstall within 30 days, before certificates expire.
+
+    **With OLM v1, deleting the ClusterExtension deletes the CRDs and every MySQLCluster, which stops the databases.** Their PVCs,
+    credential Secrets and backups are kept regardless of `deletionPolicy`, and are used again when you reinstall the operator and
+    apply the same manifests.
 
     ## Links
 
@@ -845,6 +1198,11 @@ spec:
           - apiextensions.k8s.io
           resourceNames:
           - mysqlbackups.mysql.keelson.dev
+          - mysqlbackupschedules.mysql.keelson.dev
+          - mysqlclusters.mysql.keelson.dev
+          - mysqldatabases.mysql.keelson.dev
+          - mysqlrestores.mysql.keelson.dev
+          - mysqlusers.mysql.keelson.dev
           resources:
           - customresourcedefinitions
           verbs:
@@ -956,6 +1314,8 @@ spec:
           - mysql.keelson.dev
           resources:
           - mysqlclusters
+          - mysqldatabases
+          - mysqlusers
           verbs:
           - get
           - list
@@ -968,6 +1328,13 @@ spec:
           verbs:
           - patch
           - update
+        - apiGroups:
+          - mysql.keelson.dev
+          resources:
+          - mysqldatabases/status
+          - mysqlusers/status
+          verbs:
+          - patch
         - apiGroups:
           - networking.k8s.io
           resources:
@@ -1213,6 +1580,8 @@ spec:
       - mysqlbackups/scale
       - mysqlbackupschedules
       - mysqlrestores
+      - mysqldatabases
+      - mysqlusers
     sideEffects: NoneOnDryRun
     targetPort: 9443
     timeoutSeconds: 3
@@ -1323,6 +1692,28 @@ spec:
     containerPort: 443
     deploymentName: mysql-operator-controller-manager
     failurePolicy: Ignore
+    generateName: validate.mysqldatabases.mysql.keelson.dev
+    matchPolicy: Equivalent
+    rules:
+    - apiGroups:
+      - mysql.keelson.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - mysqldatabases
+    sideEffects: None
+    targetPort: 9443
+    timeoutSeconds: 3
+    type: ValidatingAdmissionWebhook
+    webhookPath: /validate-mysql-keelson-dev-v1-mysqldatabase
+  - admissionReviewVersions:
+    - v1
+    containerPort: 443
+    deploymentName: mysql-operator-controller-manager
+    failurePolicy: Ignore
     generateName: validate.mysqlrestores.mysql.keelson.dev
     matchPolicy: Equivalent
     rules:
@@ -1339,3 +1730,25 @@ spec:
     timeoutSeconds: 3
     type: ValidatingAdmissionWebhook
     webhookPath: /validate-mysql-keelson-dev-v1-mysqlrestore
+  - admissionReviewVersions:
+    - v1
+    containerPort: 443
+    deploymentName: mysql-operator-controller-manager
+    failurePolicy: Ignore
+    generateName: validate.mysqlusers.mysql.keelson.dev
+    matchPolicy: Equivalent
+    rules:
+    - apiGroups:
+      - mysql.keelson.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - mysqlusers
+    sideEffects: None
+    targetPort: 9443
+    timeoutSeconds: 3
+    type: ValidatingAdmissionWebhook
+    webhookPath: /validate-mysql-keelson-dev-v1-mysqluser

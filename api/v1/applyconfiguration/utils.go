@@ -58,6 +58,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.ExternalTLSApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("FailoverSpec"):
 		return &apiv1.FailoverSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("Grant"):
+		return &apiv1.GrantApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("HAStatus"):
 		return &apiv1.HAStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("InheritedMetadata"):
@@ -90,6 +92,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.MySQLClusterSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLClusterStatus"):
 		return &apiv1.MySQLClusterStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLDatabase"):
+		return &apiv1.MySQLDatabaseApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLDatabaseSpec"):
+		return &apiv1.MySQLDatabaseSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLDatabaseStatus"):
+		return &apiv1.MySQLDatabaseStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLRestore"):
 		return &apiv1.MySQLRestoreApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLRestoreSpec"):
@@ -100,6 +108,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.MySQLSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLStatus"):
 		return &apiv1.MySQLStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLUser"):
+		return &apiv1.MySQLUserApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLUserSpec"):
+		return &apiv1.MySQLUserSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLUserStatus"):
+		return &apiv1.MySQLUserStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("NetworkPolicySpec"):
 		return &apiv1.NetworkPolicySpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ObjectReference"):
@@ -140,6 +154,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.ServiceSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ServicesSpec"):
 		return &apiv1.ServicesSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SQLObjectStatus"):
+		return &apiv1.SQLObjectStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("StorageAccess"):
 		return &apiv1.StorageAccessApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("StorageSpec"):

@@ -391,6 +391,8 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.keelson-dev.mysql-operator.api.v1.DataDurability
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.DatabaseName
+  scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.DecisionInstanceStatus
   map:
     fields:
@@ -432,6 +434,8 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime
 - name: com.github.keelson-dev.mysql-operator.api.v1.DeletionPolicy
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.DropPolicy
+  scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.ErrantPolicy
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.ExternalTLS
@@ -449,6 +453,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: delay
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+- name: com.github.keelson-dev.mysql-operator.api.v1.Grant
+  map:
+    fields:
+    - name: database
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.DatabaseName
+    - name: privileges
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.Privilege
+          elementRelationship: associative
+    - name: table
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.HAStatus
   map:
     fields:
@@ -1052,6 +1071,74 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: selector
       type:
         scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLDatabase
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLDatabaseSpec
+    - name: status
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLDatabaseStatus
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLDatabaseSpec
+  map:
+    fields:
+    - name: characterSet
+      type:
+        scalar: string
+    - name: collation
+      type:
+        scalar: string
+    - name: deletionPolicy
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.DropPolicy
+    - name: mysqlClusterRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterReference
+    - name: name
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.DatabaseName
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLDatabaseStatus
+  map:
+    fields:
+    - name: appliedGeneration
+      type:
+        scalar: numeric
+    - name: characterSet
+      type:
+        scalar: string
+    - name: collation
+      type:
+        scalar: string
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: lastDrift
+      type:
+        scalar: string
+    - name: lastDriftTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: name
+      type:
+        scalar: string
+    - name: observedGeneration
+      type:
+        scalar: numeric
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLRestore
   map:
     fields:
@@ -1129,6 +1216,89 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: version
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLUser
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLUserSpec
+    - name: status
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLUserStatus
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLUserSpec
+  map:
+    fields:
+    - name: deletionPolicy
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.DropPolicy
+    - name: grants
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.Grant
+          elementRelationship: atomic
+    - name: host
+      type:
+        scalar: string
+    - name: maxConnections
+      type:
+        scalar: numeric
+    - name: mysqlClusterRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterReference
+    - name: name
+      type:
+        scalar: string
+    - name: passwordGracePeriod
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: passwordSecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SecretKeyReference
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLUserStatus
+  map:
+    fields:
+    - name: appliedGeneration
+      type:
+        scalar: numeric
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: host
+      type:
+        scalar: string
+    - name: lastDrift
+      type:
+        scalar: string
+    - name: lastDriftTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: name
+      type:
+        scalar: string
+    - name: observedGeneration
+      type:
+        scalar: numeric
+    - name: oldPasswordExpiryTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: secretName
       type:
         scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.NetworkPolicySpec
@@ -1232,6 +1402,8 @@ var schemaYAML = typed.YAMLObject(`types:
             namedType: __untyped_deduced_
           elementRelationship: separable
 - name: com.github.keelson-dev.mysql-operator.api.v1.PrimaryUpdate
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.Privilege
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.Progress
   map:
@@ -1596,6 +1768,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: required
       type:
         scalar: boolean
+    - name: secretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
 - name: com.github.keelson-dev.mysql-operator.api.v1.UpdateMode
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.UpdateStrategySpec

@@ -2873,7 +2873,7 @@ spec:
                     description: |-
                       extraDNSNames are added to the server certificate, so that clients can verify it under other names, for example
                       db.example.com or *.db.example.com. A change reissues the certificates, and the instances load them within about two
-                      minutes without a restart.
+                      minutes without a restart. With secretRef, they are names that the certificate in that Secret must be valid for.
                     items:
                       maxLength: 253
                       type: string
@@ -2885,6 +2885,21 @@ spec:
                       required determines whether the application's account must use TLS. The default is true. Replication and the
                       operator always use TLS.
                     type: boolean
+                  secretRef:
+                    description: |-
+                      secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
+                      example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing
+                      and removing the certificate restarts nothing. By default the operator issues the certificate. See docs/tls.md.
+                    properties:
+                      name:
+                        description: name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
                 type: object
               updateStrategy:
                 description: updateStrategy configures how changes to the spec are

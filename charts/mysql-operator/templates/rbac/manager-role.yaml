@@ -67,6 +67,11 @@ rules:
   - apiextensions.k8s.io
   resourceNames:
   - mysqlbackups.mysql.keelson.dev
+  - mysqlbackupschedules.mysql.keelson.dev
+  - mysqlclusters.mysql.keelson.dev
+  - mysqldatabases.mysql.keelson.dev
+  - mysqlrestores.mysql.keelson.dev
+  - mysqlusers.mysql.keelson.dev
   resources:
   - customresourcedefinitions
   verbs:
@@ -178,6 +183,8 @@ rules:
   - mysql.keelson.dev
   resources:
   - mysqlclusters
+  - mysqldatabases
+  - mysqlusers
   verbs:
   - get
   - list
@@ -190,6 +197,13 @@ rules:
   verbs:
   - patch
   - update
+- apiGroups:
+  - mysql.keelson.dev
+  resources:
+  - mysqldatabases/status
+  - mysqlusers/status
+  verbs:
+  - patch
 - apiGroups:
   - networking.k8s.io
   resources:

@@ -16,7 +16,9 @@ rules:
   - mysqlbackups
   - mysqlbackupschedules
   - mysqlclusters
+  - mysqldatabases
   - mysqlrestores
+  - mysqlusers
   verbs:
   - create
   - delete
@@ -32,7 +34,9 @@ rules:
   - mysqlbackups/status
   - mysqlbackupschedules/status
   - mysqlclusters/status
+  - mysqldatabases/status
   - mysqlrestores/status
+  - mysqlusers/status
   verbs:
   - get
 - apiGroups:

@@ -16,7 +16,9 @@ rules:
   - mysqlbackups
   - mysqlbackupschedules
   - mysqlclusters
+  - mysqldatabases
   - mysqlrestores
+  - mysqlusers
   verbs:
   - get
   - list
@@ -27,7 +29,9 @@ rules:
   - mysqlbackups/status
   - mysqlbackupschedules/status
   - mysqlclusters/status
+  - mysqldatabases/status
   - mysqlrestores/status
+  - mysqlusers/status
   verbs:
   - get
 - apiGroups:

@@ -29,6 +29,8 @@ webhooks:
     - mysqlbackups/scale
     - mysqlbackupschedules
     - mysqlrestores
+    - mysqldatabases
+    - mysqlusers
   sideEffects: NoneOnDryRun
   timeoutSeconds: 3
 - admissionReviewVersions:
@@ -104,6 +106,28 @@ webhooks:
     service:
       name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
       namespace: {{ .Release.Namespace }}
+      path: /validate-mysql-keelson-dev-v1-mysqldatabase
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqldatabases.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqldatabases
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
+      namespace: {{ .Release.Namespace }}
       path: /validate-mysql-keelson-dev-v1-mysqlrestore
   failurePolicy: Ignore
   matchPolicy: Equivalent
@@ -117,5 +141,27 @@ webhooks:
     - CREATE
     resources:
     - mysqlrestores
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
+      namespace: {{ .Release.Namespace }}
+      path: /validate-mysql-keelson-dev-v1-mysqluser
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqlusers.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqlusers
   sideEffects: None
   timeoutSeconds: 3

@@ -12,9 +12,13 @@ type TLSSpecApplyConfiguration struct {
 	// required determines whether the application's account must use TLS. The default is true. Replication and the
 	// operator always use TLS.
 	Required *bool `json:"required,omitempty"`
+	// secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
+	// example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing
+	// and removing the certificate restarts nothing. By default the operator issues the certificate. See docs/tls.md.
+	SecretRef *ObjectReferenceApplyConfiguration `json:"secretRef,omitempty"`
 	// extraDNSNames are added to the server certificate, so that clients can verify it under other names, for example
 	// db.example.com or *.db.example.com. A change reissues the certificates, and the instances load them within about two
-	// minutes without a restart.
+	// minutes without a restart. With secretRef, they are names that the certificate in that Secret must be valid for.
 	ExtraDNSNames []string `json:"extraDNSNames,omitempty"`
 }
 
@@ -29,6 +33,14 @@ func TLSSpec() *TLSSpecApplyConfiguration {
 // If called multiple times, the Required field is set to the value of the last call.
 func (b *TLSSpecApplyConfiguration) WithRequired(value bool) *TLSSpecApplyConfiguration {
 	b.Required = &value
+	return b
+}
+
+// WithSecretRef sets the SecretRef field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SecretRef field is set to the value of the last call.
+func (b *TLSSpecApplyConfiguration) WithSecretRef(value *ObjectReferenceApplyConfiguration) *TLSSpecApplyConfiguration {
+	b.SecretRef = value
 	return b
 }
 
