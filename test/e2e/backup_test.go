@@ -207,6 +207,14 @@ func recovered(t *testing.T, ns, name string, from mysqlv1.RecoverySpec) app {
 
 const digestLedger = "SELECT CONCAT(COUNT(*), '/', BIT_XOR(CRC32(CONCAT_WS('-', id, part, parts, copy)))) FROM ledger"
 
+// ledgerAtAMoment locks the ledger briefly, and returns its digest and a time at which it had that content.
+func ledgerAtAMoment(t *testing.T, a app) (digest, moment string) {
+	t.Helper()
+	digest, moment, _ = strings.Cut(a.write(t, "LOCK TABLES ledger READ; "+digestLedger+
+		"; SELECT DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%T.%fZ')"), "\n")
+	return digest, moment
+}
+
 func TestBackupRecoversExactlyAcrossAFailover(t *testing.T) {
 	const mark = "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa:1"
 	s3 := startS3(t)
@@ -226,8 +234,7 @@ func TestBackupRecoversExactlyAcrossAFailover(t *testing.T) {
 		atGTID = mustLocal(t, c.Namespace, now.Status.HA.Primary, "USE shop; LOCK TABLES ledger READ, t WRITE; SET gtid_next = '"+
 			mark+"'; INSERT INTO t VALUES (0); SET gtid_next = AUTOMATIC; "+digestLedger)
 		must(t, load.Flows(t.Context()))
-		atTime, moment, _ = strings.Cut(a.write(t, "LOCK TABLES ledger READ; "+digestLedger+
-			"; SELECT DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%T.%fZ')"), "\n")
+		atTime, moment = ledgerAtAMoment(t, a)
 	})
 	final := a.write(t, digestLedger)
 	required := loseNamespace(t, c, a)

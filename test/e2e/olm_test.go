@@ -28,6 +28,7 @@ import (
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/version"
+	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
 const (
@@ -71,6 +72,10 @@ func TestOLM(t *testing.T) {
 		{"the new operator replaces a primary whose manager is from the previous release", primaryKilled},
 		{"an instance with the new manager replicates from one with the old manager", newManager},
 		{"it is upgradeable once all instances are restarted", blocksUpgradeUntilRestart},
+		{"the upgraded cluster is backed up and restored to a point in time", restoresAPointInTime},
+		{"it is given a user", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+			restartsNothing(t, c, a, func() { givenAUser(t, c) })
+		}},
 		{"it is not upgradeable while a cluster is bootstrapping", blocksUpgradeDuringBootstrap},
 		{"uninstalling keeps the databases running", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			restartsNothing(t, c, a, func() {
@@ -151,6 +156,24 @@ func blocksUpgradeUntilRestart(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionFalse, 0) })
 	a.underLoad(t, func() { install(t, c).shows(t, []string{"All instances are restarted"}, "restart") })
 	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionTrue, 0) })
+}
+
+// restoresAPointInTime enables backups under load, and restores in place to a moment at which the clients were writing.
+func restoresAPointInTime(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	var want, moment string
+	a.report(t, func(load *framework.Load) {
+		mergePatch(t, c.DeepCopy(), `{"spec":{"backup":{"volumeSize":"2Gi"}}}`)
+		becomes(t, c, backupTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
+		becomes(t, c, backupTimeout, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionTrue, ""})
+		want, moment = ledgerAtAMoment(t, a)
+		must(t, load.Flows(t.Context()))
+	}, "-pause", thinkTime)
+	if a.write(t, digestLedger) == want {
+		t.Fatal("nothing was written after the target, so a restore would prove nothing")
+	}
+	finishes(t, beginRestore(t, c, &mysqlv1.RecoveryTarget{Time: moment}), mysqlv1.OperationCompleted, "")
+	a.expect(t, digestLedger, want)
+	equalSets(t, ready(t, c, backupTimeout))
 }
 
 // blocksUpgradeDuringBootstrap verifies that Upgradeable is False while a cluster is bootstrapping. The condition stays
@@ -293,7 +316,7 @@ func offer(t *testing.T) {
 
 func subscribe(t *testing.T, spec map[string]any) {
 	t.Helper()
-	spec["name"], spec["source"], spec["sourceNamespace"], spec["channel"] = olmPackage, "keelson", olmNamespace, "candidate-v0"
+	spec["name"], spec["source"], spec["sourceNamespace"], spec["channel"] = olmPackage, "keelson", olmNamespace, "stable-v0"
 	s := olmObject("Subscription", "mysql-operator")
 	s.Object["spec"] = spec
 	must(t, env.Create(t.Context(), s))

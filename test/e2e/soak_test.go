@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
@@ -75,16 +76,17 @@ func killServer(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) e
 const thinkTime = "20ms"
 
 // TestSoak disrupts random instances, each time after the cluster has fully recovered, until KILLS instances were
-// killed. Graceful disruptions are not counted. No acknowledged write may be missing at the end. Ctrl-C stops the test
-// early and cleans up.
+// killed. Graceful disruptions are not counted. Scheduled backups and the archiver run throughout. No acknowledged
+// write may be missing at the end, from the cluster or from its backups. Ctrl-C stops the test early and cleans up.
 func TestSoak(t *testing.T) {
 	kills, err := strconv.Atoi(cmp.Or(os.Getenv("KILLS"), "5"))
 	must(t, err)
 	interrupted := make(chan os.Signal, 1)
 	interrupts.Notify(interrupted, os.Interrupt, syscall.SIGTERM)
 	t.Cleanup(func() { interrupts.Stop(interrupted) }) // runs after the namespace is deleted
-	c := create(t, namespace(t), "three_instances")
-	ready(t, c, 4*time.Minute)
+	c := manifest(t, namespaceWithS3(t, startS3(t)), "three_instances")
+	c.Spec.Backup = &mysqlv1.BackupSpec{StoragePath: storagePath, Schedule: "*/3 * * * *"}
+	backedUp(t, c)
 	must(t, env.LetCreateUsers(t.Context(), c))
 	baseline := create(t, c.Namespace, "one_instance")
 	ready(t, baseline, 3*time.Minute)
@@ -94,8 +96,9 @@ func TestSoak(t *testing.T) {
 	s.control, err = undisturbed.Load(t.Context(), thinkTime)
 	must(t, err)
 	var got ledger.Report
+	a := application(t, c)
 	control := verifyLoad(t, s.control, func(*framework.Load) {
-		got = application(t, c).report(t, func(load *framework.Load) {
+		got = a.report(t, func(load *framework.Load) {
 			s.load = load
 			s.run(t, kills)
 			ready(t, c, 4*time.Minute)
@@ -105,6 +108,34 @@ func TestSoak(t *testing.T) {
 	killed, primaries := s.kills()
 	t.Logf("%d were killed, %d of them while they were the primary\n%s\nthe longest gaps and their decisions:\n%s", killed, primaries,
 		distribution(s.done, got.GapsAfterMarks, control.GapsAfterMarks), longest(s.done, got.GapsAfterMarks))
+	backupsHoldTheLedger(t, c, a)
+}
+
+// backupsHoldTheLedger restores the present moment from the oldest and from the newest backup. The oldest needs every
+// binlog that was archived since.
+func backupsHoldTheLedger(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	t.Helper()
+	want, target := a.write(t, digestLedger), &mysqlv1.RecoveryTarget{Time: serverTime(t, a)}
+	becomes(t, c, backupTimeout, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionTrue, ""})
+	mergePatch(t, c, `{"spec":{"backup":{"schedule":null}}}`)
+	var list mysqlv1.MySQLBackupList
+	must(t, env.List(t.Context(), &list, client.InNamespace(c.Namespace)))
+	backups := spec.BackupsOf(&list, c.Name)
+	for _, b := range backups.InPhase(mysqlv1.OperationFailed) {
+		t.Logf("%s failed: %+v", b.Name, b.Status.Conditions)
+	}
+	completed := backups.InPhase(mysqlv1.OperationCompleted)
+	t.Logf("%d of %d backups are completed", len(completed), len(backups))
+	oldest := slices.MinFunc(completed, func(a, b *mysqlv1.MySQLBackup) int {
+		return a.CreationTimestamp.Compare(b.CreationTimestamp.Time)
+	})
+	for name, from := range map[string]mysqlv1.RecoverySpec{
+		"oldest": {BackupRef: &mysqlv1.ObjectReference{Name: oldest.Name}, Target: target},
+		"newest": {StoragePath: storagePath, SourceCluster: c.Name, Target: target},
+	} {
+		restored := ready(t, beginRecovery(t, c.Namespace, name, from), 3*backupTimeout)
+		application(t, restored).expect(t, digestLedger, want)
+	}
 }
 
 // soak holds the state of a soak test.
