@@ -205,12 +205,15 @@ func TestUpgradeIsRolledBackAndRetried(t *testing.T) {
 		must(t, patchVersion(t, c.DeepCopy(), "8.4.2"))
 		updateStops(t, c, mysqlv1.ReasonPreflightFailed, "'legacy'@'%'")
 		mustLocal(t, c.Namespace, c.Status.HA.Primary, "DROP USER legacy")
-		updateStops(t, c, mysqlv1.ReasonRolledBack, "mysqld")
+		updateStops(t, c, mysqlv1.ReasonRolledBack, "Table:floating")
 		c = isRolledBack(t, c, "8.0.32", 1)
 
 		must(t, patchVersion(t, c.DeepCopy(), "8.0.32"))
 		becomes(t, c, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionTrue, ""})
-		a.write(t, "DROP TABLE floating")
+		dropped := a.write(t, "DROP TABLE floating; SELECT @@global.gtid_executed")
+		for _, i := range c.Status.Instances { // a replica is upgraded with the tables that it has applied
+			mustLocal(t, c.Namespace, i.Name, "DO WAIT_FOR_EXECUTED_GTID_SET('"+dropped+"', 240)")
+		}
 		must(t, patchVersion(t, c.DeepCopy(), "8.4.2"))
 		c = runsVersion(t, c, "8.4.2", 1)
 	})

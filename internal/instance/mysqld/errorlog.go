@@ -12,6 +12,8 @@ import (
 const (
 	// codeAborting is the line "Aborting".
 	codeAborting = "MY-010119"
+	// codeDictionaryFailed is the line "Data Dictionary initialization failed", which follows the error that caused it.
+	codeDictionaryFailed = "MY-010020"
 	// codeSemaphore is the line "A long semaphore wait".
 	codeSemaphore = "MY-012985"
 	// codeShutdown is the line "Received SHUTDOWN".
@@ -42,6 +44,7 @@ func (l *errorLog) add(e supervisor.LogLine, now time.Time) {
 		l.unexpectedShutdown()
 	case e.Code == codeSemaphore:
 		l.semaphore.repeat(now)
+	case e.Code == codeDictionaryFailed && l.last != "":
 	case e.Priority == priorityError && e.Code != codeAborting: // "Aborting" does not name the cause
 		l.last = e.Message
 	}

@@ -53,3 +53,19 @@ func TestLastErrorSkipsAborting(t *testing.T) {
 		t.Errorf("lastError() = %q", got)
 	}
 }
+
+// A failed upgrade is rolled back together with the pod's log, so the message must name the table.
+func TestLastErrorNamesWhyTheDictionaryFailed(t *testing.T) {
+	var l errorLog
+	failed := supervisor.LogLine{Priority: "Error", Code: codeDictionaryFailed, Message: "Data Dictionary initialization failed."}
+	l.add(failed, time.Now())
+	if got := l.lastError(); got != failed.Message {
+		t.Errorf("without a cause, lastError() = %q", got)
+	}
+	cause := supervisor.LogLine{Priority: "Error", Code: "MY-015118", Message: "AUTO_INCREMENT is not supported (Table:floating)"}
+	l.add(cause, time.Now())
+	l.add(failed, time.Now())
+	if got := l.lastError(); got != cause.Message {
+		t.Errorf("lastError() = %q, want %q", got, cause.Message)
+	}
+}
