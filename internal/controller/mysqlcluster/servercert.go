@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki/servercert"
+	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
 // serverCertificateInterval is how often a change of certificate is checked. Reports of read replicas trigger nothing.
@@ -32,7 +33,8 @@ type serverCertificate struct {
 	// clientCAs are added to ca.crt in the connection Secret.
 	clientCAs []byte
 	planned   bool
-	recheck   time.Duration // 0 for never
+	changing  bool          // the instances have yet to load something
+	recheck   time.Duration // when to read the user's Secret again; 0 for never
 }
 
 // storedServerState reads the progress from the TLS Secret. An unreadable state starts over.
@@ -45,7 +47,7 @@ func storedServerState(live *corev1.Secret) servercert.State {
 	return state
 }
 
-// addServerCertificate adds the keys for spec.tls.secretRef to data, and reports whether they differ from those in live.
+// addServerCertificate adds the keys for spec.tls.secretRef to data, and reports whether they differ from live.
 // A cluster that is paused or has an invalid spec keeps following the Secret that it already uses.
 func (r *Reconciler) addServerCertificate(ctx context.Context, s *scope, live *corev1.Secret, data map[string][]byte) (bool, error) {
 	state := storedServerState(live)
@@ -90,9 +92,7 @@ func (r *Reconciler) planServerCertificate(ctx context.Context, s *scope, state 
 	if err != nil {
 		step, checked.problem = servercert.Step{State: state, Done: true}, err
 	}
-	if !step.Done {
-		found.recheck = serverCertificateInterval
-	}
+	found.changing = !step.Done
 	if name != "" {
 		found.condition = serverCertificateCondition(name, step, checked.problem, refusal, s.now)
 	}
@@ -154,10 +154,14 @@ func serverCertificateCondition(secret string, step servercert.Step, problem err
 
 // outcome requests the next check.
 func (c serverCertificate) outcome() kube.Outcome {
-	if c.recheck == 0 {
-		return kube.Done()
+	switch {
+	case c.changing:
+		return kube.Wait(serverCertificateInterval, mysqlv1.ReasonCertificateLoading)
+	case c.recheck > 0:
+		// With any other reason, triage would never find the cluster steady, and would reconcile it at each report.
+		return kube.Wait(c.recheck, mysqlv1.Reason(planner.ReasonHealthy))
 	}
-	return kube.Wait(c.recheck, c.condition.Reason)
+	return kube.Done()
 }
 
 // withServerCertificate sets or removes the condition. It leaves it unchanged if the certificates step did not run.

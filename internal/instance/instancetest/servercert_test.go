@@ -52,6 +52,21 @@ func (w *world) mountServerCertificate(name string, served *servercert.Certifica
 	w.must(os.WriteFile(filepath.Join(dir, naming.KeyServerCertificate), served.PEM, 0o600))
 }
 
+// refusesClientCertificate checks that a CA of the server certificate cannot authenticate clients.
+func (w *world) refusesClientCertificate(name string, ca, issued *userca.Pair) {
+	pair, err := tls.X509KeyPair(issued.CertPEM, issued.KeyPEM)
+	w.must(err)
+	client := w.owner()
+	client.tls.ServerName = issued.Cert.DNSNames[0]
+	client.tls.RootCAs.AddCert(ca.Cert)
+	w.must(w.open(name, client).PingContext(w.t.Context()))
+	client.tls = client.tls.Clone()
+	client.tls.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }
+	if w.open(name, client).PingContext(w.t.Context()) == nil {
+		w.t.Error("mysqld accepted a client certificate from the user's CA")
+	}
+}
+
 // The certificates name no instance. One is from an intermediate CA whose root the Secret lacks.
 func TestUserCertificateServesClonesReplicasAndBackups(t *testing.T) {
 	const host = "db.example.com"
@@ -74,6 +89,9 @@ func TestUserCertificateServesClonesReplicasAndBackups(t *testing.T) {
 		w.await(name, "is ready", (*wire.Snapshot).GetReady)
 		w.must(w.open(name, client).PingContext(t.Context()))
 	}
+	w.refusesClientCertificate("db-0", other, other.Issue(t, host, func(c *x509.Certificate) {
+		c.ExtKeyUsage[0] = x509.ExtKeyUsageClientAuth
+	}))
 	backups, err := source.New(*w.backupCluster(), w.snapshot("db-0").GetMarker().GetClusterUid())
 	w.must(err)
 	defer func() { _ = backups.Close() }()

@@ -66,7 +66,7 @@ func (a Authority) isConfusableWith(b Authority) bool {
 
 // anchors returns the certificates with which mysqld and its client programs verify the user's certificates.
 //
-// The user's CAs cannot be trusted directly. OpenSSL needs a root, which the Secret may lack; mysqld would accept client
+// The user's CAs cannot be used directly. OpenSSL needs a root, which the Secret may lack; mysqld would accept client
 // certificates from them; and a public CA also signs for strangers. So each issuer is cross-signed, for server
 // authentication and the certificates' names only, by a root whose key is discarded.
 func anchors(trusted []Authority) ([]byte, error) {
