@@ -110,7 +110,7 @@ func report(user *mysqlv1.MySQLUser, connection *corev1.Secret, reply *wire.User
 }
 
 // awaitReplicas waits until every instance that can serve clients has applied a GTID set. Otherwise a client could read
-// the new password from the Secret and be refused by a replica. A replica that lags for longer must not block the change.
+// the new password from the Secret and be refused by a replica. The wait is limited, because a replica may lag.
 func (k kind) awaitReplicas(ctx context.Context, cluster *mysqlv1.MySQLCluster, executed string) {
 	want, _ := gtid.Parse(executed) // the empty set waits for nothing
 	var names []string
