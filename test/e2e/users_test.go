@@ -15,7 +15,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -158,6 +157,28 @@ func changePasswordUnderLogins(t *testing.T, shop tenant) {
 		return err
 	})
 	source := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: naming.SecretGeneratedPassword(shop.user.Name)}}
-	must(t, env.Patch(t.Context(), source, client.RawPatch(types.MergePatchType, []byte(`{"stringData":{"password":"`+password+`"}}`))))
+	mergePatch(t, source, `{"stringData":{"password":"`+password+`"}}`)
 	must(t, <-done)
+}
+
+// A restore to a point before a password change ends with the current password.
+func TestUserConvergesAfterRestore(t *testing.T) {
+	c := manifest(t, namespace(t), "one_instance")
+	c.Spec.Backup = &mysqlv1.BackupSpec{}
+	shop := givenAUser(t, backedUp(t, c))
+	before := serverTime(t, shop.app)
+	source := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.SecretGeneratedPassword(shop.user.Name)}}
+	mergePatch(t, source, `{"stringData":{"password":"after"}}`)
+	logsIn := func() error {
+		_, err := shop.execute(t.Context(), "mysql", "--no-defaults", "--connect-timeout=5", "--ssl-mode=REQUIRED", "-u", shop.user.Name, "-pafter",
+			"-h", naming.ServiceHost(c.Namespace, naming.ServiceRW(c.Name)), "-e", "SELECT * FROM shop_eu.served")
+		return err
+	}
+	eventually(t, time.Minute, logsIn)
+	finishes(t, beginRestore(t, c, &mysqlv1.RecoveryTarget{Time: before}), mysqlv1.OperationCompleted, "")
+	eventually(t, time.Minute, logsIn)
+	awaitSQLObject(t, shop.user, &shop.user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+	if got := shop.user.Status.LastDrift; got != "reset the password" {
+		t.Errorf("the last drift is %q", got)
+	}
 }
