@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -33,6 +34,8 @@ type fleet struct {
 	clusters  []*cluster
 	// failed holds the namespaces of the clusters whose primary was killed.
 	failed map[string]bool
+	// crashed is true once an operator has exited with an error.
+	crashed atomic.Bool
 }
 
 func must(t *testing.T, err error) {
@@ -77,9 +80,9 @@ func (f *fleet) path(name string) string { return filepath.Join(f.directory, nam
 func (f *fleet) await(what string, done func() bool) {
 	f.t.Helper()
 	for deadline := time.Now().Add(*patience); !done(); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(deadline) {
+		if time.Now().After(deadline) || f.crashed.Load() {
 			log, _ := os.ReadFile(f.path("operator.log"))
-			f.t.Fatalf("timed out waiting for %s; the operator's log ends with:\n%s", what, log[max(0, len(log)-4000):])
+			f.t.Fatalf("timeout or operator exit while waiting for %s; the operator's log ends with:\n%s", what, log[max(0, len(log)-4000):])
 		}
 	}
 }

@@ -93,7 +93,11 @@ func measure(t *testing.T, size int, r *table) {
 
 	o := f.startOperator()
 	t.Logf("first start took %s", o.awaitConvergence().Round(time.Second))
-	time.Sleep(*window / 3) // the other controllers finish their first pass
+	f.await("the copies to get their remaining certificates", func() bool {
+		start := time.Now()
+		time.Sleep(*window / 6)
+		return f.requestsSince(start).writes == 0
+	})
 	f.measureWindow(o, "At rest", r)
 	o.saveProfile("heap", "heap?gc=1")
 	for _, c := range f.clusters {
@@ -108,6 +112,9 @@ func measure(t *testing.T, size int, r *table) {
 	f.await("the streams to close", func() bool { return f.countConnected() == 0 })
 	o = f.startOperator()
 	f.await("the first connections", func() bool { return f.countConnected() >= size/10 })
+	var profiler sync.WaitGroup
+	defer profiler.Wait()
+	profiler.Go(func() { o.saveProfile("cpu-restart", fmt.Sprintf("profile?seconds=%d", 1+size/40)) })
 	f.measureFailovers("during a restart", r)
 	r.add(t, "Restart: time to converge (s)", o.awaitConvergence().Seconds())
 	r.add(t, "Restart: CPU time (s)", o.scrape()["process_cpu_seconds_total"])
@@ -118,7 +125,7 @@ func measure(t *testing.T, size int, r *table) {
 
 	stop := f.changeAll()
 	time.Sleep(time.Duration(size) * 5 * time.Millisecond) // a backlog builds up
-	f.measureFailovers("while all clusters are changed", r)
+	f.measureFailovers("while the others are changed", r)
 	stop()
 	r.add(t, "Peak resident memory (MiB)", max(peak, o.memory("VmHWM")))
 }
@@ -187,14 +194,16 @@ func (c *cluster) isOpen() bool {
 	})
 }
 
-// changeAll keeps changing an inherited annotation of all clusters, which the operator writes to each of their objects.
+// changeAll keeps changing an inherited annotation, which the operator writes to every object of a cluster. It spares
+// the first clusters, among which the next victims are.
 func (f *fleet) changeAll() (stop func()) {
+	const spared = 3 * failovers
 	ctx, cancel := context.WithCancel(f.t.Context())
 	var user sync.WaitGroup
 	user.Go(func() {
 		for n := 0; ctx.Err() == nil; n++ {
 			object := &mysqlv1.MySQLCluster{}
-			object.Namespace, object.Name = namespaceOf(len(f.clusters)-1-n%len(f.clusters)), clusterName
+			object.Namespace, object.Name = namespaceOf(spared+n%(len(f.clusters)-spared)), clusterName
 			patch := fmt.Appendf(nil, `{"spec":{"inheritedMetadata":{"annotations":{"example.com/change":"%d"}}}}`, n)
 			if err := f.api.Patch(ctx, object, client.RawPatch(types.MergePatchType, patch)); err != nil && ctx.Err() == nil {
 				f.t.Errorf("change %s: %v", object.Namespace, err)

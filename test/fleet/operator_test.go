@@ -46,11 +46,15 @@ func (f *fleet) startOperator() *operator {
 	command.Stdout, command.Stderr = log, log
 	must(f.t, command.Start())
 	o.pid = command.Process.Pid
-	o.stop = sync.OnceFunc(func() {
-		_ = command.Process.Signal(syscall.SIGTERM)
-		_ = command.Wait()
+	var running sync.WaitGroup
+	running.Go(func() {
+		f.crashed.Store(command.Wait() != nil)
 		_ = log.Close()
 	})
+	o.stop = func() {
+		_ = command.Process.Signal(syscall.SIGTERM)
+		running.Wait()
+	}
 	f.t.Cleanup(o.stop)
 	return o
 }

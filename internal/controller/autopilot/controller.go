@@ -41,7 +41,8 @@ const (
 	stepInterval, waitInterval = time.Second, 5 * time.Second
 	// connectGrace is how long after its start the controller waits for the connections to the instances. Without it, a
 	// restart of the operator would drop recommendations and end a verification without samples.
-	connectGrace = 30 * time.Second
+	// Connecting to a thousand clusters takes about a minute.
+	connectGrace = 3 * time.Minute
 	// haQuiet is how long after an HA decision nothing is written, because that could make the next one conflict.
 	haQuiet = 2 * time.Second
 )
@@ -160,7 +161,8 @@ func (r *Reconciler) run(ctx context.Context, cluster *mysqlv1.MySQLCluster) (ti
 	}
 	r.observe(ctx, s, pods.Items)
 	if !s.complete() && s.now.Sub(r.started) < connectGrace && s.connecting() {
-		return stepInterval, nil
+		// The interval grows, because polling every cluster each second would slow down the connections.
+		return max(stepInterval, s.now.Sub(r.started)/2), nil
 	}
 	facts := s.facts()
 	if facts.Pods, err = r.converge(ctx, s); err != nil {

@@ -48,6 +48,7 @@ type Reconciler struct {
 	drift       recordedDrift
 	preflights  preflightCache
 	triage      triage
+	rightOfWay  rightOfWay
 	userSecrets userSecrets
 }
 
@@ -94,7 +95,8 @@ func (r *Reconciler) topology() []step {
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	started := r.Clock.Now()
 	ctx, requests := kube.WithRequests(ctx)
-	r.triage.unsettle(request.NamespacedName)
+	r.triage.begin(request.NamespacedName)
+	defer r.routePostponed(ctx, request.NamespacedName)
 	s, err := r.load(ctx, request)
 	if err != nil {
 		return kube.Retry(err).Result()
@@ -223,8 +225,7 @@ func (r *Reconciler) writeChildren(ctx context.Context, s *scope) kube.Outcome {
 		return r.loadCA(ctx, s).Merge(r.renewCertificates(ctx, s))
 	}
 	if s.ha().Bootstrapped {
-		began := r.Clock.Now()
-		ctx = kube.WritesBeginWhile(ctx, func() bool { return r.Clock.Since(began) < childWriteWindow })
+		return r.updateChildren(ctx, s)
 	}
 	return r.runSteps(ctx, s, r.children())
 }

@@ -52,6 +52,7 @@ func (r *Reconciler) load(ctx context.Context, request ctrl.Request) (*scope, er
 		in:       resources.Input{Cluster: cluster, Platform: r.Platform},
 		now:      now,
 		storedAt: storedAt,
+		alarm:    r.rightOfWay.next(),
 		// A pause takes effect only after a primary change has finished; otherwise the cluster would have no primary.
 		paused:  cluster.Annotations[naming.AnnotationPaused] == "true" && !convert.HAToPlanner(haOf(cluster)).ChangeEndsSoon(now),
 		invalid: validation.Validate(cluster).ToAggregate(),

@@ -44,10 +44,11 @@ func (r *Reconciler) observe(ctx context.Context, s *scope) error {
 
 // instanceObjects returns the options that list the cluster's pods or PVCs.
 func (s *scope) instanceObjects() []client.ListOption {
-	return []client.ListOption{
-		client.InNamespace(s.cluster.Namespace), client.MatchingLabels(resources.Selector(s.cluster)),
-		client.UnsafeDisableDeepCopyOption(s.readOnly),
+	options := []client.ListOption{client.InNamespace(s.cluster.Namespace), client.MatchingLabels(resources.Selector(s.cluster))}
+	if s.readOnly {
+		options = append(options, client.UnsafeDisableDeepCopy, client.DisableReadYourWritesConsistency)
 	}
+	return options
 }
 
 func (r *Reconciler) observePods(ctx context.Context, s *scope) error {

@@ -30,6 +30,8 @@ type scope struct {
 	standby  bool  // another operator is the leader
 	invalid  error // validation errors of the spec
 	readOnly bool  // pods and PVCs are shared with the cache
+	// alarm is closed if a cluster has become urgent during this reconcile.
+	alarm <-chan struct{}
 
 	set             *appsv1.StatefulSet // nil if it does not exist
 	pods            map[string]*corev1.Pod
@@ -72,6 +74,7 @@ type found struct {
 	planned       bool   // the planner ran, so decision is set
 	connecting    bool   // the reconcile returned early to wait for streams
 	fastPath      bool   // the reconcile skipped everything except HA
+	yielded       bool   // with fastPath: it stopped writing child objects because a cluster became urgent
 
 	serverCertificate serverCertificate
 

@@ -3,6 +3,7 @@
 package mysqlcluster
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -19,6 +21,8 @@ import (
 const (
 	// priorityUrgent is the queue priority of a cluster whose clients may be blocked. Other work has 0 or less.
 	priorityUrgent = 100
+	// priorityResumed lets a reconcile that has yielded continue before the backlog.
+	priorityResumed = 1
 	// checkInterval is the shortest time between two progress checks of a cluster. It is short enough for a missed
 	// heartbeat to be noticed before the failure threshold.
 	checkInterval = time.Second
@@ -32,10 +36,17 @@ type triage struct {
 	clusters map[types.NamespacedName]attention
 	// checks is nil unless the reconciler runs in a manager.
 	checks checkQueue
+	// wake requests a reconcile. It is set together with checks.
+	wake func(context.Context, wakeup)
 }
 
 type attention struct {
 	urgent bool
+	// running is true during a reconcile, and postponed holds the progress that was reported meanwhile.
+	running   bool
+	postponed *instances.Change
+	// yields counts the consecutive reconciles that have yielded.
+	yields int
 	// steadyUntil is zero if every change must be reconciled.
 	steadyUntil time.Time
 	checkedAt   time.Time
@@ -62,20 +73,49 @@ func (t *triage) unsettle(key types.NamespacedName) {
 	t.update(key, func(a *attention) { a.steadyUntil = time.Time{} })
 }
 
-// record stores the result of a reconcile.
-func (t *triage) record(s *scope, out kube.Outcome) {
-	a := attention{urgent: s.isUrgent(), checkedAt: s.now}
-	// The planner also asks for a requeue if a heartbeat is a millisecond late.
-	done := out.Name() == kube.Done().Name() || out.Err() == nil && out.Reason() == mysqlv1.Reason(planner.ReasonHealthy)
-	if done && !s.found.fastPath && s.isSteady() {
-		a.steadyUntil = s.now.Add(kube.Jitter(steadyInterval))
-	}
+// begin notes the start of a reconcile.
+func (t *triage) begin(key types.NamespacedName) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.clusters == nil {
 		t.clusters = map[types.NamespacedName]attention{}
 	}
-	t.clusters[client.ObjectKeyFromObject(s.cluster)] = a
+	a := t.clusters[key]
+	a.running, a.steadyUntil = true, time.Time{}
+	t.clusters[key] = a
+}
+
+// postpone holds back progress until the running reconcile has shown whether the cluster is steady. Otherwise a slow
+// reconcile of a busy cluster would always trigger the next one, and an overloaded operator would never recover.
+func (t *triage) postpone(key types.NamespacedName, change instances.Change) (postponed bool) {
+	t.update(key, func(a *attention) {
+		if postponed = a.running && change.Progress; postponed {
+			a.postponed = &change
+		}
+	})
+	return postponed
+}
+
+// end notes the end of a reconcile, and returns the postponed progress, if any.
+func (t *triage) end(key types.NamespacedName) (postponed *instances.Change) {
+	t.update(key, func(a *attention) { postponed, a.postponed, a.running = a.postponed, nil, false })
+	return postponed
+}
+
+// record stores the result of a reconcile.
+func (t *triage) record(s *scope, out kube.Outcome) {
+	// The planner also asks for a requeue if a heartbeat is a millisecond late.
+	done := out.Name() == kube.Done().Name() || out.Err() == nil && out.Reason() == mysqlv1.Reason(planner.ReasonHealthy)
+	urgent, steady := s.isUrgent(), done && !s.found.fastPath && s.isSteady()
+	t.update(client.ObjectKeyFromObject(s.cluster), func(a *attention) {
+		a.urgent, a.checkedAt = urgent, s.now
+		if steady {
+			a.steadyUntil = s.now.Add(kube.Jitter(steadyInterval))
+		}
+		if a.yields++; !s.found.yielded {
+			a.yields = 0
+		}
+	})
 }
 
 func (t *triage) forget(key types.NamespacedName) {
@@ -86,8 +126,11 @@ func (t *triage) forget(key types.NamespacedName) {
 
 // priority returns the queue priority of a cluster.
 func (t *triage) priority(key types.NamespacedName) int {
-	if t.get(key).urgent {
+	switch a := t.get(key); {
+	case a.urgent:
 		return priorityUrgent
+	case a.yields > 0:
+		return priorityResumed
 	}
 	return 0
 }
@@ -95,7 +138,7 @@ func (t *triage) priority(key types.NamespacedName) int {
 // isUrgent reports whether clients may be waiting for the next decision.
 func (s *scope) isUrgent() bool {
 	failing := func(m mysqlv1.MemberStatus) bool { return s.observations[m.Name].isFailing(s.now) }
-	return s.ha().Bootstrapped && (s.found.fastPath || s.changesPrimary() || slices.ContainsFunc(s.ha().InSync, failing))
+	return s.ha().Bootstrapped && (s.found.fastPath && !s.found.yielded || s.changesPrimary() || slices.ContainsFunc(s.ha().InSync, failing))
 }
 
 // isSteady reports whether the planner has nothing to do, and all instances are well and keep up.

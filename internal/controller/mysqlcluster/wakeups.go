@@ -25,9 +25,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// checkTimeout limits how long a progress check waits for the cache, because the checks of other clusters wait for it.
-const checkTimeout = kube.SoonInterval
-
 type (
 	// checkQueue holds the steady clusters that are due for a progress check.
 	checkQueue   = workqueue.TypedDelayingInterface[types.NamespacedName]
@@ -72,15 +69,18 @@ func expediteFailingPrimary() handler.EventHandler {
 // forwardChanges triggers a reconcile or a progress check of a cluster when one of its instances reports a change.
 func (r *Reconciler) forwardChanges(to chan<- event.TypedGenericEvent[wakeup]) manager.Runnable {
 	r.triage.checks = workqueue.NewTypedDelayingQueue[types.NamespacedName]()
-	return manager.RunnableFunc(func(ctx context.Context) error {
-		wake := func(w wakeup) {
-			select {
-			case <-ctx.Done():
-			case to <- event.TypedGenericEvent[wakeup]{Object: w}:
-			}
+	r.triage.wake = func(ctx context.Context, w wakeup) {
+		select {
+		case <-ctx.Done():
+		case to <- event.TypedGenericEvent[wakeup]{Object: w}:
 		}
+		if w.priority == priorityUrgent {
+			r.rightOfWay.raise()
+		}
+	}
+	return manager.RunnableFunc(func(ctx context.Context) error {
 		var checker sync.WaitGroup
-		checker.Go(func() { r.runChecks(ctx, wake) })
+		checker.Go(func() { r.runChecks(ctx) })
 		defer checker.Wait()
 		defer r.triage.checks.ShutDown()
 		for {
@@ -88,42 +88,55 @@ func (r *Reconciler) forwardChanges(to chan<- event.TypedGenericEvent[wakeup]) m
 			case <-ctx.Done():
 				return nil
 			case change := <-r.Instances.Changes():
-				r.route(change, wake)
+				r.route(ctx, change)
 			}
 		}
 	})
 }
 
 // route passes a change to the reconciler, unless it is only the progress of a steady cluster.
-func (r *Reconciler) route(change instances.Change, wake func(wakeup)) {
+func (r *Reconciler) route(ctx context.Context, change instances.Change) {
 	if naming.IsReadReplica(change.Cluster, change.Instance) {
 		return // their controller polls
 	}
 	key, now := types.NamespacedName{Namespace: change.Namespace, Name: change.Cluster}, r.Clock.Now()
+	if r.triage.postpone(key, change) {
+		return
+	}
 	switch a := r.triage.get(key); {
 	case change.Progress && now.Before(a.steadyUntil):
 		r.triage.checks.AddAfter(key, a.checkedAt.Add(checkInterval).Sub(now))
 	case a.urgent || r.Instances.Observe(change.Key).isFailing(now):
-		wake(wakeup{key, priorityUrgent})
+		r.triage.wake(ctx, wakeup{key, priorityUrgent})
 	default:
-		wake(wakeup{cluster: key})
+		r.triage.wake(ctx, wakeup{cluster: key})
 	}
 }
 
-func (r *Reconciler) runChecks(ctx context.Context, wake func(wakeup)) {
+// routePostponed routes the progress that was reported during a reconcile.
+func (r *Reconciler) routePostponed(ctx context.Context, key types.NamespacedName) {
+	if change := r.triage.end(key); change != nil {
+		r.route(ctx, *change)
+	}
+}
+
+func (r *Reconciler) runChecks(ctx context.Context) {
 	for {
 		key, stopped := r.triage.checks.Get()
 		if stopped {
 			return
 		}
-		r.checkProgress(ctx, key, wake)
+		r.checkProgress(ctx, key)
 		r.triage.checks.Done(key)
 	}
 }
 
 // checkProgress runs the planner without acting, and triggers a reconcile unless the cluster is still steady. A
 // reconcile also builds and compares every child object, which is too costly to do every second for every cluster.
-func (r *Reconciler) checkProgress(ctx context.Context, key types.NamespacedName, wake func(wakeup)) {
+func (r *Reconciler) checkProgress(ctx context.Context, key types.NamespacedName) {
+	if r.triage.postpone(key, instances.Change{Key: instances.Key{Namespace: key.Namespace, Cluster: key.Name}, Progress: true}) {
+		return
+	}
 	s, err := r.planReadOnly(ctx, key)
 	if err == nil && s.now.Before(r.triage.get(key).steadyUntil) && s.isSteady() {
 		r.triage.update(key, func(a *attention) { a.checkedAt = s.now })
@@ -136,19 +149,19 @@ func (r *Reconciler) checkProgress(ctx context.Context, key types.NamespacedName
 	}
 	r.triage.unsettle(key)
 	if err == nil && s.isUrgent() {
-		wake(wakeup{key, priorityUrgent})
+		r.triage.wake(ctx, wakeup{key, priorityUrgent})
 		return
 	}
-	wake(wakeup{key, r.triage.priority(key)}) // the reconcile reports an error
+	r.triage.wake(ctx, wakeup{key, r.triage.priority(key)}) // the reconcile reports an error
 }
 
-// planReadOnly returns a scope with the planner's decision. Its objects are shared with the cache.
+// planReadOnly returns a scope with the planner's decision. Its objects are shared with the cache. It does not wait for
+// pending writes, because the checks of all other clusters would wait too.
 func (r *Reconciler) planReadOnly(ctx context.Context, key types.NamespacedName) (*scope, error) {
-	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
-	defer cancel()
+	cached := &client.GetOptions{UnsafeDisableDeepCopy: new(true), DisableReadYourWritesConsistency: true}
 	cluster, set := &mysqlv1.MySQLCluster{}, &appsv1.StatefulSet{}
-	if err := errors.Join(r.Client.Get(ctx, key, cluster, client.UnsafeDisableDeepCopy),
-		r.Client.Get(ctx, client.ObjectKey{Namespace: key.Namespace, Name: naming.StatefulSet(key.Name)}, set, client.UnsafeDisableDeepCopy)); err != nil {
+	if err := errors.Join(r.Client.Get(ctx, key, cluster, cached),
+		r.Client.Get(ctx, client.ObjectKey{Namespace: key.Namespace, Name: naming.StatefulSet(key.Name)}, set, cached)); err != nil {
 		return nil, err
 	}
 	s := &scope{
