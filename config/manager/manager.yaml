@@ -85,12 +85,13 @@ spec:
           initialDelaySeconds: 1
           periodSeconds: 5
         # No CPU limit, because throttling would slow down failovers.
+        # The requests cover 100 clusters and the limit 1,000; see "Sizing" in docs/installation.md.
         resources:
           limits:
-            memory: 512Mi
+            memory: 1Gi
           requests:
             cpu: 100m
-            memory: 128Mi
+            memory: 256Mi
         volumeMounts: []
       volumes: []
       serviceAccountName: controller-manager
