@@ -44,7 +44,7 @@ const (
 	//   - False: a renewal failed or the CA expires soon (Expiring), or the CA Secret is unusable (Invalid).
 	ConditionCertificatesValid ConditionType = "CertificatesValid"
 	// ConditionServerCertificateReady indicates whether the instances present the certificate of spec.tls.secretRef. It
-	// is absent if that field is not set.
+	// is absent if that field is not set and no instance still presents a certificate from it.
 	//   - True: all running instances present it. Reason CertificateServed.
 	//   - False: the instances are loading it (CertificateLoading), the Secret is missing or unusable
 	//     (CertificateRejected), or a pod has to be restarted first (CertificateNeedsRestart).

@@ -69,6 +69,7 @@ func TestOLM(t *testing.T) {
 			})
 		}},
 		{"the new operator creates the objects that are not in its bundle", installsUnbundledObjects},
+		{"a database waits for the restart, and says so", databaseNeedsRestart},
 		{"the new operator replaces a primary whose manager is from the previous release", primaryKilled},
 		{"an instance with the new manager replicates from one with the old manager", newManager},
 		{"it is upgradeable once all instances are restarted", blocksUpgradeUntilRestart},
@@ -156,6 +157,14 @@ func blocksUpgradeUntilRestart(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionFalse, 0) })
 	a.underLoad(t, func() { install(t, c).shows(t, []string{"All instances are restarted"}, "restart") })
 	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionTrue, 0) })
+}
+
+// databaseNeedsRestart verifies the answer for instance managers of 0.2.0, which cannot create databases.
+func databaseNeedsRestart(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+	database := &mysqlv1.MySQLDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "early"}}
+	database.Spec.MySQLClusterRef.Name = c.Name
+	must(t, env.Create(t.Context(), database))
+	awaitSQLObject(t, database, &database.Status.SQLObjectStatus, mysqlv1.ReasonRestartRequired)
 }
 
 // restoresAPointInTime enables backups under load, and restores in place to a moment at which the clients were writing.

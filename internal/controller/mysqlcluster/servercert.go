@@ -48,7 +48,7 @@ func storedServerState(live *corev1.Secret) servercert.State {
 }
 
 // addServerCertificate adds the keys for spec.tls.secretRef to data, and reports whether they differ from live.
-// A cluster that is paused or has an invalid spec keeps following the Secret that it already uses.
+// A cluster that is paused or has an invalid spec follows renewals in the Secret that it already uses.
 func (r *Reconciler) addServerCertificate(ctx context.Context, s *scope, live *corev1.Secret, data map[string][]byte) (bool, error) {
 	state := storedServerState(live)
 	name := state.Secret
@@ -88,12 +88,14 @@ func (r *Reconciler) planServerCertificate(ctx context.Context, s *scope, state 
 		found.recheck = max(checked.until.Sub(s.now), time.Second)
 	}
 	instances, refusal := r.certificateReports(s)
-	step, err := servercert.Next(state, servercert.View{Secret: name, Want: checked.certificate, Instances: instances, Now: s.now})
+	step, err := servercert.Next(state, servercert.View{
+		Secret: name, Want: checked.certificate, Paused: !s.mayChange(), Instances: instances, Now: s.now,
+	})
 	if err != nil {
 		step, checked.problem = servercert.Step{State: state, Done: true}, err
 	}
 	found.changing = !step.Done
-	if name != "" {
+	if name != "" || len(step.State.Trusted) > 0 {
 		found.condition = serverCertificateCondition(name, step, checked.problem, refusal, s.now)
 	}
 	return step.State
@@ -135,6 +137,11 @@ func serverCertificateCondition(secret string, step servercert.Step, problem err
 			inUse = "The previous certificate stays in use until " + expiry.Format(time.RFC3339)
 		}
 		c.Reason, c.Message = mysqlv1.ReasonCertificateRejected, fmt.Sprintf("Secret %s cannot be used: %v. %s", secret, problem, inUse)
+	case secret == "":
+		c.Message = "waiting for " + strings.Join(step.Waiting, ", ") + " to return to the operator's certificate"
+	case step.Postponed:
+		c.Message = "the certificate in Secret " + secret + " has another CA or other names, which are not applied while the " +
+			"cluster is paused or its spec is invalid"
 	case len(step.Outdated) > 0:
 		c.Reason = mysqlv1.ReasonCertificateNeedsRestart
 		c.Message = "the instance manager of " + strings.Join(step.Outdated, ", ") + " predates spec.tls.secretRef; run kubectl mysql " +

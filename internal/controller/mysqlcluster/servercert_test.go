@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -50,9 +49,10 @@ func TestLastGoodServerCertificateOutlivesItsSecret(t *testing.T) {
 
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.TLS.SecretRef = nil })
 	e.mustSettle()
-	condition := meta.FindStatusCondition(e.get().Status.Conditions, string(mysqlv1.ConditionServerCertificateReady))
-	if condition != nil || holds(naming.SecretTLS(c.Name), naming.KeyServerCertificate, leaf.CertPEM) {
-		t.Errorf("the certificate or the condition %v is left after the removal", condition)
+	// The instance of this test never reports its certificate, so the removal does not finish.
+	got = e.mustBe(mysqlv1.ConditionServerCertificateReady, metav1.ConditionFalse, mysqlv1.ReasonCertificateLoading)
+	if !strings.Contains(got.Message, "c-0 to return") || holds(naming.SecretTLS(c.Name), naming.KeyServerCertificate, leaf.CertPEM) {
+		t.Errorf("the certificate is left after the removal, or the message is %q", got.Message)
 	}
 }
 

@@ -51,7 +51,9 @@ type View struct {
 	// Secret is the name in spec.tls.secretRef, or "".
 	Secret string
 	// Want is the certificate in that Secret, or nil if it is unusable.
-	Want      *Certificate
+	Want *Certificate
+	// Paused is true if the connection Secret is not updated, so that clients would not learn of a new CA.
+	Paused    bool
 	Instances []Instance
 	Now       time.Time
 }
@@ -63,6 +65,8 @@ type Step struct {
 	Outdated, Waiting []string
 	// Done is true if the instances present what was asked for, or the last good certificate.
 	Done bool
+	// Postponed is true if the wanted certificate waits for the end of View.Paused.
+	Postponed bool
 }
 
 // Next returns the next state. A change of CA has three stages, and each waits for all instances: trust the new CA,
@@ -76,7 +80,10 @@ func Next(s State, v View) (Step, error) {
 	switch {
 	case v.Secret == "" || len(outdated) > 0:
 		s.Served, s.Serving = nil, nil
-	case v.Want != nil:
+	case v.Want == nil:
+	case v.Paused && !reflect.DeepEqual(s.Serving, &v.Want.Authority):
+		return Step{State: s, Done: true, Postponed: true}, nil
+	default:
 		if err := s.trust(v.Want.Authority, v.Now); err != nil {
 			return Step{}, err
 		}

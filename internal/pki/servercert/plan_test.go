@@ -139,3 +139,19 @@ func TestPresentedFallsBackBeforeExpiry(t *testing.T) {
 		t.Error("the certificate is not presented exactly until shortly before it expires")
 	}
 }
+
+func TestNextOnlyRenewsWhilePaused(t *testing.T) {
+	ca := userca.Root(t, "one", start())
+	c, renewed := &cluster{t: t, now: start()}, newCertificate(t, ca)
+	c.converge(newCertificate(t, ca))
+	for _, want := range []*Certificate{renewed, newCertificate(t, userca.Root(t, "other", start()))} {
+		v := c.view(want)
+		v.Paused = true
+		if step := c.next(v); step.Postponed == (want == renewed) {
+			t.Errorf("Postponed = %t", step.Postponed)
+		}
+		if !bytes.Equal(c.state.Served, renewed.PEM) || len(c.state.Trusted) != 1 {
+			t.Error("the renewal is not served, or a new CA is trusted")
+		}
+	}
+}
