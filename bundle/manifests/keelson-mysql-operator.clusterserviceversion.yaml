@@ -1473,10 +1473,10 @@ spec:
                   periodSeconds: 5
                 resources:
                   limits:
-                    memory: 512Mi
+                    memory: 1Gi
                   requests:
                     cpu: 100m
-                    memory: 128Mi
+                    memory: 256Mi
                 securityContext:
                   allowPrivilegeEscalation: false
                   capabilities:

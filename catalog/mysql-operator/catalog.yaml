@@ -715,7 +715,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:777d7be2eb877bbac884b7ccb46689f7fcef54180ac5f8ea61ba17c12b6b010b
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:ce91eae7fc8fbfdaabde9bb89795e6f7fa73ddf6ecd8cd4246b4d8ead9db5445
 name: keelson-mysql-operator.v0.3.0
 package: keelson-mysql-operator
 properties:
@@ -1917,7 +1917,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:777d7be2eb877bbac884b7ccb46689f7fcef54180ac5f8ea61ba17c12b6b010b
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:ce91eae7fc8fbfdaabde9bb89795e6f7fa73ddf6ecd8cd4246b4d8ead9db5445
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -93,10 +93,10 @@ manager:
   ##
   resources:
     limits:
-      memory: 512Mi
+      memory: 1Gi
     requests:
       cpu: 100m
-      memory: 128Mi
+      memory: 256Mi
 
   ## Manager pod's affinity
   ##
