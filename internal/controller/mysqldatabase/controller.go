@@ -47,6 +47,7 @@ func (kind) Describe(d *mysqlv1.MySQLDatabase) sqlobject.Description {
 	return sqlobject.Description{
 		Cluster: d.Spec.MySQLClusterRef, Name: nameOf(d), Identity: strings.ToLower(nameOf(d)),
 		Policy: cmp.Or(d.Spec.DeletionPolicy, mysqlv1.DropPolicyRetain), Status: &d.Status.SQLObjectStatus,
+		Managed: d.Status.AppliedGeneration > 0,
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -82,6 +83,8 @@ func (kind) Describe(user *mysqlv1.MySQLUser) sqlobject.Description {
 	return sqlobject.Description{
 		Cluster: user.Spec.MySQLClusterRef, Name: nameOf(user), Identity: nameOf(user) + "@" + hostOf(user),
 		Policy: cmp.Or(user.Spec.DeletionPolicy, mysqlv1.DropPolicyDelete), Status: &user.Status.SQLObjectStatus,
+		// An account with a refused grant has no applied generation, but clients can log in with its Secret.
+		Managed: user.Status.AppliedGeneration > 0 || user.Status.SecretName != "",
 	}
 }
 
@@ -102,6 +105,9 @@ func (kind) Validate(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster) err
 func (kind) Drop(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobject.Primary) error {
 	ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
 	defer cancel()
-	_, err := primary.Accounts.DropUser(ctx, &wire.UserRequest{Term: primary.Term, Name: nameOf(user), Host: hostOf(user)})
+	reply, err := primary.Accounts.DropUser(ctx, &wire.UserRequest{Term: primary.Term, Name: nameOf(user), Host: hostOf(user)})
+	if failures := reply.GetFailures(); len(failures) > 0 {
+		return &sqlobject.RetainedError{Cause: strings.Join(failures, "; ")}
+	}
 	return err
 }

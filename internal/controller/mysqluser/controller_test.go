@@ -29,6 +29,8 @@ func TestUsersAndDatabases(t *testing.T) {
 		{"rotation", w.testRotation},
 		{"adoption", w.testAdoption},
 		{"conflicts", w.testConflicts},
+		{"never applied", w.testNeverApplied},
+		{"definer", w.testDefiner},
 		{"unavailable cluster", w.testUnavailableCluster},
 		{"uninstallation", w.testUninstallation}, // deletes a CRD, so it comes last
 	} {

@@ -4,6 +4,7 @@ package sqlobject
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -55,6 +56,9 @@ func (r *Reconciler[T]) finalize(ctx context.Context, s *scope[T]) (ctrl.Result,
 	if s.Policy != mysqlv1.DropPolicyDelete {
 		return r.release(ctx, s)
 	}
+	if !s.Managed { // the finalizer is set before the first request, which may never have succeeded
+		return r.release(ctx, s, events.NotDropped(s.Name, "this object was never applied"))
+	}
 	cause, err := r.bulkDeletionCause(ctx, s.object)
 	if err != nil {
 		return ctrl.Result{}, err
@@ -62,14 +66,9 @@ func (r *Reconciler[T]) finalize(ctx context.Context, s *scope[T]) (ctrl.Result,
 	if cause != "" {
 		return r.release(ctx, s, events.NotDropped(s.Name, cause))
 	}
-	outcome := events.Dropped(s.Name)
-	if cause = r.retentionCause(s); cause != "" {
-		outcome = events.NotDropped(s.Name, cause)
-	} else if state := r.drop(ctx, s); state != nil {
-		if r.failingFor(s.object) < dropTimeout {
-			return r.awaitDrop(ctx, s, state)
-		}
-		outcome = events.NotDropped(s.Name, state.Message+"; drop it with SQL")
+	outcome, pending := r.tryDrop(ctx, s)
+	if pending != nil {
+		return r.awaitDrop(ctx, s, pending)
 	}
 	if err := r.Kind.DeleteChildren(ctx, s.object); err != nil {
 		return ctrl.Result{}, err
@@ -104,19 +103,28 @@ func (r *Reconciler[T]) retentionCause(s *scope[T]) string {
 	return ""
 }
 
-// drop returns nil if it succeeded.
-func (r *Reconciler[T]) drop(ctx context.Context, s *scope[T]) *NotReadyError {
+// tryDrop returns the final outcome, or the state to report until the next attempt.
+func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) (outcome events.Event, pending *NotReadyError) {
+	if cause := r.retentionCause(s); cause != "" {
+		return events.NotDropped(s.Name, cause), nil
+	}
 	primary, err := r.primary(s)
 	if err == nil {
 		err = r.Kind.Drop(ctx, s.object, primary)
 	}
 	if err == nil {
-		return nil
+		return events.Dropped(s.Name), nil
 	}
-	if state, _ := explain(err, s.Cluster.Name); state != nil {
-		return state
+	if retained, ok := errors.AsType[*RetainedError](err); ok {
+		return events.NotDropped(s.Name, retained.Cause), nil
 	}
-	return &NotReadyError{mysqlv1.ReasonApplyFailed, err.Error()}
+	if pending, _ = explain(err, s.Cluster.Name); pending == nil {
+		pending = &NotReadyError{mysqlv1.ReasonApplyFailed, err.Error()}
+	}
+	if r.failingFor(s.object) < dropTimeout {
+		return outcome, pending
+	}
+	return events.NotDropped(s.Name, pending.Message+"; drop it with SQL"), nil
 }
 
 func (r *Reconciler[T]) awaitDrop(ctx context.Context, s *scope[T], state *NotReadyError) (ctrl.Result, error) {

@@ -22,6 +22,7 @@ type Kind[T client.Object] interface {
 	// Apply makes MySQL match the object, and fills in the kind's own status fields. It must call claim before it changes
 	// anything. It returns what it changed, even with an error.
 	Apply(ctx context.Context, object T, primary Primary, claim func() error) (changes []string, err error)
+	// Drop returns a *RetainedError if the account or database must stay.
 	Drop(ctx context.Context, object T, primary Primary) error
 	// DeleteChildren deletes the Kubernetes objects that Apply has written.
 	DeleteChildren(ctx context.Context, object T) error
@@ -33,6 +34,8 @@ type Description struct {
 	// Name is the name in MySQL. Objects of one cluster with the same Identity claim the same account or database.
 	Name, Identity string
 	Policy         mysqlv1.DropPolicy
+	// Managed is true once MySQL has accepted the object, even if only in part. Until then, deletion drops nothing.
+	Managed bool
 	// Status points into the object.
 	Status *mysqlv1.SQLObjectStatus
 }
@@ -57,3 +60,9 @@ type NotReadyError struct {
 
 // Error returns the message.
 func (e *NotReadyError) Error() string { return e.Message }
+
+// RetainedError means that an account or a database was not dropped, and that another attempt would not drop it.
+type RetainedError struct{ Cause string }
+
+// Error returns the cause.
+func (e *RetainedError) Error() string { return e.Cause }

@@ -84,14 +84,20 @@ func (s *service) ApplyUser(ctx context.Context, r *wire.UserRequest) (*wire.Use
 	})
 }
 
-// DropUser implements wire.AccountsServer.
+// DropUser implements wire.AccountsServer. The reply has a failure if the account was locked instead.
 func (s *service) DropUser(ctx context.Context, r *wire.UserRequest) (*wire.UserReply, error) {
 	owner, err := s.owner()
 	if err != nil {
 		return nil, err
 	}
-	return &wire.UserReply{}, s.run(ctx, r.GetTerm(), grants.CheckUser(r.GetName(), owner), func(session *admin.Session) error {
-		return session.DropUser(ctx, userOf(r).Account)
+	reply := &wire.UserReply{}
+	return reply, s.run(ctx, r.GetTerm(), grants.CheckUser(r.GetName(), owner), func(session *admin.Session) error {
+		defined, err := session.DropUser(ctx, userOf(r).Account)
+		if defined != "" {
+			reply.Failures = []string{"the account was locked instead, because it is the definer of " + defined +
+				"; drop these objects or change their definer, then drop the account with SQL"}
+		}
+		return err
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/grants"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -43,7 +44,7 @@ type storedUser struct {
 	exists                     bool
 	plugin, primary, secondary string
 	maxConnections             int32
-	expired                    bool
+	expired, locked            bool
 	// restricted is true if the account is locked, or its password can expire.
 	restricted bool
 }
@@ -114,21 +115,65 @@ func (u storedUser) compare(want User) grants.Passwords {
 	return p
 }
 
-// DropUser drops an account if it exists.
-func (s *Session) DropUser(ctx context.Context, account Account) error {
-	if have, err := s.readUser(ctx, account); err != nil || !have.exists {
-		return err
+// DropUser drops an account if it exists. If the account is the definer of stored objects, DropUser locks it instead and
+// returns some of them. MySQL lets the manager drop a definer, and other clients' statements would then fail with error 1449.
+func (s *Session) DropUser(ctx context.Context, account Account) (defined string, err error) {
+	have, err := s.readUser(ctx, account)
+	if err != nil || !have.exists {
+		return "", err
+	}
+	if defined, err = s.readDefinedObjects(ctx, account); err != nil {
+		return "", err
 	}
 	statement := "DROP USER " + account.String()
-	return s.write(ctx, statement, statement)
+	if defined != "" {
+		statement = "ALTER USER " + account.String() + " ACCOUNT LOCK"
+	}
+	if defined == "" || !have.locked {
+		err = s.write(ctx, statement, statement)
+	}
+	return defined, err
+}
+
+// readDefinedObjects names the first five stored objects whose definer is the account, and counts the others.
+func (s *Session) readDefinedObjects(ctx context.Context, a Account) (string, error) {
+	const shown = 5
+	where := " WHERE DEFINER = " + mysql.Quote(a.Name+"@"+strings.ToLower(a.Host))
+	var selects []string
+	for _, source := range [][2]string{
+		{"'trigger ', TRIGGER_SCHEMA, '.', TRIGGER_NAME", "TRIGGERS"},
+		{"'view ', TABLE_SCHEMA, '.', TABLE_NAME", "VIEWS"},
+		{"'routine ', ROUTINE_SCHEMA, '.', ROUTINE_NAME", "ROUTINES"},
+		{"'event ', EVENT_SCHEMA, '.', EVENT_NAME", "EVENTS"},
+	} {
+		selects = append(selects, "SELECT CAST(CONCAT("+source[0]+") AS BINARY) AS name FROM information_schema."+source[1]+where)
+	}
+	rows, err := s.conn.QueryContext(ctx, strings.Join(selects, " UNION ALL ")+" ORDER BY name") //nolint:gosec // the account is quoted
+	if err != nil {
+		return "", fmt.Errorf("list the account's stored objects: %w", err)
+	}
+	defer func() { _ = rows.Close() }() // Err reports a failure
+	var names []string
+	for err == nil && rows.Next() {
+		var name string
+		err = rows.Scan(&name)
+		names = append(names, name)
+	}
+	if err := errors.Join(err, rows.Err()); err != nil {
+		return "", fmt.Errorf("list the account's stored objects: %w", err)
+	}
+	if n := len(names); n > shown {
+		names = append(names[:shown], fmt.Sprintf("and %d more", n-shown))
+	}
+	return strings.Join(names, ", "), nil
 }
 
 func (s *Session) readUser(ctx context.Context, a Account) (u storedUser, err error) {
 	err = s.conn.QueryRowContext(ctx, `SELECT TRUE, plugin, COALESCE(authentication_string, ''),
 			COALESCE(User_attributes ->> '$.additional_password', ''), max_user_connections, password_expired = 'Y',
-			account_locked = 'Y' OR NOT (password_lifetime <=> 0)
+			account_locked = 'Y', account_locked = 'Y' OR NOT (password_lifetime <=> 0)
 		FROM mysql.user WHERE User = ? AND Host = ?`, a.Name, a.Host).
-		Scan(&u.exists, &u.plugin, &u.primary, &u.secondary, &u.maxConnections, &u.expired, &u.restricted)
+		Scan(&u.exists, &u.plugin, &u.primary, &u.secondary, &u.maxConnections, &u.expired, &u.locked, &u.restricted)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return u, fmt.Errorf("read the account: %w", err)
 	}
