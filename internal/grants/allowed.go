@@ -53,6 +53,10 @@ func CheckDatabase(name string) error {
 	if name == "" {
 		return errors.New("the database name is empty")
 	}
+	// With partial_revokes a grant is stored unescaped, and would match other databases once that is turned off.
+	if strings.Contains(name, "%") {
+		return fmt.Errorf("database name %q contains %%, which MySQL can treat as a wildcard; name one database without it", name)
+	}
 	if slices.Contains([]string{"mysql", "sys", "information_schema", "performance_schema"}, strings.ToLower(strings.TrimSpace(name))) {
 		return fmt.Errorf("%q is a MySQL system schema; name an application database", name)
 	}

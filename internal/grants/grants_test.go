@@ -50,6 +50,7 @@ func TestCheckRefusesUnsafeRequests(t *testing.T) {
 		{Privileges: []string{"REPLICATION SLAVE"}},
 		{Privileges: []string{"GRANT OPTION"}, Database: "d"},
 		{Privileges: []string{"SELECT"}, Database: "MySQL"},
+		{Privileges: []string{"SELECT"}, Database: "%"},
 		{Privileges: []string{"SELECT"}, Table: "t"},
 		{Privileges: []string{"EVENT"}, Database: "d", Table: "t"},
 	} {

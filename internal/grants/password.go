@@ -53,7 +53,8 @@ func (p Passwords) Next() PasswordStep {
 func (p Passwords) settle() PasswordStep {
 	switch {
 	case !p.Wanted.Primary:
-		return Replace // it was changed with SQL, or restored from a backup
+		// It was changed with SQL, or restored from a backup. Retaining it would keep a manually set password valid.
+		return Replace
 	case p.HasSecondary && (!p.InGracePeriod || p.Wanted.Secondary):
 		return Discard
 	}

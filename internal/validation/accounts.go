@@ -22,7 +22,7 @@ func ValidateUser(user *mysqlv1.MySQLUser, owner string) field.ErrorList {
 	}
 	for i, g := range user.Spec.Grants {
 		at := path.Child("grants").Index(i)
-		errs = append(errs, validateCharacters(string(g.Database), at.Child("database"))...)
+		errs = append(errs, validateDatabaseName(string(g.Database), at.Child("database"))...)
 		errs = append(errs, validateCharacters(g.Table, at.Child("table"))...)
 	}
 	return errs
@@ -32,7 +32,7 @@ func ValidateUser(user *mysqlv1.MySQLUser, owner string) field.ErrorList {
 func ValidateDatabase(database *mysqlv1.MySQLDatabase) field.ErrorList {
 	path, spec := field.NewPath("spec"), database.Spec
 	errs := append(validateClusterRef(spec.MySQLClusterRef, database.Namespace, path.Child("mysqlClusterRef")),
-		validateCharacters(string(spec.Name), path.Child("name"))...)
+		validateDatabaseName(string(spec.Name), path.Child("name"))...)
 	characterSetOf := func(name string) string {
 		set, _, _ := strings.Cut(name, "_")
 		return strings.Replace(set, "utf8mb3", "utf8", 1)
@@ -42,6 +42,14 @@ func ValidateDatabase(database *mysqlv1.MySQLDatabase) field.ErrorList {
 			"does not belong to character set "+spec.CharacterSet+"; change one of them, or remove characterSet"))
 	}
 	return errs
+}
+
+// validateDatabaseName accepts an omitted name.
+func validateDatabaseName(name string, path *field.Path) field.ErrorList {
+	if err := grants.CheckDatabase(name); name != "" && err != nil {
+		return field.ErrorList{field.Forbidden(path, err.Error())}
+	}
+	return validateCharacters(name, path)
 }
 
 func validateCharacters(name string, path *field.Path) field.ErrorList {

@@ -36,9 +36,19 @@ func (k kind) Apply(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobj
 	if err != nil {
 		return nil, err
 	}
+	if err := k.refreshCA(ctx, user, &secrets); err != nil {
+		return nil, err
+	}
+	if err := secrets.check(user); err != nil {
+		return nil, err
+	}
 	if err := claim(); err != nil {
 		return nil, err
 	}
+	return k.applyAccount(ctx, user, primary, secrets)
+}
+
+func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobject.Primary, secrets userSecrets) ([]string, error) {
 	password, err := k.ensurePassword(ctx, user, primary.Cluster, secrets)
 	if err != nil {
 		return nil, err

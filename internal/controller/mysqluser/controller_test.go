@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 func TestUsersAndDatabases(t *testing.T) {
@@ -31,6 +32,9 @@ func TestUsersAndDatabases(t *testing.T) {
 		{"conflicts", w.testConflicts},
 		{"never applied", w.testNeverApplied},
 		{"definer", w.testDefiner},
+		{"stale cluster cache", w.testStaleClusterCache},
+		{"busy primary", w.testBusyPrimary},
+		{"secrets", w.testSecrets},
 		{"unavailable cluster", w.testUnavailableCluster},
 		{"uninstallation", w.testUninstallation}, // deletes a CRD, so it comes last
 	} {
@@ -65,10 +69,10 @@ func (w *world) testAdmission(t *testing.T, g *gomega.WithT) {
 }
 
 func (w *world) testNamesStayText(t *testing.T, g *gomega.WithT) {
-	const name, password, quoted = `o'\ü?`, `p'"\?%ü`, "`a_%``'?`"
+	const name, password, quoted = `o'\ü?`, `p'"\?%ü`, "`a_c``'?`"
 	w.setSecret(t, "text-password", "password", password+"\n")
-	database := w.database(t, "text", `name: "a_%`+"`"+`'?", characterSet: utf8, deletionPolicy: Delete`)
-	user := w.user(t, "text", `name: "o'\\ü?", passwordSecretRef: {name: text-password}, grants: [{privileges: [ALL], database: "a_%`+"`"+`'?"}]`)
+	database := w.database(t, "text", `name: "a_c`+"`"+`'?", characterSet: utf8, deletionPolicy: Delete`)
+	user := w.user(t, "text", `name: "o'\\ü?", passwordSecretRef: {name: text-password}, grants: [{privileges: [ALL], database: "a_c`+"`"+`'?"}]`)
 	w.reports(t, database, mysqlv1.ReasonApplied)
 	w.mysqld.Query(t, "CREATE DATABASE `abc``'?`")
 	for _, partialRevokes := range []string{"ON", "OFF"} {
@@ -85,7 +89,7 @@ func (w *world) testNamesStayText(t *testing.T, g *gomega.WithT) {
 	g.Expect(w.as(t, name, password, "DO 1")).NotTo(gomega.Succeed())
 	g.Expect(w.secret(t, "text", "password")).To(gomega.BeEmpty())
 	g.Expect(w.secret(t, "text-password", "password")).NotTo(gomega.BeEmpty())
-	g.Expect(w.mysqld.Query(t, "SHOW DATABASES")).NotTo(gomega.ContainSubstring("a_%"))
+	g.Expect(w.mysqld.Query(t, "SHOW DATABASES")).NotTo(gomega.ContainSubstring("a_c"))
 }
 
 func (w *world) staysAtRest(t *testing.T, g *gomega.WithT, user string) {
@@ -213,6 +217,28 @@ func (w *world) testConflicts(t *testing.T, g *gomega.WithT) {
 	w.reports(t, user, mysqlv1.ReasonSecretConflict)
 	w.remove(t, user)
 	g.Expect(w.as(t, "taken", w.secret(t, "taken", "password"), "DO 1")).To(gomega.Succeed())
+}
+
+func (w *world) testSecrets(t *testing.T, g *gomega.WithT) {
+	w.setSecret(t, "own", "password", "mine")
+	user := w.user(t, "reader", `passwordSecretRef: {name: own}`)
+	w.reports(t, user, mysqlv1.ReasonApplied)
+	for name, labels := range map[string]map[string]string{
+		"other-ca":       {naming.LabelAppManagedBy: naming.AppManagedBy},
+		"other-internal": {naming.LabelCluster: "other"},
+	} {
+		must(t, w.Create(t.Context(), &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name, Labels: labels}, StringData: map[string]string{"password": "reserved"},
+		}))
+		must(t, w.patch(t, user, `{"spec":{"passwordSecretRef":{"name":"`+name+`"}}}`))
+		w.reports(t, user, mysqlv1.ReasonInvalidSpec)
+		g.Expect(w.secret(t, "reader", "password")).To(gomega.Equal("mine"))
+	}
+	must(t, w.patch(t, user, `{"spec":{"passwordSecretRef":{"name":"absent"}}}`))
+	w.reports(t, user, mysqlv1.ReasonSecretMissing)
+	w.setSecret(t, "db-app", naming.KeyCACert, "the next CA")
+	eventually(t, func() string { return w.secret(t, "reader", naming.KeyCACert) }).Should(gomega.Equal("the next CA"))
+	w.remove(t, user)
 }
 
 func (w *world) testUnavailableCluster(t *testing.T, g *gomega.WithT) {

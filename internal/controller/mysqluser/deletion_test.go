@@ -3,11 +3,16 @@
 package mysqluser_test
 
 import (
+	"context"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/onsi/gomega"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
@@ -45,4 +50,47 @@ func (w *world) testDefiner(t *testing.T, g *gomega.WithT) {
 	g.Expect(w.events()).To(gomega.MatchRegexp("Did not drop author: .* event stored.e, routine stored.p, trigger stored.g, view stored.v;"))
 	g.Expect(w.as(t, "author", password, "DO 1")).To(gomega.MatchError(gomega.ContainSubstring("locked")))
 	g.Expect(w.mysqld.Query(t, "USE `stored`; INSERT INTO t VALUES (1); SELECT c FROM v")).To(gomega.Equal("2"))
+}
+
+// aheadOfCache is the uncached reader. It can show a deletion of the cluster that the cache does not show.
+type aheadOfCache struct {
+	client.Reader
+	deleting *atomic.Bool
+}
+
+func (r aheadOfCache) Get(ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
+	err := r.Reader.Get(ctx, key, object, options...)
+	if cluster, ok := object.(*mysqlv1.MySQLCluster); ok && r.deleting.Load() {
+		cluster.DeletionTimestamp = new(metav1.Now())
+	}
+	return err
+}
+
+func (w *world) testStaleClusterCache(t *testing.T, g *gomega.WithT) {
+	database := w.database(t, "pruned", `deletionPolicy: Delete`)
+	w.reports(t, database, mysqlv1.ReasonApplied)
+	w.clusterDeleting.Store(true)
+	w.remove(t, database)
+	w.clusterDeleting.Store(false)
+	g.Expect(w.mysqld.Query(t, "SHOW DATABASES")).To(gomega.ContainSubstring("pruned"))
+}
+
+func (w *world) testBusyPrimary(t *testing.T, g *gomega.WithT) {
+	user := w.user(t, "queued", "")
+	w.reports(t, user, mysqlv1.ReasonApplied)
+	w.refusal.Store(new(status.Error(codes.ResourceExhausted, "busy")))
+	must(t, w.Delete(t.Context(), user))
+	w.reports(t, user, mysqlv1.ReasonDeleting)
+	w.clock.SetTime(w.clock.Now().Add(time.Hour))
+	// The new message shows that an attempt after the timeout has kept the object.
+	w.refusal.Store(new(status.Error(codes.ResourceExhausted, "still busy")))
+	w.failOver(t)
+	eventually(t, func() string {
+		must(t, w.Get(t.Context(), w.key("queued"), user))
+		return user.Status.Conditions[0].Message
+	}).Should(gomega.ContainSubstring("still busy"))
+	w.refusal.Store(nil)
+	w.failOver(t)
+	w.remove(t, user)
+	g.Expect(w.mysqld.Query(t, "SELECT COUNT(*) FROM mysql.user WHERE User = 'queued'")).To(gomega.Equal("0"))
 }

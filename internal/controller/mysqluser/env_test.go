@@ -67,6 +67,8 @@ type world struct {
 	epoch, writes atomic.Int64
 	// refusal is returned in place of running a request, and lostReply after running it.
 	refusal, lostReply atomic.Pointer[error]
+	// clusterDeleting makes uncached reads show the cluster as being deleted.
+	clusterDeleting atomic.Bool
 	// served counts the successful ApplyUser requests by user name and epoch.
 	served sync.Map
 	notes  sync.Map
@@ -155,7 +157,7 @@ func (w *world) runControllers(t *testing.T) {
 	})
 	must(t, err)
 	shared := sqlobject.Dependencies{
-		Client: kube.NewClient(mgr.GetClient(), mgr.GetAPIReader()), Uncached: mgr.GetAPIReader(), Instances: w,
+		Client: kube.NewClient(mgr.GetClient(), mgr.GetAPIReader()), Uncached: aheadOfCache{mgr.GetAPIReader(), &w.clusterDeleting}, Instances: w,
 		Events: events.NewRecorder(w, w.clock), Clock: w.clock,
 	}
 	must(t, errors.Join(mysqldatabase.Setup(t.Context(), mgr, shared), mysqluser.Setup(t.Context(), mgr, shared, instances.NewPool(t.Context()))))

@@ -51,7 +51,6 @@ func (k kind) findSecret(ctx context.Context, namespace, name string) (*corev1.S
 	return secret, nil
 }
 
-// readSecrets returns an error if the Secrets do not allow the account to be changed.
 func (k kind) readSecrets(ctx context.Context, user *mysqlv1.MySQLUser) (userSecrets, error) {
 	s, source := userSecrets{key: naming.KeyAppPassword}, naming.SecretGeneratedPassword(user.Name)
 	if ref := user.Spec.PasswordSecretRef; ref != nil {
@@ -61,22 +60,47 @@ func (k kind) readSecrets(ctx context.Context, user *mysqlv1.MySQLUser) (userSec
 	s.connection, errs[0] = k.findSecret(ctx, user.Namespace, user.Name)
 	s.source, errs[1] = k.findSecret(ctx, user.Namespace, source)
 	s.app, errs[2] = k.findSecret(ctx, user.Namespace, naming.SecretApp(user.Spec.MySQLClusterRef.Name))
-	if err := errors.Join(errs[:]...); err != nil {
-		return s, err
+	return s, errors.Join(errs[:]...)
+}
+
+// refreshCA copies the CA certificate to an existing connection Secret. It does not depend on the password or on MySQL,
+// because clients of a user that is not Ready would otherwise reject the server after a CA rotation.
+func (k kind) refreshCA(ctx context.Context, user *mysqlv1.MySQLUser, s *userSecrets) error {
+	ca := s.app.Data[naming.KeyCACert]
+	if !isOurs(user, s.connection) || len(ca) == 0 || s.connection.Data == nil {
+		return nil
 	}
-	return s, s.check(user)
+	live := s.connection
+	s.connection = live.DeepCopy()
+	s.connection.Data[naming.KeyCACert] = ca
+	return k.writeSecret(ctx, live, s.connection)
+}
+
+// isReserved reports whether the operator keeps a Secret for anything other than this user. A cluster's Secret that was
+// created in advance may have only the cluster label.
+func isReserved(user *mysqlv1.MySQLUser, secret *corev1.Secret) bool {
+	if secret.Labels[naming.LabelAppManagedBy] == naming.AppManagedBy {
+		return !isOurs(user, secret)
+	}
+	cluster := cmp.Or(secret.Labels[naming.LabelCluster], user.Spec.MySQLClusterRef.Name)
+	return secret.Name == naming.SecretInternal(cluster) || secret.Name == naming.SecretApp(cluster)
 }
 
 // password trims whitespace, as for the application's password, because files often end with a line break.
 func (s userSecrets) password() []byte { return bytes.TrimSpace(s.source.Data[s.key]) }
 
+func notReady(reason mysqlv1.Reason, format string, args ...any) error {
+	return &sqlobject.NotReadyError{Reason: reason, Message: fmt.Sprintf(format, args...)}
+}
+
+// check returns an error if the Secrets do not allow the account to be changed.
 func (s userSecrets) check(user *mysqlv1.MySQLUser) error {
-	notReady := func(reason mysqlv1.Reason, format string, args ...any) error {
-		return &sqlobject.NotReadyError{Reason: reason, Message: fmt.Sprintf(format, args...)}
-	}
 	written := []*corev1.Secret{s.connection}
 	if user.Spec.PasswordSecretRef == nil {
 		written = append(written, s.source)
+	} else if isReserved(user, s.source) {
+		return notReady(mysqlv1.ReasonInvalidSpec, "spec.passwordSecretRef: Secret %s belongs to the operator; "+
+			"put the password in a Secret of your own", s.source.Name)
 	}
 	for _, secret := range written {
 		if exists(secret) && !isOurs(user, secret) {
@@ -84,6 +108,10 @@ func (s userSecrets) check(user *mysqlv1.MySQLUser) error {
 				"or recreate the MySQLUser under another metadata.name and set spec.name", secret.Name)
 		}
 	}
+	return s.checkContent(user)
+}
+
+func (s userSecrets) checkContent(user *mysqlv1.MySQLUser) error {
 	switch password := s.password(); {
 	case !exists(s.app):
 		return notReady(mysqlv1.ReasonWaitingForCluster, "the cluster's Secret %s does not exist yet", s.app.Name)

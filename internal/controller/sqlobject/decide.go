@@ -84,9 +84,12 @@ func explain(err error, cluster string) (state *NotReadyError, temporary bool) {
 		return &NotReadyError{mysqlv1.ReasonInvalidSpec, rpc.Message()}, false
 	case code == codes.Aborted:
 		return &NotReadyError{mysqlv1.ReasonStatementFailed, rpc.Message()}, false
-	case code == codes.FailedPrecondition:
+	case code == codes.FailedPrecondition || isBusy(err):
 		return &NotReadyError{mysqlv1.ReasonWaitingForCluster, fmt.Sprintf("MySQLCluster %s: %s", cluster, rpc.Message())}, true
 	default: // the text of a transport error changes with each attempt
 		return &NotReadyError{mysqlv1.ReasonWaitingForCluster, fmt.Sprintf("the primary of MySQLCluster %s does not respond (%s)", cluster, code)}, true
 	}
 }
+
+// isBusy reports whether the primary refused a request because it is dropping a database.
+func isBusy(err error) bool { return status.Code(err) == codes.ResourceExhausted }

@@ -66,6 +66,10 @@ func (r *Reconciler[T]) finalize(ctx context.Context, s *scope[T]) (ctrl.Result,
 	if cause != "" {
 		return r.release(ctx, s, events.NotDropped(s.Name, cause))
 	}
+	// The cache may not show yet that the cluster was deleted together with this object.
+	if s.cluster, err = findCluster(ctx, r.Uncached, s.object.GetNamespace(), s.Cluster.Name); err != nil {
+		return ctrl.Result{}, err
+	}
 	outcome, pending := r.tryDrop(ctx, s)
 	if pending != nil {
 		return r.awaitDrop(ctx, s, pending)
@@ -121,7 +125,7 @@ func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) (outcome event
 	if pending, _ = explain(err, s.Cluster.Name); pending == nil {
 		pending = &NotReadyError{mysqlv1.ReasonApplyFailed, err.Error()}
 	}
-	if r.failingFor(s.object) < dropTimeout {
+	if r.failingFor(s.object, !isBusy(err)) < dropTimeout {
 		return outcome, pending
 	}
 	return events.NotDropped(s.Name, pending.Message+"; drop it with SQL"), nil
@@ -130,7 +134,8 @@ func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) (outcome event
 func (r *Reconciler[T]) awaitDrop(ctx context.Context, s *scope[T], state *NotReadyError) (ctrl.Result, error) {
 	stored := r.clone(s.object)
 	r.setReady(s, metav1.ConditionFalse, mysqlv1.ReasonDeleting, fmt.Sprintf(
-		"cannot drop %s yet: %s. If that lasts for %s, this object is deleted without dropping it", s.Name, state.Message, dropTimeout))
+		"cannot drop %s yet: %s. After %s of failed attempts, not counting time during which a database is being dropped, "+
+			"this object is deleted without dropping it", s.Name, state.Message, dropTimeout))
 	return ctrl.Result{RequeueAfter: dropInterval}, r.writeStatus(ctx, stored, s.object)
 }
 

@@ -59,7 +59,8 @@ type Reconciler[T client.Object] struct {
 // failure records since when one generation of an object has been failing. Deletion starts a new generation.
 type failure struct {
 	generation int64
-	since      time.Time
+	// since is moved forward by time that does not count. last is the latest attempt.
+	since, last time.Time
 }
 
 // scope is the input of one reconcile.
@@ -96,11 +97,10 @@ func (r *Reconciler[T]) Reconcile(ctx context.Context, request ctrl.Request) (ct
 }
 
 func (r *Reconciler[T]) load(ctx context.Context, object T) (*scope[T], error) {
-	s := &scope[T]{Description: r.Kind.Describe(object), object: object, self: r.claimant(object), cluster: &mysqlv1.MySQLCluster{}}
-	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: object.GetNamespace(), Name: s.Cluster.Name}, s.cluster); apierrors.IsNotFound(err) {
-		s.cluster = nil
-	} else if err != nil {
-		return nil, fmt.Errorf("get MySQLCluster %s: %w", s.Cluster.Name, err)
+	s := &scope[T]{Description: r.Kind.Describe(object), object: object, self: r.claimant(object)}
+	var err error
+	if s.cluster, err = findCluster(ctx, r.Client, object.GetNamespace(), s.Cluster.Name); err != nil {
+		return nil, err
 	}
 	claimants, err := r.list(ctx, client.InNamespace(object.GetNamespace()), client.MatchingFields{byClaim: r.claimKey(object)})
 	for _, other := range claimants {
@@ -109,6 +109,19 @@ func (r *Reconciler[T]) load(ctx context.Context, object T) (*scope[T], error) {
 		}
 	}
 	return s, err
+}
+
+// findCluster returns nil if the cluster does not exist.
+func findCluster(ctx context.Context, reader client.Reader, namespace, name string) (*mysqlv1.MySQLCluster, error) {
+	cluster := &mysqlv1.MySQLCluster{}
+	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, cluster)
+	if err != nil {
+		cluster = nil
+	}
+	if client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("get MySQLCluster %s: %w", name, err)
+	}
+	return cluster, nil
 }
 
 func (r *Reconciler[T]) claimant(object T) claimant {
@@ -183,7 +196,7 @@ func (r *Reconciler[T]) reportResult(ctx context.Context, s *scope[T], failed er
 	if state.Reason == mysqlv1.ReasonPasswordChangePending {
 		s.Status.AppliedGeneration = generation // the password is not part of the spec
 	}
-	lasted := r.failingFor(s.object)
+	lasted := r.failingFor(s.object, true)
 	wasReady := s.Status.ObservedGeneration == generation && meta.IsStatusConditionTrue(s.Status.Conditions, string(mysqlv1.ConditionReady))
 	if !temporary || !wasReady || lasted >= outageTolerance {
 		r.setReady(s, metav1.ConditionFalse, state.Reason, state.Message)
@@ -197,16 +210,21 @@ func retryDelay(lasted time.Duration) time.Duration {
 	return min(max(lasted/share, retryInterval), checkInterval)
 }
 
-// failingFor records a failure, and returns how long the object has been failing.
-func (r *Reconciler[T]) failingFor(object T) time.Duration {
-	key := client.ObjectKeyFromObject(object)
+// failingFor records a failure, and returns how long the object has been failing. If counts is false, the time since the
+// previous attempt is excluded.
+func (r *Reconciler[T]) failingFor(object T, counts bool) time.Duration {
+	key, now := client.ObjectKeyFromObject(object), r.Clock.Now()
 	value, _ := r.failures.Load(key)
 	f, ok := value.(failure)
 	if !ok || f.generation != object.GetGeneration() {
-		f = failure{object.GetGeneration(), r.Clock.Now()}
-		r.failures.Store(key, f)
+		f = failure{object.GetGeneration(), now, now}
 	}
-	return r.Clock.Since(f.since)
+	if !counts {
+		f.since = f.since.Add(now.Sub(f.last))
+	}
+	f.last = now
+	r.failures.Store(key, f)
+	return now.Sub(f.since)
 }
 
 func (r *Reconciler[T]) setReady(s *scope[T], status metav1.ConditionStatus, reason mysqlv1.Reason, message string) {

@@ -39,6 +39,8 @@ type service struct {
 	paths layout.Paths
 	db    func() *sql.DB
 	env   atomic.Pointer[component.Env]
+	// dropping counts the sessions that are dropping a database, which can outlast the request by minutes.
+	dropping atomic.Int32
 }
 
 // Run implements component.Component. All work is done in the handlers.
@@ -61,6 +63,8 @@ func (s *service) ApplyDatabase(ctx context.Context, r *wire.DatabaseRequest) (*
 // DropDatabase implements wire.AccountsServer.
 func (s *service) DropDatabase(ctx context.Context, r *wire.DatabaseRequest) (*wire.DatabaseReply, error) {
 	return &wire.DatabaseReply{}, s.run(ctx, r.GetTerm(), grants.CheckDatabase(r.GetName()), func(session *admin.Session) error {
+		s.dropping.Add(1)
+		defer s.dropping.Add(-1)
 		return session.DropDatabase(ctx, r.GetName())
 	})
 }
@@ -136,10 +140,13 @@ func checkUser(user admin.User, owner string) error {
 }
 
 // run calls work with a session, unless the request is invalid or this instance cannot accept it. It returns a gRPC
-// status.
+// status. ResourceExhausted tells the operator to keep waiting, because the only connection is dropping a database.
 func (s *service) run(ctx context.Context, term *wire.PrimaryTerm, invalid error, work func(*admin.Session) error) error {
 	if invalid != nil {
 		return status.Error(codes.InvalidArgument, invalid.Error())
+	}
+	if s.dropping.Load() > 0 {
+		return status.Error(codes.ResourceExhausted, "the primary is busy dropping a database")
 	}
 	err := s.inSession(ctx, term, work)
 	switch _, refused := errors.AsType[*admin.RefusedError](err); {

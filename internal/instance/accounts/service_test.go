@@ -59,3 +59,11 @@ func TestServiceRefusesReservedNamesAndPrivileges(t *testing.T) {
 		}
 	}
 }
+
+func TestServiceReportsBusyWhileDroppingADatabase(t *testing.T) {
+	s := &service{}
+	s.dropping.Add(1)
+	if _, err := s.DropDatabase(t.Context(), &wire.DatabaseRequest{Name: "shop"}); status.Code(err) != codes.ResourceExhausted {
+		t.Errorf("DropDatabase() = %v", err)
+	}
+}
