@@ -59,6 +59,25 @@ func (r *Reconciler[T]) finalize(ctx context.Context, s *scope[T]) (ctrl.Result,
 	if !s.Managed { // the finalizer is set before the first request, which may never have succeeded
 		return r.release(ctx, s, events.NotDropped(s.Name, "this object was never applied"))
 	}
+	if current, err := r.isCurrent(ctx, s.object); err != nil {
+		return ctrl.Result{}, err
+	} else if !current {
+		return ctrl.Result{RequeueAfter: dropInterval}, nil
+	}
+	return r.dropAndRelease(ctx, s)
+}
+
+// isCurrent reports whether the API server has this version of the object. The cache can still hold an object that has
+// been released, and a second attempt could drop what the first one retained.
+func (r *Reconciler[T]) isCurrent(ctx context.Context, object T) (bool, error) {
+	live := r.Kind.New()
+	if err := r.Uncached.Get(ctx, client.ObjectKeyFromObject(object), live); client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("get %T: %w", live, err)
+	}
+	return live.GetResourceVersion() == object.GetResourceVersion(), nil
+}
+
+func (r *Reconciler[T]) dropAndRelease(ctx context.Context, s *scope[T]) (ctrl.Result, error) {
 	cause, err := r.bulkDeletionCause(ctx, s.object)
 	if err != nil {
 		return ctrl.Result{}, err

@@ -210,8 +210,8 @@ func retryDelay(lasted time.Duration) time.Duration {
 	return min(max(lasted/share, retryInterval), checkInterval)
 }
 
-// failingFor records a failure, and returns how long the object has been failing. If counts is false, the time since the
-// previous attempt is excluded.
+// failingFor records a failure, and returns how long the object has been failing. If counts is false, the time since
+// the previous attempt is excluded.
 func (r *Reconciler[T]) failingFor(object T, counts bool) time.Duration {
 	key, now := client.ObjectKeyFromObject(object), r.Clock.Now()
 	value, _ := r.failures.Load(key)

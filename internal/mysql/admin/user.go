@@ -115,8 +115,9 @@ func (u storedUser) compare(want User) grants.Passwords {
 	return p
 }
 
-// DropUser drops an account if it exists. If the account is the definer of stored objects, DropUser locks it instead and
-// returns some of them. MySQL lets the manager drop a definer, and other clients' statements would then fail with error 1449.
+// DropUser drops an account if it exists. If the account is the definer of stored objects, DropUser locks it instead
+// and returns some of them. MySQL lets the manager drop a definer, and other clients' statements would then fail with
+// error 1449.
 func (s *Session) DropUser(ctx context.Context, account Account) (defined string, err error) {
 	have, err := s.readUser(ctx, account)
 	if err != nil || !have.exists {
