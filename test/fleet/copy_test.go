@@ -35,7 +35,7 @@ type record struct {
 	Value []byte `json:"value"`
 }
 
-// copyTemplate adds copies of the first cluster with their own namespace, UIDs, addresses and instance certificates.
+// copyTemplate adds copies of the first cluster with their own namespace, UIDs, addresses and certificates.
 // It writes them to etcd directly, because a bootstrap of each cluster would take about 80 API requests.
 func (f *fleet) copyTemplate(size int) {
 	must(f.t, f.api.Create(f.t.Context(), &networkingv1.ServiceCIDR{
@@ -52,8 +52,8 @@ func (f *fleet) copyTemplate(size int) {
 		var puts []map[string]record
 		for _, r := range records {
 			r = record{[]byte(rename.Replace(string(r.Key))), []byte(rename.Replace(string(r.Value)))}
-			if string(r.Key) == "/registry/secrets/"+namespaceOf(n)+"/"+naming.SecretTLS(clusterName) {
-				r.Value = f.reissue(c, ca, r.Value)
+			if name, ok := strings.CutPrefix(string(r.Key), "/registry/secrets/"+namespaceOf(n)+"/"); ok {
+				r.Value = f.reissue(c, ca, name, r.Value)
 			}
 			puts = append(puts, map[string]record{"requestPut": r})
 		}
@@ -98,19 +98,27 @@ func renamer(n int, uids []string) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-// reissue replaces the certificates in a stored TLS Secret, and starts the instances with them.
-func (f *fleet) reissue(c *cluster, ca pki.CA, stored []byte) []byte {
+// reissue replaces the certificates in a stored Secret, and starts the instances with theirs.
+func (f *fleet) reissue(c *cluster, ca pki.CA, name string, stored []byte) []byte {
 	codec, secret := protobuf.NewSerializer(f.api.Scheme(), f.api.Scheme()), &corev1.Secret{}
 	_, kind, err := codec.Decode(stored, nil, secret)
 	must(f.t, err)
 	secret.SetGroupVersionKind(*kind)
-	for i := range replicas {
-		name := naming.Instance(clusterName, i)
-		pair, err := ca.Issue(pki.InstanceRequest(namespaceOf(c.n), clusterName, name), time.Now())
+	issue := func(request pki.Request, certificate, key string) {
+		pair, err := ca.Issue(request, time.Now())
 		must(f.t, err)
-		secret.Data[naming.CertKey(name)], secret.Data[naming.PrivateKey(name)] = pair.CertPEM, pair.KeyPEM
+		secret.Data[certificate], secret.Data[key] = pair.CertPEM, pair.KeyPEM
 	}
-	c.serve(f.t, secret)
+	switch name {
+	case naming.SecretBackup(clusterName):
+		issue(pki.ClientRequest(secret.Namespace, clusterName, naming.IdentityBackup), naming.KeyTLSCert, naming.KeyTLSKey)
+	case naming.SecretTLS(clusterName):
+		for i := range replicas {
+			instance := naming.Instance(clusterName, i)
+			issue(pki.InstanceRequest(secret.Namespace, clusterName, instance), naming.CertKey(instance), naming.PrivateKey(instance))
+		}
+		c.serve(f.t, secret)
+	}
 	var out bytes.Buffer
 	must(f.t, codec.Encode(secret, &out))
 	return out.Bytes()

@@ -28,7 +28,7 @@ const auditPolicy = `{"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "omitSt
 type fleet struct {
 	t   *testing.T
 	api client.Client
-	// directory holds the operator's kubeconfig and log, and the API server's audit log.
+	// directory holds the operator's kubeconfig, and the API server's audit log.
 	directory string
 	etcdURL   *url.URL
 	clusters  []*cluster
@@ -81,7 +81,7 @@ func (f *fleet) await(what string, done func() bool) {
 	f.t.Helper()
 	for deadline := time.Now().Add(*patience); !done(); time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(deadline) || f.crashed.Load() {
-			log, _ := os.ReadFile(f.path("operator.log"))
+			log, _ := os.ReadFile(f.logPath())
 			f.t.Fatalf("timeout or operator exit while waiting for %s; the operator's log ends with:\n%s", what, log[max(0, len(log)-4000):])
 		}
 	}

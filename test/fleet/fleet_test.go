@@ -31,7 +31,7 @@ var (
 	window      = flag.Duration("fleet.window", 30*time.Second, "length of each measurement of CPU time and requests")
 	patience    = flag.Duration("fleet.patience", 3*time.Minute, "timeout of each step")
 	memoryLimit = flag.String("fleet.gomemlimit", "819MiB", "the operator's GOMEMLIMIT; the default is 80% of the Deployment's limit")
-	profiles    = flag.String("fleet.profiles", "", "directory for heap and CPU profiles")
+	profiles    = flag.String("fleet.profiles", "", "directory for heap and CPU profiles, and for the operator's logs")
 )
 
 // failovers is the number of failovers that are measured in each situation.
@@ -93,31 +93,28 @@ func measure(t *testing.T, size int, r *table) {
 
 	o := f.startOperator()
 	t.Logf("first start took %s", o.awaitConvergence().Round(time.Second))
-	f.await("the copies to get their remaining certificates", func() bool {
-		start := time.Now()
-		time.Sleep(*window / 6)
-		return f.requestsSince(start).writes == 0
-	})
+	time.Sleep(*window / 2) // the other controllers finish their first pass
 	f.measureWindow(o, "At rest", r)
 	o.saveProfile("heap", "heap?gc=1")
-	for _, c := range f.clusters {
-		c.do(func(w *plannertest.World) { w.Write(time.Second/2, 0) })
-	}
+	f.writeToEvery(1)
 	f.measureWindow(o, "With client writes", r)
 	r.add(t, "Metric series", o.scrape()["series"])
 	f.measureFailovers("with client writes", r)
 	peak := o.memory("VmHWM")
 
+	f.writeToEvery(10)
 	o.stop()
 	f.await("the streams to close", func() bool { return f.countConnected() == 0 })
 	o = f.startOperator()
 	f.await("the first connections", func() bool { return f.countConnected() >= size/10 })
-	var profiler sync.WaitGroup
-	defer profiler.Wait()
-	profiler.Go(func() { o.saveProfile("cpu-restart", fmt.Sprintf("profile?seconds=%d", 1+size/40)) })
-	f.measureFailovers("during a restart", r)
-	r.add(t, "Restart: time to converge (s)", o.awaitConvergence().Seconds())
-	r.add(t, "Restart: CPU time (s)", o.scrape()["process_cpu_seconds_total"])
+	var meanwhile sync.WaitGroup
+	defer meanwhile.Wait()
+	meanwhile.Go(func() { o.saveProfile("cpu-restart", fmt.Sprintf("profile?seconds=%d", 1+size/40)) })
+	meanwhile.Go(func() { f.measureFailovers("during a restart", r) })
+	converged, cpu := o.awaitConvergence(), o.scrape()["process_cpu_seconds_total"]
+	meanwhile.Wait()
+	r.add(t, "Restart: time to converge (s)", converged.Seconds())
+	r.add(t, "Restart: CPU time (s)", cpu)
 	time.Sleep(*window / 3)
 	counted := f.requestsSince(o.started)
 	r.add(t, "Restart: API reads", counted.reads)
@@ -128,6 +125,13 @@ func measure(t *testing.T, size int, r *table) {
 	f.measureFailovers("while the others are changed", r)
 	stop()
 	r.add(t, "Peak resident memory (MiB)", max(peak, o.memory("VmHWM")))
+}
+
+// writeToEvery gives every nth cluster a client that commits once a second.
+func (f *fleet) writeToEvery(n int) {
+	for _, c := range f.clusters {
+		c.busy.Store(c.n%n == 0)
+	}
 }
 
 // measureWindow measures the operator while nothing changes in Kubernetes.
@@ -152,7 +156,6 @@ func (f *fleet) measureWindow(o *operator, situation string, r *table) {
 // instance receives a command of the next epoch, which the operator sends once it has stored its decision.
 func (f *fleet) measureFailovers(situation string, r *table) {
 	var delays []float64
-	var victims []*cluster
 	for range failovers {
 		c := f.nextVictim()
 		var killedAt, decidedAt time.Time
@@ -165,15 +168,13 @@ func (f *fleet) measureFailovers(situation string, r *table) {
 			c.do(func(*plannertest.World) { decidedAt = c.newEpochAt })
 			return decidedAt.After(killedAt)
 		})
-		delays, victims = append(delays, float64(decidedAt.Sub(killedAt).Milliseconds())), append(victims, c)
+		f.t.Logf("%s: killed at %s, decided after %s", namespaceOf(c.n), killedAt.Format(time.StampMilli), decidedAt.Sub(killedAt))
+		delays = append(delays, float64(decidedAt.Sub(killedAt).Milliseconds()))
+		f.await("an open primary in "+namespaceOf(c.n), c.isOpen)
 	}
-	f.t.Logf("delays: %v", delays)
 	slices.Sort(delays)
 	r.add(f.t, "Failover decision "+situation+": median (ms)", delays[failovers/2])
 	r.add(f.t, "Failover decision "+situation+": maximum (ms)", delays[failovers-1])
-	for _, c := range victims {
-		f.await("an open primary in "+namespaceOf(c.n), c.isOpen)
-	}
 }
 
 // nextVictim returns a connected cluster that has had no failover.

@@ -59,6 +59,8 @@ type cluster struct {
 	activeUntil time.Time
 	// history holds everything that was done to the template's world. Replaying it gives an identical world.
 	history []func(*plannertest.World)
+	// busy is true while a client commits at each heartbeat of the first instance.
+	busy atomic.Bool
 	// newEpochAt is when the first command of the current epoch arrived.
 	newEpochAt time.Time
 }
@@ -169,6 +171,9 @@ func (i *instance) Watch(request *wire.WatchRequest, stream wire.Instance_WatchS
 				return err
 			}
 			sent, sentAt = s, time.Now()
+			if !active && i == i.cluster.instances[0] && i.cluster.busy.Load() {
+				i.cluster.do((*plannertest.World).Commit)
+			}
 		}
 		wait := heartbeat - time.Since(sentAt)
 		if active {

@@ -5,6 +5,7 @@
 package fleet
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net"
@@ -37,7 +38,7 @@ type operator struct {
 
 func (f *fleet) startOperator() *operator {
 	o := &operator{f: f, metrics: f.freeAddress(), pprof: f.freeAddress(), started: time.Now()}
-	log, err := os.Create(f.path("operator.log"))
+	log, err := os.OpenFile(f.logPath(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	must(f.t, err)
 	command := exec.Command(*managerPath, "operator", "--leader-elect", "--webhook-port=-1", "--health-probe-bind-address=0",
 		"--metrics-secure=false", "--metrics-bind-address="+o.metrics, "--pprof-bind-address="+o.pprof,
@@ -59,6 +60,10 @@ func (f *fleet) startOperator() *operator {
 	return o
 }
 
+func (f *fleet) logPath() string {
+	return filepath.Join(cmp.Or(*profiles, f.directory), "operator.log")
+}
+
 func (f *fleet) freeAddress() string {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(f.t, err)
@@ -67,7 +72,8 @@ func (f *fleet) freeAddress() string {
 }
 
 func (o *operator) get(address, path string) []byte {
-	response, err := http.Get("http://" + address + path)
+	plain := &http.Client{Transport: &http.Transport{DisableCompression: true, DisableKeepAlives: true}}
+	response, err := plain.Get("http://" + address + path)
 	must(o.f.t, err)
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(response.Body)
@@ -103,6 +109,8 @@ func (o *operator) memory(field string) float64 {
 func (o *operator) awaitConvergence() time.Duration {
 	o.f.await("the operator to connect", func() bool { return o.f.countConnected() == len(o.f.clusters) })
 	o.f.await("the operator to reconcile every cluster", func() bool {
+		// A scrape takes CPU time in proportion to the number of clusters.
+		time.Sleep(time.Duration(len(o.f.clusters)) * time.Millisecond)
 		return int(o.scrape()["mysql_operator_cluster_ready_instances"]) == replicas*len(o.f.clusters)
 	})
 	return time.Since(o.started)
