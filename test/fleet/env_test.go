@@ -79,7 +79,7 @@ func (f *fleet) path(name string) string { return filepath.Join(f.directory, nam
 // await polls until done returns true.
 func (f *fleet) await(what string, done func() bool) {
 	f.t.Helper()
-	for deadline := time.Now().Add(*patience); !done(); time.Sleep(100 * time.Millisecond) {
+	for deadline := time.Now().Add(*stepTimeout); !done(); time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(deadline) || f.crashed.Load() {
 			log, _ := os.ReadFile(f.logPath())
 			f.t.Fatalf("timeout or operator exit while waiting for %s; the operator's log ends with:\n%s", what, log[max(0, len(log)-4000):])

@@ -29,7 +29,7 @@ var (
 	managerPath = flag.String("fleet.manager", "", "path of the manager binary")
 	sizes       = flag.String("fleet.sizes", "100 1000", "numbers of clusters, each from 20 to 5000")
 	window      = flag.Duration("fleet.window", 30*time.Second, "length of each measurement of CPU time and requests")
-	patience    = flag.Duration("fleet.patience", 3*time.Minute, "timeout of each step")
+	stepTimeout = flag.Duration("fleet.timeout", 3*time.Minute, "timeout of each step")
 	memoryLimit = flag.String("fleet.gomemlimit", "819MiB", "the operator's GOMEMLIMIT; the default is 80% of the Deployment's limit")
 	profiles    = flag.String("fleet.profiles", "", "directory for heap and CPU profiles, and for the operator's logs")
 )
