@@ -27,7 +27,8 @@ type MySQLDatabase struct {
 	// spec describes the database.
 	// +required
 	Spec MySQLDatabaseSpec `json:"spec,omitzero"`
-	// status is the observed state of the database.
+	// status is the observed state of the database. observedGeneration is -1 until the operator has reconciled it.
+	// +kubebuilder:default:={"observedGeneration":-1}
 	// +optional
 	Status MySQLDatabaseStatus `json:"status,omitzero"`
 }

@@ -30,7 +30,8 @@ type MySQLUser struct {
 	// spec describes the account.
 	// +required
 	Spec MySQLUserSpec `json:"spec,omitzero"`
-	// status is the observed state of the account.
+	// status is the observed state of the account. observedGeneration is -1 until the operator has reconciled it.
+	// +kubebuilder:default:={"observedGeneration":-1}
 	// +optional
 	Status MySQLUserStatus `json:"status,omitzero"`
 }

@@ -1074,7 +1074,6 @@ spec:
     ## Limitations
 
     * An upgrade to the next MySQL series cannot be rolled back after its switchover.
-    * The rollback of an upgrade between series has not been tested on Kubernetes.
     * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
     * A MySQLUser cannot have roles, column privileges, `GRANT OPTION` or administrative privileges. Create such accounts with SQL.
     * You can supply the server certificate, but not the cluster's internal CA. Client certificates from your CA are not accepted.

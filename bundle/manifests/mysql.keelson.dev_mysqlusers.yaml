@@ -250,7 +250,10 @@ spec:
               rule: '(has(self.host) ? self.host : ''%'') == (has(oldSelf.host) ?
                 oldSelf.host : ''%'')'
           status:
-            description: status is the observed state of the account.
+            default:
+              observedGeneration: -1
+            description: status is the observed state of the account. observedGeneration
+              is -1 until the operator has reconciled it.
             properties:
               appliedGeneration:
                 description: appliedGeneration is the most recent generation of the

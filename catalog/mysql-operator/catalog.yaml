@@ -715,7 +715,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:ce91eae7fc8fbfdaabde9bb89795e6f7fa73ddf6ecd8cd4246b4d8ead9db5445
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:e2f47e90af397d57f1ddf9ce91c67898ed8186a6e75385aaa84bb4dd4618d6f2
 name: keelson-mysql-operator.v0.3.0
 package: keelson-mysql-operator
 properties:
@@ -1828,7 +1828,6 @@ properties:
       ## Limitations
 
       * An upgrade to the next MySQL series cannot be rolled back after its switchover.
-      * The rollback of an upgrade between series has not been tested on Kubernetes.
       * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
       * A MySQLUser cannot have roles, column privileges, `GRANT OPTION` or administrative privileges. Create such accounts with SQL.
       * You can supply the server certificate, but not the cluster's internal CA. Client certificates from your CA are not accepted.
@@ -1917,7 +1916,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:ce91eae7fc8fbfdaabde9bb89795e6f7fa73ddf6ecd8cd4246b4d8ead9db5445
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:e2f47e90af397d57f1ddf9ce91c67898ed8186a6e75385aaa84bb4dd4618d6f2
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

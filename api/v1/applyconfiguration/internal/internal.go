@@ -1089,6 +1089,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: status
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLDatabaseStatus
+      default:
+        observedGeneration: -1
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLDatabaseSpec
   map:
     fields:
@@ -1236,6 +1238,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: status
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLUserStatus
+      default:
+        observedGeneration: -1
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLUserSpec
   map:
     fields:

@@ -125,7 +125,10 @@ spec:
             - mysqlClusterRef
             type: object
           status:
-            description: status is the observed state of the database.
+            default:
+              observedGeneration: -1
+            description: status is the observed state of the database. observedGeneration
+              is -1 until the operator has reconciled it.
             properties:
               appliedGeneration:
                 description: appliedGeneration is the most recent generation of the

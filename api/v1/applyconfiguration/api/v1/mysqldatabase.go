@@ -23,7 +23,7 @@ type MySQLDatabaseApplyConfiguration struct {
 	*metav1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
 	// spec describes the database.
 	Spec *MySQLDatabaseSpecApplyConfiguration `json:"spec,omitempty"`
-	// status is the observed state of the database.
+	// status is the observed state of the database. observedGeneration is -1 until the operator has reconciled it.
 	Status *MySQLDatabaseStatusApplyConfiguration `json:"status,omitempty"`
 }
 

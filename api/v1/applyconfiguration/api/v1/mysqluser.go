@@ -24,7 +24,7 @@ type MySQLUserApplyConfiguration struct {
 	*metav1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
 	// spec describes the account.
 	Spec *MySQLUserSpecApplyConfiguration `json:"spec,omitempty"`
-	// status is the observed state of the account.
+	// status is the observed state of the account. observedGeneration is -1 until the operator has reconciled it.
 	Status *MySQLUserStatusApplyConfiguration `json:"status,omitempty"`
 }
 
