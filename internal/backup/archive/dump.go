@@ -58,7 +58,7 @@ func dump(ctx context.Context, request dumpRequest, consume func(*binlog.Stream)
 }
 
 func (r dumpRequest) run(ctx context.Context, consume func(*binlog.Stream) error) error {
-	login, err := r.client.Login(r.instance, naming.AccountCatchup)
+	login, err := r.client.Login(ctx, r.instance, naming.AccountCatchup)
 	if err != nil {
 		return err
 	}

@@ -143,7 +143,7 @@ func TestDumpReadsRealServer(t *testing.T) {
 		if _, err := capture(other, from); !errors.Is(err, pki.ErrIdentity) {
 			t.Errorf("Capture() = %v, want ErrIdentity", err)
 		}
-		db, err := s.client.DB(other.Instance, naming.AccountCatchup)
+		db, err := s.client.DB(t.Context(), other.Instance, naming.AccountCatchup)
 		must(t, err)
 		if err := errors.Join(db.PingContext(t.Context()), db.Close()); !errors.Is(err, pki.ErrIdentity) {
 			t.Errorf("Ping() = %v, want ErrIdentity", err)

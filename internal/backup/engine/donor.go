@@ -99,7 +99,7 @@ func (b clusterBackup) leaseDonor(ctx context.Context, name string, committed gt
 	}
 	d := donor{Instance: b.Task.Cluster.Instances[i]}
 	var err error
-	if d.db, err = b.client.DB(d.Instance, naming.AccountBackup); err != nil {
+	if d.db, err = b.client.DB(ctx, d.Instance, naming.AccountBackup); err != nil {
 		return donor{}, err
 	}
 	if err = d.catchUp(ctx, committed); err == nil {

@@ -70,7 +70,7 @@ type Login struct {
 }
 
 // Login returns the current login of naming.AccountBackup or naming.AccountCatchup.
-func (c *Client) Login(instance task.Instance, account string) (Login, error) {
+func (c *Client) Login(ctx context.Context, instance task.Instance, account string) (Login, error) {
 	secret, err := ReadCredentials(c.cluster.CredentialsDir)
 	if err != nil {
 		return Login{}, err
@@ -84,15 +84,15 @@ func (c *Client) Login(instance task.Instance, account string) (Login, error) {
 	config := c.managerTLS(instance)
 	// The cluster's tls_version may exclude TLS 1.3.
 	config.MinVersion, config.NextProtos = tls.VersionTLS12, nil
-	config.VerifyConnection = c.acceptUserCertificate(instance, config.VerifyConnection)
+	config.VerifyConnection = c.acceptUserCertificate(ctx, instance, config.VerifyConnection)
 	address := net.JoinHostPort(instance.Host, strconv.Itoa(instance.MySQLPort))
 	return Login{Address: address, User: account, Password: password, TLS: config}, nil
 }
 
 // DB returns a connection pool for naming.AccountBackup or naming.AccountCatchup, which the caller must close. It does
 // not connect yet.
-func (c *Client) DB(instance task.Instance, account string) (*sql.DB, error) {
-	login, err := c.Login(instance, account)
+func (c *Client) DB(ctx context.Context, instance task.Instance, account string) (*sql.DB, error) {
+	login, err := c.Login(ctx, instance, account)
 	if err != nil {
 		return nil, err
 	}
@@ -100,8 +100,8 @@ func (c *Client) DB(instance task.Instance, account string) (*sql.DB, error) {
 	config.Net, config.Addr, config.User, config.TLS = "tcp", login.Address, login.User, login.TLS
 	config.Timeout, config.InterpolateParams, config.Params = dialTimeout, true, sessionVariables()
 	config.Logger = &mysql.NopLogger{} // errors are returned
-	err = config.Apply(mysql.BeforeConnect(func(_ context.Context, next *mysql.Config) error {
-		current, err := c.Login(instance, account)
+	err = config.Apply(mysql.BeforeConnect(func(ctx context.Context, next *mysql.Config) error {
+		current, err := c.Login(ctx, instance, account)
 		next.Passwd = current.Password
 		return err
 	}))

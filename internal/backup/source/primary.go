@@ -62,7 +62,7 @@ func (c *Client) Connect(ctx context.Context) (*Session, Primary, error) {
 	if !found {
 		return nil, Primary{}, errors.Join(answers.whyNoPrimary(), ctx.Err())
 	}
-	db, err := c.DB(instance, naming.AccountCatchup)
+	db, err := c.DB(ctx, instance, naming.AccountCatchup)
 	if err != nil {
 		return nil, Primary{}, err
 	}

@@ -16,13 +16,15 @@ import (
 
 // acceptUserCertificate extends verify to a certificate from spec.tls.secretRef. That certificate does not identify the
 // instance, so the instance's manager has to confirm it over mutual TLS.
-func (c *Client) acceptUserCertificate(instance task.Instance, verify func(tls.ConnectionState) error) func(tls.ConnectionState) error {
+func (c *Client) acceptUserCertificate(
+	ctx context.Context, instance task.Instance, verify func(tls.ConnectionState) error,
+) func(tls.ConnectionState) error {
 	return func(state tls.ConnectionState) error {
 		refused := verify(state)
 		if refused == nil || len(state.PeerCertificates) == 0 {
 			return refused
 		}
-		reply, err := c.askReply(context.Background(), instance) // crypto/tls passes no context; the call has a timeout
+		reply, err := c.askReply(context.WithoutCancel(ctx), instance) // a pool connects after ctx ends; the call has a timeout
 		if err == nil && reply.GetServerFingerprint() == servercert.Fingerprint(state.PeerCertificates[0].Raw) {
 			return nil
 		}

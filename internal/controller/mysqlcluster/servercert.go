@@ -63,7 +63,7 @@ func (r *Reconciler) addServerCertificate(ctx context.Context, s *scope, live *c
 	// The stored CAs stay too, in case the Secret cannot be written and the instances keep the stored certificate.
 	both := servercert.State{Trusted: slices.Concat(state.Trusted, next.Trusted)}
 	s.found.serverCertificate.clientCAs = both.ClientCAs()
-	text, err := json.Marshal(next)
+	text, err := json.Marshal(next) //nolint:gosec // the field Secret is a name
 	if err != nil {
 		return false, fmt.Errorf("encode the state of the server certificate: %w", err)
 	}

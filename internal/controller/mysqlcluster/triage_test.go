@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
@@ -116,10 +117,11 @@ func TestChildWritesYieldToUrgentClusters(t *testing.T) {
 func TestTurnEndsByTimeoutOrAlarm(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &rightOfWay{turns: make(chan struct{}, 1)}
-		start, alarm := time.Now(), w.next()
+		var now clock.RealClock // synctest replaces its time
+		start, alarm := now.Now(), w.next()
 		w.awaitTurn(alarm) // never released, as behind a hanging webhook
-		if _, ok := w.awaitTurn(alarm); !ok || time.Since(start) != turnLength {
-			t.Errorf("awaitTurn() = %t after %s, want a turn after %s", ok, time.Since(start), turnLength)
+		if _, ok := w.awaitTurn(alarm); !ok || now.Since(start) != turnLength {
+			t.Errorf("awaitTurn() = %t after %s, want a turn after %s", ok, now.Since(start), turnLength)
 		}
 		w.raise()
 		if _, ok := w.awaitTurn(alarm); ok {
@@ -129,7 +131,7 @@ func TestTurnEndsByTimeoutOrAlarm(t *testing.T) {
 }
 
 func TestFailingInstanceIsRecognized(t *testing.T) {
-	now := time.Now()
+	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	for name, test := range map[string]struct {
 		change func(*Observation)
 		want   bool

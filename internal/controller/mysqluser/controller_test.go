@@ -45,6 +45,7 @@ func TestUsersAndDatabases(t *testing.T) {
 }
 
 func (w *world) testAdmission(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	for _, test := range [][3]string{
 		{"root", ``, "reserved"},
 		{"keelson-admin", ``, "reserved"},
@@ -69,6 +70,7 @@ func (w *world) testAdmission(t *testing.T, g *gomega.WithT) {
 }
 
 func (w *world) testNamesStayText(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	const name, password, quoted = `o'\ü?`, `p'"\?%ü`, "`a_c``'?`"
 	w.setSecret(t, "text-password", "password", password+"\n")
 	database := w.database(t, "text", `name: "a_c`+"`"+`'?", characterSet: utf8, deletionPolicy: Delete`)
@@ -101,6 +103,7 @@ func (w *world) staysAtRest(t *testing.T, g *gomega.WithT, user string) {
 }
 
 func (w *world) testDrift(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	user := w.user(t, "drift", `maxConnections: 7, grants: [{privileges: [PROCESS, REPLICATION CLIENT, SHOW DATABASES]},
       {privileges: [INSERT], database: d}, {privileges: [ALL], database: d, table: t}, {privileges: [SELECT], database: d, table: later}]`)
 	w.reports(t, user, mysqlv1.ReasonStatementFailed)
@@ -135,6 +138,7 @@ func (w *world) testDrift(t *testing.T, g *gomega.WithT) {
 }
 
 func (w *world) testRotation(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	all := []string{"secret-a", "secret-b", "secret-c", "secret-d"}
 	valid := func() []string {
 		return slices.DeleteFunc(slices.Clone(all), func(password string) bool { return w.as(t, "rotate", password, "DO 1") != nil })
@@ -175,6 +179,7 @@ func (w *world) testRotation(t *testing.T, g *gomega.WithT) {
 }
 
 func (w *world) testAdoption(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	w.mysqld.Query(t, `CREATE DATABASE old; CREATE TABLE old.t (c INT); CREATE USER old IDENTIFIED BY 'before'; GRANT ALL ON old.* TO old`)
 	database := w.database(t, "old", `collation: latin1_bin`)
 	user := w.user(t, "old", `deletionPolicy: Retain, grants: [{privileges: [SELECT], database: old}]`)
@@ -198,6 +203,7 @@ func (w *world) testAdoption(t *testing.T, g *gomega.WithT) {
 }
 
 func (w *world) testConflicts(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	const spec = `name: claimed, deletionPolicy: Delete`
 	first := w.database(t, "z-first", spec)
 	w.reports(t, first, mysqlv1.ReasonApplied)
@@ -220,6 +226,7 @@ func (w *world) testConflicts(t *testing.T, g *gomega.WithT) {
 }
 
 func (w *world) testSecrets(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	w.setSecret(t, "own", "password", "mine")
 	user := w.user(t, "reader", `passwordSecretRef: {name: own}`)
 	w.reports(t, user, mysqlv1.ReasonApplied)
@@ -242,6 +249,7 @@ func (w *world) testSecrets(t *testing.T, g *gomega.WithT) {
 }
 
 func (w *world) testUnavailableCluster(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	orphan := &mysqlv1.MySQLUser{}
 	w.create(t, orphan, "orphan", `{mysqlClusterRef: {name: missing}}`)
 	w.reports(t, orphan, mysqlv1.ReasonWaitingForCluster)
@@ -265,6 +273,7 @@ func (w *world) testUnavailableCluster(t *testing.T, g *gomega.WithT) {
 }
 
 func (w *world) testUninstallation(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	database := w.database(t, "kept", `deletionPolicy: Delete`)
 	user := w.user(t, "kept", `grants: [{privileges: [ALL], database: kept}]`)
 	w.reports(t, database, mysqlv1.ReasonApplied)

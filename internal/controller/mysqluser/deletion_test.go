@@ -18,6 +18,7 @@ import (
 )
 
 func (w *world) testNeverApplied(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	w.mysqld.Query(t, "CREATE DATABASE prior; CREATE TABLE prior.t (c INT); CREATE USER prior IDENTIFIED BY 'theirs'")
 	database := w.database(t, "prior", `collation: utf8mb4_unknown, deletionPolicy: Delete`)
 	w.reports(t, database, mysqlv1.ReasonStatementFailed)
@@ -39,13 +40,14 @@ func (w *world) testNeverApplied(t *testing.T, g *gomega.WithT) {
 }
 
 func (w *world) testDefiner(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	user := w.user(t, "author", `grants: [{privileges: [ALL], database: stored}]`)
 	w.reports(t, user, mysqlv1.ReasonApplied)
 	password := w.secret(t, "author", "password")
 	w.mysqld.Query(t, "CREATE DATABASE `stored`; USE `stored`;"+`CREATE TABLE t (c INT);
 		CREATE DEFINER = author TRIGGER g BEFORE INSERT ON t FOR EACH ROW SET NEW.c = 2;
 		CREATE DEFINER = author VIEW v AS SELECT c FROM t; CREATE DEFINER = author PROCEDURE p() DO 1;
-		CREATE DEFINER = author EVENT e ON SCHEDULE EVERY 1 DAY DISABLE DO DO 1`)
+		CREATE DEFINER = author EVENT e ON SCHEDULE EVERY 1 DAY DISABLE DO SET @a = 1`)
 	w.remove(t, user)
 	g.Expect(w.events()).To(gomega.MatchRegexp("Did not drop author: .* event stored.e, routine stored.p, trigger stored.g, view stored.v;"))
 	g.Expect(w.as(t, "author", password, "DO 1")).To(gomega.MatchError(gomega.ContainSubstring("locked")))
@@ -67,6 +69,7 @@ func (r aheadOfCache) Get(ctx context.Context, key client.ObjectKey, object clie
 }
 
 func (w *world) testStaleClusterCache(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	database := w.database(t, "pruned", `deletionPolicy: Delete`)
 	w.reports(t, database, mysqlv1.ReasonApplied)
 	w.clusterDeleting.Store(true)
@@ -76,6 +79,7 @@ func (w *world) testStaleClusterCache(t *testing.T, g *gomega.WithT) {
 }
 
 func (w *world) testBusyPrimary(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	user := w.user(t, "queued", "")
 	w.reports(t, user, mysqlv1.ReasonApplied)
 	w.refusal.Store(new(status.Error(codes.ResourceExhausted, "busy")))

@@ -144,7 +144,7 @@ func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) (outcome event
 	if pending, _ = explain(err, s.Cluster.Name); pending == nil {
 		pending = &NotReadyError{mysqlv1.ReasonApplyFailed, err.Error()}
 	}
-	if r.failingFor(s.object, !isBusy(err)) < dropTimeout {
+	if r.failingFor(s.object, err) < dropTimeout {
 		return outcome, pending
 	}
 	return events.NotDropped(s.Name, pending.Message+"; drop it with SQL"), nil

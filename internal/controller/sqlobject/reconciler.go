@@ -196,7 +196,7 @@ func (r *Reconciler[T]) reportResult(ctx context.Context, s *scope[T], failed er
 	if state.Reason == mysqlv1.ReasonPasswordChangePending {
 		s.Status.AppliedGeneration = generation // the password is not part of the spec
 	}
-	lasted := r.failingFor(s.object, true)
+	lasted := r.failingFor(s.object, failed)
 	wasReady := s.Status.ObservedGeneration == generation && meta.IsStatusConditionTrue(s.Status.Conditions, string(mysqlv1.ConditionReady))
 	if !temporary || !wasReady || lasted >= outageTolerance {
 		r.setReady(s, metav1.ConditionFalse, state.Reason, state.Message)
@@ -210,16 +210,16 @@ func retryDelay(lasted time.Duration) time.Duration {
 	return min(max(lasted/share, retryInterval), checkInterval)
 }
 
-// failingFor records a failure, and returns how long the object has been failing. If counts is false, the time since
-// the previous attempt is excluded.
-func (r *Reconciler[T]) failingFor(object T, counts bool) time.Duration {
+// failingFor records a failure, and returns how long the object has been failing. If the primary was busy, the time
+// since the previous attempt is excluded.
+func (r *Reconciler[T]) failingFor(object T, cause error) time.Duration {
 	key, now := client.ObjectKeyFromObject(object), r.Clock.Now()
 	value, _ := r.failures.Load(key)
 	f, ok := value.(failure)
 	if !ok || f.generation != object.GetGeneration() {
 		f = failure{object.GetGeneration(), now, now}
 	}
-	if !counts {
+	if isBusy(cause) {
 		f.since = f.since.Add(now.Sub(f.last))
 	}
 	f.last = now

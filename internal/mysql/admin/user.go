@@ -149,7 +149,7 @@ func (s *Session) readDefinedObjects(ctx context.Context, a Account) (string, er
 	} {
 		selects = append(selects, "SELECT CAST(CONCAT("+source[0]+") AS BINARY) AS name FROM information_schema."+source[1]+where)
 	}
-	rows, err := s.conn.QueryContext(ctx, strings.Join(selects, " UNION ALL ")+" ORDER BY name") //nolint:gosec // the account is quoted
+	rows, err := s.conn.QueryContext(ctx, strings.Join(selects, " UNION ALL ")+" ORDER BY name")
 	if err != nil {
 		return "", fmt.Errorf("list the account's stored objects: %w", err)
 	}

@@ -23,7 +23,7 @@ func run(ctx context.Context, args []string) error {
 		return errors.New("usage: record MANAGER-BINARY OUTPUT-DIRECTORY")
 	}
 	tree := os.DirFS(".")
-	facts, factsErr := compat.Surface(tree)
+	facts, factsErr := compat.Surface(tree) //nolint:contextcheck // the plugin's commands are listed, not run
 	flags, flagsErr := compat.ManagerFlags(ctx, args[0])
 	manifests, manifestsErr := compat.Manifests(tree)
 	if err := errors.Join(factsErr, flagsErr, manifestsErr); err != nil {
