@@ -120,7 +120,8 @@ func (e *errorTail) number() string {
 }
 
 // privilegeRemedy covers the statements in a mysqldump file that fail with error 1227.
-const privilegeRemedy = `the shell cannot turn off the binlog or administer the server. If you are loading a dump, check the line that failed:
+const privilegeRemedy = `the shell cannot read or turn off the binlog, or administer the server; docs/maintenance.md names an account that can.
+If you are loading a dump, check the line that failed:
   SQL_LOG_BIN or GTID_PURGED: add --skip-gtids, or create the dump with --set-gtid-purged=OFF
   SET GLOBAL:                 create the dump with --databases instead of --all-databases
   DEFINER:                    remove the clause, which names an account with the SYSTEM_USER privilege`
