@@ -157,13 +157,20 @@ func TestServerIsNotStartedOnAFullVolume(t *testing.T) {
 	n := w.instances["db-0"]
 	v := n.mountVolume("600m")
 	w.build(1)
-	w.must(unix.Kill(n.mysqldPID(), unix.SIGSTOP)) // otherwise it may exit by itself on the full volume
-	v.fill()
-	n.killMysqld()
 	full := func(s *wire.Snapshot) bool {
 		return s.GetState() == wire.State_STATE_DOWN && s.GetWhy() == "writes to the volume fail: no space left on device"
 	}
-	w.await("db-0", "it reports that the volume is full", full)
+	// mysqld is killed only after a probe has failed. Before that it is restarted, and may free enough space to run.
+	var killed string
+	w.eventually("it reports that the volume is full", func() bool {
+		v.fill()
+		s := w.snapshot("db-0")
+		if start := s.GetServer().GetStartId(); start != killed && hangs(wire.HangKind_HANG_KIND_DISK, "no space left")(s) {
+			killed = start
+			_ = unix.Kill(n.mysqldPID(), unix.SIGKILL) // it may have exited by itself
+		}
+		return full(s)
+	})
 	w.consistently("db-0", "it reports that the volume is full", full)
 	v.free()
 	w.await("db-0", "it is open again", func(s *wire.Snapshot) bool { return s.GetServer().GetOpen() })
