@@ -74,7 +74,7 @@ bundle-release: ## Store the bundle of this release, with images by digest. The 
 	$(MAKE) --no-print-directory bundle USE_IMAGE_DIGESTS=true
 	sed -i 's/^\( *createdAt:\).*/\1 "'"$$(date -u +%Y-%m-%dT00:00:00Z)"'"/' bundle/manifests/*.clusterserviceversion.yaml
 	$(MAKE) --no-print-directory lint-bundle scan-bundle
-	cd test/olm && go test -count=1 ./... -run '^(TestImages|TestValidators|TestCommunityPipeline)$$' -release
+	cd test/olm && go test -count=1 . -run '^(TestImages|TestValidators|TestCommunityPipeline)$$' -release
 	mv bundle '$(RELEASED_BUNDLES)/$(VERSION)' && mv _output/bundle bundle
 	$(MAKE) --no-print-directory catalog
 
