@@ -22,12 +22,15 @@ test: test-unit test-modules e2e-core ## Run the unit and integration tests, and
 SLOW_TESTS := $(shell sed 's/\#.*//' test/slow-tests.txt | xargs | tr ' ' '|')
 
 # test/devcluster builds kube-apiserver, etcd and mysqld once per machine. The slowest package is listed first, so that
-# its tests wait for servers while the other packages use the CPU.
+# its tests wait for servers while the other packages use the CPU. archtest only reads files, and the race detector
+# would add minutes to it.
 .PHONY: test-unit
 test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the tests of the main module, with real mysqld, API and S3 servers.
 	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
 	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"; \
-	$(call gotest,unit,.,-race -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$' ./internal/instance/instancetest ./...)
+	packages="$$(go list ./... | grep -v '/internal/archtest$$')"; \
+	$(call gotest,unit,.,-race -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$' ./internal/instance/instancetest $$packages)
+	$(call gotest,archtest,.,-count=1 ./internal/archtest)
 	@$(MAKE) --no-print-directory fuzz FUZZED=./internal/gtid FUZZTIME=1x # exercises the target that the nightly workflow runs
 
 .PHONY: debian-packages
