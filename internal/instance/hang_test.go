@@ -14,6 +14,7 @@ import (
 	"github.com/go-logr/logr"
 	"golang.org/x/sys/unix"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
@@ -51,6 +52,28 @@ func TestDiskHangIsReportedWhileLoopIsBlocked(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = reader.Close() // releases the abandoned write
+}
+
+// A mysqld that is starting on a full volume waits for space without responding, which is not a hang.
+func TestStartingServerReportsFailingVolume(t *testing.T) {
+	m := &Manager{volume: volume.New(filepath.Join(t.TempDir(), "missing", "probe"))}
+	m.handleUnresponsive(marker.Record{})
+	if m.phase != wire.State_STATE_STARTING || m.why != "" {
+		t.Errorf("before a probe: state %v, reason %q; want STARTING without a reason", m.phase, m.why)
+	}
+	m.volume.Resume()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	var tasks sync.WaitGroup
+	tasks.Go(func() { m.volume.Run(ctx) })
+	for tick := time.Tick(time.Millisecond); m.volume.WriteFailure() == "" && ctx.Err() == nil; {
+		<-tick
+	}
+	cancel()
+	tasks.Wait()
+	m.handleUnresponsive(marker.Record{})
+	if want := "writes to the volume fail: no such file or directory"; m.phase != wire.State_STATE_STARTING || m.why != want {
+		t.Errorf("state %v, reason %q; want STARTING, %q", m.phase, m.why, want)
+	}
 }
 
 // If mysqld freezes after the status was read, the remaining tasks must not each wait for it, and the downtime must

@@ -211,7 +211,8 @@ func (m *Manager) readStatus(ctx context.Context, rec marker.Record) (ok bool) {
 // M5).
 func (m *Manager) handleUnresponsive(rec marker.Record) {
 	if !m.served {
-		m.setPhase(wire.State_STATE_STARTING, "")
+		// A mysqld that was started before a probe found the volume full may wait for space indefinitely.
+		m.setPhase(wire.State_STATE_STARTING, m.volume.WriteFailure())
 		return
 	}
 	m.setPhase(wire.State_STATE_RUNNING, noAnswer)

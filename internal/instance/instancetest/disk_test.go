@@ -157,19 +157,21 @@ func TestServerIsNotStartedOnAFullVolume(t *testing.T) {
 	n := w.instances["db-0"]
 	v := n.mountVolume("600m")
 	w.build(1)
-	full := func(s *wire.Snapshot) bool {
-		return s.GetState() == wire.State_STATE_DOWN && s.GetWhy() == "writes to the volume fail: no space left on device"
-	}
-	// mysqld is killed only after a probe has failed. Before that it is restarted, and may free enough space to run.
-	var killed string
+	const noSpace = "writes to the volume fail: no space left on device"
+	full := func(s *wire.Snapshot) bool { return s.GetState() == wire.State_STATE_DOWN && s.GetWhy() == noSpace }
+	// If mysqld crashes before a probe has failed, it is restarted, and then runs or waits for space while starting. So it
+	// is killed whenever the failure is reported for a live process.
 	w.eventually("it reports that the volume is full", func() bool {
 		v.fill()
 		s := w.snapshot("db-0")
-		if start := s.GetServer().GetStartId(); start != killed && hangs(wire.HangKind_HANG_KIND_DISK, "no space left")(s) {
-			killed = start
-			_ = unix.Kill(n.mysqldPID(), unix.SIGKILL) // it may have exited by itself
+		if s.GetHang().GetWhy() == noSpace || s.GetState() == wire.State_STATE_STARTING && s.GetWhy() == noSpace {
+			n.killChildren()
 		}
-		return full(s)
+		if !full(s) {
+			return false
+		}
+		v.fill() // mysqld freed space when it exited
+		return full(w.snapshot("db-0"))
 	})
 	w.consistently("db-0", "it reports that the volume is full", full)
 	v.free()

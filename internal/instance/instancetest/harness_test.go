@@ -286,6 +286,25 @@ func (n *node) killMysqld() {
 	n.w.must(syscall.Kill(n.mysqldPID(), syscall.SIGKILL))
 }
 
+// killChildren sends SIGKILL to the manager's child processes, if any. Unlike killMysqld, it also finds a mysqld that
+// has not written its PID file yet.
+func (n *node) killChildren() {
+	n.w.t.Helper()
+	lists, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", n.cmd.Process.Pid))
+	n.w.must(err)
+	if len(lists) == 0 {
+		n.w.t.Fatal("the manager has exited, or the kernel lacks CONFIG_PROC_CHILDREN")
+	}
+	for _, list := range lists {
+		raw, _ := os.ReadFile(list) // the thread may have exited
+		for field := range strings.FieldsSeq(string(raw)) {
+			pid, err := strconv.Atoi(field)
+			n.w.must(err)
+			_ = syscall.Kill(pid, syscall.SIGKILL) // it may have exited
+		}
+	}
+}
+
 func (w *world) operatorTLS(name string) *tls.Config {
 	pair, err := w.ca.Issue(pki.ClientRequest(namespace, cluster, naming.IdentityOperator), time.Now())
 	w.must(err)
