@@ -188,7 +188,7 @@ func partition(t *testing.T, c *cluster) {
 	for _, direction := range []string{"in", "out", "both"} {
 		c.run(t, "partition", "--node", node, "--direction", direction)
 		g.Expect(reach()).NotTo(Succeed(), direction)
-		g.Expect(c.run(t, "status")).To(ContainSubstring("cut"))
+		g.Expect(c.run(t, "status")).To(ContainSubstring("partitioned"))
 		c.run(t, "partition", "--node", node, "--heal")
 		g.Eventually(reach, soon, often).Should(Succeed(), direction)
 	}
