@@ -116,6 +116,7 @@ func TestSoak(t *testing.T) {
 func backupsHoldTheLedger(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	t.Helper()
 	want, target := a.write(t, digestLedger), &mysqlv1.RecoveryTarget{Time: serverTime(t, a)}
+	archivePast(t, c, a, target.Time)
 	becomes(t, c, backupTimeout, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionTrue, ""})
 	mergePatch(t, c, `{"spec":{"backup":{"schedule":null}}}`)
 	var list mysqlv1.MySQLBackupList
@@ -136,6 +137,22 @@ func backupsHoldTheLedger(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 		restored := ready(t, beginRecovery(t, c.Namespace, name, from), 3*backupTimeout)
 		application(t, restored).expect(t, digestLedger, want)
 	}
+}
+
+// archivePast writes until the recoverable range includes the given time. The range does not advance on an idle
+// cluster, and a later target is refused.
+func archivePast(t *testing.T, c *mysqlv1.MySQLCluster, a app, moment string) {
+	t.Helper()
+	at, err := time.Parse(time.RFC3339, moment)
+	must(t, err)
+	a.write(t, "CREATE TABLE later (id SERIAL PRIMARY KEY)")
+	eventually(t, backupTimeout, func() error {
+		a.write(t, "INSERT INTO later VALUES ()")
+		if b := read(t, c).Status.Backup; b == nil || b.RecoverableTo == nil || !b.RecoverableTo.After(at) {
+			return fmt.Errorf("the recoverable range does not include %s: %+v", moment, b)
+		}
+		return nil
+	})
 }
 
 // soak holds the state of a soak test.
