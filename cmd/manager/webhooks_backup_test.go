@@ -32,6 +32,7 @@ func testBackupAdmission(t *testing.T, c client.Client, warnings *warningRecorde
 	a := admissionClient{Client: c, namespace: server.Namespace(t), warnings: warnings}
 	t.Run("the example manifests get their defaults", a.testExampleManifests)
 	t.Run("invalid objects are rejected", a.testInvalidObjects)
+	t.Run("the creator is recorded and protected", a.testCreator)
 	t.Run("a completed backup is frozen", a.testCompletedBackup)
 	t.Run("a cluster stored by 0.2.0 remains updatable", a.testStoredCluster)
 }
@@ -96,6 +97,22 @@ func (a admissionClient) testExampleManifests(t *testing.T) {
 	a.wantSpec(t, a.object(t, "MySQLBackup", "shop-full", `backupType: full, retentionDays: 7, retries: 3, deletionPolicy: Retain`))
 	a.wantSpec(t, a.object(t, "MySQLBackup", "shop-incremental", `backupType: incremental, retentionDays: 14, replicas: 1`))
 	a.wantSpec(t, a.object(t, "MySQLBackupSchedule", "legacy-nightly", `s3Bucket: shop-backups, retention: 7`))
+}
+
+func (a admissionClient) testCreator(t *testing.T) {
+	const ref = `mysqlClusterRef: {name: shop}, `
+	for kind, spec := range map[string]string{
+		"MySQLBackup": ref, "MySQLBackupSchedule": ref + `schedule: "@daily"`, "MySQLRestore": ref + `backupRef: {name: b}`,
+	} {
+		object := a.object(t, kind, "creator", spec)
+		object.SetAnnotations(map[string]string{naming.AnnotationCreatedBy: "eve"})
+		wantAnswer(t, a.Create(t.Context(), object), "")
+		created := object.GetAnnotations()[naming.AnnotationCreatedBy]
+		wantAnswer(t, a.Patch(t.Context(), object, mergePatch(t, `metadata: {annotations: null}`)), "")
+		if updated := object.GetAnnotations()[naming.AnnotationCreatedBy]; created != "alice" || updated != "alice" {
+			t.Errorf("the creator of a %s is %q, and %q after an update; want alice", kind, created, updated)
+		}
+	}
 }
 
 func (a admissionClient) testInvalidObjects(t *testing.T) {

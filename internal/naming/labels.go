@@ -38,7 +38,7 @@ const (
 // Annotations.
 const (
 	AnnotationPaused = Group + "/paused"
-	// AnnotationCreatedBy is the user who created a MySQLCluster, as the webhook saw it.
+	// AnnotationCreatedBy is the user who created a cluster, backup, schedule or restore, as the webhook saw it.
 	AnnotationCreatedBy = Group + "/created-by"
 	// AnnotationPromote requests a new primary (v1.PromoteRequest).
 	AnnotationPromote = Group + "/promote"

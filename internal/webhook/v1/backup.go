@@ -25,8 +25,9 @@ import (
 // +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqlbackupschedule,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlbackupschedules,verbs=create;update,versions=v1,name=validate.mysqlbackupschedules.mysql.keelson.dev,admissionReviewVersions=v1
 // +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqlrestore,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlrestores,verbs=create,versions=v1,name=validate.mysqlrestores.mysql.keelson.dev,admissionReviewVersions=v1
 
-// SetupBackupKinds registers the validating webhooks of MySQLBackup, MySQLBackupSchedule and MySQLRestore.
+// SetupBackupKinds registers the webhooks of MySQLBackup, MySQLBackupSchedule and MySQLRestore.
 func SetupBackupKinds(mgr ctrl.Manager, c clock.PassiveClock) error {
+	mgr.GetWebhookServer().Register(backupDefaulterPath, admission.WithDefaulter(mgr.GetScheme(), Defaulter{}))
 	err := errors.Join(
 		ctrl.NewWebhookManagedBy(mgr, &mysqlv1.MySQLBackup{}).WithValidator(rules[*mysqlv1.MySQLBackup]{
 			kind: "MySQLBackup", validate: validation.ValidateBackup, warn: validation.BackupWarnings,

@@ -17,7 +17,13 @@ import (
 
 // +kubebuilder:webhook:path=/mutate-mysql-keelson-dev-v1-mysqlcluster,mutating=true,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlclusters,verbs=create;update,versions=v1,name=default.mysqlclusters.mysql.keelson.dev,admissionReviewVersions=v1
 
-// Defaulter records who created a cluster in an immutable annotation. All other defaults are in the CRD.
+// An operator that does not serve this path yet, as during an upgrade, answers 404, which the failure policy ignores.
+//
+// +kubebuilder:webhook:path=/mutate-mysql-keelson-dev-v1-backups,mutating=true,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlbackups;mysqlbackupschedules;mysqlrestores,verbs=create;update,versions=v1,name=default.backups.mysql.keelson.dev,admissionReviewVersions=v1
+
+const backupDefaulterPath = "/mutate-mysql-keelson-dev-v1-backups"
+
+// Defaulter records who created an object in an immutable annotation. All other defaults are in the CRD.
 //
 // It works on the unstructured object. The Go types would rewrite 1024Mi as 1Gi and 60s as 1m0s, and GitOps tools would
 // report a permanent difference.
