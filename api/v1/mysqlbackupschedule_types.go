@@ -8,7 +8,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:resource:shortName={mybs},categories={mysql}
+// +kubebuilder:resource:shortName={mybs},categories={mysql,backup}
 // +kubebuilder:printcolumn:name="Cluster",type=string,JSONPath=`.spec.mysqlClusterRef.name`
 // +kubebuilder:printcolumn:name="Host",type=string,JSONPath=`.spec.databaseHost`,priority=1
 // +kubebuilder:printcolumn:name="Schedule",type=string,JSONPath=`.spec.schedule`
@@ -183,6 +183,7 @@ type ExternalTLS struct {
 
 	// caSecretRef names a Secret whose key ca.crt holds the CA certificate of the server.
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="CA certificate"
 	CASecretRef *ObjectReference `json:"caSecretRef,omitzero"`
 }
 

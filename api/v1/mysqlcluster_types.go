@@ -199,7 +199,7 @@ type MySQLClusterSpec struct {
 
 	// autopilot configures automatic scaling and tuning. By default it only recommends. See docs/autopilot.md.
 	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Autopilot",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Autopilot",order=7
 	Autopilot AutopilotSpec `json:"autopilot,omitzero"`
 
 	// hibernate stops all instances and keeps their PVCs. Set it to false to start them again.

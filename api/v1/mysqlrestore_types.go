@@ -9,7 +9,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:resource:shortName={myr},categories={mysql}
+// +kubebuilder:resource:shortName={myr},categories={mysql,backup}
 // +kubebuilder:printcolumn:name="Cluster",type=string,JSONPath=`.spec.mysqlClusterRef.name`
 // +kubebuilder:printcolumn:name="Phase",type=string,JSONPath=`.status.phase`
 // +kubebuilder:printcolumn:name="Stage",type=string,JSONPath=`.status.progress.stage`
@@ -89,6 +89,7 @@ type RecoveryTarget struct {
 type RecoverySpec struct {
 	// backupRef names a completed MySQLBackup to start from.
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Backup"
 	BackupRef *ObjectReference `json:"backupRef,omitzero"`
 
 	// storagePath is the location that the source cluster was backed up to.

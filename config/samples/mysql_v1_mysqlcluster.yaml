@@ -13,3 +13,16 @@ spec:
       memory: 2Gi
     limits:
       memory: 2Gi
+  # Backups go to the PVC my-cluster-backups, which needs no setup but is lost with the namespace. For disaster recovery,
+  # set storagePath to an S3 bucket (docs/backup.md).
+  backup:
+    schedule: "0 2 * * *"
+    retentionDays: 7
+  # Under sustained load, each instance can grow to the maximum (docs/autopilot.md).
+  autopilot:
+    mode: Auto
+    resources:
+      max:
+        cpu: "2"
+        memory: 4Gi
+    tuning: {}

@@ -102,7 +102,12 @@ func finishCSV(object *unstructured.Unstructured, text []byte, more extras) erro
 	if err != nil {
 		return err
 	}
+	examples, err := clustersFirst(csv.Metadata.Annotations["alm-examples"])
+	if err != nil {
+		return err
+	}
 	annotations := object.GetAnnotations()
+	annotations["alm-examples"] = examples
 	annotations["createdAt"] = more.createdAt
 	annotations["containerImage"] = operator
 	annotations["operatorframework.io/initialization-resource"] = example
@@ -118,6 +123,7 @@ func finishCSV(object *unstructured.Unstructured, text []byte, more extras) erro
 	err = errors.Join(
 		unstructured.SetNestedSlice(object.Object, []any{icon}, "spec", "icon"),
 		unstructured.SetNestedSlice(object.Object, list, "spec", "relatedImages"),
+		addPickers(object),
 	)
 	if err != nil || len(csv.Spec.WebhookDefinitions) == 0 {
 		return err

@@ -66,10 +66,18 @@ func TestFinishAddsAnnotationsIconAndImages(t *testing.T) {
 		"name": "keelson-mysql-operator.v1.2.3",
 		"annotations": map[string]any{
 			"alm-examples": `[
-  {"kind": "MySQLBackup", "apiVersion": "mysql.keelson.dev/v1"},
-  {"kind": "MySQLCluster", "apiVersion": "mysql.keelson.dev/v1alpha1"},
-  {"kind": "MySQLCluster",
-   "apiVersion": "mysql.keelson.dev/v1"}
+  {
+    "kind": "MySQLCluster",
+    "apiVersion": "mysql.keelson.dev/v1"
+  },
+  {
+    "kind": "MySQLCluster",
+    "apiVersion": "mysql.keelson.dev/v1alpha1"
+  },
+  {
+    "kind": "MySQLBackup",
+    "apiVersion": "mysql.keelson.dev/v1"
+  }
 ]`,
 			"containerImage": "example.com/operator@sha256:1",
 			"createdAt":      "2026-12-17T00:00:00Z",
@@ -171,5 +179,35 @@ func TestFinishRejectsInvalidCSV(t *testing.T) {
 				t.Errorf("finishManifest() gave error %v, want one about %q", err, test.want)
 			}
 		})
+	}
+}
+
+func TestFinishAddsPickerAfterEachReference(t *testing.T) {
+	object := finished(t, strings.Replace(generated, "\nspec:\n", `
+spec:
+  customresourcedefinitions:
+    owned:
+    - specDescriptors: [{path: mysqlClusterRef}, {path: tls.secretRef}, {path: image}, {path: imagePullSecrets}, {path: backupRef}]
+    - kind: WithoutDescriptors
+`, 1))
+	var want any
+	if err := yaml.Unmarshal([]byte(`
+owned:
+- specDescriptors:
+  - {path: mysqlClusterRef}
+  - {path: mysqlClusterRef.name, displayName: MySQLCluster, x-descriptors: ["urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLCluster"]}
+  - {path: tls.secretRef}
+  - {path: tls.secretRef.name, displayName: Secret, x-descriptors: ["urn:alm:descriptor:io.kubernetes:Secret"]}
+  - {path: image}
+  - {path: imagePullSecrets}
+  - {path: "imagePullSecrets[0].name", displayName: Secret, x-descriptors: ["urn:alm:descriptor:io.kubernetes:Secret"]}
+  - {path: backupRef}
+  - {path: backupRef.name, displayName: MySQLBackup, x-descriptors: ["urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLBackup"]}
+- kind: WithoutDescriptors
+`), &want); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, object["spec"].(map[string]any)["customresourcedefinitions"]); diff != "" {
+		t.Errorf("descriptors mismatch (-want +got):\n%s", diff)
 	}
 }

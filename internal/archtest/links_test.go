@@ -47,3 +47,27 @@ func TestMarkdownLinksResolve(t *testing.T) {
 		}
 	}
 }
+
+// A released bundle never changes, so the pages and headings that it links to must stay.
+func TestClusterServiceVersionLinksResolve(t *testing.T) {
+	link := regexp.MustCompile(`https://github\.com/keelson-dev/mysql-operator/(?:blob|tree)/main/([\w./-]*\w)(?:#([\w-]+))?`)
+	// The pages that the first two releases link to no longer exist.
+	names := files(t, "*.clusterserviceversion.yaml", ":(exclude)test/olm/bundles/0.1.0", ":(exclude)test/olm/bundles/0.2.0")
+	if len(names) == 0 {
+		t.Fatal("found no ClusterServiceVersion")
+	}
+	for _, name := range names {
+		matches := link.FindAllStringSubmatch(string(read(t, name)), -1)
+		if len(matches) == 0 {
+			t.Errorf("%s has no link to the repository", name)
+		}
+		for _, match := range matches {
+			target, anchor := match[1], match[2]
+			if _, err := os.Stat(filepath.Join(root(t), target)); err != nil {
+				t.Errorf("%s links to %s, which does not exist", name, target)
+			} else if anchor != "" && !slices.Contains(anchors(prose(t, target)), anchor) {
+				t.Errorf("%s links to #%s, but %s has no such heading", name, anchor, target)
+			}
+		}
+	}
+}

@@ -80,6 +80,8 @@ func newExamples(tree fs.FS) (examples, error) {
 		}
 	}
 	err = readYAML(tree, baseSample, &e.base)
+	// With the sample's maxima, an example of larger resources would be recorded as a cluster that admission rejects.
+	e.base = merge(e.base, object{"spec": object{"autopilot": nil, "backup": nil}})
 	return e, err
 }
 

@@ -77,6 +77,7 @@ spec:
 
     ## Limitations
 
+    * By default, writes block while fewer than two instances are in sync. There is no failover while the operator is down.
     * An upgrade to the next MySQL series cannot be rolled back after its switchover.
     * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
     * A MySQLUser cannot have roles, column privileges, `GRANT OPTION` or administrative privileges. Create such accounts with SQL.
@@ -103,7 +104,24 @@ spec:
       version: 9.7.4
       storage:
         size: 10Gi
+      resources:
+        requests: {cpu: "1", memory: 2Gi}
+        limits: {memory: 2Gi}
+      backup:
+        schedule: "0 2 * * *"
+      autopilot:
+        mode: Auto
+        resources:
+          max: {cpu: "2", memory: 4Gi}
+        tuning: {}
     ```
+
+    These backups go to a PVC, which is lost with the namespace. For disaster recovery,
+    [set up an S3 bucket](https://github.com/keelson-dev/mysql-operator/blob/main/docs/backup.md#set-up).
+
+    **In the OpenShift console, set volume sizes and the autopilot's CPU and memory maxima in the YAML view.** The
+    [form](https://github.com/keelson-dev/mysql-operator/blob/main/docs/configuration.md#openshift-console) does not show them, and
+    keeps the values above.
 
     The Secret `my-cluster-app` contains the host, port, user, password and CA for applications. The Service `my-cluster-rw` routes
     to the primary, and `my-cluster-ro` to the replicas.
