@@ -17,7 +17,15 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache
 
 FROM ${BASE_IMAGE}
 ARG VERSION=dev
-LABEL org.opencontainers.image.title="mysql-operator" \
+# Red Hat's certification requires the labels without a prefix.
+LABEL name="mysql-operator" \
+      vendor="keelson.dev" \
+      maintainer="Keelson maintainers" \
+      version="${VERSION}" \
+      release="1" \
+      summary="Keelson MySQL Operator" \
+      description="Keelson's operator for MySQL on Kubernetes" \
+      org.opencontainers.image.title="mysql-operator" \
       org.opencontainers.image.description="Keelson's operator for MySQL on Kubernetes" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.source="https://github.com/keelson-dev/mysql-operator" \

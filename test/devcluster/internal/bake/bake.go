@@ -71,16 +71,30 @@ func (o Operator) build(ctx context.Context, arch, work string) (v1.Image, error
 		),
 		Config: v1.Config{
 			User: fmt.Sprintf("%d:%d", Nonroot, Nonroot), Entrypoint: []string{"/manager"}, WorkingDir: "/", Env: []string{searchPath},
-			Labels: map[string]string{
-				"org.opencontainers.image.title":       "mysql-operator",
-				"org.opencontainers.image.description": "Keelson's operator for MySQL on Kubernetes",
-				"org.opencontainers.image.licenses":    "Apache-2.0",
-				"org.opencontainers.image.source":      "https://github.com/keelson-dev/mysql-operator",
-				"org.opencontainers.image.vendor":      "keelson.dev",
-				"org.opencontainers.image.version":     o.Version,
-			},
+			Labels: o.labels(),
 		},
 	}.Build()
+}
+
+// labels returns the same labels as the Dockerfile sets. Red Hat's certification requires those without a prefix.
+func (o Operator) labels() map[string]string {
+	const name, vendor, description = "mysql-operator", "keelson.dev", "Keelson's operator for MySQL on Kubernetes"
+	return map[string]string{
+		"name":        name,
+		"vendor":      vendor,
+		"maintainer":  "Keelson maintainers",
+		"version":     o.Version,
+		"release":     "1",
+		"summary":     "Keelson MySQL Operator",
+		"description": description,
+
+		"org.opencontainers.image.title":       name,
+		"org.opencontainers.image.description": description,
+		"org.opencontainers.image.licenses":    "Apache-2.0",
+		"org.opencontainers.image.source":      "https://github.com/keelson-dev/mysql-operator",
+		"org.opencontainers.image.vendor":      vendor,
+		"org.opencontainers.image.version":     o.Version,
+	}
 }
 
 // nonrootEntries returns the user and group files and a directory for temporary files.
