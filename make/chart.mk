@@ -29,3 +29,15 @@ lint-chart: render $(TOOL_helm) ## Lint the chart, and compare its output with t
 chart-package: $(TOOL_helm) ## Package the chart into dist/release.
 	@mkdir -p $(RELEASE_DIR)
 	$(TOOL_helm) package $(CHART) --destination $(RELEASE_DIR)
+
+# Helm appends the chart's name. Without /charts, the chart would share the repository of the operator's image.
+CHART_REGISTRY ?= oci://$(IMAGE_REGISTRY)/charts
+# CHART_PUSH_FLAGS are Helm's flags for the registry, such as --plain-http or --ca-file.
+CHART_PUSH_FLAGS ?=
+
+# As with images, a version is replaced only in your own registry.
+.PHONY: chart-push
+chart-push: chart-package ## Push the chart to an OCI registry (IMAGE_REGISTRY=…).
+	@[ '$(replaces)' ] || ! $(TOOL_helm) show chart '$(CHART_REGISTRY)/$(notdir $(CHART))' --version '$(VERSION)' $(CHART_PUSH_FLAGS) >/dev/null 2>&1 || \
+		{ echo "chart-push: $(CHART_REGISTRY) already has version $(VERSION), and a published chart never changes" >&2; exit 1; }
+	$(TOOL_helm) push '$(RELEASE_DIR)/$(notdir $(CHART))-$(VERSION).tgz' '$(CHART_REGISTRY)' $(CHART_PUSH_FLAGS)
