@@ -3,4 +3,5 @@
 # keelson-mysql-operator.v<previous version>`.
 catalog_templates:
 - template_name: basic.yaml
-  channels: [candidate-v0]
+  channels: [stable-v0]
+  defaultChannel: stable-v0

@@ -4,6 +4,7 @@ package olm
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -125,5 +126,41 @@ func TestSubmission(t *testing.T) {
 		if !slices.Contains(known, channel) {
 			t.Errorf("release-config.yaml offers a release in %s; the bundle knows %q", channel, known)
 		}
+	}
+}
+
+// TestSubmissionRecipeOffersNewestReleaseInStable runs the commands of the manual on an empty repository.
+func TestSubmissionRecipeOffersNewestReleaseInStable(t *testing.T) {
+	_, section, _ := strings.Cut(read(t, "docs/development/releasing.md"), "## Submit to OperatorHub")
+	_, recipe, _ := strings.Cut(section, "```console")
+	recipe, _, _ = strings.Cut(recipe, "```")
+	checkout, err := filepath.Abs(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const setup = `git init -q community-operators; mkdir checkout; cd checkout; ln -s "$0/test" "$0/hack" .`
+	command := exec.CommandContext(t.Context(), "sh", "-ec", setup+strings.ReplaceAll(recipe, "\n$ ", "\n"), checkout)
+	command.Dir = t.TempDir()
+	command.Env = []string{
+		"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", "GIT_AUTHOR_NAME=test", "GIT_COMMITTER_NAME=test", "EMAIL=test@example.com",
+	}
+	if out, err := command.CombinedOutput(); err != nil {
+		t.Fatalf("run the recipe: %v\n%s", err, out)
+	}
+	configs, err := filepath.Glob(filepath.Join(command.Dir, "community-operators", "operators", packageCSV, "*", "release-config.yaml"))
+	if err != nil || len(configs) != 1 {
+		t.Fatalf("the recipe wrote %q, want one release-config.yaml: %v", configs, err)
+	}
+	submitted := load(t, filepath.Dir(configs[0]))
+	for name, bundle := range bundles(t) {
+		if name != "this release" && bundle.CSV.Spec.Version.GT(submitted.CSV.Spec.Version.Version) {
+			t.Errorf("the recipe submits %s, but %s is newer", submitted.CSV.Name, name)
+		}
+	}
+	const stable = "stable-v0"
+	var config releaseConfig
+	readCommunity(t, "release-config.yaml", &config)
+	if to := config.Templates[0]; !slices.Contains(to.Channels, stable) || to.Default != stable || !slices.Contains(submitted.Channels, stable) {
+		t.Errorf("a bundle of the channels %q is submitted to %+v, want %s as a channel and as the default", submitted.Channels, to, stable)
 	}
 }
