@@ -11,11 +11,12 @@ import (
 	"path/filepath"
 )
 
-// unpack downloads the Debian package of the program $0 and moves the program to $1. The package is not installed,
+// unpack downloads the Debian package $2 and moves its program $0 to $1. The package is not installed,
 // because that would start a service. If the machine's package lists are missing or outdated, private ones are used,
 // which needs no root. Debian 12 has promtool in the package prometheus, and later releases in a package of its own.
 const unpack = `
-download() { apt-get "$@" download "$0" || apt-get "$@" download prometheus; }
+package=$2
+download() { apt-get "$@" download "$package" || apt-get "$@" download prometheus; }
 if ! download; then
 	mkdir -p lists/partial
 	apt-get -o "Dir::State::Lists=$PWD/lists" -o "Dir::Cache=$PWD" -o Acquire::Retries=3 update
@@ -24,8 +25,8 @@ fi
 dpkg -x ./*.deb files
 mv "files/usr/bin/$0" "$1"`
 
-// Program returns the path of prometheus or promtool. If it is not in PATH, Debian's build is unpacked into the cache
-// directory, once per machine.
+// Program returns the path of prometheus, promtool or amtool. If it is not in PATH, Debian's build is unpacked into the
+// cache directory, once per machine.
 func Program(ctx context.Context, name string) (string, error) {
 	if path, err := exec.LookPath(name); err == nil {
 		return path, nil
@@ -53,7 +54,11 @@ func download(ctx context.Context, name, to string) (err error) {
 		return fmt.Errorf("create work directory: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(work)) }()
-	command := exec.CommandContext(ctx, "sh", "-ec", unpack, name, to)
+	debian := name
+	if name == "amtool" {
+		debian = "prometheus-alertmanager"
+	}
+	command := exec.CommandContext(ctx, "sh", "-ec", unpack, name, to, debian)
 	command.Dir = work
 	if out, err := command.CombinedOutput(); err != nil {
 		return fmt.Errorf("unpack package: %w: %s", err, out)
