@@ -3,7 +3,11 @@
 package main
 
 import (
+	"flag"
+	"fmt"
+	"math"
 	"slices"
+	"strconv"
 
 	"github.com/go-logr/logr"
 	uberzap "go.uber.org/zap"
@@ -12,6 +16,22 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/audit"
 )
+
+// defaultLogLevel applies LOG_LEVEL to parsed flags, unless they set the level. OLM cannot set flags.
+func defaultLogLevel(flags *flag.FlagSet, level string) error {
+	const name = "zap-log-level"
+	explicit := false
+	flags.Visit(func(f *flag.Flag) { explicit = explicit || f.Name == name })
+	if explicit || level == "" {
+		return nil
+	}
+	// A level has eight bits, so a larger number could wrap around and silence the log.
+	if number, _ := strconv.Atoi(level); number > math.MaxInt8 || flags.Set(name, level) != nil {
+		return fmt.Errorf("LOG_LEVEL must be debug, info, error, panic or an integer from 1 to %d, not %q", math.MaxInt8, level)
+	}
+
+	return nil
+}
 
 // newLogger returns the operator's logger.
 func newLogger(options *zap.Options) logr.Logger {
