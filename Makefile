@@ -10,9 +10,13 @@ ROOT := $(CURDIR)
 ifeq ($(shell command -v go),)
 export PATH := $(PATH):/usr/local/go/bin
 endif
+# Go compiles a package again for each combination of these two settings, and the Kubernetes libraries take minutes.
+# Everything uses those of the operator's image, except tests with the race detector, which needs cgo.
+export CGO_ENABLED := 0
+export GOFLAGS := $(filter-out -trimpath,$(shell PATH='$(PATH)' go env GOFLAGS 2>/dev/null)) -trimpath
 
 # VERSION is the release version of the images, the manifests and the binaries.
-VERSION ?= 0.3.0
+VERSION ?= 0.4.0
 # make/images.mk holds all names of images.
 include make/images.mk
 # IMG is the operator's image.
@@ -30,7 +34,7 @@ help: ## Show this list.
 		/^##@/ {printf "\n%s\n", substr($$0, 5)} \
 		/^[a-zA-Z0-9_-]+:.*##/ {printf "  %-24s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-GO_BUILD = CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=$(VERSION)"
+GO_BUILD = go build -ldflags "-s -w -X main.version=$(VERSION)"
 
 .PHONY: build
 build: ## Build the binaries into bin/.

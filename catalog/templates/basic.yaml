@@ -18,6 +18,9 @@ entries:
   - name: keelson-mysql-operator.v0.3.0
     replaces: keelson-mysql-operator.v0.2.0
     skipRange: ">=0.2.0 <0.3.0"
+  - name: keelson-mysql-operator.v0.4.0
+    replaces: keelson-mysql-operator.v0.3.0
+    skipRange: '>=0.3.0 <0.4.0'
 - schema: olm.channel
   package: keelson-mysql-operator
   name: fast-v0
@@ -26,6 +29,9 @@ entries:
   - name: keelson-mysql-operator.v0.2.0
     replaces: keelson-mysql-operator.v0.1.0
     skipRange: ">=0.1.0 <0.2.0"
+  - name: keelson-mysql-operator.v0.3.0
+    replaces: keelson-mysql-operator.v0.2.0
+    skipRange: '>=0.2.0 <0.3.0'
 - schema: olm.channel
   package: keelson-mysql-operator
   name: stable-v0
@@ -34,6 +40,9 @@ entries:
   - name: keelson-mysql-operator.v0.2.0
     replaces: keelson-mysql-operator.v0.1.0
     skipRange: ">=0.1.0 <0.2.0"
+  - name: keelson-mysql-operator.v0.3.0
+    replaces: keelson-mysql-operator.v0.2.0
+    skipRange: '>=0.2.0 <0.3.0'
 - schema: olm.deprecations
   package: keelson-mysql-operator
   entries:
@@ -41,11 +50,12 @@ entries:
       schema: olm.bundle
       name: keelson-mysql-operator.v0.1.0
     message: >-
-      This release can lose data. A cluster that is recreated over its PVCs may start without acknowledged writes, and
-      Argo CD may delete the PVCs of a cluster that it manages. Upgrade to 0.2.0, which is available in every channel.
+      This release can lose data. A cluster that is recreated over its PVCs may start without acknowledged writes, and Argo CD may delete the PVCs of a cluster that it manages. Upgrade to 0.2.0, which is available in every channel.
 - schema: olm.bundle
   image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.1.0
 - schema: olm.bundle
   image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.2.0
 - schema: olm.bundle
   image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.3.0
+- schema: olm.bundle
+  image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.4.0

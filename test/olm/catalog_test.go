@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/blang/semver/v4"
 	"github.com/google/go-cmp/cmp"
 	"github.com/operator-framework/operator-registry/alpha/declcfg"
 	"github.com/operator-framework/operator-registry/alpha/property"
@@ -73,6 +74,38 @@ func TestChannelsDoNotEndWithDeprecatedRelease(t *testing.T) {
 	}
 	if got := config.Packages[0].DefaultChannel; got != "stable-v0" {
 		t.Errorf("the default channel is %s, want stable-v0", got)
+	}
+}
+
+// Users who follow the README subscribe to the default channel, and would otherwise get an outdated operator. A
+// bundle that was only just stored has no record yet, so it can pass through the other channels first.
+func TestDefaultChannelOffersNewestRecordedRelease(t *testing.T) {
+	records, err := os.ReadDir(filepath.Join(root, "test", "compat", "testdata"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var newest semver.Version
+	for _, record := range records {
+		if release, err := semver.Parse(record.Name()); err == nil && release.GT(newest) {
+			newest = release
+		}
+	}
+	config, err := declcfg.LoadFS(t.Context(), os.DirFS(filepath.Join(root, "catalog")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	model, err := declcfg.ConvertToModel(*config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	channel := model[packageCSV].DefaultChannel
+	head, err := channel.Head()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if newest.Equals(semver.Version{}) || head.Version.LT(newest) {
+		t.Errorf("the default channel offers %s, want the newest recorded release: run make catalog-promote CHANNEL=%s VERSION=%s",
+			head.Version, channel.Name, newest)
 	}
 }
 
