@@ -7,7 +7,7 @@ FUZZTIME ?= 30s
 FUZZED ?= ./...
 
 # gotest NAME DIRECTORY ARGUMENTS
-gotest = mkdir -p $(RESULTS) && cd $(2) && $(TOOL_gotestsum) --format pkgname --format-hide-empty-pkg --jsonfile $(ROOT)/$(RESULTS)/$(1).jsonl -- $(3)
+gotest = mkdir -p $(RESULTS) && cd $(2) && $(if $(filter -race,$(3)),CGO_ENABLED=1) $(TOOL_gotestsum) --format pkgname --format-hide-empty-pkg --jsonfile $(ROOT)/$(RESULTS)/$(1).jsonl -- $(3)
 
 # KEELSON_S3_SERVER is the versitygw binary that tests start as their S3 server.
 test-unit test-slow test-mysql: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
@@ -71,9 +71,17 @@ test-oldest-kubernetes: $(OLDEST_APISERVER) $(TOOL_gotestsum) ## Apply the CRDs 
 	export KUBEBUILDER_ASSETS="$$assets" TEST_ASSET_KUBE_APISERVER='$(OLDEST_APISERVER)'; \
 	$(call gotest,oldest-kubernetes,.,-count=1 ./internal/testing/kubeapi -args -oldest)
 
+# The race detector would compile the Kubernetes libraries once more for each module, and only the development cluster
+# has concurrent code.
 .PHONY: test-modules
-test-modules: $(TOOL_gotestsum) ## Run the tests of the Go modules under test/.
-	$(foreach module,$(filter-out .,$(MODULES)),( $(call gotest,$(notdir $(module)),$(module),-race -shuffle=on -timeout 30m ./...) );)
+test-modules: $(TOOL_gotestsum) ## Run the tests of the Go modules under test/, except that of test-publish.
+	packages="$$(go list -C test/devcluster ./... | grep -v '/internal/publish$$')"; \
+	$(call gotest,devcluster,test/devcluster,-race -shuffle=on -timeout 30m $$packages)
+	$(foreach module,$(filter-out . test/devcluster,$(MODULES)),( $(call gotest,$(notdir $(module)),$(module),-shuffle=on -timeout 30m ./...) );)
+
+.PHONY: test-publish
+test-publish: $(TOOL_gotestsum) $(TOOL_operator-sdk) $(TOOL_opm) $(TOOL_helm) $(TOOL_kube-score) ## Run the release workflows against a local registry.
+	$(call gotest,publish,test/devcluster,-count=1 -timeout 30m ./internal/publish)
 
 # SEEDS is the number of scenarios, starting at SEED. A failing scenario is minimized before it is printed.
 SEEDS ?= 100000

@@ -53,7 +53,7 @@ func components() []component {
 			name: "addons",
 			programs: map[string]string{
 				"coredns":         "./coredns",
-				"csi-provisioner": "github.com/kubernetes-csi/external-provisioner/v5/cmd/csi-provisioner",
+				"csi-provisioner": "github.com/kubernetes-csi/external-provisioner/v6/cmd/csi-provisioner",
 				"csi-resizer":     "github.com/kubernetes-csi/external-resizer/v2/cmd/csi-resizer",
 				"metrics-server":  "sigs.k8s.io/metrics-server/cmd/metrics-server",
 			},
