@@ -20,7 +20,7 @@ import (
 const fastest = "fastest"
 
 func (w environment) builder() assets.Builder {
-	return assets.Builder{Root: w.root, Cache: w.cache, Progress: os.Stderr}
+	return assets.Builder{Root: w.root, Cache: w.cache, AptSources: "/etc/apt", Progress: os.Stderr}
 }
 
 // kubernetes resolves the value of --kubernetes. An existing cluster keeps its source, because Kubernetes supports

@@ -18,9 +18,10 @@ import (
 
 // Builder builds the programs that are missing from the cache.
 type Builder struct {
-	Root     string    // root of the checkout
-	Cache    string    // cache directory
-	Progress io.Writer // receives one line per step and the output of the Go tool
+	Root       string    // root of the checkout
+	Cache      string    // cache directory
+	AptSources string    // directory of apt's configuration, usually /etc/apt
+	Progress   io.Writer // receives one line per step and the output of the Go tool
 }
 
 // Envtest returns a directory with kube-apiserver, etcd and kubectl, for KUBEBUILDER_ASSETS.

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/packages"
 )
 
 func write(t *testing.T, path, text string) {
@@ -45,6 +47,20 @@ func TestProgramBuildsOnlyWhatIsRequested(t *testing.T) {
 	}
 	if path, err := b.Program(t.Context(), "metrics-server"); err == nil {
 		t.Errorf("Program(metrics-server) = %q, want an error: the module does not contain it", path)
+	}
+}
+
+func TestProgramIsBuiltWithoutDebian(t *testing.T) {
+	b := newBuilder(t)
+	b.AptSources = t.TempDir()
+	module := filepath.Join(b.Root, "test/devcluster/build/etcd")
+	write(t, filepath.Join(module, "go.mod"), "module go.etcd.io/etcd/server/v3\n")
+	write(t, filepath.Join(module, "main.go"), "package main\n\nfunc main() {}\n")
+	if path, err := b.Program(t.Context(), "etcd"); err != nil || !exists(path) {
+		t.Errorf("Program(etcd) = %q, %v, want an existing file", path, err)
+	}
+	if path, err := b.Program(t.Context(), "busybox"); !errors.Is(err, packages.ErrNoMirror) {
+		t.Errorf("Program(busybox) = %q, %v, want ErrNoMirror: it has no source", path, err)
 	}
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package assets builds the programs of the development cluster from pinned modules and caches them outside the
-// checkout.
+// Package assets provides the programs of the development cluster, from Debian or from pinned modules, and caches them
+// outside the checkout.
 //
 // Each component is a separate module under test/devcluster/build, because Kubernetes, containerd and the others pin
 // conflicting dependencies that must stay out of the operator's go.mod. A program is built when it is first needed,

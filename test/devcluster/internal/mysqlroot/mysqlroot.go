@@ -18,6 +18,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/command"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/filelock"
+	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/packages"
 )
 
 // Series of MySQL.
@@ -87,7 +88,7 @@ func (s Source) ensure(ctx context.Context, base, series string, build func(ctx 
 }
 
 func (s Source) build(ctx context.Context, base string) (Tree, error) {
-	mirror, err := Mirror(s.AptSources)
+	mirror, err := packages.Mirror(s.AptSources)
 	if err != nil {
 		return Tree{}, err
 	}
