@@ -13,6 +13,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/controller/audittrail"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 )
 
@@ -24,7 +25,7 @@ func startAudit(ctx context.Context, mgr ctrl.Manager, log logr.Logger, config a
 		return nil, nil, err
 	}
 	recorder = &audit.Recorder{Log: log, Clock: clock.RealClock{}}
-	watcher := &audittrail.Watcher{Recorder: recorder, Metrics: meter, Elected: mgr.Elected()}
+	watcher := &audittrail.Watcher{Recorder: recorder, Metrics: meter, Role: leader.Of(mgr)}
 	if err := watcher.Watch(ctx, mgr.GetCache()); err != nil || config.URL == "" {
 		return recorder, func() {}, err
 	}

@@ -9,12 +9,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/controller/autopilot"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 )
 
 // addAutopilot adds the autopilot, which uses the cluster controller's client and its connections to the instances.
 func addAutopilot(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, pool autopilot.Instances, auditor *audit.Recorder) error {
-	exported, err := metrics.NewAutopilot(controllermetrics.Registry)
+	exported, err := metrics.NewAutopilot(leader.Of(mgr).Registerer(controllermetrics.Registry))
 	if err != nil {
 		return err
 	}

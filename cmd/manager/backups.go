@@ -13,6 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterbackup"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/controller/restore"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 )
@@ -20,7 +21,7 @@ import (
 // addBackupControllers adds the controllers of spec.backup, MySQLBackup, MySQLBackupSchedule and restores. They share
 // the dependencies of the cluster controller.
 func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, holder clusterbackup.BinlogHolder) error {
-	backupMetrics, err := metrics.NewBackups(controllermetrics.Registry)
+	backupMetrics, err := metrics.NewBackups(leader.Of(mgr).Registerer(controllermetrics.Registry))
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/keelson-dev/mysql-operator/internal/controller/integrations"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 )
 
 // addIntegrations creates the objects that a bundle cannot hold, under OLM v0 and v1. Without OLM it does nothing.
@@ -22,7 +23,7 @@ func addIntegrations(ctx context.Context, mgr ctrl.Manager, uncached client.Clie
 		}
 	}
 	writer := &integrations.Writer{Client: uncached, Namespace: options.podNamespace, Clock: clock.RealClock{}}
-	if err := mgr.Add(writer); err != nil {
+	if err := mgr.Add(leader.Of(mgr).Runnable(writer)); err != nil {
 		return fmt.Errorf("add integrations: %w", err)
 	}
 

@@ -27,6 +27,7 @@ import (
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/olm"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
@@ -116,6 +117,7 @@ func newManager(ctx context.Context, config *rest.Config, options *operatorOptio
 	}
 	config.Wrap(kube.CountRequests)
 	config.Wrap(kube.DeferWrites)
+	config.Wrap(kube.RetryWatches)
 	cached, err := cacheOptions(options.watchNamespaces)
 	if err != nil {
 		return nil, err
@@ -137,22 +139,18 @@ func newManager(ctx context.Context, config *rest.Config, options *operatorOptio
 		WebhookServer:          options.webhookServer(served),
 		Metrics:                options.metrics(),
 		HealthProbeBindAddress: options.probeAddress,
-		LeaderElection:         options.leaderElection,
-		LeaderElectionID:       leaderElectionID,
-		// Empty outside a pod.
-		LeaderElectionNamespace: options.podNamespace,
-		LeaseDuration:           new(options.lease.duration),
-		RenewDeadline:           new(options.lease.renewDeadline),
-		RetryPeriod:             new(options.lease.retryPeriod),
-		// The process exits when the manager stops, so the Lease can be released immediately and the standby need not wait
-		// for it to expire.
-		LeaderElectionReleaseOnCancel: true,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("create manager: %w", err)
 	}
+	if !options.leaderElection {
+		return mgr, nil
+	}
 
-	return mgr, nil
+	return leader.Elect(mgr, leader.Lease{
+		Namespace: options.podNamespace, Name: leaderElectionID,
+		Duration: options.lease.duration, RenewDeadline: options.lease.renewDeadline, RetryPeriod: options.lease.retryPeriod,
+	})
 }
 
 // newClient returns the manager's client, which reads from the manager's cache.

@@ -86,6 +86,9 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
+	if err := defaultLogLevel(flags, getenv("LOG_LEVEL")); err != nil {
+		return nil, err
+	}
 	if flags.NArg() > 0 {
 		return nil, fmt.Errorf("manager operator takes no argument %q", flags.Arg(0))
 	}
@@ -101,7 +104,7 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 func (o *operatorOptions) bindInfrastructureFlags(flags *flag.FlagSet, getenv func(string) string) error {
 	lease := defaultLease()
 	flags.DurationVar(&o.lease.duration, "leader-elect-lease-duration", lease.duration, "How long the standby waits after the leader's last renewal before it takes over. Defaults to LEADER_ELECT_LEASE_DURATION.")
-	flags.DurationVar(&o.lease.renewDeadline, "leader-elect-renew-deadline", lease.renewDeadline, "How long the leader tries to renew the Lease before it exits. Defaults to LEADER_ELECT_RENEW_DEADLINE.")
+	flags.DurationVar(&o.lease.renewDeadline, "leader-elect-renew-deadline", lease.renewDeadline, "How long the leader tries to renew the Lease before it stops acting. Defaults to LEADER_ELECT_RENEW_DEADLINE.")
 	flags.DurationVar(&o.lease.retryPeriod, "leader-elect-retry-period", lease.retryPeriod, "Interval between attempts to acquire or renew the Lease. Defaults to LEADER_ELECT_RETRY_PERIOD.")
 	flags.StringVar(&o.clusterDomain, "cluster-domain", pki.DefaultClusterDomain, "DNS domain of the Kubernetes cluster, for the names in server certificates. Defaults to CLUSTER_DOMAIN.")
 	for _, name := range []string{"leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period", "cluster-domain"} {

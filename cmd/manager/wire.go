@@ -24,6 +24,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/olm"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
@@ -56,7 +57,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 	if err != nil {
 		return err
 	}
-	operatorMetrics, err := metrics.New(controllermetrics.Registry)
+	operatorMetrics, err := metrics.New(leader.Of(mgr).Registerer(controllermetrics.Registry))
 	if err != nil {
 		return fmt.Errorf("create metrics: %w", err)
 	}
@@ -116,7 +117,7 @@ func addMigrator(ctx context.Context, mgr ctrl.Manager, uncached client.Client) 
 	if err := migrator.Check(ctx); err != nil {
 		return err
 	}
-	if err := mgr.Add(migrator); err != nil {
+	if err := mgr.Add(leader.Of(mgr).Runnable(migrator)); err != nil {
 		return fmt.Errorf("add migration of stored objects: %w", err)
 	}
 
@@ -136,6 +137,11 @@ func addOLM(ctx context.Context, mgr ctrl.Manager, uncached client.Client, optio
 	if err := reconciler.Release(ctx); err != nil {
 		// Do not stop managing clusters because of this.
 		ctrl.Log.WithName("setup").Error(err, "Failed to release an overdue Upgradeable condition")
+	}
+	// This precedes readiness, and therefore the deletion of the replaced release.
+	pod := types.NamespacedName{Namespace: options.podNamespace, Name: options.podName}
+	if err := olm.AdoptCertificate(ctx, uncached, pod, options.conditionName); err != nil {
+		ctrl.Log.WithName("setup").Error(err, "Failed to adopt the webhook certificate; OLM may restart the operator once more")
 	}
 
 	return reconciler.SetupWithManager(mgr)

@@ -1,4 +1,4 @@
-# Permissions to hold the leader Lease and to record leader election events.
+# Permissions to hold the leader Lease, to notice its release at once, and to record leader election events.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -15,6 +15,7 @@ rules:
   - create
   - get
   - update
+  - watch
 - apiGroups:
   - ""
   - events.k8s.io

@@ -32,6 +32,8 @@ const (
 	IntegrationsInterval = 5 * time.Second
 	// StandbyInterval is how often the standby checks its client certificates.
 	StandbyInterval = time.Minute
+	// WatchInterval is the delay before a watch request is repeated while the API server is unreachable.
+	WatchInterval = time.Second
 	// FeatureInterval is how often optional APIs are discovered.
 	FeatureInterval = 10 * time.Minute
 )

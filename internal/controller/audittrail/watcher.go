@@ -16,6 +16,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/audit"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 )
 
@@ -24,8 +25,8 @@ import (
 type Watcher struct {
 	Recorder *audit.Recorder
 	Metrics  *metrics.Audit
-	// Elected is closed when this replica becomes the leader. Only the leader counts changes.
-	Elected <-chan struct{}
+	// Role is the replica's role. Only the leader counts changes.
+	Role *leader.Role
 }
 
 // Watch adds the event handlers. Call it before the cache starts, so that it sees each object before a controller has
@@ -129,12 +130,10 @@ func (h handler) record(operation string, record audit.Record) {
 	}
 	record.ID, record.Stage, record.Operation = audit.ID(record.UID, string(audit.StageStored), key), audit.StageStored, operation
 	h.Recorder.Record(record)
-	select {
-	case <-h.Elected:
+	if h.Role.Leads() {
 		for _, change := range countedChanges(record) {
 			h.Metrics.Count(clusterOf(record), change)
 		}
-	default:
 	}
 }
 

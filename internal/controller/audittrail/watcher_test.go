@@ -17,26 +17,27 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 )
 
 // replica is one operator replica.
 type replica struct {
 	clusters, backups handler
-	elected           chan struct{}
+	role              *leader.Role
 	registry          *prometheus.Registry
 	records           []audit.Record
 }
 
 func newReplica(t *testing.T) *replica {
 	t.Helper()
-	r := &replica{elected: make(chan struct{}), registry: prometheus.NewRegistry()}
+	r := &replica{role: leader.NewRole(), registry: prometheus.NewRegistry()}
 	meter, err := metrics.NewAudit(r.registry)
 	if err != nil {
 		t.Fatal(err)
 	}
 	recorder := &audit.Recorder{Clock: clock.RealClock{}, Send: func(record audit.Record) { r.records = append(r.records, record) }}
-	w := &Watcher{Recorder: recorder, Metrics: meter, Elected: r.elected}
+	w := &Watcher{Recorder: recorder, Metrics: meter, Role: r.role}
 	r.clusters, r.backups = handler{w, audit.KindCluster}, handler{w, audit.KindBackup}
 	return r
 }
@@ -77,13 +78,13 @@ func cluster(generation int64, replicas int32, version string) *mysqlv1.MySQLClu
 
 func TestReplicasRecordSameIDsAndOnlyLeaderCounts(t *testing.T) {
 	g := gomega.NewWithT(t)
-	leader, standby := newReplica(t), newReplica(t)
-	close(leader.elected)
+	first, standby := newReplica(t), newReplica(t)
+	first.role.Begin()
 	backup := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "b", UID: "b"}}
 	backup.Spec.MySQLClusterRef.Name = "db"
 	secret := cluster(4, 5, "9.7.4")
 	secret.Annotations = map[string]string{"token": "hunter2"}
-	for _, r := range []*replica{leader, standby} {
+	for _, r := range []*replica{first, standby} {
 		r.clusters.OnAdd(cluster(1, 3, "8.4.2"), false)
 		r.clusters.OnUpdate(cluster(1, 3, "8.4.2"), cluster(1, 3, "8.4.2"))
 		r.clusters.OnUpdate(cluster(1, 3, "8.4.2"), cluster(2, 3, "9.7.4"))
@@ -91,20 +92,20 @@ func TestReplicasRecordSameIDsAndOnlyLeaderCounts(t *testing.T) {
 		r.clusters.OnUpdate(cluster(3, 1, "9.7.4"), secret)
 		r.backups.OnDelete(toolscache.DeletedFinalStateUnknown{Obj: backup})
 	}
-	g.Expect(leader.each(operation)).To(gomega.Equal([]string{"CREATE", "UPDATE", "UPDATE", "UPDATE", "DELETE"}))
-	g.Expect(standby.each(id)).To(gomega.Equal(leader.each(id)))
-	g.Expect(leader.records[1].Old.Version + " " + leader.records[1].New.Version).To(gomega.Equal("8.4.2 9.7.4"))
-	g.Expect(leader.records[3].Changed).To(gomega.Equal([]string{"spec.replicas", "metadata.annotations.token"}))
-	g.Expect(json.Marshal(leader.records)).NotTo(gomega.ContainSubstring("hunter2"))
+	g.Expect(first.each(operation)).To(gomega.Equal([]string{"CREATE", "UPDATE", "UPDATE", "UPDATE", "DELETE"}))
+	g.Expect(standby.each(id)).To(gomega.Equal(first.each(id)))
+	g.Expect(first.records[1].Old.Version + " " + first.records[1].New.Version).To(gomega.Equal("8.4.2 9.7.4"))
+	g.Expect(first.records[3].Changed).To(gomega.Equal([]string{"spec.replicas", "metadata.annotations.token"}))
+	g.Expect(json.Marshal(first.records)).NotTo(gomega.ContainSubstring("hunter2"))
 	all := func(n float64) map[metrics.Change]float64 {
 		return map[metrics.Change]float64{metrics.VersionChange: n, metrics.ScaleIn: n, metrics.BackupDeletion: n}
 	}
-	g.Expect(leader.counters(t)).To(gomega.Equal(all(1)))
+	g.Expect(first.counters(t)).To(gomega.Equal(all(1)))
 	g.Expect(standby.counters(t)).To(gomega.Equal(all(0)))
 
-	leader.clusters.OnDelete(secret)
-	leader.backups.OnDelete(backup)
-	g.Expect(leader.counters(t)).To(gomega.BeEmpty(), "a deleted cluster has no series")
+	first.clusters.OnDelete(secret)
+	first.backups.OnDelete(backup)
+	g.Expect(first.counters(t)).To(gomega.BeEmpty(), "a deleted cluster has no series")
 }
 
 func TestStartupRecordsOnlyUnobservedChanges(t *testing.T) {

@@ -26,6 +26,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/signals"
@@ -70,11 +71,10 @@ type Reconciler struct {
 
 // SetupWithManager registers the reconciler with the manager.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	err := ctrl.NewControllerManagedBy(mgr).
+	b := ctrl.NewControllerManagedBy(mgr).
 		Named("autopilot").
-		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(predicate.Funcs{UpdateFunc: clusterChanged})).
-		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}).
-		Complete(r)
+		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(predicate.Funcs{UpdateFunc: clusterChanged}))
+	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 	if err != nil {
 		return fmt.Errorf("build controller autopilot: %w", err)
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
@@ -56,13 +57,12 @@ type Reconciler struct {
 // SetupWithManager registers the reconciler with the manager.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	waiting := handler.EnqueueRequestsFromMapFunc(waitingBackups(mgr.GetCache()))
-	err := ctrl.NewControllerManagedBy(mgr).
+	b := ctrl.NewControllerManagedBy(mgr).
 		For(&mysqlv1.MySQLBackup{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Owns(&batchv1.Job{}).
 		Watches(&mysqlv1.MySQLBackup{}, waiting, builder.WithPredicates(predicate.Funcs{UpdateFunc: unblocks})).
-		Watches(&mysqlv1.MySQLCluster{}, waiting, builder.WithPredicates(predicate.Funcs{UpdateFunc: unblocks})).
-		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}).
-		Complete(r)
+		Watches(&mysqlv1.MySQLCluster{}, waiting, builder.WithPredicates(predicate.Funcs{UpdateFunc: unblocks}))
+	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 	if err != nil {
 		return fmt.Errorf("build controller mysqlbackup: %w", err)
 	}

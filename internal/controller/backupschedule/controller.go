@@ -22,6 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -46,13 +47,12 @@ type Reconciler struct {
 
 // SetupWithManager registers the reconciler with the manager.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	err := ctrl.NewControllerManagedBy(mgr).
+	b := ctrl.NewControllerManagedBy(mgr).
 		For(&mysqlv1.MySQLBackupSchedule{}, builder.WithPredicates(
 			predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
 		Owns(&batchv1.Job{}).
-		Watches(&mysqlv1.MySQLBackup{}, handler.EnqueueRequestsFromMapFunc(scheduleOfBackup)).
-		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}).
-		Complete(r)
+		Watches(&mysqlv1.MySQLBackup{}, handler.EnqueueRequestsFromMapFunc(scheduleOfBackup))
+	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 	if err != nil {
 		return fmt.Errorf("build controller mysqlbackupschedule: %w", err)
 	}

@@ -28,6 +28,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
@@ -60,7 +61,7 @@ type Reconciler struct {
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	noUpdates := predicate.Funcs{UpdateFunc: func(event.UpdateEvent) bool { return false }}
 	changed := builder.WithPredicates(kube.Changed())
-	err := ctrl.NewControllerManagedBy(mgr).
+	b := ctrl.NewControllerManagedBy(mgr).
 		Named("clusterbackup").
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(
 			predicate.Or[client.Object](kube.ClusterChanged(), predicate.Funcs{UpdateFunc: progressed}))).
@@ -70,9 +71,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&corev1.Secret{}, kube.ToCluster(), changed).
 		Watches(&corev1.Pod{}, kube.ToCluster(), builder.WithPredicates(noUpdates)).
 		Watches(&mysqlv1.MySQLBackup{}, handler.EnqueueRequestsFromMapFunc(clusterOfBackup),
-			builder.WithPredicates(predicate.Funcs{UpdateFunc: progressed})).
-		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}).
-		Complete(r)
+			builder.WithPredicates(predicate.Funcs{UpdateFunc: progressed}))
+	leader.Of(mgr).OnChange(r.holdsSent.Clear) // another leader may have sent other holds
+	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 	if err != nil {
 		return fmt.Errorf("build controller clusterbackup: %w", err)
 	}

@@ -27,6 +27,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
@@ -71,11 +72,11 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		after, also := e.ObjectNew.(*mysqlv1.MySQLCluster)
 		return ok && also && !equality.Semantic.DeepEqual(before.Status.Instances, after.Status.Instances)
 	}}
-	err := ctrl.NewControllerManagedBy(mgr).Named("crashloop").
+	b := ctrl.NewControllerManagedBy(mgr).Named("crashloop").
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(predicate.Or[client.Object](kube.ClusterChanged(), instancesChanged))).
-		Watches(&corev1.Pod{}, kube.ToCluster(), builder.WithPredicates(kube.Changed())).
-		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}).
-		Complete(r)
+		Watches(&corev1.Pod{}, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
+	leader.Of(mgr).OnChange(r.histories.Clear) // another leader may have written reports
+	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 	if err != nil {
 		return fmt.Errorf("build controller crashloop: %w", err)
 	}

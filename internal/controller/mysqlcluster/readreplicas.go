@@ -22,6 +22,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/readreplica"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
@@ -49,15 +50,15 @@ type readScope struct {
 }
 
 func (r *readReplicas) setup(mgr ctrl.Manager, options Options) error {
-	b := ctrl.NewControllerManagedBy(mgr).Named("readreplicas").For(&mysqlv1.MySQLCluster{}).
-		WithOptions(controller.Options{
-			MaxConcurrentReconciles: options.Concurrency, ReconciliationTimeout: kube.ReconcileTimeout,
-			SkipNameValidation: new(options.SkipNameValidation),
-		})
+	b := ctrl.NewControllerManagedBy(mgr).Named("readreplicas").For(&mysqlv1.MySQLCluster{})
 	for _, kind := range []client.Object{&appsv1.StatefulSet{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{}} {
 		b = b.Watches(kind, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
 	}
-	if err := b.Complete(r); err != nil {
+	err := leader.Complete(mgr, b, controller.Options{
+		MaxConcurrentReconciles: options.Concurrency, ReconciliationTimeout: kube.ReconcileTimeout,
+		SkipNameValidation: new(options.SkipNameValidation),
+	}, r)
+	if err != nil {
 		return fmt.Errorf("build controller readreplicas: %w", err)
 	}
 	return nil

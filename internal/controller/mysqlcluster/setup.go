@@ -20,6 +20,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 )
 
 // Options configures the controller's concurrency and retries.
@@ -51,14 +52,7 @@ func watched() []client.Object {
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged())).
-		WithOptions(controller.Options{
-			MaxConcurrentReconciles: options.Concurrency,
-			RateLimiter:             options.RateLimiter,
-			ReconciliationTimeout:   kube.ReconcileTimeout,
-			SkipNameValidation:      new(options.SkipNameValidation),
-			// Keep the standby's caches synced, so that it can act as soon as it becomes the leader.
-			EnableWarmup: new(true),
-		})
+		WatchesRawSource(roleChanges(mgr))
 	for _, kind := range watched() {
 		b = b.Watches(kind, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
 	}
@@ -69,11 +63,17 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 	if err := mgr.Add(r.forwardChanges(wakeups)); err != nil {
 		return fmt.Errorf("watch instances: %w", err)
 	}
-	if err := b.Complete(r); err != nil {
+	err := leader.Complete(mgr, b, controller.Options{
+		MaxConcurrentReconciles: options.Concurrency,
+		RateLimiter:             options.RateLimiter,
+		ReconciliationTimeout:   kube.ReconcileTimeout,
+		SkipNameValidation:      new(options.SkipNameValidation),
+	}, r)
+	if err != nil {
 		return fmt.Errorf("build controller mysqlcluster: %w", err)
 	}
 	if err := (&readReplicas{r}).setup(mgr, options); err != nil {
 		return err
 	}
-	return (&standby{r, mgr.Elected()}).setup(mgr, options)
+	return (&standby{r, leader.Of(mgr)}).setup(mgr, options)
 }

@@ -10,10 +10,14 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 )
 
 // standby keeps streams to the instances while another operator is the leader, and writes nothing. If the leader fails
@@ -21,16 +25,16 @@ import (
 // to connect and then wait for the failure threshold.
 type standby struct {
 	*Reconciler
-	elected <-chan struct{}
+	role *leader.Role
 }
 
 // Reconcile maintains the streams to the instances of one cluster.
 func (s *standby) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
-	select {
-	case <-s.elected:
+	if s.role.Leads() {
 		return ctrl.Result{}, nil
-	default:
 	}
+	// Otherwise a former leader would keep planning for the cluster's progress checks.
+	s.triage.forget(request.NamespacedName)
 	cluster := &mysqlv1.MySQLCluster{}
 	switch err := s.Client.Get(ctx, request.NamespacedName, cluster); {
 	case apierrors.IsNotFound(err):
@@ -56,13 +60,49 @@ func (s *standby) listen(ctx context.Context, one *scope) error {
 	return s.connect(one)
 }
 
+// roleChanges requests every cluster whenever the replica has become the leader or the standby, because the streams to
+// the instances must say which it is. An isolated primary that takes a standby for the leader would not close.
+func roleChanges(mgr ctrl.Manager) source.Source {
+	return source.Func(func(ctx context.Context, queue requestQueue) error {
+		changed := make(chan struct{}, 1)
+		leader.Of(mgr).OnChange(func() {
+			select {
+			case changed <- struct{}{}:
+			default:
+			}
+		})
+		go func() {
+			for {
+				select {
+				case <-ctx.Done():
+					return
+				case <-changed:
+					requestAll(ctx, mgr.GetCache(), queue)
+				}
+			}
+		}()
+		return nil
+	})
+}
+
+func requestAll(ctx context.Context, cache client.Reader, queue requestQueue) {
+	clusters := &mysqlv1.MySQLClusterList{}
+	if err := cache.List(ctx, clusters, client.UnsafeDisableDeepCopy); err != nil && ctx.Err() == nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Failed to list the clusters after a change of leader")
+	}
+	for i := range clusters.Items {
+		wakeup{client.ObjectKeyFromObject(&clusters.Items[i]), handler.LowPriority}.addTo(queue)
+	}
+}
+
 // setup registers the standby controller with the manager.
 func (s *standby) setup(mgr ctrl.Manager, options Options) error {
 	err := ctrl.NewControllerManagedBy(mgr).Named("standby").
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged())).
 		Watches(&corev1.Pod{}, kube.ToCluster(), builder.WithPredicates(kube.Changed())).
 		Watches(&corev1.Secret{}, kube.ToCluster(), builder.WithPredicates(kube.Changed())).
-		WithOptions(controller.Options{NeedLeaderElection: new(false), SkipNameValidation: new(options.SkipNameValidation)}).
+		WatchesRawSource(roleChanges(mgr)).
+		WithOptions(controller.Options{SkipNameValidation: new(options.SkipNameValidation)}).
 		Complete(s)
 	if err != nil {
 		return fmt.Errorf("build controller standby: %w", err)

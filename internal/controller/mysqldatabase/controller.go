@@ -25,7 +25,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, shared sqlobject.Dependencies)
 	r := &sqlobject.Reconciler[*mysqlv1.MySQLDatabase]{Dependencies: shared, Kind: kind{}}
 	b, err := r.Builder(ctx, mgr)
 	if err == nil {
-		err = b.Complete(r)
+		err = r.Complete(mgr, b)
 	}
 	if err != nil {
 		return fmt.Errorf("build controller mysqldatabase: %w", err)

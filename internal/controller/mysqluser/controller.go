@@ -45,9 +45,9 @@ func Setup(ctx context.Context, mgr ctrl.Manager, shared sqlobject.Dependencies,
 	b, err := r.Builder(ctx, mgr)
 	if err == nil {
 		// The cache holds only Secrets with the cluster label. The periodic check reads the others.
-		err = b.Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, secret client.Object) []ctrl.Request {
+		err = r.Complete(mgr, b.Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, secret client.Object) []ctrl.Request {
 			return r.Requests(ctx, secret.GetNamespace(), client.MatchingFields{bySecret: secret.GetName()})
-		}), builder.WithPredicates(kube.Changed())).Complete(r)
+		}), builder.WithPredicates(kube.Changed())))
 	}
 	if err != nil {
 		return fmt.Errorf("build controller mysqluser: %w", err)

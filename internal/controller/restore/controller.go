@@ -22,6 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
@@ -51,12 +52,12 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		key := client.ObjectKey{Namespace: restore.Namespace, Name: restore.Spec.MySQLClusterRef.Name}
 		return []ctrl.Request{{NamespacedName: key}}
 	})
-	err := ctrl.NewControllerManagedBy(mgr).Named("restore").
+	b := ctrl.NewControllerManagedBy(mgr).Named("restore").
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged())).
-		Watches(&mysqlv1.MySQLRestore{}, toCluster, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		WithOptions(controller.Options{
-			MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout, SkipNameValidation: new(true),
-		}).Complete(r)
+		Watches(&mysqlv1.MySQLRestore{}, toCluster, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
+	err := leader.Complete(mgr, b, controller.Options{
+		MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout, SkipNameValidation: new(true),
+	}, r)
 	if err != nil {
 		return fmt.Errorf("build controller restore: %w", err)
 	}

@@ -25,6 +25,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
@@ -54,8 +55,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("router").
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged())).
-		Watches(&corev1.Pod{}, kube.ToCluster(), builder.WithPredicates(predicate.Funcs{UpdateFunc: podChanged})).
-		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout})
+		Watches(&corev1.Pod{}, kube.ToCluster(), builder.WithPredicates(predicate.Funcs{UpdateFunc: podChanged}))
 	for _, kind := range []client.Object{
 		&appsv1.Deployment{},
 		&autoscalingv2.HorizontalPodAutoscaler{},
@@ -66,7 +66,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	} {
 		b = b.Owns(kind, builder.WithPredicates(kube.Changed()))
 	}
-	if err := b.Complete(r); err != nil {
+	leader.Of(mgr).OnChange(r.delivered.Clear) // another leader may have sent another selection
+	options := controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}
+	if err := leader.Complete(mgr, b, options, r); err != nil {
 		return fmt.Errorf("build controller router: %w", err)
 	}
 	return nil

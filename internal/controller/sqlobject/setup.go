@@ -20,6 +20,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 )
 
 // concurrency keeps a few unresponsive primaries from delaying the other clusters. Each primary serializes its own
@@ -54,8 +55,12 @@ func (r *Reconciler[T]) Builder(ctx context.Context, mgr ctrl.Manager) (*builder
 	return ctrl.NewControllerManagedBy(mgr).
 		For(r.Kind.New(), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(r.Kind.New(), handler.EnqueueRequestsFromMapFunc(withSameClaim), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		Watches(&mysqlv1.MySQLCluster{}, handler.EnqueueRequestsFromMapFunc(ofCluster), builder.WithPredicates(predicate.Funcs{UpdateFunc: primaryChanged})).
-		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}), nil
+		Watches(&mysqlv1.MySQLCluster{}, handler.EnqueueRequestsFromMapFunc(ofCluster), builder.WithPredicates(predicate.Funcs{UpdateFunc: primaryChanged})), nil
+}
+
+// Complete adds the controller that Builder returned to the manager.
+func (r *Reconciler[T]) Complete(mgr ctrl.Manager, b *builder.Builder) error {
+	return leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 }
 
 // Requests returns a request for each object that matches an index. After an error, the periodic check finds them.

@@ -12,6 +12,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -21,6 +22,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 )
 
 // Condition is the condition that OLM reads.
@@ -77,12 +79,11 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		queue.Add(reconcile.Request{})
 		return nil
 	})
-	err := ctrl.NewControllerManagedBy(mgr).
+	b := ctrl.NewControllerManagedBy(mgr).
 		Named("upgradeable").
 		Watches(&mysqlv1.MySQLCluster{}, handler.EnqueueRequestsFromMapFunc(one), builder.WithPredicates(blockingChanged())).
-		WatchesRawSource(first).
-		Complete(r)
-	if err != nil {
+		WatchesRawSource(first)
+	if err := leader.Complete(mgr, b, controller.Options{}, r); err != nil {
 		return fmt.Errorf("build controller upgradeable: %w", err)
 	}
 	return nil

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kube
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"net/http"
+
+	apiwait "k8s.io/apimachinery/pkg/util/wait"
+)
+
+// RetryWatches wraps a client transport so that a watch request is repeated until it reaches the API server. An
+// informer that sees the failures backs off for up to a minute, and its cache would be stale for that long after an
+// outage. A certificate error is returned, because only the informer would log it.
+func RetryWatches(next http.RoundTripper) http.RoundTripper {
+	return roundTripper(func(request *http.Request) (*http.Response, error) {
+		if request.Method != http.MethodGet || request.URL.Query().Get("watch") != "true" {
+			return next.RoundTrip(request)
+		}
+		var response *http.Response
+		err := apiwait.PollUntilContextCancel(request.Context(), Jitter(WatchInterval), true, func(context.Context) (bool, error) {
+			var err error
+			response, err = next.RoundTrip(request) //nolint:bodyclose // the caller closes it
+			if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
+				return false, err
+			}
+			return err == nil, nil
+		})
+		return response, err
+	})
+}
