@@ -28,15 +28,20 @@ uninstall: $(TOOL_kustomize) ## Delete the CRDs and all of their objects. Run it
 
 # The image is set in a separate kustomization under _output, so that no tracked file changes.
 .PHONY: render
-render: $(TOOL_kustomize)
+render: $(if $(KUSTOMIZE_BUILD),,$(TOOL_kustomize))
 	@mkdir -p _output/deploy
 	@printf '%s\n' 'resources: [../../config/overlays/$(OVERLAY)]' 'images:' \
 		'- {name: $(BASE_NAME), newName: "$(IMG_NAME)", $(IMG_AT)}' > _output/deploy/kustomization.yaml
-	@$(TOOL_kustomize) build _output/deploy > _output/deploy/install.yaml
+	@$(or $(KUSTOMIZE_BUILD),$(TOOL_kustomize) build) _output/deploy > _output/deploy/install.yaml
 
 .PHONY: deploy
 deploy: manifests render ## Install the operator (OVERLAY=production|development).
 	$(APPLY) _output/deploy/install.yaml
+
+# This needs neither controller-gen nor kustomize, which a first run would have to build.
+.PHONY: deploy-committed
+deploy-committed:
+	$(MAKE) --no-print-directory -o manifests deploy KUSTOMIZE_BUILD='kubectl kustomize'
 
 # STAYS matches the objects that undeploy keeps. Deleting a CRD would delete all of its objects, whose finalizers would
 # then wait for the removed operator. Deleting the namespace would delete any clusters in it.

@@ -60,6 +60,10 @@ cluster-stop-api: ## Stop the API server, or start it with START=1.
 cluster-status: ## Show the cluster's machines.
 	$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) status
 
+.PHONY: cluster-registry
+cluster-registry:
+	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) status | awk '$$1 == "registry" {print $$2}'
+
 .PHONY: cluster-reap
 cluster-reap: ## Stop all clusters, including what killed runs left behind. Data is kept.
 	$(DEVCLUSTER) reap --all
@@ -127,7 +131,10 @@ docker-push: docker-daemon ## Push the operator's image with Docker.
 docker-buildx: docker-daemon ## Build and push the operator's image for PLATFORMS with Docker.
 	docker buildx build --push --platform '$(PLATFORMS)' --build-arg VERSION='$(VERSION)' --build-arg GO_IMAGE='$(GO_IMAGE)' --build-arg BASE_IMAGE='$(BASE_IMAGE)' -t '$(IMG)' .
 
+# by_digest REPOSITORY ARCHIVE expands in a shell to the name of the archive's image by digest.
+by_digest = $(1)@$$(tar -xOf '$(2)' index.json | grep -o 'sha256:[0-9a-f]*' | head -n 1)
+
 # Prints the operator image by digest, so that a node never runs an older build with the same tag.
 .PHONY: image-by-digest
 image-by-digest:
-	@echo "$(OPERATOR_IMAGE)@$$(tar -xOf '$(IMAGE_DIR)/mysql-operator.tar' index.json | grep -o 'sha256:[0-9a-f]*' | head -n 1)"
+	@echo "$(call by_digest,$(OPERATOR_IMAGE),$(IMAGE_DIR)/mysql-operator.tar)"

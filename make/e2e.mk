@@ -17,7 +17,7 @@ on_cluster = hack/on-cluster '$(DEVCLUSTER_NAME)' bash -euo pipefail -c '$(1)'
 ##@ On a real Kubernetes cluster
 
 .PHONY: quickstart
-quickstart: ## Create a replicated MySQL cluster from scratch (KUBECONTEXT=… IMAGE_REGISTRY=… for an existing Kubernetes cluster).
+quickstart: ## Create a replicated MySQL cluster from scratch (INSTALL=olm; KUBECONTEXT=… IMAGE_REGISTRY=… for an existing Kubernetes cluster).
 	KUBECONTEXT='$(KUBECONTEXT)' IMAGE_REGISTRY='$(if $(KUBECONTEXT),$(IMAGE_REGISTRY))' hack/quickstart
 
 .PHONY: e2e-core
@@ -37,6 +37,8 @@ e2e-router: $(TOOL_gotestsum) ## Run the end-to-end tests of the router.
 
 .PHONY: e2e-upgrade
 e2e-upgrade: $(TOOL_gotestsum) ## Run the end-to-end tests that change the MySQL version; needs micromamba.
+	@[ '$(E2E_KUBECONFIG)' ] || command -v micromamba >/dev/null || \
+		{ echo "NOT RUN: MySQL 8.0 and 8.4 come from conda-forge; install micromamba (https://mamba.readthedocs.io)" >&2; exit 1; }
 	$(call on_cluster,$(call gotest,e2e-upgrade,.,-tags e2e -count=1 -timeout 60m -run "^TestUpgrade" ./test/e2e))
 
 .PHONY: e2e

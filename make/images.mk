@@ -15,6 +15,10 @@ ROUTER_TEST_IMAGE ?= docker.io/keelson/haproxy-test:1
 PAUSE_IMAGE ?= docker.io/keelson/pause:1
 # The S3 server of the end-to-end tests (tools/versitygw). It exists only in the development cluster's registry.
 S3_IMAGE ?= docker.io/keelson/s3-test-server:1
+# OLM and its opm in the development cluster (tools/olm, tools/opm). They exist only in its registry. operator-sdk
+# looks for opm under this name.
+OLM_TEST_IMAGE ?= docker.io/keelson/olm-test:1
+OPM_TEST_IMAGE ?= quay.io/operator-framework/opm:latest
 # Builder and base images of the Dockerfile.
 GO_IMAGE ?= docker.io/library/golang:1.26.8
 BASE_IMAGE ?= gcr.io/distroless/static:nonroot

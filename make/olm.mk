@@ -105,10 +105,6 @@ catalog-promote: ## Add a release to a channel (CHANNEL=fast-v0 VERSION=0.3.0).
 	$(DEVCATALOG) promote --template $(ROOT)/$(CATALOG_TEMPLATE) --released $(ROOT)/$(RELEASED_BUNDLES) --channel '$(CHANNEL)' --version '$(VERSION)'
 	$(MAKE) --no-print-directory catalog
 
-# A catalog image that contains opm serves itself, which OLM requires before 0.33. It has only one architecture.
-CATALOG_SERVES ?= --opm $(TOOL_opm)
-CATALOG_ARCH ?= $$(go env GOARCH)
-
 .PHONY: images-bundles
 images-bundles:
 	@for dir in $(RELEASED_BUNDLES)/*/; do version="$$(basename "$$dir")"; $(DEVIMAGES) bundle --dir "$(ROOT)/$$dir" \
@@ -121,7 +117,7 @@ images-olm: $(TOOL_opm) images-bundles ## Build the bundle images and a test cat
 	$(DEVIMAGES) bundle --dir $(ROOT)/bundle --image '$(BUNDLE_IMG)' --arch '$(subst linux/,,$(PLATFORMS))' --out '$(IMAGE_DIR)/bundle.tar'
 	$(render_catalog) --bundle $(ROOT)/bundle --promoted --out $(ROOT)/_output/catalog-promoted/catalog.yaml
 	$(TOOL_opm) validate _output/catalog-promoted
-	$(DEVIMAGES) catalog --dir $(ROOT)/_output/catalog-promoted $(CATALOG_SERVES) --image '$(CATALOG_IMG)' --arch "$(CATALOG_ARCH)" --out '$(IMAGE_DIR)/catalog.tar'
+	$(DEVIMAGES) catalog --dir $(ROOT)/_output/catalog-promoted --image '$(CATALOG_IMG)' --arch '$(subst linux/,,$(PLATFORMS))' --out '$(IMAGE_DIR)/catalog.tar'
 
 # NEXT is a test-only version: bundle/ with a higher number, so that a test can upgrade from this release. Its image is
 # kept out of IMAGE_DIR, so it is never pushed.
@@ -144,12 +140,41 @@ olm-push: $(TOOL_opm) images-released images-bundles ## Publish the catalog of r
 	$(DEVIMAGES) catalog --dir $(ROOT)/_output/catalog --image '$(CATALOG_IMG)' --arch '$(subst linux/,,$(PLATFORMS))' --out '$(IMAGE_DIR)/catalog.tar'
 	$(DEVIMAGES) push --replace '$(IMAGE_DIR)/catalog.tar'
 
-# In the project's registry, this would overwrite the bundle that a release publishes.
+# OWN_DIR holds the bundle and the catalog for a user's own registry.
+OWN_DIR := $(ROOT)/_output/own
+
+# In the project's registry, these targets would overwrite what a release publishes.
+.PHONY: own-registry
+own-registry:
+	@[ '$(replaces)' ] || { echo "name a registry that you can push to and your cluster can pull from: IMAGE_REGISTRY=registry.example.com/me" >&2; exit 1; }
+
+# The committed bundle is copied with another operator image, so that operator-sdk need not be built. The digest
+# ensures that no node runs an earlier build with the same tag.
 .PHONY: bundle-push
-bundle-push: bundle ## Push this checkout's bundle to your own registry, for use with operator-sdk (IMAGE_REGISTRY=…).
-	$(DEVIMAGES) bundle --dir $(ROOT)/bundle --image '$(BUNDLE_IMG)' --arch '$(subst linux/,,$(PLATFORMS))' --out '$(IMAGE_DIR)/bundle.tar'
-	@[ '$(replaces)' ] || { echo "bundle-push: name your own registry: IMAGE_REGISTRY=registry.example.com/me" >&2; exit 1; }
-	$(DEVIMAGES) push $(replaces) '$(IMAGE_DIR)/bundle.tar'
+bundle-push: own-registry images-push ## Push the operator's image, and a bundle that names it by digest, to your own registry (IMAGE_REGISTRY=…).
+	@rm -rf '$(OWN_DIR)' && mkdir -p '$(OWN_DIR)' && cp -r bundle '$(OWN_DIR)/'
+	@csv=manifests/$(notdir $(OLM_CSV)); committed=$$(sed -n 's/^ *containerImage: //p' bundle/$$csv); \
+		sed "s|$$committed\$$|$(call by_digest,$(IMG_NAME),$(IMAGE_DIR)/mysql-operator.tar)|" bundle/$$csv > '$(OWN_DIR)'/bundle/$$csv
+	$(DEVIMAGES) bundle --dir '$(OWN_DIR)/bundle' --image '$(BUNDLE_IMG)' --arch '$(subst linux/,,$(PLATFORMS))' --out '$(OWN_DIR)/bundle.tar'
+	$(DEVIMAGES) push --replace '$(OWN_DIR)/bundle.tar'
+
+# The earlier releases are left out, because their bundles name images in the project's registry.
+.PHONY: catalog-push
+catalog-push: bundle-push $(TOOL_opm) ## Also push a catalog that offers this checkout in every channel (IMAGE_REGISTRY=…).
+	$(render_catalog) --bundle '$(OWN_DIR)/bundle' --promoted --only '$(VERSION)' --out '$(OWN_DIR)/catalog/catalog.yaml'
+	$(TOOL_opm) validate '$(OWN_DIR)/catalog'
+	$(DEVIMAGES) catalog --dir '$(OWN_DIR)/catalog' --image '$(CATALOG_IMG)' --arch '$(subst linux/,,$(PLATFORMS))' --out '$(OWN_DIR)/catalog.tar'
+	$(DEVIMAGES) push --replace '$(OWN_DIR)/catalog.tar'
+
+olm_install = KUBECONTEXT='$(KUBECONTEXT)' hack/olm-install
+
+# The cluster is checked first, because building the images can take minutes.
+.PHONY: olm-install
+olm-install: own-registry ## Push the images to your registry, subscribe to their catalog and wait for the operator (IMAGE_REGISTRY=…).
+	@$(olm_install) check
+	$(MAKE) --no-print-directory catalog-push
+	@$(olm_install) subscribe '$(OLM_PACKAGE).v$(VERSION)' "$(call by_digest,$(CATALOG_IMAGE),$(OWN_DIR)/catalog.tar)" \
+		"$(call by_digest,$(IMG_NAME),$(IMAGE_DIR)/mysql-operator.tar)"
 
 .PHONY: bundle-build
 bundle-build: docker-daemon ## Build the bundle's image with Docker.
@@ -159,16 +184,32 @@ bundle-build: docker-daemon ## Build the bundle's image with Docker.
 catalog-build: docker-daemon ## Build the catalog's image with Docker.
 	docker build -f catalog.Dockerfile --build-arg OPM_IMAGE='$(OPM_IMAGE)' -t '$(CATALOG_IMG)' .
 
-# OLM_DIR is a directory with OLM's manifests and images. See docs/development/releasing.md.
-OLM_DIR ?=
+# toolbox NAME IMAGE PROGRAMS loads an image with BusyBox and the programs (NAME=FILE …) into the development cluster.
+toolbox = $(DEVIMAGES) toolbox --image '$(2)' $(addprefix --program ,$(3)) --out '$(ROOT)/_output/$(1).tar' && \
+	$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$(ROOT)/_output/$(1).tar'
+
+.PHONY: cluster-olm
+cluster-olm: $(TOOL_olm) $(TOOL_opm) $(TOOL_grpc-health-probe) ## Install OLM into the development cluster.
+	$(call toolbox,olm,$(OLM_TEST_IMAGE),$(foreach program,olm catalog cpb copy-content,$(program)=$(dir $(TOOL_olm))$(program)))
+	$(call toolbox,opm,$(OPM_TEST_IMAGE),opm=$(TOOL_opm) grpc_health_probe=$(TOOL_grpc-health-probe))
+	@echo "waiting for OLM"
+	@export KUBECONFIG="$$($(DEVCLUSTER) $(DEVCLUSTER_FLAGS) kubeconfig)" PATH="$$($(DEVCLUSTER) $(DEVCLUSTER_FLAGS) kubernetes --bin):$$PATH"; \
+	crds="$$(go list -C tools/olm -f '{{.Dir}}' github.com/operator-framework/api/crds)"; \
+	kubectl apply --server-side -f "$$crds" && kubectl wait --for=condition=Established --timeout=60s -f "$$crds" && \
+	sed 's|OLM_IMAGE|$(OLM_TEST_IMAGE)|; s|OPM_IMAGE|$(OPM_TEST_IMAGE)|' test/devcluster/olm.yaml | kubectl apply --server-side -f - && \
+	kubectl -n olm rollout status deployment --timeout=300s
+
+.PHONY: cluster-load-scorecard
+cluster-load-scorecard: $(TOOL_operator-sdk)
+	$(call toolbox,scorecard,$(SCORECARD_IMAGE),scorecard-test=$(dir $(TOOL_operator-sdk))scorecard-test)
+	$(call toolbox,untar,$(UNTAR_IMAGE))
+
+# OLM_TESTS is a pattern that selects tests by name.
+OLM_TESTS ?= ^TestOLM
 
 .PHONY: test-olm
-ifeq ($(OLM_DIR),)
-test-olm: ## Test scorecard, install, upgrade, uninstall and reinstall with a real OLM (OLM_DIR=…, root, 30 minutes).
-	@echo "test-olm: SKIPPED, because OLM is not part of this repository: set OLM_DIR (see docs/development/releasing.md)"
-else
 test-olm: DEVCLUSTER_NAME = olm
-test-olm: $(TOOL_gotestsum) $(TOOL_operator-sdk)
-	E2E_CATALOG_IMAGE='$(CATALOG_IMG)' E2E_BUNDLE_IMAGE='$(BUNDLE_IMAGE)' E2E_NEXT='$(NEXT)' E2E_OPERATOR_SDK='$(TOOL_operator-sdk)' \
-		hack/on-olm '$(DEVCLUSTER_NAME)' '$(OLM_DIR)' bash -euo pipefail -c '$(MAKE) --no-print-directory scorecard; $(call gotest,test-olm,.,-tags e2e$(comma)olm -count=1 -timeout 60m -run "^TestOLM" ./test/e2e)'
-endif
+test-olm: $(TOOL_gotestsum) $(TOOL_operator-sdk) ## Test scorecard, install, upgrades, uninstall and reinstall with a real OLM (root, 20 minutes).
+	E2E_CATALOG_IMAGE='$(CATALOG_IMG)' E2E_BUNDLE_IMAGE='$(BUNDLE_IMAGE)' E2E_NEXT='$(NEXT)' E2E_OPERATOR_SDK='$(TOOL_operator-sdk)' E2E_SHELL_IMAGE='$(UNTAR_IMAGE)' \
+		hack/on-olm '$(DEVCLUSTER_NAME)' bash -euo pipefail -c '$(MAKE) --no-print-directory scorecard; $(call gotest,test-olm,.,-tags e2e$(comma)olm -count=1 -timeout 60m -run "$(OLM_TESTS)" ./test/e2e)'
+	@grep -q '"Action":"pass",.*"Test":"TestOLM' $(RESULTS)/test-olm.jsonl || { echo "test-olm: no test has run" >&2; exit 1; }

@@ -43,3 +43,47 @@ jobs:
           persist-credentials: false
       - run: make debian-packages
       - run: make test-slow
+
+  olm:
+    name: make test-olm
+    runs-on: ubuntu-24.04
+    container:
+      image: docker.io/library/golang:1.26.8-bookworm
+      options: --privileged
+    timeout-minutes: 120
+    permissions:
+      contents: read
+    env:
+      # The checkout is owned by a different user than the container's.
+      GIT_CONFIG_COUNT: "1"
+      GIT_CONFIG_KEY_0: safe.directory
+      GIT_CONFIG_VALUE_0: "*"
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # earlier releases are built from their commits
+      - run: make debian-packages
+      - run: make test-olm
+
+  upgrade:
+    name: make e2e-upgrade
+    runs-on: ubuntu-24.04
+    container:
+      image: docker.io/library/golang:1.26.8-bookworm
+      options: --privileged
+    timeout-minutes: 120
+    permissions:
+      contents: read
+    env:
+      # The checkout is owned by a different user than the container's.
+      GIT_CONFIG_COUNT: "1"
+      GIT_CONFIG_KEY_0: safe.directory
+      GIT_CONFIG_VALUE_0: "*"
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+      - run: make debian-packages
+      - run: make e2e-upgrade

@@ -6,11 +6,8 @@ package e2e
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"os"
 	"os/exec"
-	"strings"
 	"testing"
 	"time"
 
@@ -19,10 +16,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
@@ -43,36 +38,75 @@ const (
 // csv is the name of the ClusterServiceVersion of a release.
 func csv(release string) string { return olmPackage + ".v" + release }
 
-// TestOLM installs, upgrades, uninstalls and reinstalls the operator with a real OLM, while an application writes.
+// oldestRelease is where the upgrades start. Its predecessor is deprecated.
+const oldestRelease = "0.2.0"
+
+// olmStep is one subtest of TestOLM.
+type olmStep struct {
+	name string
+	do   func(*testing.T, *mysqlv1.MySQLCluster, app)
+}
+
+// upgradeTo returns the steps that upgrade the operator to a release, and then restart the instances.
+func upgradeTo(release string) []olmStep {
+	steps := []olmStep{
+		{"the approved upgrade restarts no database", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+			restartsNothing(t, c, a, func() { upgrades(t, c, release) })
+		}},
+		{"the new operator creates the objects that are not in its bundle", installsUnbundledObjects},
+	}
+	if release == "0.3.0" {
+		steps = append(steps, olmStep{"a database waits for the restart, and says so", databaseNeedsRestart})
+	}
+	steps = append(steps,
+		olmStep{"the new operator replaces a primary whose manager is from the previous release", primaryKilled},
+		olmStep{"an instance with the new manager replicates from one with the old manager", newManager},
+		olmStep{"it is upgradeable once all instances are restarted", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+			blocksUpgradeUntilRestart(t, c, a, release)
+		}})
+	for i := range steps {
+		steps[i].name = release + ": " + steps[i].name
+	}
+	return steps
+}
+
+// upgrades approves a release and waits for its operator. From 0.4.0 on, OLM replaces the operator's pods only once.
+func upgrades(t *testing.T, c *mysqlv1.MySQLCluster, release string) {
+	t.Helper()
+	before, err := webhookCertificate(t.Context())
+	must(t, err)
+	approve(t, csv(release))
+	succeeds(t, csv(release))
+	operates(t, c)
+	after, err := webhookCertificate(t.Context())
+	must(t, err)
+	t.Logf("OLM has issued another webhook certificate: %t", before.UID != after.UID)
+	if before.UID != after.UID && release != "0.3.0" {
+		t.Error("the webhook certificate was deleted with the replaced release, which causes a second rollout")
+	}
+}
+
+// TestOLM installs the operator with a real OLM, upgrades it through every release, uninstalls and reinstalls it, while
+// an application writes.
 func TestOLM(t *testing.T) {
 	newest := version.Releases()[0]
-	before := newest.Replaces[0].From
 	explain(t)
 	offer(t)
-	subscribe(t, map[string]any{"installPlanApproval": "Manual", "startingCSV": csv(before)})
-	approve(t, csv(before))
-	succeeds(t, csv(before))
-	c := manifest(t, namespace(t), "../../../config/samples/mysql_v1_mysqlcluster") // the example that consoles offer
-	must(t, env.Create(t.Context(), c))
+	subscribe(t, map[string]any{"installPlanApproval": "Manual", "startingCSV": csv(oldestRelease)})
+	approve(t, csv(oldestRelease))
+	succeeds(t, csv(oldestRelease))
+	c := create(t, namespace(t), "three_instances")
 	now := ready(t, c, 4*time.Minute)
 	a := application(t, c)
 
-	for _, step := range []struct {
-		name string
-		do   func(*testing.T, *mysqlv1.MySQLCluster, app)
-	}{
-		{"an upgrade that was approved restarts no database", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-			restartsNothing(t, c, a, func() {
-				approve(t, csv(newest.Version))
-				succeeds(t, csv(newest.Version))
-				operates(t, c)
-			})
-		}},
-		{"the new operator creates the objects that are not in its bundle", installsUnbundledObjects},
-		{"a database waits for the restart, and says so", databaseNeedsRestart},
-		{"the new operator replaces a primary whose manager is from the previous release", primaryKilled},
-		{"an instance with the new manager replicates from one with the old manager", newManager},
-		{"it is upgradeable once all instances are restarted", blocksUpgradeUntilRestart},
+	var steps []olmStep
+	for _, release := range version.Releases() {
+		if release.Version == oldestRelease {
+			break
+		}
+		steps = append(upgradeTo(release.Version), steps...)
+	}
+	for _, step := range append(steps, []olmStep{
 		{"the upgraded cluster is backed up and restored to a point in time", restoresAPointInTime},
 		{"it is given a user", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			restartsNothing(t, c, a, func() { givenAUser(t, c) })
@@ -94,7 +128,7 @@ func TestOLM(t *testing.T) {
 		}},
 		{"the reinstalled operator replaces a lost primary", primaryKilled},
 		{"make deploy and OLM take over from each other", plain},
-	} {
+	}...) {
 		if !t.Run(step.name, func(t *testing.T) { step.do(t, now, a) }) {
 			return // each step depends on the previous one
 		}
@@ -117,7 +151,11 @@ func restartsNothing(t *testing.T, c *mysqlv1.MySQLCluster, a app, during func()
 
 // upgradeable returns an error unless the Upgradeable condition has had the wanted status for the given time.
 func upgradeable(ctx context.Context, want metav1.ConditionStatus, since time.Duration) error {
-	object := olmObject("OperatorCondition", csv(version.Releases()[0].Version))
+	return releaseUpgradeable(ctx, version.Releases()[0].Version, want, since)
+}
+
+func releaseUpgradeable(ctx context.Context, release string, want metav1.ConditionStatus, since time.Duration) error {
+	object := olmObject("OperatorCondition", csv(release))
 	object.SetAPIVersion("operators.coreos.com/v2")
 	if err := env.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
 		return err
@@ -153,10 +191,10 @@ func installsUnbundledObjects(t *testing.T, _ *mysqlv1.MySQLCluster, _ app) {
 }
 
 // blocksUpgradeUntilRestart verifies that Upgradeable is False while instances run the previous release's manager.
-func blocksUpgradeUntilRestart(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionFalse, 0) })
+func blocksUpgradeUntilRestart(t *testing.T, c *mysqlv1.MySQLCluster, a app, release string) {
+	eventually(t, 2*time.Minute, func() error { return releaseUpgradeable(t.Context(), release, metav1.ConditionFalse, 0) })
 	a.underLoad(t, func() { install(t, c).shows(t, []string{"All instances are restarted"}, "restart") })
-	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionTrue, 0) })
+	eventually(t, 2*time.Minute, func() error { return releaseUpgradeable(t.Context(), release, metav1.ConditionTrue, 0) })
 }
 
 // databaseNeedsRestart verifies the answer for instance managers of 0.2.0, which cannot create databases.
@@ -294,146 +332,5 @@ func flatClientWrites(t *testing.T, c *mysqlv1.MySQLCluster) {
 	now := read(t, c)
 	if now.Labels["written"] != "flat" || now.Spec.Storage.Size.Cmp(c.Spec.Storage.Size) != 0 || now.Status.HA.Epoch != c.Status.HA.Epoch {
 		t.Errorf("after a write in v1alpha1 the cluster is %+v, want the label and nothing else changed", now)
-	}
-}
-
-// olmObject returns an OLM object in the operator's namespace. It is unstructured to avoid a dependency on OLM's types.
-func olmObject(kind, name string) *unstructured.Unstructured {
-	object := &unstructured.Unstructured{}
-	object.SetAPIVersion(olmGroup)
-	object.SetKind(kind)
-	object.SetNamespace(naming.OperatorNamespace)
-	object.SetName(name)
-	return object
-}
-
-// offer creates the CatalogSource, and the namespace that the operator is installed into.
-func offer(t *testing.T) {
-	t.Helper()
-	image := os.Getenv("E2E_CATALOG_IMAGE")
-	if image == "" {
-		t.Fatal("set E2E_CATALOG_IMAGE to the image of the catalog, or run make test-olm, which sets it")
-	}
-	text, err := os.ReadFile("testdata/olm.yaml")
-	must(t, err)
-	for document := range strings.SplitSeq(strings.ReplaceAll(string(text), "${CATALOG_IMAGE}", image), "\n---\n") {
-		object := &unstructured.Unstructured{}
-		must(t, yaml.Unmarshal([]byte(document), &object.Object))
-		must(t, env.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(object), client.FieldOwner("e2e")))
-	}
-}
-
-func subscribe(t *testing.T, spec map[string]any) {
-	t.Helper()
-	spec["name"], spec["source"], spec["sourceNamespace"], spec["channel"] = olmPackage, "keelson", olmNamespace, "stable-v0"
-	s := olmObject("Subscription", "mysql-operator")
-	s.Object["spec"] = spec
-	must(t, env.Create(t.Context(), s))
-}
-
-// unsubscribe uninstalls the operator and waits until its last pod is gone. That pod cannot release its Lease, because
-// OLM removes its RBAC permissions first.
-func unsubscribe(t *testing.T) {
-	t.Helper()
-	for _, kind := range []string{"Subscription", "ClusterServiceVersion"} {
-		must(t, env.DeleteAllOf(t.Context(), olmObject(kind, ""), client.InNamespace(naming.OperatorNamespace),
-			client.MatchingLabels{"operators.coreos.com/" + olmPackage + "." + naming.OperatorNamespace: ""}))
-	}
-	eventually(t, olmTimeout, func() error {
-		left := &corev1.PodList{}
-		err := env.List(t.Context(), left, client.InNamespace(naming.OperatorNamespace))
-		if err == nil && len(left.Items) > 0 {
-			err = fmt.Errorf("%d pods of the operator are left", len(left.Items))
-		}
-		return err
-	})
-}
-
-// approve waits for the InstallPlan of a release and approves it.
-func approve(t *testing.T, name string) {
-	t.Helper()
-	eventually(t, olmTimeout, func() error {
-		plans := &unstructured.UnstructuredList{}
-		plans.SetAPIVersion(olmGroup)
-		plans.SetKind("InstallPlanList")
-		if err := env.List(t.Context(), plans, client.InNamespace(naming.OperatorNamespace)); err != nil {
-			return err
-		}
-		for _, plan := range plans.Items {
-			installs, _, err := unstructured.NestedStringSlice(plan.Object, "spec", "clusterServiceVersionNames")
-			if err != nil || len(installs) != 1 || installs[0] != name {
-				continue
-			}
-			if phase, _, _ := unstructured.NestedString(plan.Object, "status", "phase"); phase != "RequiresApproval" {
-				return fmt.Errorf("%s is %q before it was approved", plan.GetName(), phase)
-			}
-			return env.Patch(t.Context(), &plan, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"approved":true}}`)))
-		}
-		return fmt.Errorf("none of %d plans installs %s", len(plans.Items), name)
-	})
-}
-
-// succeeds waits until a release is the only installed one and has succeeded.
-func succeeds(t *testing.T, name string) {
-	t.Helper()
-	eventually(t, olmTimeout, func() error {
-		list, err := installed(t.Context())
-		if err != nil {
-			return err
-		}
-		if got, want := strings.Join(list, ", "), name+" Succeeded"; got != want {
-			return fmt.Errorf("installed is %q, want %q", got, want)
-		}
-		return nil
-	})
-}
-
-// installed lists the ClusterServiceVersions in the operator's namespace, with their phase and any failure reason.
-func installed(ctx context.Context) ([]string, error) {
-	list := &unstructured.UnstructuredList{}
-	list.SetAPIVersion(olmGroup)
-	list.SetKind("ClusterServiceVersionList")
-	err := env.List(ctx, list, client.InNamespace(naming.OperatorNamespace))
-	var out []string
-	for _, item := range list.Items {
-		phase, _, _ := unstructured.NestedString(item.Object, "status", "phase")
-		reason, _, _ := unstructured.NestedString(item.Object, "status", "reason")
-		if phase != "Succeeded" {
-			phase += " " + reason
-		}
-		if reason != "Copied" {
-			out = append(out, strings.TrimSpace(item.GetName()+" "+phase))
-		}
-	}
-	return out, err
-}
-
-// explain logs the state of OLM if the test fails.
-func explain(t *testing.T) {
-	t.Cleanup(func() {
-		if t.Failed() {
-			dumpOLM(context.WithoutCancel(t.Context()), t)
-		}
-	})
-}
-
-// dumpOLM logs the status of the OLM objects and the pod logs.
-func dumpOLM(ctx context.Context, t *testing.T) {
-	for _, ns := range []string{olmNamespace, naming.OperatorNamespace} {
-		for _, kind := range []string{"CatalogSource", "Subscription", "InstallPlan", "ClusterServiceVersion"} {
-			list := &unstructured.UnstructuredList{}
-			list.SetAPIVersion(olmGroup)
-			list.SetKind(kind + "List")
-			err := env.List(ctx, list, client.InNamespace(ns))
-			for _, item := range list.Items {
-				status, failed := yaml.Marshal(item.Object["status"])
-				err = errors.Join(err, failed)
-				t.Logf("%s %s:\n%.4000s", kind, item.GetName(), status)
-			}
-			if err != nil {
-				t.Log(err)
-			}
-		}
-		dumpLogs(ctx, t, ns)
 	}
 }

@@ -54,7 +54,8 @@ func renderCommand() *cobra.Command {
 	cmd.Flags().StringVar(&r.Released, "released", "", "directory with the bundles of all releases")
 	cmd.Flags().StringVar(&r.Image, "image", "", "repository in which bundles are published (default: the template's)")
 	cmd.Flags().StringSliceVar(&r.Arches, "arch", []string{"amd64", "arm64"}, "architectures of the bundles' images")
-	cmd.Flags().BoolVar(&r.Promoted, "promoted", false, "offer every candidate in all channels; only for tests")
+	cmd.Flags().BoolVar(&r.Promoted, "promoted", false, "offer every candidate in all channels")
+	cmd.Flags().StringVar(&r.Only, "only", "", "offer only this version, from --bundle")
 	cmd.Flags().StringVar(&out, "out", "", "catalog to write")
 	for _, flag := range []string{"opm", "template", "icon", "released", "out"} {
 		_ = cmd.MarkFlagRequired(flag)

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 
 	"github.com/spf13/cobra"
 
+	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/assets"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/bake"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/image"
 )
@@ -25,13 +27,45 @@ func bundleCommand() *cobra.Command {
 }
 
 func catalogCommand() *cobra.Command {
-	var dir, opm string
+	var dir string
 	cmd := filesCommand("catalog", "Write the image of a file-based catalog and print its digest", func(arches []string) (bake.Files, error) {
-		return bake.Catalog(dir, opm, arches)
+		return bake.Catalog(dir, arches)
 	})
 	cmd.Flags().StringVar(&dir, "dir", "", "directory of the catalog")
-	cmd.Flags().StringVar(&opm, "opm", "", "opm binary, for an image that serves its own catalog")
 	_ = cmd.MarkFlagRequired("dir")
+	return cmd
+}
+
+func toolboxCommand() *cobra.Command {
+	var name, out string
+	var programs map[string]string
+	cmd := &cobra.Command{
+		Use:   "toolbox",
+		Short: "Write an image with BusyBox and other programs for this machine's architecture, and print its digest",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			archives, err := newArchives()
+			if err != nil {
+				return err
+			}
+			builder := assets.Builder{Root: archives.Root, Cache: archives.Cache, AptSources: "/etc/apt", Progress: os.Stderr}
+			busybox, err := builder.Program(cmd.Context(), "busybox")
+			if err != nil {
+				return err
+			}
+			digest, err := writeFiles(bake.Toolbox(busybox, programs, runtime.GOARCH), name, out)
+			if err != nil {
+				return err
+			}
+			fmt.Println(name, digest, out)
+			return nil
+		},
+	}
+	cmd.Flags().StringToStringVar(&programs, "program", nil, "a statically linked program, as NAME=FILE")
+	cmd.Flags().StringVar(&name, "image", "", "full name of the image, with its tag")
+	cmd.Flags().StringVar(&out, "out", "", "archive to write")
+	_ = cmd.MarkFlagRequired("image")
+	_ = cmd.MarkFlagRequired("out")
 	return cmd
 }
 

@@ -54,30 +54,31 @@ func Bundle(dir string, arches []string) (Files, error) {
 // catalogLabel holds the path of the catalog. OLM, mirroring tools and `operator-sdk run bundle` read it.
 const catalogLabel = "operators.operatorframework.io.index.configs.v1"
 
-// Catalog returns the image of the catalog in dir. If opm is set, it must match the only architecture, and the image
-// serves the catalog itself. Otherwise the consumer provides opm (extractContent of a CatalogSource, or OLM v1).
-func Catalog(dir, opm string, arches []string) (Files, error) {
+// Catalog returns the image of the catalog in dir. It has no program: the consumer provides opm (extractContent of a
+// CatalogSource, or OLM v1).
+func Catalog(dir string, arches []string) (Files, error) {
 	entries, err := readable(dir, "configs")
 	if err != nil {
 		return Files{}, fmt.Errorf("list catalog: %w", err)
 	}
-	f := Files{Entries: entries, Arches: arches, Compressor: image.Gzip, Config: v1.Config{Labels: map[string]string{catalogLabel: "/configs"}}}
-	if opm == "" {
-		return f, nil
+	return Files{Entries: entries, Arches: arches, Compressor: image.Gzip, Config: v1.Config{Labels: map[string]string{catalogLabel: "/configs"}}}, nil
+}
+
+// Toolbox returns an image with BusyBox and other statically linked programs in /bin, for OLM and its tools on the
+// development cluster. programs maps the name of each to its file.
+func Toolbox(busybox string, programs map[string]string, arch string) Files {
+	entries := withProgram(nonrootEntries(), "bin/busybox", busybox)
+	for _, applet := range []string{"sh", "cat", "cp", "gzip", "ls", "mkdir", "rm", "tar"} {
+		entries = append(entries, image.Entry{Name: "bin/" + applet, Mode: 0o777, Link: "busybox"})
 	}
-	if len(arches) != 1 {
-		return Files{}, fmt.Errorf("one opm cannot serve %d architectures", len(arches))
+	for name, file := range programs {
+		entries = withProgram(entries, "bin/"+name, file)
 	}
-	f.Entries = append(f.Entries,
-		image.Entry{Name: "bin", Mode: fs.ModeDir | 0o755},
-		image.Entry{Name: "bin/opm", Mode: 0o755, Source: opm},
-		image.Entry{Name: "tmp", Mode: fs.ModeDir | fs.ModeSticky | 0o777},
-	)
-	f.Config.User, f.Config.Env = "1001", []string{searchPath, "HOME=/tmp"}
-	f.Config.Entrypoint = []string{"/bin/opm"}
-	// The cache is built at startup, because a cache in the image would have to come from the same opm build.
-	f.Config.Cmd = []string{"serve", "/configs", "--cache-dir=/tmp/cache", "--cache-enforce-integrity=false"}
-	return f, nil
+	return Files{
+		Entries: entries, Arches: []string{arch}, Compressor: image.Zstd,
+		// operator-sdk takes the opm image for an empty file-based catalog, and checks the label.
+		Config: v1.Config{User: "1001", Env: []string{searchPath, "HOME=/tmp"}, Labels: map[string]string{catalogLabel: "/configs"}},
+	}
 }
 
 // Index builds the image, with the same content for each architecture. The directory work must exist until the image is

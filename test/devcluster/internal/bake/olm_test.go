@@ -23,7 +23,7 @@ func catalogDir(t *testing.T) string {
 
 func TestCatalogIsReadableByAnyUser(t *testing.T) {
 	t.Parallel()
-	files, err := Catalog(catalogDir(t), "", []string{"amd64", "arm64"})
+	files, err := Catalog(catalogDir(t), []string{"amd64", "arm64"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,20 +37,5 @@ func TestCatalogIsReadableByAnyUser(t *testing.T) {
 	}
 	if files.Config.Labels[catalogLabel] != "/configs" || len(files.Config.Entrypoint) != 0 {
 		t.Errorf("want the label of the catalog and no program, got %+v", files.Config)
-	}
-}
-
-func TestOneProgramServesOneArchitecture(t *testing.T) {
-	t.Parallel()
-	dir := catalogDir(t)
-	if _, err := Catalog(dir, "opm", []string{"amd64", "arm64"}); err == nil {
-		t.Error("one opm was put into images for two architectures")
-	}
-	files, err := Catalog(dir, "opm", []string{"amd64"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff([]string{"/bin/opm"}, files.Config.Entrypoint); diff != "" {
-		t.Errorf("program mismatch (-want +got):\n%s", diff)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,6 +36,7 @@ type Renderer struct {
 	Image    string   // repository in which bundles are published; the template's own when empty
 	Arches   []string // of the bundles' images
 	Promoted bool     // offer every candidate in all channels, to test the catalog before the promotions
+	Only     string   // if set, offer only this version, from Bundle, for a registry that has no other
 }
 
 // Render returns the catalog as YAML.
@@ -87,6 +89,10 @@ func (r Renderer) template() (*template, error) {
 		if err := t.promoteCandidates(); err != nil {
 			return nil, err
 		}
+	}
+	if r.Only != "" {
+		t.withhold(func(version string) bool { return version == r.Only })
+		t.entries.Content = slices.DeleteFunc(t.entries.Content, func(n *yaml.Node) bool { return text(n, "schema") == schemaDeprecations })
 	}
 	return t, r.addIcon(t)
 }
@@ -159,7 +165,7 @@ func (r Renderer) push(ctx context.Context, image, address, work string) (local,
 
 // bundleDir returns the directory of a version's bundle.
 func (r Renderer) bundleDir(version string) string {
-	if r.isReleased(version) {
+	if r.isReleased(version) && version != r.Only {
 		return filepath.Join(r.Released, version)
 	}
 	return r.Bundle

@@ -56,7 +56,11 @@ func TestRenderNamesPublishedDigests(t *testing.T) {
 			t.Errorf("image %s: want its published name with a digest", image[1])
 		}
 	}
-	r.Bundle = ""
+	r.Only = "1.2.0"
+	if only, err := r.Render(t.Context()); err != nil || strings.Contains(string(only), "op.v1.1.0") || !strings.Contains(string(only), images[1][1]) {
+		t.Errorf("want only the next release, got %v:\n%s", err, only)
+	}
+	r.Bundle, r.Only = "", ""
 	released, err := r.Render(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -64,12 +64,12 @@ func (t *template) of(schema string) []*yaml.Node {
 	return slices.DeleteFunc(slices.Clone(t.entries.Content), func(n *yaml.Node) bool { return text(n, "schema") != schema })
 }
 
-// withhold removes the bundles and channel entries of unreleased versions.
-func (t *template) withhold(isReleased func(version string) bool) {
+// withhold removes the bundles and channel entries of the versions that are not to be kept.
+func (t *template) withhold(keep func(version string) bool) {
 	drop := func(nodes []*yaml.Node, key, before string) []*yaml.Node {
 		return slices.DeleteFunc(nodes, func(n *yaml.Node) bool {
 			_, version, ok := strings.Cut(text(n, key), before)
-			return ok && !isReleased(version)
+			return ok && !keep(version)
 		})
 	}
 	t.entries.Content = drop(t.entries.Content, "image", ":v")
