@@ -6,6 +6,60 @@ metadata:
       [
         {
           "apiVersion": "mysql.keelson.dev/v1",
+          "kind": "MySQLCluster",
+          "metadata": {
+            "name": "my-cluster"
+          },
+          "spec": {
+            "autopilot": {
+              "mode": "Auto",
+              "resources": {
+                "max": {
+                  "cpu": "2",
+                  "memory": "4Gi"
+                }
+              },
+              "tuning": {}
+            },
+            "backup": {
+              "retentionDays": 7,
+              "schedule": "0 2 * * *"
+            },
+            "replicas": 3,
+            "resources": {
+              "limits": {
+                "memory": "2Gi"
+              },
+              "requests": {
+                "cpu": "1",
+                "memory": "2Gi"
+              }
+            },
+            "storage": {
+              "size": "10Gi"
+            },
+            "version": "9.7.4"
+          }
+        },
+        {
+          "apiVersion": "mysql.keelson.dev/v1alpha1",
+          "kind": "MySQLCluster",
+          "metadata": {
+            "name": "my-flat-cluster"
+          },
+          "spec": {
+            "backup": {
+              "retentionDays": 7,
+              "schedule": "0 2 * * *",
+              "storagePath": "s3://my-bucket/my-flat-cluster"
+            },
+            "replicas": 3,
+            "storageSize": "10Gi",
+            "version": "9.7.4"
+          }
+        },
+        {
+          "apiVersion": "mysql.keelson.dev/v1",
           "kind": "MySQLBackup",
           "metadata": {
             "name": "my-backup"
@@ -30,29 +84,6 @@ metadata:
             "retention": 7,
             "schedule": "0 2 * * *",
             "timeZone": "Etc/UTC"
-          }
-        },
-        {
-          "apiVersion": "mysql.keelson.dev/v1",
-          "kind": "MySQLCluster",
-          "metadata": {
-            "name": "my-cluster"
-          },
-          "spec": {
-            "replicas": 3,
-            "resources": {
-              "limits": {
-                "memory": "2Gi"
-              },
-              "requests": {
-                "cpu": "1",
-                "memory": "2Gi"
-              }
-            },
-            "storage": {
-              "size": "10Gi"
-            },
-            "version": "9.7.4"
           }
         },
         {
@@ -106,29 +137,12 @@ metadata:
               "name": "my-cluster"
             }
           }
-        },
-        {
-          "apiVersion": "mysql.keelson.dev/v1alpha1",
-          "kind": "MySQLCluster",
-          "metadata": {
-            "name": "my-flat-cluster"
-          },
-          "spec": {
-            "backup": {
-              "retentionDays": 7,
-              "schedule": "0 2 * * *",
-              "storagePath": "s3://my-bucket/my-flat-cluster"
-            },
-            "replicas": 3,
-            "storageSize": "10Gi",
-            "version": "9.7.4"
-          }
         }
       ]
     capabilities: Auto Pilot
     categories: Database
     certified: "false"
-    containerImage: ghcr.io/keelson-dev/mysql-operator:v0.3.0
+    containerImage: ghcr.io/keelson-dev/mysql-operator:v0.4.0
     createdAt: "2026-12-26T00:00:00Z"
     description: Replicated MySQL on Kubernetes that loses no acknowledged write when
       the primary is lost.
@@ -152,7 +166,8 @@ metadata:
       databases. Their PVCs, credential Secrets and backups are kept regardless of
       deletionPolicy, and are used again when you reinstall the operator and apply
       the same manifests.
-    operatorframework.io/initialization-resource: '{"apiVersion":"mysql.keelson.dev/v1","kind":"MySQLCluster","metadata":{"name":"my-cluster"},"spec":{"replicas":3,"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}},"storage":{"size":"10Gi"},"version":"9.7.4"}}'
+    operatorframework.io/initialization-resource: '{"apiVersion":"mysql.keelson.dev/v1","kind":"MySQLCluster","metadata":{"name":"my-cluster"},"spec":{"autopilot":{"mode":"Auto","resources":{"max":{"cpu":"2","memory":"4Gi"}},"tuning":{}},"backup":{"retentionDays":7,"schedule":"0
+      2 * * *"},"replicas":3,"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}},"storage":{"size":"10Gi"},"version":"9.7.4"}}'
     operatorframework.io/suggested-namespace: mysql-operator-system
     operators.operatorframework.io/builder: operator-sdk-v1.42.2
     operators.operatorframework.io/operator-type: standalone
@@ -163,7 +178,7 @@ metadata:
     operatorframework.io/arch.amd64: supported
     operatorframework.io/arch.arm64: supported
     operatorframework.io/os.linux: supported
-  name: keelson-mysql-operator.v0.3.0
+  name: keelson-mysql-operator.v0.4.0
 spec:
   apiservicedefinitions: {}
   customresourcedefinitions:
@@ -187,6 +202,10 @@ spec:
       - description: mysqlClusterRef names the cluster to back up. It is immutable.
         displayName: Cluster
         path: mysqlClusterRef
+      - displayName: MySQLCluster
+        path: mysqlClusterRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLCluster
       - description: backupType is full, or incremental for the binlogs since the
           newest backup in the same path.
         displayName: Type
@@ -246,6 +265,10 @@ spec:
           optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
         displayName: S3 credentials
         path: s3SecretRef
+      - displayName: Secret
+        path: s3SecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
           with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
@@ -253,6 +276,10 @@ spec:
         path: encryptionSecretRef
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - displayName: Secret
+        path: encryptionSecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
           credentials from its web identity token. The S3 Secret is then optional.
@@ -332,6 +359,10 @@ spec:
       - description: mysqlClusterRef names the cluster to back up. It is immutable.
         displayName: Cluster
         path: mysqlClusterRef
+      - displayName: MySQLCluster
+        path: mysqlClusterRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLCluster
       - description: databaseHost is the host name or IP address of an external server.
         displayName: External host
         path: databaseHost
@@ -383,6 +414,10 @@ spec:
         path: passwordSecretRef
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - displayName: Secret
+        path: passwordSecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: tls configures the connection to the external server.
         displayName: External TLS
         path: tls
@@ -406,6 +441,10 @@ spec:
           optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
         displayName: S3 credentials
         path: s3SecretRef
+      - displayName: Secret
+        path: s3SecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
           with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
@@ -413,6 +452,10 @@ spec:
         path: encryptionSecretRef
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - displayName: Secret
+        path: encryptionSecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
           credentials from its web identity token. The S3 Secret is then optional.
@@ -421,6 +464,14 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:ServiceAccount
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: caSecretRef names a Secret whose key ca.crt holds the CA certificate
+          of the server.
+        displayName: CA certificate
+        path: tls.caSecretRef
+      - displayName: Secret
+        path: tls.caSecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       statusDescriptors:
       - description: lastBackupTime is when the most recent successful backup completed.
         displayName: Last backup
@@ -556,6 +607,10 @@ spec:
         path: bootstrap
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: autopilot configures automatic scaling and tuning. By default
+          it only recommends. See docs/autopilot.md.
+        displayName: Autopilot
+        path: autopilot
       - description: |-
           readReplicas is the number of asynchronous replicas that serve reads through the Service <name>-ro, from 0 to 8.
           They are additional to replicas. Commits never wait for them, and they are never promoted. Lowering the number
@@ -605,12 +660,10 @@ spec:
         path: imagePullSecrets
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
-      - description: autopilot configures automatic scaling and tuning. By default
-          it only recommends. See docs/autopilot.md.
-        displayName: Autopilot
-        path: autopilot
+      - displayName: Secret
+        path: imagePullSecrets[0].name
         x-descriptors:
-        - urn:alm:descriptor:com.tectonic.ui:advanced
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
           MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
@@ -678,11 +731,19 @@ spec:
           optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
         displayName: S3 credentials
         path: backup.s3SecretRef
+      - displayName: Secret
+        path: backup.s3SecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
           optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
         displayName: S3 credentials
         path: bootstrap.recovery.s3SecretRef
+      - displayName: Secret
+        path: bootstrap.recovery.s3SecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
           with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
@@ -690,6 +751,10 @@ spec:
         path: backup.encryptionSecretRef
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - displayName: Secret
+        path: backup.encryptionSecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
           with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
@@ -697,6 +762,10 @@ spec:
         path: bootstrap.recovery.encryptionSecretRef
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - displayName: Secret
+        path: bootstrap.recovery.encryptionSecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
           credentials from its web identity token. The S3 Secret is then optional.
@@ -713,6 +782,13 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:ServiceAccount
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: backupRef names a completed MySQLBackup to start from.
+        displayName: Backup
+        path: bootstrap.recovery.backupRef
+      - displayName: MySQLBackup
+        path: bootstrap.recovery.backupRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLBackup
       - description: |-
           secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
           example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing
@@ -721,6 +797,10 @@ spec:
         path: tls.secretRef
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - displayName: Secret
+        path: tls.secretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       statusDescriptors:
       - description: |-
           phase summarizes the conditions for display: Pending, Initializing, Running, Degraded, Unavailable, Hibernating,
@@ -859,6 +939,10 @@ spec:
       - description: mysqlClusterRef names the cluster. It is immutable.
         displayName: Cluster
         path: mysqlClusterRef
+      - displayName: MySQLCluster
+        path: mysqlClusterRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLCluster
       - description: name of the database in MySQL. The default is the name of this
           object. It is immutable.
         displayName: Database name
@@ -927,11 +1011,19 @@ spec:
       - description: mysqlClusterRef names the cluster whose data is replaced.
         displayName: Cluster
         path: mysqlClusterRef
+      - displayName: MySQLCluster
+        path: mysqlClusterRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLCluster
       - description: |-
           backupRef names a completed MySQLBackup to start from. By default, the newest backup in the cluster's storage
           path that fits the target is used.
         displayName: Backup
         path: backupRef
+      - displayName: MySQLBackup
+        path: backupRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLBackup
       - description: target is the point to restore. The default is the end of backupRef,
           or the latest point of the storage path.
         displayName: Target
@@ -970,6 +1062,10 @@ spec:
       - description: mysqlClusterRef names the cluster. It is immutable.
         displayName: Cluster
         path: mysqlClusterRef
+      - displayName: MySQLCluster
+        path: mysqlClusterRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLCluster
       - description: |-
           name of the user in MySQL. The default is the name of this object. It is immutable, and cannot contain a colon or
           whitespace. The application's account of the cluster is not allowed.
@@ -1000,6 +1096,10 @@ spec:
           <name>-generated-password.
         displayName: Password Secret
         path: passwordSecretRef
+      - displayName: Secret
+        path: passwordSecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           passwordGracePeriod is how long the previous password stays valid after the connection Secret has received a new
           one, from 0s to 720h. The default is 1h. A further password change waits until this period has ended.
@@ -1073,6 +1173,7 @@ spec:
 
     ## Limitations
 
+    * By default, writes block while fewer than two instances are in sync. There is no failover while the operator is down.
     * An upgrade to the next MySQL series cannot be rolled back after its switchover.
     * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
     * A MySQLUser cannot have roles, column privileges, `GRANT OPTION` or administrative privileges. Create such accounts with SQL.
@@ -1099,7 +1200,24 @@ spec:
       version: 9.7.4
       storage:
         size: 10Gi
+      resources:
+        requests: {cpu: "1", memory: 2Gi}
+        limits: {memory: 2Gi}
+      backup:
+        schedule: "0 2 * * *"
+      autopilot:
+        mode: Auto
+        resources:
+          max: {cpu: "2", memory: 4Gi}
+        tuning: {}
     ```
+
+    These backups go to a PVC, which is lost with the namespace. For disaster recovery,
+    [set up an S3 bucket](https://github.com/keelson-dev/mysql-operator/blob/main/docs/backup.md#set-up).
+
+    **In the OpenShift console, set volume sizes and the autopilot's CPU and memory maxima in the YAML view.** The
+    [form](https://github.com/keelson-dev/mysql-operator/blob/main/docs/configuration.md#openshift-console) does not show them, and
+    keeps the values above.
 
     The Secret `my-cluster-app` contains the host, port, user, password and CA for applications. The Service `my-cluster-rw` routes
     to the primary, and `my-cluster-ro` to the replicas.
@@ -1446,7 +1564,7 @@ spec:
                   valueFrom:
                     fieldRef:
                       fieldPath: metadata.namespace
-                image: ghcr.io/keelson-dev/mysql-operator:v0.3.0
+                image: ghcr.io/keelson-dev/mysql-operator:v0.4.0
                 livenessProbe:
                   httpGet:
                     path: /healthz
@@ -1506,6 +1624,7 @@ spec:
           - create
           - get
           - update
+          - watch
         - apiGroups:
           - ""
           - events.k8s.io
@@ -1548,13 +1667,13 @@ spec:
     name: Keelson
     url: https://github.com/keelson-dev
   relatedImages:
-  - image: ghcr.io/keelson-dev/mysql-operator:v0.3.0
+  - image: ghcr.io/keelson-dev/mysql-operator:v0.4.0
     name: manager
   - image: docker.io/library/mysql:9.7.4
     name: mysql-9-7-4
   - image: docker.io/library/haproxy:3.2
     name: haproxy
-  version: 0.3.0
+  version: 0.4.0
   webhookdefinitions:
   - admissionReviewVersions:
     - v1
@@ -1597,6 +1716,30 @@ spec:
     targetPort: 9443
     type: ConversionWebhook
     webhookPath: /convert
+  - admissionReviewVersions:
+    - v1
+    containerPort: 443
+    deploymentName: mysql-operator-controller-manager
+    failurePolicy: Ignore
+    generateName: default.backups.mysql.keelson.dev
+    matchPolicy: Equivalent
+    rules:
+    - apiGroups:
+      - mysql.keelson.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - mysqlbackups
+      - mysqlbackupschedules
+      - mysqlrestores
+    sideEffects: None
+    targetPort: 9443
+    timeoutSeconds: 3
+    type: MutatingAdmissionWebhook
+    webhookPath: /mutate-mysql-keelson-dev-v1-backups
   - admissionReviewVersions:
     - v1
     containerPort: 443

@@ -11,6 +11,7 @@ spec:
   names:
     categories:
     - mysql
+    - backup
     kind: MySQLBackup
     listKind: MySQLBackupList
     plural: mysqlbackups

@@ -11,6 +11,7 @@ spec:
   names:
     categories:
     - mysql
+    - backup
     kind: MySQLBackupSchedule
     listKind: MySQLBackupScheduleList
     plural: mysqlbackupschedules

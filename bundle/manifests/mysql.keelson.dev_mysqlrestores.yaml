@@ -11,6 +11,7 @@ spec:
   names:
     categories:
     - mysql
+    - backup
     kind: MySQLRestore
     listKind: MySQLRestoreList
     plural: mysqlrestores

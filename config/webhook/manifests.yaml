@@ -10,6 +10,30 @@ webhooks:
     service:
       name: webhook-service
       namespace: system
+      path: /mutate-mysql-keelson-dev-v1-backups
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: default.backups.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqlbackups
+    - mysqlbackupschedules
+    - mysqlrestores
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: webhook-service
+      namespace: system
       path: /mutate-mysql-keelson-dev-v1-mysqlcluster
   failurePolicy: Ignore
   matchPolicy: Equivalent

@@ -8,6 +8,8 @@ import (
 	"context"
 	"fmt"
 	"os/exec"
+	goruntime "runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -233,21 +235,29 @@ func blocksUpgradeDuringBootstrap(t *testing.T, _ *mysqlv1.MySQLCluster, _ app) 
 	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionTrue, 0) })
 }
 
-// plain verifies that `make deploy` takes over from OLM, and that OLM takes over after `make undeploy` once the CRD's
-// conversion webhook is removed.
+// plain verifies that `make deploy` takes over from OLM, and that `make olm-install` takes over after `make undeploy`
+// but not before.
 func plain(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	registry := setting(t, "E2E_REGISTRY") + "/own"
+	arguments := []string{"olm-install", "IMAGE_REGISTRY=" + registry, "PLATFORMS=linux/" + goruntime.GOARCH, "IMAGE_DIR=" + t.TempDir()}
 	restartsNothing(t, c, a, func() {
 		unsubscribe(t)
-		runMake(t, "deploy")
+		must(t, runMake(t, "deploy-committed"))
 		operates(t, c)
-		runMake(t, "undeploy")
-		must(t, env.Patch(t.Context(), clusterCRD(), client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"conversion":{"strategy":"None","webhook":null}}}`))))
-		offer(t)
-		subscribe(t, map[string]any{})
+		if err := runMake(t, arguments...); err == nil || !strings.Contains(err.Error(), "already installed without OLM") {
+			t.Fatalf("make olm-install beside another installation: got %v, want a refusal", err)
+		}
+		must(t, runMake(t, "undeploy"))
+		must(t, runMake(t, arguments...))
 		succeeds(t, csv(version.Releases()[0].Version))
 		operates(t, c)
 		flatClientWrites(t, c)
 	})
+	d, err := operator(t.Context())
+	must(t, err)
+	if image := d.Spec.Template.Spec.Containers[0].Image; !strings.HasPrefix(image, registry+"/mysql-operator@sha256:") {
+		t.Errorf("the operator's image is %s, want one of %s by digest", image, registry)
+	}
 }
 
 // clusterCRD returns a reference to the MySQLCluster CRD.
@@ -258,13 +268,14 @@ func clusterCRD() *metav1.PartialObjectMetadata {
 }
 
 // runMake runs a make target against the cluster under test.
-func runMake(t *testing.T, target string) {
+func runMake(t *testing.T, arguments ...string) error {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), "make", target)
+	command := exec.CommandContext(t.Context(), "make", arguments...)
 	command.Dir = "../.."
 	if out, err := command.CombinedOutput(); err != nil {
-		t.Fatalf("make %s: %v\n%s", target, err, out)
+		return fmt.Errorf("make %s: %w\n%s", arguments[0], err, out)
 	}
+	return nil
 }
 
 // operates waits until the leader reconciles the cluster. After it has recreated an object twice, its first reconcile

@@ -10,6 +10,7 @@ spec:
   names:
     categories:
     - mysql
+    - backup
     kind: MySQLBackup
     listKind: MySQLBackupList
     plural: mysqlbackups

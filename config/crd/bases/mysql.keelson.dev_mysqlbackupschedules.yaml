@@ -10,6 +10,7 @@ spec:
   names:
     categories:
     - mysql
+    - backup
     kind: MySQLBackupSchedule
     listKind: MySQLBackupScheduleList
     plural: mysqlbackupschedules

@@ -10,6 +10,7 @@ spec:
   names:
     categories:
     - mysql
+    - backup
     kind: MySQLRestore
     listKind: MySQLRestoreList
     plural: mysqlrestores
