@@ -149,12 +149,14 @@ own-registry:
 	@[ '$(replaces)' ] || { echo "name a registry that you can push to and your cluster can pull from: IMAGE_REGISTRY=registry.example.com/me" >&2; exit 1; }
 
 # The committed bundle is copied with another operator image, so that operator-sdk need not be built. The digest
-# ensures that no node runs an earlier build with the same tag.
+# ensures that no node runs an earlier build with the same tag. The annotation build tells bundles of one version apart.
 .PHONY: bundle-push
 bundle-push: own-registry images-push ## Push the operator's image, and a bundle that names it by digest, to your own registry (IMAGE_REGISTRY=…).
 	@rm -rf '$(OWN_DIR)' && mkdir -p '$(OWN_DIR)' && cp -r bundle '$(OWN_DIR)/'
 	@csv=manifests/$(notdir $(OLM_CSV)); committed=$$(sed -n 's/^ *containerImage: //p' bundle/$$csv); \
 		sed "s|$$committed\$$|$(call by_digest,$(IMG_NAME),$(IMAGE_DIR)/mysql-operator.tar)|" bundle/$$csv > '$(OWN_DIR)'/bundle/$$csv
+	@cat '$(OWN_DIR)'/bundle/manifests/* | sha256sum | cut -c1-16 > '$(OWN_DIR)/build'
+	@sed -i "s|^\( *\)containerImage: .*|&\n\1mysql.keelson.dev/build: \"$$(cat '$(OWN_DIR)/build')\"|" '$(OWN_DIR)/bundle/manifests/$(notdir $(OLM_CSV))'
 	$(DEVIMAGES) bundle --dir '$(OWN_DIR)/bundle' --image '$(BUNDLE_IMG)' --arch '$(subst linux/,,$(PLATFORMS))' --out '$(OWN_DIR)/bundle.tar'
 	$(DEVIMAGES) push --replace '$(OWN_DIR)/bundle.tar'
 
@@ -171,10 +173,9 @@ olm_install = KUBECONTEXT='$(KUBECONTEXT)' hack/olm-install
 # The cluster is checked first, because building the images can take minutes.
 .PHONY: olm-install
 olm-install: own-registry ## Push the images to your registry, subscribe to their catalog and wait for the operator (IMAGE_REGISTRY=…).
-	@$(olm_install) check
+	@$(olm_install) check '$(VERSION)' '$(firstword $(subst =, ,$(lastword $(RELEASED))))'
 	$(MAKE) --no-print-directory catalog-push
-	@$(olm_install) subscribe '$(OLM_PACKAGE).v$(VERSION)' "$(call by_digest,$(CATALOG_IMAGE),$(OWN_DIR)/catalog.tar)" \
-		"$(call by_digest,$(IMG_NAME),$(IMAGE_DIR)/mysql-operator.tar)"
+	@$(olm_install) subscribe '$(VERSION)' "$(call by_digest,$(CATALOG_IMAGE),$(OWN_DIR)/catalog.tar)" "$$(cat '$(OWN_DIR)/build')"
 
 .PHONY: bundle-build
 bundle-build: docker-daemon ## Build the bundle's image with Docker.

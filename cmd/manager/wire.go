@@ -62,6 +62,8 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		return fmt.Errorf("create metrics: %w", err)
 	}
 	pool := instances.NewPool(ctx)
+	pool.Leads = leader.Of(mgr).Leads
+	leader.Of(mgr).OnChange(pool.Resign)
 	reconciler := &mysqlcluster.Reconciler{
 		Client:    kube.NewClient(mgr.GetClient(), uncached),
 		Uncached:  mgr.GetAPIReader(),

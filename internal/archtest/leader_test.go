@@ -12,10 +12,10 @@ import (
 // standby too.
 func TestControllersActOnlyOnLeader(t *testing.T) {
 	const standby = "internal/controller/mysqlcluster/standby.go" // writes nothing
-	ungated := regexp.MustCompile(`(?m)(\.|^\s*)(Complete|Build)\((r|s|reconciler)\)|\bcontroller\.New(Typed)?\(`)
+	builder, gate := regexp.MustCompile(`NewControllerManagedBy\(|\bcontroller\.New(Typed)?(Unmanaged)?\(`), regexp.MustCompile(`\bleader\.Complete\(`)
 	var found []string
 	for _, name := range files(t, "internal/controller/*/*.go", "cmd/manager/*.go") {
-		if !strings.HasSuffix(name, "_test.go") && ungated.Match(read(t, name)) {
+		if text := read(t, name); !strings.HasSuffix(name, "_test.go") && len(builder.FindAll(text, -1)) > len(gate.FindAll(text, -1)) {
 			found = append(found, name)
 		}
 	}

@@ -17,6 +17,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -151,14 +153,16 @@ func (o relayedOperator) primaryKilledWithLatency(t *testing.T, c *mysqlv1.MySQL
 	o.failsOver(t, c, 25*time.Second)
 }
 
-func (o relayedOperator) losesLease(t *testing.T, _ *mysqlv1.MySQLCluster) {
+func (o relayedOperator) losesLease(t *testing.T, c *mysqlv1.MySQLCluster) {
 	o.relay.Delay(8 * time.Second)
 	o.awaitLeaderStatus(t, 0)
-	before, _ := o.reconciles(t)
+	// A leader would recreate this object, even with slow requests.
+	budget := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.PDB(c.Name)}}
+	must(t, env.Delete(t.Context(), budget))
+	exists := func() error { return env.Get(t.Context(), client.ObjectKeyFromObject(budget), budget) }
 	lasts(t, func() error {
-		// The reconcile that the loss canceled may be counted late.
-		if count, _ := o.reconciles(t); count > before+1 || o.metric(t, leaderStatus) != 0 {
-			return errors.New("the operator acts without the Lease")
+		if err := exists(); !apierrors.IsNotFound(err) || o.metric(t, leaderStatus) != 0 {
+			return errors.Join(errors.New("the operator acts without the Lease"), err)
 		}
 		return nil
 	})
@@ -166,6 +170,7 @@ func (o relayedOperator) losesLease(t *testing.T, _ *mysqlv1.MySQLCluster) {
 	recovered := time.Now()
 	o.awaitLeaderStatus(t, 1)
 	took(t, "it leads again", recovered, 15*time.Second) // requests that were already delayed block the connection
+	eventually(t, time.Minute, exists)
 }
 
 func (o relayedOperator) outlivesOutage(t *testing.T, c *mysqlv1.MySQLCluster) {

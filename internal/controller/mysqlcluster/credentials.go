@@ -90,7 +90,6 @@ func (r *Reconciler) track(s *scope, instance string, pod *corev1.Pod) error {
 		Address: net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(naming.PortManager)),
 		TLS:     pki.ClientTLS(source, pki.AcceptOnly(want), r.Clock.Now),
 		Version: version,
-		Standby: s.standby,
 	})
 	return nil
 }

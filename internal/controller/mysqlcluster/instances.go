@@ -38,8 +38,6 @@ type Target struct {
 	TLS     *tls.Config
 	// Version identifies the TLS configuration.
 	Version string
-	// Standby is true if this operator is not the leader.
-	Standby bool
 }
 
 // Observation is the latest state that an instance reported.
@@ -92,7 +90,7 @@ func (p *Pool) Track(key client.Key, target Target) {
 		p.pool.Forget(key)
 		p.pods[key] = tracked{uid: target.PodUID, since: p.clock.Now()}
 	}
-	p.pool.Ensure(key, client.Endpoint{Address: target.Address, TLS: target.TLS, Version: target.Version, Standby: target.Standby})
+	p.pool.Ensure(key, client.Endpoint{Address: target.Address, TLS: target.TLS, Version: target.Version})
 }
 
 // Observe implements Instances.

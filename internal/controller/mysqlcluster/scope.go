@@ -27,7 +27,6 @@ type scope struct {
 	// storedAt is when this operator stored status.ha. It is zero if another operator stored it.
 	storedAt time.Time
 	paused   bool
-	standby  bool  // another operator is the leader
 	invalid  error // validation errors of the spec
 	readOnly bool  // pods and PVCs are shared with the cache
 	// alarm is closed if a cluster has become urgent during this reconcile.

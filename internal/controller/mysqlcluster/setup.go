@@ -52,7 +52,7 @@ func watched() []client.Object {
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged())).
-		WatchesRawSource(roleChanges(mgr))
+		WatchesRawSource(r.roleChanges(mgr))
 	for _, kind := range watched() {
 		b = b.Watches(kind, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
 	}
@@ -60,7 +60,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 	b = b.Watches(&corev1.Pod{}, expediteFailingPrimary())
 	wakeups := make(chan event.TypedGenericEvent[wakeup])
 	b = b.WatchesRawSource(source.Channel(wakeups, enqueueWakeup()))
-	if err := mgr.Add(r.forwardChanges(wakeups)); err != nil {
+	if err := mgr.Add(r.forwardChanges(wakeups, leader.Of(mgr))); err != nil {
 		return fmt.Errorf("watch instances: %w", err)
 	}
 	err := leader.Complete(mgr, b, controller.Options{

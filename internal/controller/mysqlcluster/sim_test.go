@@ -26,7 +26,6 @@ type simInstances struct {
 	cluster types.NamespacedName
 	world   *plannertest.World
 	tracked map[string]types.UID
-	standby bool // from the last Track call
 	orders  int
 	// passwords are the last passwords sent to each instance: its own, then its members'.
 	passwords map[string][]string
@@ -62,7 +61,7 @@ func (s *simInstances) Track(key client.Key, target Target) {
 	if target.TLS == nil || target.Address == "" || target.Version == "" {
 		panic("tracked without a way to trust the instance")
 	}
-	s.tracked[key.Instance], s.standby = target.PodUID, target.Standby
+	s.tracked[key.Instance] = target.PodUID
 }
 
 func (s *simInstances) Observe(key client.Key) Observation {

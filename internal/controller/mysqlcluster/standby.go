@@ -5,6 +5,7 @@ package mysqlcluster
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -16,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 )
@@ -43,7 +45,7 @@ func (s *standby) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Res
 	case err != nil:
 		return ctrl.Result{}, fmt.Errorf("get MySQLCluster: %w", err)
 	}
-	if err := s.listen(ctx, &scope{cluster: cluster, now: s.Clock.Now(), standby: true}); err != nil {
+	if err := s.listen(ctx, &scope{cluster: cluster, now: s.Clock.Now()}); err != nil {
 		return ctrl.Result{}, err
 	}
 	return kube.Wait(kube.StandbyInterval, "").Result()
@@ -60,9 +62,9 @@ func (s *standby) listen(ctx context.Context, one *scope) error {
 	return s.connect(one)
 }
 
-// roleChanges requests every cluster whenever the replica has become the leader or the standby, because the streams to
-// the instances must say which it is. An isolated primary that takes a standby for the leader would not close.
-func roleChanges(mgr ctrl.Manager) source.Source {
+// roleChanges requests every cluster whenever the replica has become the leader or the standby. A new leader must
+// announce itself to the instances, and a new standby must keep its client certificates current.
+func (r *Reconciler) roleChanges(mgr ctrl.Manager) source.Source {
 	return source.Func(func(ctx context.Context, queue requestQueue) error {
 		changed := make(chan struct{}, 1)
 		leader.Of(mgr).OnChange(func() {
@@ -77,7 +79,7 @@ func roleChanges(mgr ctrl.Manager) source.Source {
 				case <-ctx.Done():
 					return
 				case <-changed:
-					requestAll(ctx, mgr.GetCache(), queue)
+					r.requestAll(ctx, mgr.GetCache(), queue)
 				}
 			}
 		}()
@@ -85,14 +87,25 @@ func roleChanges(mgr ctrl.Manager) source.Source {
 	})
 }
 
-func requestAll(ctx context.Context, cache client.Reader, queue requestQueue) {
+func (r *Reconciler) requestAll(ctx context.Context, cache client.Reader, queue requestQueue) {
 	clusters := &mysqlv1.MySQLClusterList{}
 	if err := cache.List(ctx, clusters, client.UnsafeDisableDeepCopy); err != nil && ctx.Err() == nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to list the clusters after a change of leader")
 	}
 	for i := range clusters.Items {
-		wakeup{client.ObjectKeyFromObject(&clusters.Items[i]), handler.LowPriority}.addTo(queue)
+		wakeup{client.ObjectKeyFromObject(&clusters.Items[i]), r.takeoverPriority(&clusters.Items[i])}.addTo(queue)
 	}
+}
+
+// takeoverPriority puts a cluster first if its clients may be waiting for a decision.
+func (r *Reconciler) takeoverPriority(cluster *mysqlv1.MySQLCluster) int {
+	ha, now := haOf(cluster), r.Clock.Now()
+	if ha.Bootstrapped && slices.ContainsFunc(ha.InSync, func(m mysqlv1.MemberStatus) bool {
+		return r.Instances.Observe(instances.Key{Namespace: cluster.Namespace, Cluster: cluster.Name, Instance: m.Name}).isFailing(now)
+	}) {
+		return priorityUrgent
+	}
+	return handler.LowPriority
 }
 
 // setup registers the standby controller with the manager.
@@ -101,8 +114,8 @@ func (s *standby) setup(mgr ctrl.Manager, options Options) error {
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged())).
 		Watches(&corev1.Pod{}, kube.ToCluster(), builder.WithPredicates(kube.Changed())).
 		Watches(&corev1.Secret{}, kube.ToCluster(), builder.WithPredicates(kube.Changed())).
-		WatchesRawSource(roleChanges(mgr)).
-		WithOptions(controller.Options{SkipNameValidation: new(options.SkipNameValidation)}).
+		WatchesRawSource(s.roleChanges(mgr)).
+		WithOptions(controller.Options{ReconciliationTimeout: kube.ReconcileTimeout, SkipNameValidation: new(options.SkipNameValidation)}).
 		Complete(s)
 	if err != nil {
 		return fmt.Errorf("build controller standby: %w", err)

@@ -3,11 +3,14 @@
 package mysqlcluster
 
 import (
+	"io"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 )
 
@@ -22,8 +25,8 @@ func TestStandbyConnectsAndWritesNothing(t *testing.T) {
 	if _, err := s.Reconcile(t.Context(), request); err != nil {
 		t.Fatal(err)
 	}
-	if len(e.sim.tracked) != 3 || e.transport.writes != 0 || !e.sim.standby {
-		t.Errorf("it tracks %v, as a standby: %t, and has written %d times: %v", e.sim.tracked, e.sim.standby, e.transport.writes, e.transport.log)
+	if len(e.sim.tracked) != 3 || e.transport.writes != 0 {
+		t.Errorf("it tracks %v and has written %d times: %v", e.sim.tracked, e.transport.writes, e.transport.log)
 	}
 
 	role.Begin()
@@ -31,13 +34,34 @@ func TestStandbyConnectsAndWritesNothing(t *testing.T) {
 	if _, err := s.Reconcile(t.Context(), request); err != nil || len(e.sim.tracked) != 0 {
 		t.Errorf("it goes on beside the reconciler when it leads: %v, %v", e.sim.tracked, err)
 	}
-	e.must(e.reconcile())
-	if e.sim.standby {
-		t.Error("the streams are still marked as standby")
-	}
+}
 
-	role.End()
-	if _, err := s.Reconcile(t.Context(), request); err != nil || !e.sim.standby {
-		t.Errorf("a former leader's streams are not marked as standby: %v", err)
+// A standby does not follow the instances' changes, so the new leader must find the failures among all clusters.
+func TestTakeoverStartsWithFailingClusters(t *testing.T) {
+	e := readyCluster(t, 3)
+	cluster := &mysqlv1.MySQLCluster{}
+	if err := e.r.Client.Get(t.Context(), e.key, cluster); err != nil {
+		t.Fatal(err)
 	}
+	if got := e.r.takeoverPriority(cluster); got >= 0 {
+		t.Errorf("a healthy cluster has the priority %d, want a low one", got)
+	}
+	e.r.Instances = unreachable{e.r.Instances, cluster.Status.HA.Primary}
+	if got := e.r.takeoverPriority(cluster); got != priorityUrgent {
+		t.Errorf("a cluster with an unreachable primary has the priority %d, want %d", got, priorityUrgent)
+	}
+}
+
+// unreachable has no stream to one instance.
+type unreachable struct {
+	Instances
+	name string
+}
+
+func (u unreachable) Observe(key instances.Key) Observation {
+	o := u.Instances.Observe(key)
+	if key.Instance == u.name {
+		o.Err = io.EOF
+	}
+	return o
 }

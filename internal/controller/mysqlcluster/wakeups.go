@@ -21,6 +21,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
@@ -66,8 +67,9 @@ func expediteFailingPrimary() handler.EventHandler {
 	}
 }
 
-// forwardChanges triggers a reconcile or a progress check of a cluster when one of its instances reports a change.
-func (r *Reconciler) forwardChanges(to chan<- event.TypedGenericEvent[wakeup]) manager.Runnable {
+// forwardChanges triggers a reconcile or a progress check of a cluster when one of its instances reports a change. A
+// standby discards the changes: every past failure would otherwise still be urgent when it takes over.
+func (r *Reconciler) forwardChanges(to chan<- event.TypedGenericEvent[wakeup], role *leader.Role) manager.Runnable {
 	r.triage.checks = workqueue.NewTypedDelayingQueue[types.NamespacedName]()
 	r.triage.wake = func(ctx context.Context, w wakeup) {
 		select {
@@ -88,7 +90,9 @@ func (r *Reconciler) forwardChanges(to chan<- event.TypedGenericEvent[wakeup]) m
 			case <-ctx.Done():
 				return nil
 			case change := <-r.Instances.Changes():
-				r.route(ctx, change)
+				if role.Leads() {
+					r.route(ctx, change)
+				}
 			}
 		}
 	})

@@ -75,7 +75,7 @@ func (l *link) targets(e Endpoint) bool {
 	if l.next != nil {
 		return l.next.targets(e)
 	}
-	return l.endpoint.Address == e.Address && l.endpoint.Version == e.Version && l.endpoint.Standby == e.Standby
+	return l.endpoint.Address == e.Address && l.endpoint.Version == e.Version && l.endpoint.standby == e.standby
 }
 
 // setNext sets the link that replaces this one, after a certificate or leadership change.
@@ -136,7 +136,7 @@ func (l *link) once() (connected bool, err error) {
 	defer cancel(nil)
 	watchdog := time.AfterFunc(idleTimeout, func() { cancel(errSilent) })
 	defer watchdog.Stop()
-	stream, err := wire.NewInstanceClient(conn).Watch(ctx, &wire.WatchRequest{Standby: l.endpoint.Standby})
+	stream, err := wire.NewInstanceClient(conn).Watch(ctx, &wire.WatchRequest{Standby: l.endpoint.standby})
 	for err == nil {
 		var s *wire.Snapshot
 		if s, err = stream.Recv(); err == nil {

@@ -39,12 +39,12 @@ type Endpoint struct {
 	Address string
 	// TLS presents the operator's identity and accepts only the identity of this instance.
 	TLS *tls.Config
-	// Version identifies TLS, because a tls.Config cannot be compared. A change of Address, Version or Standby opens a new
+	// Version identifies TLS, because a tls.Config cannot be compared. A change of Address or Version opens a new
 	// connection.
 	Version string
-	// Standby tells the instance that this operator is not the leader. A primary that is connected only to a standby must
+	// standby tells the instance that this operator is not the leader. A primary that is connected only to a standby must
 	// treat itself as partitioned.
-	Standby bool
+	standby bool
 }
 
 // Observation is an instance's latest snapshot and the state of its stream.
@@ -61,6 +61,9 @@ type Observation struct {
 
 // Pool holds the streams to all instances the operator knows. Its zero value is not usable: call NewPool.
 type Pool struct {
+	// Leads reports whether this operator is the leader. If it is nil, it always is. Set it before the first Ensure.
+	Leads func() bool
+
 	notifier notifier
 
 	ctx    context.Context //nolint:containedctx // the life of the streams, which outlives every reconcile
@@ -101,6 +104,7 @@ func (p *Pool) Ensure(key Key, e Endpoint) {
 	if p.ctx.Err() != nil {
 		return
 	}
+	e.standby = p.isStandby()
 	old := p.links[key]
 	if old != nil && old.targets(e) {
 		return
@@ -118,6 +122,31 @@ func (p *Pool) Ensure(key Key, e Endpoint) {
 		p.links[key] = l
 	}
 	p.wg.Go(l.run)
+}
+
+func (p *Pool) isStandby() bool { return p.Leads != nil && !p.Leads() }
+
+// Resign replaces the streams of a former leader with those of a standby, and does nothing on a leader. It does not
+// wait for a reconcile, which may be blocked by the partition that cost the Lease. A primary on the same side of that
+// partition would otherwise stay open, and serve stale reads after the new leader has replaced it.
+func (p *Pool) Resign() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.ctx.Err() != nil || !p.isStandby() {
+		return
+	}
+	for key, old := range p.links {
+		e := old.endpoint
+		if e.standby && old.next == nil {
+			continue
+		}
+		old.stop()
+		e.standby = true
+		l := newLink(p.ctx, key, e, p.notifier.add)
+		l.inherit(old)
+		p.links[key] = l
+		p.wg.Go(l.run)
+	}
 }
 
 // Forget closes the stream to the instance and discards its snapshot.

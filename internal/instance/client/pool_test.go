@@ -9,9 +9,11 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/onsi/gomega"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
@@ -27,9 +29,17 @@ type instance struct {
 	wire.UnimplementedInstanceServer
 	say   chan *wire.Snapshot
 	reply func(*wire.RoleOrder) (*wire.OrderReply, error)
+	// leaders and standbys count the open streams.
+	leaders, standbys atomic.Int64
 }
 
-func (i *instance) Watch(_ *wire.WatchRequest, stream wire.Instance_WatchServer) error {
+func (i *instance) Watch(request *wire.WatchRequest, stream wire.Instance_WatchServer) error {
+	open := &i.leaders
+	if request.GetStandby() {
+		open = &i.standbys
+	}
+	open.Add(1)
+	defer open.Add(-1)
 	for {
 		select {
 		case <-stream.Context().Done():
@@ -132,6 +142,28 @@ func get(t *testing.T, p *Pool) *wire.Snapshot {
 		t.Fatal("nothing is known")
 	}
 	return o.Snapshot
+}
+
+// An isolated primary stays open for as long as it has a stream from the leader.
+func TestFormerLeaderClosesItsStreamsWithoutReconcile(t *testing.T) {
+	i := &instance{say: make(chan *wire.Snapshot)}
+	f, p, g := serve(t, i), pool(t), gomega.NewWithT(t)
+	var leads atomic.Bool
+	leads.Store(true)
+	p.Leads = leads.Load
+	streams := func() [2]int64 { return [2]int64{i.leaders.Load(), i.standbys.Load()} }
+	p.Ensure(key, f.endpoint)
+	p.Resign()
+	g.Eventually(streams, time.Minute).Should(gomega.Equal([2]int64{1, 0}), "streams of the leader and of a standby")
+
+	leads.Store(false)
+	p.Resign()
+	p.Ensure(key, f.endpoint) // by a reconcile of the term that has ended
+	g.Eventually(streams, time.Minute).Should(gomega.Equal([2]int64{0, 1}), "streams of the leader and of a standby")
+
+	leads.Store(true)
+	p.Ensure(key, f.endpoint)
+	g.Eventually(i.leaders.Load, time.Minute).Should(gomega.BeEquivalentTo(1), "streams of the leader")
 }
 
 func TestPoolKeepsTheNewestSnapshot(t *testing.T) {
