@@ -49,6 +49,10 @@ e2e: $(if $(E2E_KUBECONFIG),,test-slow test-devcluster) $(TOOL_gotestsum) ## Run
 chaos: $(TOOL_gotestsum) ## Inject server, disk, node, network and control plane faults under load (more than an hour).
 	$(call on_cluster,$(call gotest,chaos,.,-tags e2e -count=1 -timeout 150m -run "^Test(Primary|Chaos|Clones|Outages|Nodes|DeadNode|Disks|Servers)" ./test/e2e))
 
+.PHONY: e2e-apiserver
+e2e-apiserver: ## Run the chaos tests of a slow API server and of a change of leader, and print their times (10 minutes).
+	$(call on_cluster,go test -tags e2e -count=1 -timeout 30m -v -run "^TestChaos(SlowAPIServer|PrimaryKilledDuringHandover)$$" ./test/e2e)
+
 .PHONY: evidence
 evidence: ## Print the write gaps and thresholds of the last e2e or chaos run as a table.
 	@echo '| scenario | acknowledged | longest write gap | threshold |'

@@ -7,7 +7,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"net/http"
-	"sync"
 
 	apiwait "k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -22,17 +21,16 @@ func RetryWatches(next http.RoundTripper) http.RoundTripper {
 			return next.RoundTrip(request)
 		}
 		var response *http.Response
-		var first sync.Once
-		err := apiwait.PollUntilContextCancel(request.Context(), Jitter(WatchInterval), true, func(context.Context) (bool, error) {
+		logged := false
+		err := apiwait.PollUntilContextCancel(request.Context(), Jitter(WatchInterval), true, func(ctx context.Context) (bool, error) {
 			var err error
 			response, err = next.RoundTrip(request) //nolint:bodyclose // the caller closes it
 			if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
 				return false, err
 			}
-			if err != nil && request.Context().Err() == nil {
-				first.Do(func() {
-					log.FromContext(request.Context()).Info("Failed to start a watch; retrying", "path", request.URL.Path, "err", err.Error())
-				})
+			if err != nil && ctx.Err() == nil && !logged {
+				log.FromContext(ctx).Info("Failed to start a watch; retrying", "path", request.URL.Path, "err", err.Error())
+				logged = true
 			}
 			return err == nil, nil
 		})

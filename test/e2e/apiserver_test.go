@@ -91,6 +91,11 @@ func startRelayedOperator(t *testing.T) relayedOperator {
 		// Authenticating a scrape would need the API server.
 		manager.Args = append(manager.Args, "--metrics-bind-address=:"+metricsPort, "--metrics-secure=false")
 	})
+	t.Cleanup(func() { // runs before the pod is deleted
+		if t.Failed() {
+			dumpLogs(context.WithoutCancel(t.Context()), t, naming.OperatorNamespace)
+		}
+	})
 	o := relayedOperator{relay: relay, metrics: "http://" + net.JoinHostPort(address(t, naming.OperatorNamespace, relayedName), metricsPort) + "/metrics"}
 	o.started = o.metric(t, processStart)
 	return o
@@ -156,13 +161,14 @@ func (o relayedOperator) primaryKilledWithLatency(t *testing.T, c *mysqlv1.MySQL
 func (o relayedOperator) losesLease(t *testing.T, c *mysqlv1.MySQLCluster) {
 	o.relay.Delay(8 * time.Second)
 	o.awaitLeaderStatus(t, 0)
+	must(t, o.relay.Flush(t.Context())) // the writes of its term
 	// A leader would recreate this object, even with slow requests.
 	budget := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.PDB(c.Name)}}
 	must(t, env.Delete(t.Context(), budget))
 	exists := func() error { return env.Get(t.Context(), client.ObjectKeyFromObject(budget), budget) }
 	lasts(t, func() error {
-		if err := exists(); !apierrors.IsNotFound(err) || o.metric(t, leaderStatus) != 0 {
-			return errors.Join(errors.New("the operator acts without the Lease"), err)
+		if err, status := exists(), o.metric(t, leaderStatus); !apierrors.IsNotFound(err) || status != 0 {
+			return errors.Join(fmt.Errorf("%s is %v and the PodDisruptionBudget exists: %t; want neither", leaderStatus, status, err == nil), err)
 		}
 		return nil
 	})
@@ -189,7 +195,7 @@ func (o relayedOperator) outlivesOutage(t *testing.T, c *mysqlv1.MySQLCluster) {
 	start()
 	recovered := time.Now()
 	o.awaitLeaderStatus(t, 1)
-	took(t, "it leads again", recovered, 10*time.Second)
+	took(t, "it leads again", recovered, 20*time.Second) // includes the start of the API server
 }
 
 func (o relayedOperator) primaryKilledAfterOutage(t *testing.T, c *mysqlv1.MySQLCluster) {

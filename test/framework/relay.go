@@ -56,6 +56,16 @@ func StartRelay(ctx context.Context, target string) (*Relay, error) {
 // Delay sets how much later the target receives each byte. It does not limit the throughput.
 func (r *Relay) Delay(d time.Duration) { r.delay.Store(int64(d)) }
 
+// Flush waits until the target has received what the clients have sent so far.
+func (r *Relay) Flush(ctx context.Context) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(time.Duration(r.delay.Load())):
+		return nil
+	}
+}
+
 // chunk is data with the time at which the target gets it.
 type chunk struct {
 	data []byte

@@ -13,6 +13,7 @@ spec:
   names:
     categories:
     - mysql
+    - backup
     kind: MySQLBackup
     listKind: MySQLBackupList
     plural: mysqlbackups

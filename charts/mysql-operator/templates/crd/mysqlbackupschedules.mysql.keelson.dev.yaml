@@ -13,6 +13,7 @@ spec:
   names:
     categories:
     - mysql
+    - backup
     kind: MySQLBackupSchedule
     listKind: MySQLBackupScheduleList
     plural: mysqlbackupschedules

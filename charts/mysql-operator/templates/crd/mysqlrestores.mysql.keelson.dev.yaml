@@ -13,6 +13,7 @@ spec:
   names:
     categories:
     - mysql
+    - backup
     kind: MySQLRestore
     listKind: MySQLRestoreList
     plural: mysqlrestores

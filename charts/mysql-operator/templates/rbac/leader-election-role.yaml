@@ -17,6 +17,7 @@ rules:
   - create
   - get
   - update
+  - watch
 - apiGroups:
   - ""
   - events.k8s.io
