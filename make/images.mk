@@ -26,5 +26,7 @@ BASE_IMAGE ?= gcr.io/distroless/static:nonroot
 SCORECARD_IMAGE ?= quay.io/operator-framework/scorecard-test:v1.42.2
 # Unpacks the bundle for the scorecard tests; any image with tar works.
 UNTAR_IMAGE ?= docker.io/library/busybox:1.36.0
+# `operator-sdk run bundle` unpacks its catalog in an image of this name. The development cluster serves BusyBox as it.
+GUNZIP_IMAGE ?= registry.access.redhat.com/ubi9/ubi:9.7
 # Builder and base of the catalog's Dockerfile.
 OPM_IMAGE ?= quay.io/operator-framework/opm:v1.73.0

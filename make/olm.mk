@@ -200,10 +200,11 @@ cluster-olm: $(TOOL_olm) $(TOOL_opm) $(TOOL_grpc-health-probe) ## Install OLM in
 	sed 's|OLM_IMAGE|$(OLM_TEST_IMAGE)|; s|OPM_IMAGE|$(OPM_TEST_IMAGE)|' test/devcluster/olm.yaml | kubectl apply --server-side -f - && \
 	kubectl -n olm rollout status deployment --timeout=300s
 
-.PHONY: cluster-load-scorecard
-cluster-load-scorecard: $(TOOL_operator-sdk)
+.PHONY: cluster-load-sdk
+cluster-load-sdk: $(TOOL_operator-sdk)
 	$(call toolbox,scorecard,$(SCORECARD_IMAGE),scorecard-test=$(dir $(TOOL_operator-sdk))scorecard-test)
 	$(call toolbox,untar,$(UNTAR_IMAGE))
+	$(call toolbox,gunzip,$(GUNZIP_IMAGE))
 
 # OLM_TESTS is a pattern that selects tests by name.
 OLM_TESTS ?= ^TestOLM
@@ -211,6 +212,6 @@ OLM_TESTS ?= ^TestOLM
 .PHONY: test-olm
 test-olm: DEVCLUSTER_NAME = olm
 test-olm: $(TOOL_gotestsum) $(TOOL_operator-sdk) ## Test scorecard, install, upgrades, uninstall and reinstall with a real OLM (root, 20 minutes).
-	E2E_CATALOG_IMAGE='$(CATALOG_IMG)' E2E_BUNDLE_IMAGE='$(BUNDLE_IMAGE)' E2E_NEXT='$(NEXT)' E2E_OPERATOR_SDK='$(TOOL_operator-sdk)' E2E_SHELL_IMAGE='$(UNTAR_IMAGE)' \
-		hack/on-olm '$(DEVCLUSTER_NAME)' bash -euo pipefail -c '$(MAKE) --no-print-directory scorecard; $(call gotest,test-olm,.,-tags e2e$(comma)olm -count=1 -timeout 60m -run "$(OLM_TESTS)" ./test/e2e)'
+	E2E_CATALOG_IMAGE='$(CATALOG_IMG)' E2E_BUNDLE_IMAGE='$(BUNDLE_IMAGE)' E2E_NEXT='$(NEXT)' E2E_OPERATOR_SDK='$(TOOL_operator-sdk)' \
+		hack/on-olm '$(DEVCLUSTER_NAME)' bash -euo pipefail -c '$(MAKE) --no-print-directory scorecard; $(call gotest,test-olm,.,-tags e2e$(comma)olm -count=1 -failfast -timeout 60m -run "$(OLM_TESTS)" ./test/e2e)'
 	@grep -q '"Action":"pass",.*"Test":"TestOLM' $(RESULTS)/test-olm.jsonl || { echo "test-olm: no test has run" >&2; exit 1; }

@@ -53,17 +53,14 @@ func TestOLMBundles(t *testing.T) {
 	}
 	sdk := func(arguments ...string) { t.Helper(); begin(arguments...)() }
 	bundle := func(release string) string { return setting(t, "E2E_BUNDLE_IMAGE") + ":v" + release }
-	run := func(command, release string) []string {
-		return []string{"run", command, bundle(release), "--decompression-image", setting(t, "E2E_SHELL_IMAGE")}
-	}
 
-	sdk(run("bundle", before)...)
+	sdk("run", "bundle", bundle(before))
 	succeeds(t, csv(before))
-	sdk(run("bundle-upgrade", newest.Version)...)
+	sdk("run", "bundle-upgrade", bundle(newest.Version))
 	succeeds(t, csv(newest.Version))
 	// A subtest, so that its clusters are deleted before the CRD.
 	t.Run("an upgrade waits while a cluster is bootstrapping", func(t *testing.T) {
-		upgradeWaits(t, setting(t, "E2E_NEXT"), func(next string) (end func()) { return begin(run("bundle-upgrade", next)...) })
+		upgradeWaits(t, setting(t, "E2E_NEXT"), func(next string) (end func()) { return begin("run", "bundle-upgrade", bundle(next)) })
 	})
 	sdk("cleanup", olmPackage)
 	if err := env.Get(t.Context(), client.ObjectKey{Name: naming.ClusterCRD}, clusterCRD()); !apierrors.IsNotFound(err) {
