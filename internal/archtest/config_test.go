@@ -55,10 +55,13 @@ func TestWebhooksNeverBlock(t *testing.T) {
 				t.Errorf("%v has matchConditions or a namespaceSelector, which OLM does not install", webhook["name"])
 			}
 			for _, rule := range list(t, &unstructured.Unstructured{Object: webhook}, "rules") {
-				// A webhook is named VERB.RESOURCE.GROUP, except for the one that audits all kinds.
+				// A webhook is named VERB.RESOURCE.GROUP, except for those that serve several kinds.
 				name, _ := webhook["name"].(string)
 				want := []any{strings.Split(name, ".")[1]}
-				if name == "audit."+naming.Group {
+				switch name {
+				case "default.backups." + naming.Group:
+					want = []any{"mysqlbackups", "mysqlbackupschedules", "mysqlrestores"}
+				case "audit." + naming.Group:
 					want = []any{"mysqlclusters", "mysqlclusters/scale", "mysqlbackups", "mysqlbackups/scale", "mysqlbackupschedules", "mysqlrestores", "mysqldatabases", "mysqlusers"}
 				}
 				if diff := cmp.Diff(want, rule["resources"]); diff != "" {
