@@ -27,7 +27,7 @@ const platforms = `
 | The CRDs and samples on a Kubernetes 1.30.3 API server | **tested** |
 | cgroup v1 | **tested** |
 | cgroup v2 | *not tested* |
-| OLM 0.46.0 (built from the later commit 992bb09) with opm 1.73.0 and operator-sdk 1.42.2: scorecard, installation, upgrade from 0.2.0 to 0.3.0, removal and reinstallation under load | **tested** |
+| OLM 0.46.0 with opm 1.73.0 and operator-sdk 1.42.2: scorecard, installation, upgrades from 0.2.0 to 0.3.0 to 0.4.0, removal and reinstallation under load | **tested** |
 | OLM v1 | *not tested* |
 | Installation, upgrade and removal with Helm 4.3. Tests only lint the chart and compare it with the manifests | checked manually |
 | Webhook certificates from cert-manager 1.21.1 | checked manually |

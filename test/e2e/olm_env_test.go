@@ -109,8 +109,30 @@ func succeeds(t *testing.T, name string) {
 		if got, want := strings.Join(list, ", "), name+" Succeeded"; got != want {
 			return fmt.Errorf("installed is %q, want %q", got, want)
 		}
-		return settled(t.Context(), name)
+		return errors.Join(settled(t.Context(), name), crdsApplied(t.Context()))
 	})
+}
+
+// crdsApplied returns an error while OLM may still write the CRDs, which stalls requests for their objects and removes
+// the conversion webhook for a moment.
+func crdsApplied(ctx context.Context) error {
+	plans, crd := &unstructured.UnstructuredList{}, &unstructured.Unstructured{}
+	plans.SetAPIVersion(olmGroup)
+	plans.SetKind("InstallPlanList")
+	crd.SetGroupVersionKind(clusterCRD().GroupVersionKind())
+	if err := errors.Join(env.List(ctx, plans, client.InNamespace(naming.OperatorNamespace)),
+		env.Get(ctx, client.ObjectKey{Name: naming.ClusterCRD}, crd)); err != nil {
+		return err
+	}
+	for _, plan := range plans.Items {
+		if phase, _, _ := unstructured.NestedString(plan.Object, "status", "phase"); phase == "Installing" {
+			return fmt.Errorf("InstallPlan %s is not complete", plan.GetName())
+		}
+	}
+	if strategy, _, _ := unstructured.NestedString(crd.Object, "spec", "conversion", "strategy"); strategy != "Webhook" {
+		return fmt.Errorf("the CRD's conversion is %q, want Webhook", strategy)
+	}
+	return nil
 }
 
 // webhookCertificate returns the Secret in which OLM keeps the webhook certificate.
