@@ -65,6 +65,7 @@ test-imports: ## Check import rules, generated pages, the RBAC list, the workflo
 # The vulnerability database is a pinned Go module, so that the check works without access to the hosted one.
 $(VULNDB_DIR)/index/modules.json: $(TOOL_vulndb)
 	@rm -rf $(VULNDB_DIR).new $(VULNDB_DIR)
+	go mod download -C tools/vulndb golang.org/x/vulndb
 	$(TOOL_vulndb) -vulns "$$(go list -C tools/vulndb -m -f '{{.Dir}}' golang.org/x/vulndb)/data/osv" -out $(VULNDB_DIR).new
 	@mv $(VULNDB_DIR).new $(VULNDB_DIR)
 
