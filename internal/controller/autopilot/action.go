@@ -13,21 +13,21 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // carryOut returns the progress of the stored action, given that of the pods, and requests a switchover if it is one.
-func (r *Reconciler) carryOut(ctx context.Context, s *scope, pods advise.Progress) (advise.Progress, error) {
+func (r *Reconciler) carryOut(ctx context.Context, s *scope, pods rules.Progress) (rules.Progress, error) {
 	switch a := s.state.Action; {
-	case a == nil || a.Phase == advise.Verifying:
-		return advise.Progress{}, nil
-	case a.Job == advise.Placement:
+	case a == nil || a.Phase == rules.Verifying:
+		return rules.Progress{}, nil
+	case a.Job == rules.Placement:
 		return r.switchOver(ctx, s, a)
-	case a.Job != advise.ReadReplicas:
+	case a.Job != rules.ReadReplicas:
 		return pods, nil
-	case (a.To > a.From) == (a.Phase == advise.Applying):
+	case (a.To > a.From) == (a.Phase == rules.Applying):
 		return s.awaitReadReplica(s.readReplica(max(a.From, a.To)), a), nil
 	default:
 		return s.awaitRemoval(s.readReplica(max(a.From, a.To))), nil
@@ -50,45 +50,45 @@ func (s *scope) readReplicaStatus(name string) (status mysqlv1.ReadReplicaStatus
 }
 
 // awaitReadReplica waits until a read replica serves. A clone may take hours, but its pod must get a node soon.
-func (s *scope) awaitReadReplica(name string, a *advise.Action) advise.Progress {
+func (s *scope) awaitReadReplica(name string, a *rules.Action) rules.Progress {
 	status, _ := s.readReplicaStatus(name)
 	pod := s.podOf(name)
 	overdue := func(since time.Time) bool { return s.now.Sub(since) >= blockedWindows*s.policy.Window }
 	switch {
 	case status.Serving && pod != nil:
-		return advise.Progress{}
-	case pod == nil && a.Phase == advise.Applying && overdue(a.Start):
-		return advise.Progress{Obstacle: fmt.Sprintf("the pod %s was not created; check the namespace's quota (%s)", name, status.Message)}
+		return rules.Progress{}
+	case pod == nil && a.Phase == rules.Applying && overdue(a.Start):
+		return rules.Progress{Obstacle: fmt.Sprintf("the pod %s was not created; check the namespace's quota (%s)", name, status.Message)}
 	case pod != nil:
 		for _, c := range pod.Status.Conditions {
 			if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && overdue(c.LastTransitionTime.Time) {
-				return advise.Progress{Obstacle: fmt.Sprintf("the pod %s cannot be scheduled: %s", name, c.Message)}
+				return rules.Progress{Obstacle: fmt.Sprintf("the pod %s cannot be scheduled: %s", name, c.Message)}
 			}
 		}
 	}
-	return advise.Progress{Pending: fmt.Sprintf("%s is not serving (%s: %s)", name, status.State, status.Message)}
+	return rules.Progress{Pending: fmt.Sprintf("%s is not serving (%s: %s)", name, status.State, status.Message)}
 }
 
-func (s *scope) awaitRemoval(name string) advise.Progress {
+func (s *scope) awaitRemoval(name string) rules.Progress {
 	if _, listed := s.readReplicaStatus(name); listed || s.podOf(name) != nil {
-		return advise.Progress{Pending: name + " is being removed"}
+		return rules.Progress{Pending: name + " is being removed"}
 	}
-	return advise.Progress{}
+	return rules.Progress{}
 }
 
 // switchOver makes the request that a user would. Its ID comes from the stored action, so it is made only once.
-func (r *Reconciler) switchOver(ctx context.Context, s *scope, a *advise.Action) (advise.Progress, error) {
+func (r *Reconciler) switchOver(ctx context.Context, s *scope, a *rules.Action) (rules.Progress, error) {
 	ha, id := s.cluster.Status.HA, fmt.Sprintf("autopilot-%d", a.Start.Unix())
-	waiting := advise.Progress{Pending: "waiting for the switchover"}
+	waiting := rules.Progress{Pending: "waiting for the switchover"}
 	switch {
 	case ha.Step != "":
 		return waiting, nil
 	case ha.Primary == a.Target:
-		return advise.Progress{}, nil
+		return rules.Progress{}, nil
 	case ha.Primary != a.Source:
-		return advise.Progress{Obstacle: ha.Primary + " became the primary instead"}, nil
+		return rules.Progress{Obstacle: ha.Primary + " became the primary instead"}, nil
 	case ha.Answered == id:
-		return advise.Progress{Obstacle: "the switchover was refused or aborted; see the cluster's events"}, nil
+		return rules.Progress{Obstacle: "the switchover was refused or aborted; see the cluster's events"}, nil
 	case !s.mayRequest(a):
 		return waiting, nil
 	}
@@ -101,8 +101,8 @@ func (r *Reconciler) switchOver(ctx context.Context, s *scope, a *advise.Action)
 	return waiting, nil
 }
 
-func (s *scope) mayRequest(a *advise.Action) bool {
-	return s.policy.Auto && s.policy.Bounds[advise.Placement].Permitted && s.now.Before(a.Deadline) && !s.hasPromoteRequest()
+func (s *scope) mayRequest(a *rules.Action) bool {
+	return s.policy.Auto && s.policy.Bounds[rules.Placement].Permitted && s.now.Before(a.Deadline) && !s.hasPromoteRequest()
 }
 
 // hasPromoteRequest reports whether a request for this cluster is waiting. One by a user must not be replaced.

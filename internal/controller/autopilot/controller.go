@@ -22,7 +22,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/advice"
 	"github.com/keelson-dev/mysql-operator/internal/audit"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -171,7 +171,7 @@ func (r *Reconciler) run(ctx context.Context, cluster *mysqlv1.MySQLCluster) (ti
 	if facts.Action, err = r.carryOut(ctx, s, facts.Pods); err != nil {
 		return 0, err
 	}
-	decision := advise.Propose(facts, s.policy, s.state, s.now)
+	decision := rules.Propose(facts, s.policy, s.state, s.now)
 	findings := advice.Evaluate(advice.Input{Cluster: cluster, Reports: s.reports(), Complete: s.complete(), Now: s.now})
 	if err := r.report(ctx, s, decision, findings); err != nil {
 		return 0, err
@@ -181,7 +181,7 @@ func (r *Reconciler) run(ctx context.Context, cluster *mysqlv1.MySQLCluster) (ti
 }
 
 // interval returns the time until the next step. Outside Auto, nothing depends on a prompt reaction.
-func (s *scope) interval(facts advise.Cluster, d advise.Decision) time.Duration {
+func (s *scope) interval(facts rules.Cluster, d rules.Decision) time.Duration {
 	const looksInAuto, looksOtherwise = 5, 2
 	wait := s.policy.Window / looksOtherwise
 	if s.policy.Auto {
@@ -190,7 +190,7 @@ func (s *scope) interval(facts advise.Cluster, d advise.Decision) time.Duration 
 	switch a := d.State.Action; {
 	case d.Started || d.Reverting || s.changing:
 		return stepInterval
-	case facts.Pods.Pending != "" || a != nil && a.Phase != advise.Verifying:
+	case facts.Pods.Pending != "" || a != nil && a.Phase != rules.Verifying:
 		return min(wait, waitInterval)
 	case a != nil:
 		return min(wait, max(a.Deadline.Sub(s.now), stepInterval))

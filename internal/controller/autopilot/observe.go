@@ -16,7 +16,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/advice"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/revision"
@@ -31,8 +31,8 @@ type scope struct {
 	now time.Time
 	// goal is the revision that the pods have or are being updated to. The applied values are relative to it.
 	goal   revision.Revision
-	policy advise.Policy
-	state  advise.State
+	policy rules.Policy
+	state  rules.State
 	// instances holds the members and read replicas that have a pod, with the primary last.
 	instances []*instance
 	// changing is true if a pod is being changed.
@@ -60,7 +60,7 @@ func newScope(c *mysqlv1.MySQLCluster, now time.Time) *scope {
 	}
 	s.state = readState(s.stored(), c.Spec.ReadReplicas, s.goal.Spec.Resources)
 	s.policy = readPolicy(s.goal.Apply(c), s.state)
-	s.state = advise.Bounded(s.state, s.policy)
+	s.state = rules.Bounded(s.state, s.policy)
 	return s
 }
 
@@ -128,21 +128,21 @@ func (s *scope) reports() []signals.Report {
 }
 
 // facts returns the input of the rules, except the progress.
-func (s *scope) facts() advise.Cluster {
+func (s *scope) facts() rules.Cluster {
 	// A volume at 80% is reported as almost full, and may be expanded.
 	const usableShare = 0.8
-	c := advise.Cluster{Busy: s.busy(), PrimarySince: primarySince(s.cluster)}
+	c := rules.Cluster{Busy: s.busy(), PrimarySince: primarySince(s.cluster)}
 	for _, i := range s.instances {
 		name, volume := i.pod.Name, i.observed.Snapshot.GetVolume()
 		report := ptr.Deref(i.report, signals.Report{})
-		c.Instances = append(c.Instances, advise.Instance{
+		c.Instances = append(c.Instances, rules.Instance{
 			Name: name, Node: i.pod.Spec.NodeName,
 			Primary: name == s.cluster.Status.HA.Primary,
 			InSync: slices.ContainsFunc(s.cluster.Status.Instances, func(m mysqlv1.InstanceStatus) bool {
 				return m.Name == name && m.InSync && m.Ready
 			}),
 			ServesReads:   i.pod.Labels[naming.LabelTraffic] == naming.TrafficRO,
-			Newest:        name == s.readReplica(s.state.Value(s.policy, advise.ReadReplicas)),
+			Newest:        name == s.readReplica(s.state.Value(s.policy, rules.ReadReplicas)),
 			OutOfMemoryAt: s.outOfMemoryAt(i),
 			SpareBytes:    int64(usableShare*float64(volume.GetSizeBytes())) - volume.GetUsedBytes(),
 			Samples:       report.Samples, Summaries: report.Summaries,

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resize"
@@ -40,19 +40,19 @@ const (
 
 // resizes reports whether the applied values include a size.
 func (s *scope) resizes() bool {
-	return s.state.Applied[advise.CPU] > 0 || s.state.Applied[advise.Memory] > 0
+	return s.state.Applied[rules.CPU] > 0 || s.state.Applied[rules.Memory] > 0
 }
 
 // mark returns the annotation of a pod that has the applied values. It changes with every rollout, because one that is
 // rolled back leaves the pod with the same revision but without these values.
 func (s *scope) mark() string {
 	applied := s.state.Applied
-	if !s.resizes() && applied[advise.Tuning] == 0 {
+	if !s.resizes() && applied[rules.Tuning] == 0 {
 		return ""
 	}
 	retry := ptr.Deref(s.cluster.Status.Rollout, mysqlv1.RolloutStatus{}).RestartRequest
 	sum := sha256.Sum256(fmt.Appendln(nil, s.cluster.Generation, s.goal.Name, retry,
-		applied[advise.CPU], applied[advise.Memory], s.state.Headroom, applied[advise.Tuning]))
+		applied[rules.CPU], applied[rules.Memory], s.state.Headroom, applied[rules.Tuning]))
 	const enough = 8 // bytes; it only has to distinguish the values of one cluster
 	if s.resizes() {
 		return fmt.Sprintf("%s%x", markResized, sum[:enough])
@@ -61,8 +61,8 @@ func (s *scope) mark() string {
 }
 
 // converge takes the next step toward the applied values, on one running instance at a time and on the primary last.
-func (r *Reconciler) converge(ctx context.Context, s *scope) (advise.Progress, error) {
-	var total advise.Progress
+func (r *Reconciler) converge(ctx context.Context, s *scope) (rules.Progress, error) {
+	var total rules.Progress
 	for _, i := range s.instances {
 		if i.pod.Annotations[naming.AnnotationAutopilot] == s.mark() {
 			continue
@@ -72,11 +72,11 @@ func (r *Reconciler) converge(ctx context.Context, s *scope) (advise.Progress, e
 		case err != nil:
 			return total, fmt.Errorf("change %s: %w", i.pod.Name, err)
 		case p.Obstacle != "" && s.applying():
-			return advise.Progress{Obstacle: i.pod.Name + ": " + p.Obstacle}, nil
+			return rules.Progress{Obstacle: i.pod.Name + ": " + p.Obstacle}, nil
 		case p.Obstacle != "":
 			total.Obstacle = cmp.Or(total.Obstacle, i.pod.Name+": "+p.Obstacle)
 		case s.changing:
-			return advise.Progress{Pending: i.pod.Name + ": " + p.Pending}, nil
+			return rules.Progress{Pending: i.pod.Name + ": " + p.Pending}, nil
 		case p.Pending != "" && !i.readReplica:
 			total.Pending = i.pod.Name + ": " + p.Pending
 		}
@@ -87,16 +87,16 @@ func (r *Reconciler) converge(ctx context.Context, s *scope) (advise.Progress, e
 // applying reports whether an action that changes the pods is being applied.
 func (s *scope) applying() bool {
 	a := s.state.Action
-	return a != nil && a.Phase == advise.Applying && a.Job != advise.ReadReplicas && a.Job != advise.Placement
+	return a != nil && a.Phase == rules.Applying && a.Job != rules.ReadReplicas && a.Job != rules.Placement
 }
 
 // convergePod takes one step for one pod. It sets s.changing if the other pods must wait for this one.
-func (r *Reconciler) convergePod(ctx context.Context, s *scope, i *instance) (advise.Progress, error) {
+func (r *Reconciler) convergePod(ctx context.Context, s *scope, i *instance) (rules.Progress, error) {
 	if !s.hasGoal(i.pod) || i.pod.Status.Phase != corev1.PodRunning {
-		return advise.Progress{Pending: "the pod is being created or updated"}, nil
+		return rules.Progress{Pending: "the pod is being created or updated"}, nil
 	}
 	if i.running() && s.disrupted() {
-		return advise.Progress{Pending: "another instance is being updated, or the primary is changing"}, nil
+		return rules.Progress{Pending: "another instance is being updated, or the primary is changing"}, nil
 	}
 	// The pod is marked first, so that a change that is only partly applied is undone too. A pod that the autopilot has
 	// never resized keeps its resources, which a mutating webhook may have set.
@@ -106,7 +106,7 @@ func (r *Reconciler) convergePod(ctx context.Context, s *scope, i *instance) (ad
 		mark, target = markResized+markChanging, resize.Target(i.pod, effectiveResources(s.goal.Spec.Resources, s.state))
 	}
 	if err := r.annotate(ctx, i.pod, mark); err != nil {
-		return advise.Progress{}, err
+		return rules.Progress{}, err
 	}
 	var step resize.Step
 	if resizing {
@@ -119,34 +119,34 @@ func (r *Reconciler) convergePod(ctx context.Context, s *scope, i *instance) (ad
 }
 
 // changeRunning takes a step, and marks the pod once it has the applied values.
-func (r *Reconciler) changeRunning(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements, step resize.Step) (advise.Progress, error) {
-	if a := s.state.Action; a != nil && a.Reason == advise.OutOfMemory {
+func (r *Reconciler) changeRunning(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements, step resize.Step) (rules.Progress, error) {
+	if a := s.state.Action; a != nil && a.Reason == rules.OutOfMemory {
 		step.ServerFirst = true // an instance that has not been given a size sizes its pool for the new limit
 	}
 	p, err := r.take(ctx, s, i, target, step)
-	if s.changing = p.Pending != ""; err != nil || p != (advise.Progress{}) {
+	if s.changing = p.Pending != ""; err != nil || p != (rules.Progress{}) {
 		return p, err
 	}
 	return p, r.annotate(ctx, i.pod, s.mark())
 }
 
 // enlargeStopped raises the size of a pod whose mysqld is down, because too little memory may be the cause.
-func (r *Reconciler) enlargeStopped(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, step resize.Step) (advise.Progress, error) {
+func (r *Reconciler) enlargeStopped(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, step resize.Step) (rules.Progress, error) {
 	if step.Action == resize.ActionPatch && !step.ServerFirst {
 		return r.resizePod(ctx, pod, target)
 	}
-	return advise.Progress{Pending: "mysqld is not running or is unreachable"}, nil
+	return rules.Progress{Pending: "mysqld is not running or is unreachable"}, nil
 }
 
 // take performs a step. The limit rises before the buffer pool, and falls after it.
-func (r *Reconciler) take(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements, step resize.Step) (advise.Progress, error) {
+func (r *Reconciler) take(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements, step resize.Step) (rules.Progress, error) {
 	switch step.Action {
 	case resize.ActionNone:
 		return r.applySettings(ctx, s, i, target)
 	case resize.ActionWait:
-		return advise.Progress{Pending: step.Message}, nil
+		return rules.Progress{Pending: step.Message}, nil
 	case resize.ActionRestart:
-		return advise.Progress{Obstacle: step.Message}, nil
+		return rules.Progress{Obstacle: step.Message}, nil
 	case resize.ActionPatch:
 	}
 	if step.ServerFirst {
@@ -154,7 +154,7 @@ func (r *Reconciler) take(ctx context.Context, s *scope, i *instance, target cor
 		if p, err := r.resizePod(ctx, i.pod, target, client.DryRunAll); err != nil || p.Obstacle != "" {
 			return p, err
 		}
-		if p, err := r.applySettings(ctx, s, i, target); err != nil || p != (advise.Progress{}) {
+		if p, err := r.applySettings(ctx, s, i, target); err != nil || p != (rules.Progress{}) {
 			return p, err
 		}
 	}
@@ -163,7 +163,7 @@ func (r *Reconciler) take(ctx context.Context, s *scope, i *instance, target cor
 }
 
 // resizePod fails with a conflict if the pod has changed, because a rollout may have taken it over.
-func (r *Reconciler) resizePod(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, options ...client.SubResourcePatchOption) (advise.Progress, error) {
+func (r *Reconciler) resizePod(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, options ...client.SubResourcePatchOption) (rules.Progress, error) {
 	resized := pod.DeepCopy()
 	for n := range resized.Spec.Containers {
 		if c := &resized.Spec.Containers[n]; c.Name == naming.ContainerMySQL {
@@ -174,37 +174,37 @@ func (r *Reconciler) resizePod(ctx context.Context, pod *corev1.Pod, target core
 	err := r.Client.SubResource("resize").Patch(ctx, resized, patch, append(options, client.FieldOwner(naming.OwnerAutopilot))...)
 	switch {
 	case err == nil:
-		return advise.Progress{Pending: "resizing the pod"}, nil
+		return rules.Progress{Pending: "resizing the pod"}, nil
 	case apierrors.IsInvalid(err), apierrors.IsForbidden(err), apierrors.IsNotFound(err), apierrors.IsBadRequest(err):
-		return advise.Progress{Obstacle: "Kubernetes refused to resize the pod: " + err.Error()}, nil
+		return rules.Progress{Obstacle: "Kubernetes refused to resize the pod: " + err.Error()}, nil
 	}
-	return advise.Progress{}, fmt.Errorf("resize pod: %w", err)
+	return rules.Progress{}, fmt.Errorf("resize pod: %w", err)
 }
 
 // applySettings sends the settings of the pod's revision together with the applied ones, and sizes mysqld for target.
-func (r *Reconciler) applySettings(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements) (advise.Progress, error) {
+func (r *Reconciler) applySettings(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements) (rules.Progress, error) {
 	effective, config := s.goal.Apply(s.cluster), map[string]string{}
 	maps.Copy(config, appliedSettings(s.state))
 	maps.Copy(config, effective.Spec.MySQL.Config)
 	effective.Spec.MySQL.Config = config
 	text, err := resources.SettingsFile(effective)
 	if err != nil {
-		return advise.Progress{}, err
+		return rules.Progress{}, err
 	}
 	request := &wire.SettingsRequest{Settings: string(text), MemoryBytes: resize.Memory(target) - s.state.Headroom}
 	reply, err := r.Instances.ApplySettings(ctx, i.key, request)
 	if err != nil {
 		// The action's deadline must be able to pass, so this is not an error of the reconcile.
-		return advise.Progress{Pending: "the instance did not answer: " + err.Error()}, nil //nolint:nilerr // see above
+		return rules.Progress{Pending: "the instance did not answer: " + err.Error()}, nil //nolint:nilerr // see above
 	}
 	switch reply.GetState() {
 	case wire.SettingsState_SETTINGS_STATE_APPLIED:
-		return advise.Progress{}, nil
+		return rules.Progress{}, nil
 	case wire.SettingsState_SETTINGS_STATE_IN_PROGRESS:
-		return advise.Progress{Pending: cmp.Or(reply.GetMessage(), "waiting for mysqld")}, nil
+		return rules.Progress{Pending: cmp.Or(reply.GetMessage(), "waiting for mysqld")}, nil
 	case wire.SettingsState_SETTINGS_STATE_NEEDS_RESTART, wire.SettingsState_SETTINGS_STATE_REFUSED:
 	}
-	return advise.Progress{Obstacle: "the settings cannot be applied without a restart: " + reply.GetMessage()}, nil
+	return rules.Progress{Obstacle: "the settings cannot be applied without a restart: " + reply.GetMessage()}, nil
 }
 
 // annotate sets a pod's mark, or removes it if it is empty, and updates pod.

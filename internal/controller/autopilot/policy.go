@@ -10,7 +10,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/advice"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resize"
@@ -26,31 +26,31 @@ const (
 )
 
 // resourceOf maps the jobs that resize pods to their resource.
-func resourceOf() map[advise.Job]corev1.ResourceName {
-	return map[advise.Job]corev1.ResourceName{advise.CPU: corev1.ResourceCPU, advise.Memory: corev1.ResourceMemory}
+func resourceOf() map[rules.Job]corev1.ResourceName {
+	return map[rules.Job]corev1.ResourceName{rules.CPU: corev1.ResourceCPU, rules.Memory: corev1.ResourceMemory}
 }
 
 // readPolicy returns what a spec permits. The state is needed because the default redo log depends on the memory.
-func readPolicy(c *mysqlv1.MySQLCluster, state advise.State) advise.Policy {
+func readPolicy(c *mysqlv1.MySQLCluster, state rules.State) rules.Policy {
 	a, config := c.Spec.Autopilot, mycnf.Merge(c.Spec.MySQL.Config, c.Spec.MySQL.MyCnf)
-	p := advise.Policy{
+	p := rules.Policy{
 		Window: advice.Settings(c).Window,
 		Off:    a.Mode == mysqlv1.AutopilotOff,
 		Auto:   a.Mode == mysqlv1.AutopilotAuto,
-		Bounds: map[advise.Job]advise.Bounds{
-			advise.ReadReplicas: {Floor: int64(c.Spec.ReadReplicas), Max: naming.MaxReadReplicas},
-			advise.Placement:    {Permitted: a.Placement != nil},
+		Bounds: map[rules.Job]rules.Bounds{
+			rules.ReadReplicas: {Floor: int64(c.Spec.ReadReplicas), Max: naming.MaxReadReplicas},
+			rules.Placement:    {Permitted: a.Placement != nil},
 		},
 	}
 	if a.Reads != nil {
-		p.Bounds[advise.ReadReplicas] = advise.Bounds{Floor: int64(c.Spec.ReadReplicas), Max: int64(a.Reads.MaxReplicas), Permitted: true}
+		p.Bounds[rules.ReadReplicas] = rules.Bounds{Floor: int64(c.Spec.ReadReplicas), Max: int64(a.Reads.MaxReplicas), Permitted: true}
 	}
 	var most mysqlv1.AutopilotResourceBounds
 	if a.Resources != nil {
 		most = a.Resources.Max
 	}
-	p.Bounds[advise.CPU] = resourceBounds(c.Spec.Resources, corev1.ResourceCPU, most.CPU)
-	p.Bounds[advise.Memory] = resourceBounds(c.Spec.Resources, corev1.ResourceMemory, most.Memory)
+	p.Bounds[rules.CPU] = resourceBounds(c.Spec.Resources, corev1.ResourceCPU, most.CPU)
+	p.Bounds[rules.Memory] = resourceBounds(c.Spec.Resources, corev1.ResourceMemory, most.Memory)
 	request, found := c.Spec.Resources.Requests[corev1.ResourceCPU]
 	if !found {
 		request = c.Spec.Resources.Limits[corev1.ResourceCPU]
@@ -60,9 +60,9 @@ func readPolicy(c *mysqlv1.MySQLCluster, state advise.State) advise.Policy {
 
 	// Without bounds the job neither acts nor recommends: a value that the user has set is never tuned.
 	if _, set := mycnf.Value(config, keyRedoLog); !set {
-		bounded, volume := advise.Bounded(state, p), c.Spec.Storage.Size.Value()
-		p.Bounds[advise.Tuning] = advise.Bounds{
-			Floor:     mycnf.DefaultRedoCapacity(bounded.Value(p, advise.Memory)-bounded.Headroom, volume),
+		bounded, volume := rules.Bounded(state, p), c.Spec.Storage.Size.Value()
+		p.Bounds[rules.Tuning] = rules.Bounds{
+			Floor:     mycnf.DefaultRedoCapacity(bounded.Value(p, rules.Memory)-bounded.Headroom, volume),
 			Max:       min(maxRedoLog, volume/redoLogShare/miB*miB),
 			Permitted: a.Tuning != nil,
 		}
@@ -70,16 +70,16 @@ func readPolicy(c *mysqlv1.MySQLCluster, state advise.State) advise.Policy {
 	return p
 }
 
-func resourceBounds(spec corev1.ResourceRequirements, name corev1.ResourceName, most *resource.Quantity) advise.Bounds {
+func resourceBounds(spec corev1.ResourceRequirements, name corev1.ResourceName, most *resource.Quantity) rules.Bounds {
 	floor := resize.Size(spec, name)
 	if most == nil || floor == 0 {
-		return advise.Bounds{Floor: floor, Max: math.MaxInt64}
+		return rules.Bounds{Floor: floor, Max: math.MaxInt64}
 	}
-	return advise.Bounds{Floor: floor, Max: resize.Amount(name, *most), Permitted: true}
+	return rules.Bounds{Floor: floor, Max: resize.Amount(name, *most), Permitted: true}
 }
 
 // effectiveResources returns spec.resources with the applied sizes.
-func effectiveResources(spec corev1.ResourceRequirements, state advise.State) corev1.ResourceRequirements {
+func effectiveResources(spec corev1.ResourceRequirements, state rules.State) corev1.ResourceRequirements {
 	for job, name := range resourceOf() {
 		if size, applied := state.Applied[job]; applied {
 			spec = resize.Scale(spec, name, size)

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -18,7 +18,7 @@ import (
 
 // recommendations converts the rules' recommendations. One that is stored keeps its evidence, which would otherwise
 // cause a write at every look.
-func (s *scope) recommendations(list []advise.Recommendation) []mysqlv1.AutopilotRecommendation {
+func (s *scope) recommendations(list []rules.Recommendation) []mysqlv1.AutopilotRecommendation {
 	var out []mysqlv1.AutopilotRecommendation
 	stored := s.stored().Recommendations
 	for _, r := range list {
@@ -42,7 +42,7 @@ func sameAs(a mysqlv1.AutopilotRecommendation) func(mysqlv1.AutopilotRecommendat
 }
 
 // patch returns the merge patch that applies a recommendation, or "".
-func (s *scope) patch(r advise.Recommendation) string {
+func (s *scope) patch(r rules.Recommendation) string {
 	name, resizes := resourceOf()[r.Job]
 	switch {
 	case r.Target != "":
@@ -50,7 +50,7 @@ func (s *scope) patch(r advise.Recommendation) string {
 		return nested(s.promoteRequest(id, r.Target), "metadata", "annotations", naming.AnnotationPromote)
 	case r.To == 0:
 		return ""
-	case r.Job == advise.Tuning:
+	case r.Job == rules.Tuning:
 		return nested(mycnf.FormatSize(r.To), "spec", "mysql", "config", keyRedoLog)
 	case resizes && r.RaiseBound:
 		return nested(r.Job.Format(r.To), "spec", "autopilot", "resources", "max", string(name))

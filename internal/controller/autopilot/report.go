@@ -16,7 +16,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/advice"
 	"github.com/keelson-dev/mysql-operator/internal/audit"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
@@ -27,7 +27,7 @@ import (
 const maxListed = 10
 
 // report stores a decision if it changes the status, by compare-and-swap, and only then announces it.
-func (r *Reconciler) report(ctx context.Context, s *scope, d advise.Decision, found advice.Result) error {
+func (r *Reconciler) report(ctx context.Context, s *scope, d rules.Decision, found advice.Result) error {
 	updated := s.cluster.DeepCopy()
 	updated.Status.Autopilot = s.status(d, found)
 	s.setCondition(updated, found.Condition)
@@ -45,7 +45,7 @@ func (r *Reconciler) report(ctx context.Context, s *scope, d advise.Decision, fo
 }
 
 // status returns status.autopilot, which is nil while there is nothing to say.
-func (s *scope) status(d advise.Decision, found advice.Result) *mysqlv1.AutopilotStatus {
+func (s *scope) status(d rules.Decision, found advice.Result) *mysqlv1.AutopilotStatus {
 	out := s.stateStatus(d.State)
 	out.GuardStopped = found.GuardStopped
 	out.Recommendations = append(s.recommendations(d.Recommendations), found.Recommendations...)
@@ -98,10 +98,10 @@ func (s *scope) metricsName() metrics.Cluster {
 	return metrics.Cluster{Namespace: s.cluster.Namespace, Name: s.cluster.Name}
 }
 
-func (r *Reconciler) export(s *scope, d advise.Decision, found advice.Result) {
+func (r *Reconciler) export(s *scope, d rules.Decision, found advice.Result) {
 	state := metrics.AutopilotState{AtBound: map[string]bool{}, GuardStopped: found.GuardStopped, PerformanceAbnormal: found.Abnormal}
 	var acting []string
-	for _, job := range advise.Jobs() {
+	for _, job := range rules.Jobs() {
 		state.AtBound[string(job)] = slices.Contains(d.AtBound, job)
 		acting = append(acting, string(job))
 	}
@@ -110,14 +110,14 @@ func (r *Reconciler) export(s *scope, d advise.Decision, found advice.Result) {
 		return // most clusters never act, and need none of these series
 	}
 	for _, job := range append(acting, string(mysqlv1.JobGuard)) {
-		for _, result := range []advise.Result{advise.Kept, advise.Reverted, advise.Inconclusive, advise.Failed} {
+		for _, result := range []rules.Result{rules.Kept, rules.Reverted, rules.Inconclusive, rules.Failed} {
 			r.Metrics.Actions(s.metricsName(), job, string(result))
 		}
 	}
 }
 
 // announceActions records an event and an audit record for each step of an action.
-func (r *Reconciler) announceActions(s *scope, d advise.Decision, kills []mysqlv1.AutopilotRecord) {
+func (r *Reconciler) announceActions(s *scope, d rules.Decision, kills []mysqlv1.AutopilotRecord) {
 	announce := func(e events.Event, c mysqlv1.AutopilotChange) {
 		r.Events.Publish(s.cluster, []events.Event{e})
 		action := audit.Action{

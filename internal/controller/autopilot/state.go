@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/resize"
@@ -30,33 +30,33 @@ const (
 )
 
 // readState converts the status. It drops each applied value whose field in the spec has been edited.
-func readState(stored mysqlv1.AutopilotStatus, readReplicas int32, resources corev1.ResourceRequirements) advise.State {
-	s := advise.State{
+func readState(stored mysqlv1.AutopilotStatus, readReplicas int32, resources corev1.ResourceRequirements) rules.State {
+	s := rules.State{
 		Applied: readApplied(stored, readReplicas, resources), Action: readAction(stored.Action),
-		CooldownUntil: map[advise.Job]time.Time{}, LastAction: map[advise.Job]time.Time{}, Last: map[advise.Job]advise.Record{},
+		CooldownUntil: map[rules.Job]time.Time{}, LastAction: map[rules.Job]time.Time{}, Last: map[rules.Job]rules.Record{},
 	}
 	if headroom := stored.Applied.MemoryHeadroom; headroom != nil {
 		s.Headroom = headroom.Value()
 	}
 	for job, t := range stored.CooldownUntil {
-		s.CooldownUntil[advise.Job(job)] = t.Time
+		s.CooldownUntil[rules.Job(job)] = t.Time
 	}
 	for job, t := range stored.LastActionTime {
-		s.LastAction[advise.Job(job)] = t.Time
+		s.LastAction[rules.Job(job)] = t.Time
 	}
 	for _, r := range stored.History {
-		s.Last[advise.Job(r.Job)] = advise.Record{Change: readChange(r.AutopilotChange), Result: advise.Result(r.Result), Time: r.Time.Time}
+		s.Last[rules.Job(r.Job)] = rules.Record{Change: readChange(r.AutopilotChange), Result: rules.Result(r.Result), Time: r.Time.Time}
 	}
 	for _, r := range stored.Recommendations {
-		s.Recommended = append(s.Recommended, advise.Reason(r.Reason))
+		s.Recommended = append(s.Recommended, rules.Reason(r.Reason))
 	}
 	return s
 }
 
-func readApplied(stored mysqlv1.AutopilotStatus, readReplicas int32, resources corev1.ResourceRequirements) map[advise.Job]int64 {
-	applied := map[advise.Job]int64{}
+func readApplied(stored mysqlv1.AutopilotStatus, readReplicas int32, resources corev1.ResourceRequirements) map[rules.Job]int64 {
+	applied := map[rules.Job]int64{}
 	if count := stored.Applied.ReadReplicas; count != nil && ptr.Deref(stored.Basis.ReadReplicas, 0) == readReplicas {
-		applied[advise.ReadReplicas] = int64(*count)
+		applied[rules.ReadReplicas] = int64(*count)
 	}
 	for job, name := range resourceOf() {
 		size := resize.Size(stored.Applied.Resources, name)
@@ -65,41 +65,41 @@ func readApplied(stored mysqlv1.AutopilotStatus, readReplicas int32, resources c
 		}
 	}
 	if bytes, ok := mycnf.ParseNumber(stored.Applied.Settings[keyRedoLog]); ok {
-		applied[advise.Tuning] = bytes
+		applied[rules.Tuning] = bytes
 	}
 	return applied
 }
 
-func readAction(a *mysqlv1.AutopilotAction) *advise.Action {
+func readAction(a *mysqlv1.AutopilotAction) *rules.Action {
 	if a == nil {
 		return nil
 	}
 	traffic, _ := strconv.ParseFloat(a.Before[beforeTraffic], 64)
 	cost, _ := strconv.ParseFloat(a.Before[beforeCost], 64)
-	return &advise.Action{
-		Change: readChange(a.AutopilotChange), Phase: advise.Phase(a.Phase), Deadline: a.Deadline.Time,
-		Before: advise.Measurement{Instance: a.Before[beforeInstance], Traffic: traffic, Cost: cost},
+	return &rules.Action{
+		Change: readChange(a.AutopilotChange), Phase: rules.Phase(a.Phase), Deadline: a.Deadline.Time,
+		Before: rules.Measurement{Instance: a.Before[beforeInstance], Traffic: traffic, Cost: cost},
 	}
 }
 
-func readChange(c mysqlv1.AutopilotChange) advise.Change {
-	out := advise.Change{
-		Job: advise.Job(c.Job), Reason: advise.Reason(c.Reason), Evidence: c.Evidence, Start: c.StartTime.Time, Message: c.Message,
+func readChange(c mysqlv1.AutopilotChange) rules.Change {
+	out := rules.Change{
+		Job: rules.Job(c.Job), Reason: rules.Reason(c.Reason), Evidence: c.Evidence, Start: c.StartTime.Time, Message: c.Message,
 	}
-	if out.Job == advise.Placement {
+	if out.Job == rules.Placement {
 		out.Source, out.Target = c.From, c.To
 	} else {
-		out.From, out.To = advise.ParseValue(c.From), advise.ParseValue(c.To)
+		out.From, out.To = rules.ParseValue(c.From), rules.ParseValue(c.To)
 	}
 	return out
 }
 
 // stateStatus converts a state to the status, without the recommendations and the history.
-func (s *scope) stateStatus(state advise.State) mysqlv1.AutopilotStatus {
+func (s *scope) stateStatus(state rules.State) mysqlv1.AutopilotStatus {
 	out := mysqlv1.AutopilotStatus{
 		Action: actionStatus(state.Action), CooldownUntil: map[string]metav1.Time{}, LastActionTime: map[string]metav1.MicroTime{},
 	}
-	if count, applied := state.Applied[advise.ReadReplicas]; applied {
+	if count, applied := state.Applied[rules.ReadReplicas]; applied {
 		out.Applied.ReadReplicas, out.Basis.ReadReplicas = new(int32(count)), new(s.cluster.Spec.ReadReplicas) //nolint:gosec // at most 8
 	}
 	var resized []corev1.ResourceName
@@ -123,21 +123,21 @@ func (s *scope) stateStatus(state advise.State) mysqlv1.AutopilotStatus {
 	return out
 }
 
-func appliedSettings(state advise.State) map[string]string {
-	if bytes, applied := state.Applied[advise.Tuning]; applied {
+func appliedSettings(state rules.State) map[string]string {
+	if bytes, applied := state.Applied[rules.Tuning]; applied {
 		return map[string]string{keyRedoLog: mycnf.FormatSize(bytes)}
 	}
 	return nil
 }
 
-func actionStatus(a *advise.Action) *mysqlv1.AutopilotAction {
+func actionStatus(a *rules.Action) *mysqlv1.AutopilotAction {
 	if a == nil {
 		return nil
 	}
 	out := &mysqlv1.AutopilotAction{
 		AutopilotChange: changeStatus(a.Change), Phase: mysqlv1.AutopilotPhase(a.Phase), Deadline: metav1.NewTime(a.Deadline),
 	}
-	if a.Before != (advise.Measurement{}) {
+	if a.Before != (rules.Measurement{}) {
 		const digits = 6
 		out.Before = map[string]string{
 			beforeInstance: a.Before.Instance,
@@ -148,7 +148,7 @@ func actionStatus(a *advise.Action) *mysqlv1.AutopilotAction {
 	return out
 }
 
-func changeStatus(c advise.Change) mysqlv1.AutopilotChange {
+func changeStatus(c rules.Change) mysqlv1.AutopilotChange {
 	from, to := c.Values()
 	return mysqlv1.AutopilotChange{
 		Job: mysqlv1.AutopilotJob(c.Job), Reason: string(c.Reason), From: from, To: to, StartTime: metav1.NewTime(c.Start),
@@ -156,7 +156,7 @@ func changeStatus(c advise.Change) mysqlv1.AutopilotChange {
 	}
 }
 
-func recordStatus(r *advise.Record) mysqlv1.AutopilotRecord {
+func recordStatus(r *rules.Record) mysqlv1.AutopilotRecord {
 	return mysqlv1.AutopilotRecord{
 		AutopilotChange: changeStatus(r.Change), Result: mysqlv1.AutopilotResult(r.Result), Time: metav1.NewTime(r.Time),
 	}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package advise_test
+package rules_test
 
 import (
 	"encoding/csv"
@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/signals"
 )
 
@@ -22,21 +22,21 @@ import (
 func TestRecordedSignalsLeadToTheScenariosActions(t *testing.T) {
 	for name, test := range map[string]struct {
 		cpuRequest float64
-		bounds     map[advise.Job]advise.Bounds
+		bounds     map[rules.Job]rules.Bounds
 		history    []string
 	}{
-		"main": {0.05, map[advise.Job]advise.Bounds{
-			advise.CPU:          {Floor: 50, Max: 1000},
-			advise.Memory:       {Floor: 512 * mi, Max: 768 * mi, Permitted: true},
-			advise.ReadReplicas: {Max: 1, Permitted: true},
+		"main": {0.05, map[rules.Job]rules.Bounds{
+			rules.CPU:          {Floor: 50, Max: 1000},
+			rules.Memory:       {Floor: 512 * mi, Max: 768 * mi, Permitted: true},
+			rules.ReadReplicas: {Max: 1, Permitted: true},
 		}, []string{"BufferPoolMisses 512Mi 768Mi Kept", "HighReadLoad 0 1 Kept"}},
-		"cpu": {0.25, map[advise.Job]advise.Bounds{advise.CPU: {Floor: 250, Max: 330, Permitted: true}}, []string{"HighCPUUse 250m 330m Kept"}},
+		"cpu": {0.25, map[rules.Job]rules.Bounds{rules.CPU: {Floor: 250, Max: 330, Permitted: true}}, []string{"HighCPUUse 250m 330m Kept"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld()
-			w.policy = advise.Policy{Window: 10 * time.Second, Auto: true, CPURequest: test.cpuRequest, Bounds: test.bounds}
+			w.policy = rules.Policy{Window: 10 * time.Second, Auto: true, CPURequest: test.cpuRequest, Bounds: test.bounds}
 			recorded, end := readRecording(t, name, w.now)
-			w.adjust = func(c *advise.Cluster) { replay(w, c, recorded) }
+			w.adjust = func(c *rules.Cluster) { replay(w, c, recorded) }
 			for ; w.now.Before(end); w.now = w.now.Add(2 * time.Second) {
 				w.decide()
 			}
@@ -46,18 +46,18 @@ func TestRecordedSignalsLeadToTheScenariosActions(t *testing.T) {
 }
 
 // replay presents the samples up to now. A read replica exists while it is wanted, and serves once it has had a client.
-func replay(w *world, c *advise.Cluster, recorded map[string][]signals.Sample) {
+func replay(w *world, c *rules.Cluster, recorded map[string][]signals.Sample) {
 	c.Instances = nil
 	for _, name := range slices.Sorted(maps.Keys(recorded)) {
 		samples := recorded[name]
 		if n := slices.IndexFunc(samples, func(s signals.Sample) bool { return s.Time.After(w.now) }); n >= 0 {
 			samples = samples[:n]
 		}
-		i := advise.Instance{Name: name, Node: name, Samples: samples, SpareBytes: 1024 * mi, Newest: strings.HasPrefix(name, "read")}
+		i := rules.Instance{Name: name, Node: name, Samples: samples, SpareBytes: 1024 * mi, Newest: strings.HasPrefix(name, "read")}
 		i.Primary = len(samples) > 0 && samples[len(samples)-1].Primary
 		i.InSync, i.ServesReads = !i.Newest, !i.Primary
 		switch {
-		case i.Newest && w.value(advise.ReadReplicas) == 0:
+		case i.Newest && w.value(rules.ReadReplicas) == 0:
 		case i.Newest && signals.Merge(samples).Statements == 0:
 			c.Action.Pending = "cloning"
 		default:

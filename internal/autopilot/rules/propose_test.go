@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package advise_test
+package rules_test
 
 import (
 	"slices"
@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/signals"
 )
 
@@ -29,7 +29,7 @@ func (w *world) expect(t *testing.T, history ...string) {
 	}
 }
 
-func (w *world) expectRecommendation(t *testing.T, reason advise.Reason, text string) advise.Recommendation {
+func (w *world) expectRecommendation(t *testing.T, reason rules.Reason, text string) rules.Recommendation {
 	t.Helper()
 	if list := w.last.Recommendations; len(list) != 1 || list[0].Reason != reason || !strings.Contains(list[0].Message, text) {
 		t.Fatalf("recommendations %+v, want only %s with %q", list, reason, text)
@@ -69,7 +69,7 @@ func TestIncreaseThatDoesNotHelpIsRevertedAndRecommended(t *testing.T) {
 		history, remedy string
 	}{
 		"clients never reconnect": {manyReads, func(w *world) {
-			w.adjust = func(c *advise.Cluster) {
+			w.adjust = func(c *rules.Cluster) {
 				if added := &c.Instances[len(c.Instances)-1]; added.Newest {
 					added.Samples = changed(added.Samples, func(s *signals.Sample) { s.Statements = 0 })
 				}
@@ -88,7 +88,7 @@ func TestIncreaseThatDoesNotHelpIsRevertedAndRecommended(t *testing.T) {
 			test.prepare(w)
 			w.run(280, test.load)
 			w.expect(t, test.history)
-			w.expectRecommendation(t, advise.ChangeReverted, test.remedy)
+			w.expectRecommendation(t, rules.ChangeReverted, test.remedy)
 			if len(w.state.Applied) > 0 {
 				t.Errorf("applied: %v", w.state.Applied)
 			}
@@ -110,36 +110,36 @@ func TestVerificationIsInconclusiveAndKeepsTheChange(t *testing.T) {
 			w.run(2, busyCPU)
 			disturb(w)
 			w.expect(t, "HighCPUUse 1000m 1500m Inconclusive")
-			if got := w.history[0].Message; !strings.Contains(got, message) || w.value(advise.CPU) != 1500 {
-				t.Errorf("message %q, CPU %d", got, w.value(advise.CPU))
+			if got := w.history[0].Message; !strings.Contains(got, message) || w.value(rules.CPU) != 1500 {
+				t.Errorf("message %q, CPU %d", got, w.value(rules.CPU))
 			}
 		})
 	}
 }
 
 func TestChangeThatCannotBeAppliedIsReverted(t *testing.T) {
-	for message, progress := range map[string]advise.Progress{"quota": {Obstacle: "quota"}, "timed out: slow": {Pending: "slow"}} {
+	for message, progress := range map[string]rules.Progress{"quota": {Obstacle: "quota"}, "timed out: slow": {Pending: "slow"}} {
 		w := newWorld()
 		w.cluster.Action = progress
 		for !w.last.Reverting {
 			w.run(1, busyCPU)
 		}
-		w.cluster.Action = advise.Progress{}
+		w.cluster.Action = rules.Progress{}
 		w.run(1, busyCPU)
 		w.expect(t, "HighCPUUse 1000m 1500m Reverted")
-		w.expectRecommendation(t, advise.ChangeReverted, message)
+		w.expectRecommendation(t, rules.ChangeReverted, message)
 	}
 }
 
 func TestReductionIsUndoneAtOnceAndGrowthDoesNotWait(t *testing.T) {
 	w := newWorld()
-	w.state.Applied = map[advise.Job]int64{advise.CPU: 2000}
+	w.state.Applied = map[rules.Job]int64{rules.CPU: 2000}
 	for !w.last.Started {
 		w.run(1, idle)
 	}
 	w.run(1, demand{cores: 3})
-	if w.value(advise.CPU) != 2000 {
-		t.Fatalf("CPU is %d one window after the load returned", w.value(advise.CPU))
+	if w.value(rules.CPU) != 2000 {
+		t.Fatalf("CPU is %d one window after the load returned", w.value(rules.CPU))
 	}
 	w.run(6, demand{cores: 3})
 	w.expect(t, "LowCPUUse 2000m 1500m Reverted", "HighCPUUse 2000m 3000m Kept")
@@ -147,7 +147,7 @@ func TestReductionIsUndoneAtOnceAndGrowthDoesNotWait(t *testing.T) {
 
 func TestRecurringBurstPreventsReduction(t *testing.T) {
 	w := newWorld()
-	w.state.Applied = map[advise.Job]int64{advise.CPU: 2000}
+	w.state.Applied = map[rules.Job]int64{rules.CPU: 2000}
 	for range 20 {
 		w.run(1, demand{cores: 1.5})
 		w.run(8, idle)
@@ -161,12 +161,12 @@ func TestModesAndBounds(t *testing.T) {
 		w.policy.Auto = false
 		w.run(10, busyCPU)
 		w.expect(t)
-		if r := w.expectRecommendation(t, advise.HighCPUUse, "from 1000m to 1500m"); r.To != 1500 || r.RaiseBound || len(w.state.Applied) > 0 {
+		if r := w.expectRecommendation(t, rules.HighCPUUse, "from 1000m to 1500m"); r.To != 1500 || r.RaiseBound || len(w.state.Applied) > 0 {
 			t.Errorf("%+v, applied %v", r, w.state.Applied)
 		}
 		n := 0
 		w.step(func() demand { n++; return demand{cores: float64(n % 2)} })
-		w.expectRecommendation(t, advise.HighCPUUse, "") // half of the samples keep it
+		w.expectRecommendation(t, rules.HighCPUUse, "") // half of the samples keep it
 		w.run(1, idle)
 		if len(w.last.Recommendations) > 0 {
 			t.Errorf("at rest: %+v", w.last.Recommendations)
@@ -181,18 +181,18 @@ func TestModesAndBounds(t *testing.T) {
 	})
 	t.Run("at the maximum", func(t *testing.T) {
 		w := newWorld()
-		w.bound(advise.CPU, func(b *advise.Bounds) { b.Max = 1200 })
+		w.bound(rules.CPU, func(b *rules.Bounds) { b.Max = 1200 })
 		w.run(20, demand{cores: 3})
 		w.expect(t, "HighCPUUse 1000m 1200m Kept")
-		r := w.expectRecommendation(t, advise.HighCPUUse, "spec.autopilot.resources.max")
-		if !r.RaiseBound || r.To != 1800 || !slices.Equal(w.last.AtBound, []advise.Job{advise.CPU}) {
+		r := w.expectRecommendation(t, rules.HighCPUUse, "spec.autopilot.resources.max")
+		if !r.RaiseBound || r.To != 1800 || !slices.Equal(w.last.AtBound, []rules.Job{rules.CPU}) {
 			t.Errorf("%+v, at bound %v", r, w.last.AtBound)
 		}
 	})
 	t.Run("the block is removed", func(t *testing.T) {
 		w := newWorld()
 		w.run(2, busyCPU)
-		w.bound(advise.CPU, func(b *advise.Bounds) { b.Permitted = false })
+		w.bound(rules.CPU, func(b *rules.Bounds) { b.Permitted = false })
 		w.run(1, busyCPU)
 		w.expect(t, "HighCPUUse 1000m 1500m Inconclusive")
 		if len(w.state.Applied)+len(w.state.CooldownUntil) > 0 {
@@ -224,19 +224,19 @@ func TestActionWaits(t *testing.T) {
 
 func TestRedoLogDoesNotFillAVolume(t *testing.T) {
 	w := newWorld()
-	w.adjust = func(c *advise.Cluster) { c.Instances[2].SpareBytes = mi }
+	w.adjust = func(c *rules.Cluster) { c.Instances[2].SpareBytes = mi }
 	w.run(10, manyWrites)
 	w.expect(t)
-	w.expectRecommendation(t, advise.RedoLogFull, "spec.storage.size")
+	w.expectRecommendation(t, rules.RedoLogFull, "spec.storage.size")
 }
 
 func TestPodWithoutTheAppliedValuesIsReportedUntilItHasThem(t *testing.T) {
 	w := newWorld()
-	for _, w.cluster.Pods = range []advise.Progress{{Obstacle: "infeasible"}, {Pending: "trying again"}} {
+	for _, w.cluster.Pods = range []rules.Progress{{Obstacle: "infeasible"}, {Pending: "trying again"}} {
 		w.run(1, idle)
-		w.expectRecommendation(t, advise.NotApplied, "")
+		w.expectRecommendation(t, rules.NotApplied, "")
 	}
-	w.cluster.Pods = advise.Progress{}
+	w.cluster.Pods = rules.Progress{}
 	if w.run(1, idle); len(w.last.Recommendations) > 0 {
 		t.Errorf("%+v", w.last.Recommendations)
 	}
@@ -246,34 +246,34 @@ func TestOutOfMemoryAddsHeadroomOncePerKill(t *testing.T) {
 	w := newWorld()
 	w.run(2, busyCPU)
 	killed := w.now
-	w.cluster.Busy, w.adjust = true, func(c *advise.Cluster) { c.Instances[1].OutOfMemoryAt = killed }
+	w.cluster.Busy, w.adjust = true, func(c *rules.Cluster) { c.Instances[1].OutOfMemoryAt = killed }
 	pool := w.sizes().pool
 	w.run(10, busyCPU)
 	w.expect(t, "HighCPUUse 1000m 1500m Inconclusive", "OutOfMemory 1024Mi 1228Mi Kept")
 	killed = w.now
 	w.cluster.Busy = false
 	w.run(400, demand{cores: 0.7})
-	if w.value(advise.Memory) != 1473*mi || w.sizes().pool != pool {
-		t.Errorf("memory %dMi, pool %dMi (was %dMi): %q", w.value(advise.Memory)/mi, w.sizes().pool/mi, pool/mi, w.summary())
+	if w.value(rules.Memory) != 1473*mi || w.sizes().pool != pool {
+		t.Errorf("memory %dMi, pool %dMi (was %dMi): %q", w.value(rules.Memory)/mi, w.sizes().pool/mi, pool/mi, w.summary())
 	}
 }
 
 func TestLargerPoolIsRevertedAfterOutOfMemoryAtTheMaximum(t *testing.T) {
 	w := newWorld()
-	w.bound(advise.Memory, func(b *advise.Bounds) { b.Max = 1536 * mi })
+	w.bound(rules.Memory, func(b *rules.Bounds) { b.Max = 1536 * mi })
 	w.run(2, largeData)
 	killed := w.now
-	w.adjust = func(c *advise.Cluster) { c.Instances[1].OutOfMemoryAt = killed }
+	w.adjust = func(c *rules.Cluster) { c.Instances[1].OutOfMemoryAt = killed }
 	w.run(8, largeData)
 	w.expect(t, "BufferPoolMisses 1024Mi 1536Mi Reverted")
-	w.expectRecommendation(t, advise.ChangeReverted, "db-1 ran out of memory")
+	w.expectRecommendation(t, rules.ChangeReverted, "db-1 ran out of memory")
 }
 
 func TestPlacement(t *testing.T) {
 	// start makes the disks of some instances slow, and moves the primary role as the action asks.
 	start := func(slow ...string) *world {
 		w, primary := newWorld(), "db-0"
-		w.adjust = func(c *advise.Cluster) {
+		w.adjust = func(c *rules.Cluster) {
 			if a := w.state.Action; a != nil {
 				primary = a.Target
 			}
@@ -295,19 +295,19 @@ func TestPlacement(t *testing.T) {
 	w = start("db-0", "db-1", "db-2")
 	w.run(10, idle)
 	w.expect(t)
-	w.expectRecommendation(t, advise.AllDisksSlow, "StorageClass")
+	w.expectRecommendation(t, rules.AllDisksSlow, "StorageClass")
 
 	w = start("db-0")
 	w.cluster.Action.Obstacle = "refused"
 	w.run(10, idle)
 	w.expect(t, "PrimaryDiskSlow db-0 db-1 Failed")
-	w.expectRecommendation(t, advise.ChangeFailed, "refused")
+	w.expectRecommendation(t, rules.ChangeFailed, "refused")
 }
 
 func TestValuesSurviveFormatting(t *testing.T) {
-	for _, job := range advise.Jobs() {
+	for _, job := range rules.Jobs() {
 		for _, value := range []int64{0, 1, 1500, mi, 1_000_000_000, 1536 * mi} {
-			if got := advise.ParseValue(job.Format(value)); got != value {
+			if got := rules.ParseValue(job.Format(value)); got != value {
 				t.Errorf("%s: %d became %d", job, value, got)
 			}
 		}

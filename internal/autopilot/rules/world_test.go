@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package advise_test
+package rules_test
 
 import (
 	"fmt"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/signals"
 )
 
@@ -27,36 +27,36 @@ type demand struct {
 // world is a cluster whose signals respond to the applied values. All instances have the same samples.
 type world struct {
 	now    time.Time
-	policy advise.Policy
-	state  advise.State
+	policy rules.Policy
+	state  rules.State
 	// cluster holds the facts that a test sets. adjust may change the instances before each decision.
-	cluster advise.Cluster
-	adjust  func(*advise.Cluster)
+	cluster rules.Cluster
+	adjust  func(*rules.Cluster)
 	// edit may change a sample, or drop it by returning false.
 	edit func(*signals.Sample) bool
 
 	samples, summaries []signals.Sample
-	last               advise.Decision
-	history            []advise.Record
+	last               rules.Decision
+	history            []rules.Record
 }
 
 // newWorld returns three instances with 1 CPU and 1Gi each, in Auto, with every job permitted.
 func newWorld() *world {
 	return &world{
 		now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
-		policy: advise.Policy{Window: window, Auto: true, CPURequest: 1, Bounds: map[advise.Job]advise.Bounds{
-			advise.ReadReplicas: {Max: 4, Permitted: true},
-			advise.CPU:          {Floor: 1000, Max: 4000, Permitted: true},
-			advise.Memory:       {Floor: 1024 * mi, Max: 4096 * mi, Permitted: true},
-			advise.Tuning:       {Floor: 256 * mi, Max: 1024 * mi, Permitted: true},
-			advise.Placement:    {Permitted: true},
+		policy: rules.Policy{Window: window, Auto: true, CPURequest: 1, Bounds: map[rules.Job]rules.Bounds{
+			rules.ReadReplicas: {Max: 4, Permitted: true},
+			rules.CPU:          {Floor: 1000, Max: 4000, Permitted: true},
+			rules.Memory:       {Floor: 1024 * mi, Max: 4096 * mi, Permitted: true},
+			rules.Tuning:       {Floor: 256 * mi, Max: 1024 * mi, Permitted: true},
+			rules.Placement:    {Permitted: true},
 		}},
 	}
 }
 
-func (w *world) value(job advise.Job) int64 { return w.state.Value(w.policy, job) }
+func (w *world) value(job rules.Job) int64 { return w.state.Value(w.policy, job) }
 
-func (w *world) bound(job advise.Job, change func(*advise.Bounds)) {
+func (w *world) bound(job rules.Job, change func(*rules.Bounds)) {
 	b := w.policy.Bounds[job]
 	change(&b)
 	w.policy.Bounds[job] = b
@@ -70,8 +70,8 @@ type sizes struct {
 
 func (w *world) sizes() sizes {
 	return sizes{
-		cores: float64(w.value(advise.CPU)) / 1000, servers: float64(2 + w.value(advise.ReadReplicas)),
-		pool: (w.value(advise.Memory) - w.state.Headroom - 400*mi) * 3 / 4, redo: w.value(advise.Tuning),
+		cores: float64(w.value(rules.CPU)) / 1000, servers: float64(2 + w.value(rules.ReadReplicas)),
+		pool: (w.value(rules.Memory) - w.state.Headroom - 400*mi) * 3 / 4, redo: w.value(rules.Tuning),
 	}
 }
 
@@ -115,10 +115,10 @@ func (w *world) step(load func() demand) {
 var names = []string{"db-0", "db-1", "db-2", "read-0", "read-1", "read-2", "read-3"}
 
 func (w *world) decide() {
-	c, count := w.cluster, 3+int(w.value(advise.ReadReplicas))
-	c.Instances = make([]advise.Instance, count)
+	c, count := w.cluster, 3+int(w.value(rules.ReadReplicas))
+	c.Instances = make([]rules.Instance, count)
 	for n := range c.Instances {
-		c.Instances[n] = advise.Instance{
+		c.Instances[n] = rules.Instance{
 			Name: names[n], Node: names[n], Primary: n == 0, InSync: n < 3, ServesReads: n > 0, Newest: n >= 3 && n == count-1,
 			SpareBytes: 8192 * mi, Samples: w.samples, Summaries: w.summaries,
 		}
@@ -126,7 +126,7 @@ func (w *world) decide() {
 	if w.adjust != nil {
 		w.adjust(&c)
 	}
-	w.last = advise.Propose(c, w.policy, w.state, w.now)
+	w.last = rules.Propose(c, w.policy, w.state, w.now)
 	w.state = w.last.State
 	w.state.Recommended = nil
 	for _, r := range w.last.Recommendations {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package advise decides what the autopilot changes, keeps, reverts and recommends. It is pure: Propose maps the
+// Package rules decides what the autopilot changes, keeps, reverts and recommends. It is pure: Propose maps the
 // signals, the policy, the stored state and the time to the next state. docs/autopilot.md describes the rules.
-package advise
+package rules

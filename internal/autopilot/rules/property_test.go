@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package advise_test
+package rules_test
 
 import (
 	"fmt"
@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/advise"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/signals"
 )
 
@@ -85,8 +85,8 @@ func TestGeneratedLoadKeepsBoundsAndCooldownsWithoutOscillation(t *testing.T) {
 func randomWorld(r *rand.Rand) *world {
 	w := newWorld()
 	w.policy.Auto = r.IntN(10) > 0
-	for _, job := range advise.Jobs() {
-		w.bound(job, func(b *advise.Bounds) {
+	for _, job := range rules.Jobs() {
+		w.bound(job, func(b *rules.Bounds) {
 			b.Permitted, b.Max = r.IntN(8) > 0, b.Floor+r.Int64N(b.Max-b.Floor+1)
 		})
 	}
@@ -102,10 +102,10 @@ func simulate(r *rand.Rand, w *world, c curve) error {
 		level := c.level(float64(w.now.Sub(start))/float64(window)) * (1 + noise*(2*r.Float64()-1))
 		return demand{mix.cores * level, mix.reads * level, int64(float64(mix.data) * level), int64(float64(mix.redo) * level)}
 	}
-	check := checker{curve: c, w: w, finished: map[advise.Job]advise.Record{}, turns: map[advise.Job]int{}}
+	check := checker{curve: c, w: w, finished: map[rules.Job]rules.Record{}, turns: map[rules.Job]int{}}
 	for range c.windows {
 		if faults {
-			w.cluster.Busy, w.cluster.Action = r.IntN(5) == 0, []advise.Progress{{}, {}, {}, {Pending: "slow"}, {Obstacle: "quota"}}[r.IntN(5)]
+			w.cluster.Busy, w.cluster.Action = r.IntN(5) == 0, []rules.Progress{{}, {}, {}, {Pending: "slow"}, {Obstacle: "quota"}}[r.IntN(5)]
 			if r.IntN(30) == 0 {
 				w.cluster.PrimarySince = w.now
 			}
@@ -135,8 +135,8 @@ func simulate(r *rand.Rand, w *world, c curve) error {
 type checker struct {
 	curve    curve
 	w        *world
-	finished map[advise.Job]advise.Record
-	turns    map[advise.Job]int
+	finished map[rules.Job]rules.Record
+	turns    map[rules.Job]int
 }
 
 func (c *checker) bounds() error {
@@ -151,7 +151,7 @@ func (c *checker) bounds() error {
 	return nil
 }
 
-func (c *checker) start(a *advise.Action) error {
+func (c *checker) start(a *rules.Action) error {
 	if c.curve.kind == "brief spikes" {
 		return fmt.Errorf("a brief spike caused %+v", a)
 	}
@@ -163,7 +163,7 @@ func (c *checker) start(a *advise.Action) error {
 	switch {
 	case previous.Reason.IsReduction() && turned:
 		wait = 0
-	case previous.Result == advise.Reverted || previous.Result == advise.Failed:
+	case previous.Result == rules.Reverted || previous.Result == rules.Failed:
 		wait = 288 * window
 	}
 	if waited := a.Start.Sub(previous.Time); waited < wait {
@@ -173,7 +173,7 @@ func (c *checker) start(a *advise.Action) error {
 		c.turns[a.Job]++
 	}
 	allowed := c.curve.turns
-	if a.Job == advise.ReadReplicas && len(c.finished) > 1 {
+	if a.Job == rules.ReadReplicas && len(c.finished) > 1 {
 		allowed++ // more CPU makes a replica that was added before it unnecessary
 	}
 	if c.turns[a.Job] > allowed {
