@@ -8,8 +8,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
 )
 
 // defaultDrain lets running queries finish, and gives connection pools some time to reconnect elsewhere.

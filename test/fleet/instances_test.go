@@ -22,10 +22,10 @@ import (
 	"google.golang.org/protobuf/proto"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/planner/plannertest"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
 	"github.com/keelson-dev/mysql-operator/internal/testing/modelwire"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 	"github.com/keelson-dev/mysql-operator/internal/wire/samples"

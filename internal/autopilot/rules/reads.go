@@ -5,7 +5,7 @@ package rules
 import (
 	"fmt"
 
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 const (

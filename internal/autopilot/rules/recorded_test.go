@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 // The files in testdata hold the samples that MySQL 9.7.4 produced in the end-to-end scenarios of the same names, with

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 // Job names what an action changes. The values are those of the API.

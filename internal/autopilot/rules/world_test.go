@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 const (

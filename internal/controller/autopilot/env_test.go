@@ -26,13 +26,13 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/audit"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/controller/autopilot"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/revision"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
 	"github.com/keelson-dev/mysql-operator/internal/testing/kubeapi"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )

@@ -15,12 +15,12 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/advice"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/revision"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/advice"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"

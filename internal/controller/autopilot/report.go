@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/advice"
 	"github.com/keelson-dev/mysql-operator/internal/audit"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"

@@ -13,10 +13,10 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/guard"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
-	"github.com/keelson-dev/mysql-operator/internal/signals/guard"
 )
 
 // runGuard kills at most one query or connection.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/signals"
-	"github.com/keelson-dev/mysql-operator/internal/signals/anomaly"
-	"github.com/keelson-dev/mysql-operator/internal/signals/guard"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/anomaly"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/guard"
 )
 
 const (

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/schema"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
-	"github.com/keelson-dev/mysql-operator/internal/signals/schema"
 )
 
 const (

@@ -15,10 +15,10 @@ import (
 	driver "github.com/go-sql-driver/mysql"
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/anomaly"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/guard"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
-	"github.com/keelson-dev/mysql-operator/internal/signals/anomaly"
-	"github.com/keelson-dev/mysql-operator/internal/signals/guard"
 )
 
 // maxText bounds the text of a statement in a finding, in characters.

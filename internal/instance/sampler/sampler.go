@@ -10,11 +10,11 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 

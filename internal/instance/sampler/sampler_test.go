@@ -14,10 +14,10 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/anomaly"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/guard"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
-	"github.com/keelson-dev/mysql-operator/internal/signals/anomaly"
-	"github.com/keelson-dev/mysql-operator/internal/signals/guard"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 

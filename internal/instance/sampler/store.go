@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 // leaseWindows is how long the guard may kill after the operator last repeated its permission. Without a limit, it

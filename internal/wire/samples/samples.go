@@ -5,7 +5,7 @@ package samples
 import (
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 func subjectOf(q signals.Query) string {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 // Session is a client connection.

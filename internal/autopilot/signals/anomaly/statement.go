@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 // The functions in this file take only reports that have a Schema.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 const (

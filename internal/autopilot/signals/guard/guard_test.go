@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 var now = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)

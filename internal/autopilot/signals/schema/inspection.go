@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 const (
