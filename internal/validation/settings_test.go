@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 )
 
 func withSettings(myCnf string, pairs ...string) *mysqlv1.MySQLCluster {

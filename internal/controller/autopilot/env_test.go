@@ -32,7 +32,7 @@ import (
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/testing/kubeapi"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )

@@ -20,7 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 

@@ -21,8 +21,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resize"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/resize"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resize"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/resize"
 )
 
 // recommendations converts the rules' recommendations. One that is stored keeps its evidence, which would otherwise

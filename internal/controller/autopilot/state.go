@@ -16,7 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
-	"github.com/keelson-dev/mysql-operator/internal/resize"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/resize"
 )
 
 // maxText is the length limit of messages and evidence in the API's validation markers.

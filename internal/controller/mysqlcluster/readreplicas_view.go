@@ -14,7 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/readreplica"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
-	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/version"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )

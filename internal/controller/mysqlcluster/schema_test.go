@@ -27,7 +27,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 	"github.com/keelson-dev/mysql-operator/internal/resources/router"
-	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/testing/checkout"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 	"github.com/keelson-dev/mysql-operator/internal/wire"

@@ -6,8 +6,8 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/keelson-dev/mysql-operator/internal/revision"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 )
 
 // updateHooks are the points at which other features take part in a rolling update. A nil hook has no effect. Hooks run

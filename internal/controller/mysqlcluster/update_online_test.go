@@ -15,9 +15,9 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resize"
-	"github.com/keelson-dev/mysql-operator/internal/revision"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/resize"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 

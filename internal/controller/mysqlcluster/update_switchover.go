@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/planner"
-	"github.com/keelson-dev/mysql-operator/internal/revision"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 )
 
 // requestUpdateSwitchover asks the planner to move the primary role if the rolling update waits for that.

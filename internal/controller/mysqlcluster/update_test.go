@@ -17,7 +17,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/revision"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 )
 
 func manual(c *mysqlv1.MySQLCluster) { c.Spec.UpdateStrategy.Mode = mysqlv1.UpdateManual }

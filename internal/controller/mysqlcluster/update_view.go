@@ -19,8 +19,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
-	"github.com/keelson-dev/mysql-operator/internal/revision"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
