@@ -8,9 +8,9 @@ import (
 	"flag"
 	"os"
 
-	"github.com/keelson-dev/mysql-operator/internal/activity"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/top"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
 )
 
 // runTop prints an activity.Report of the pod's mysqld.

@@ -137,12 +137,19 @@ func violations(rows []row, packages []listed) []string {
 func banned(r row, name string, dependencies []string) []string {
 	var broken []string
 	for _, prefix := range r.ban {
-		if i := slices.IndexFunc(dependencies, func(d string) bool { return inside(d, prefix) }); i >= 0 {
+		if i := slices.IndexFunc(dependencies, func(d string) bool { return r.bans(prefix, d) }); i >= 0 {
 			broken = append(broken, fmt.Sprintf("%s depends on %s: the row %s bans %s (%s)", name, dependencies[i], r.path, prefix, r.why))
 		}
 	}
 
 	return broken
+}
+
+// bans reports whether one of the row's bans covers a dependency. A narrower entry of may is an exception to it.
+func (r row) bans(prefix, dependency string) bool {
+	return inside(dependency, prefix) && !slices.ContainsFunc(r.may, func(allowed string) bool {
+		return strings.HasPrefix(self(allowed), prefix+"/") && inside(dependency, self(allowed))
+	})
 }
 
 func TestLayers(t *testing.T) {
@@ -168,6 +175,10 @@ func TestLayersCheckReportsViolations(t *testing.T) {
 		"an indirect dependency on SQL": {
 			give: listed{ImportPath: self("internal/planner/plannertest"), Deps: []string{"database/sql"}},
 			want: "internal/planner/plannertest depends on database/sql",
+		},
+		"a banned package beside an allowed one": {
+			give: listed{ImportPath: self("internal/plugin"), Deps: []string{self("internal/mysql/activity"), self("internal/mysql/admin")}},
+			want: "internal/plugin depends on " + self("internal/mysql/admin"),
 		},
 		"an instance that reaches the API server": {
 			give: listed{ImportPath: self("internal/instance/role"), Deps: []string{"k8s.io/client-go/rest"}},

@@ -8,7 +8,7 @@ type row struct {
 	path  string   // a tree of this module; a * stands for one name
 	layer string   // its layer in the import graph
 	may   []string // trees of this module that it may import directly
-	ban   []string // import path prefixes, from any module
+	ban   []string // import path prefixes, from any module; a narrower entry of may is an exception
 	why   string
 }
 
@@ -47,7 +47,7 @@ var layers = []row{
 	{path: "internal/version", layer: layerVocabulary, ban: []string{"sigs.k8s.io/controller-runtime", "database/sql", "net/http"}, why: "names and values only"},
 	{path: "internal/timezone", layer: layerVocabulary, ban: outside, why: "the content of MySQL's time zone tables"},
 	{path: "internal/autopilot/signals", layer: layerVocabulary, ban: outside, why: "what instances measure and find for the autopilot"},
-	{path: "internal/activity", layer: layerVocabulary, ban: outside, why: "what a pod reports to kubectl mysql top"},
+	{path: "internal/mysql/activity", layer: layerVocabulary, ban: outside, why: "what a pod reports to kubectl mysql top"},
 	{path: "internal/wire", layer: layerVocabulary, may: []string{"internal/autopilot/signals"}, ban: []string{"k8s.io/", "sigs.k8s.io/", "database/sql"}, why: "the protocol between operator and instances"},
 
 	{path: "internal/planner", layer: layerDecisions, may: []string{"internal/gtid", "internal/version"}, ban: outside, why: "decides, never acts"},
@@ -86,10 +86,10 @@ var layers = []row{
 	{path: "internal/events", layer: layerAdapters, may: []string{"api", "internal/naming", "internal/kube", "internal/planner", "internal/wire", "internal/gtid"}, ban: []string{self("internal/mysql"), self("internal/controller")}, why: "emits Kubernetes events"},
 	{path: "internal/metrics", layer: layerAdapters, may: []string{"internal/naming"}, ban: []string{"k8s.io/client-go", "sigs.k8s.io/controller-runtime"}, why: "shared by operator and instance"},
 
-	{path: "internal/instance", layer: layerOrchestration, may: []string{"internal/grants", "internal/activity", "internal/autopilot/signals", "internal/wire", "internal/gtid", "internal/mysql", "internal/mycnf", "internal/backup", "internal/objectstore", "internal/naming", "internal/version", "internal/timezone", "internal/metrics", "internal/pki"}, ban: []string{self("api"), self("internal/kube"), self("internal/controller"), self("internal/planner"), self("internal/webhook"), "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}, why: "has no access to the API server"},
+	{path: "internal/instance", layer: layerOrchestration, may: []string{"internal/grants", "internal/mysql/activity", "internal/autopilot/signals", "internal/wire", "internal/gtid", "internal/mysql", "internal/mycnf", "internal/backup", "internal/objectstore", "internal/naming", "internal/version", "internal/timezone", "internal/metrics", "internal/pki"}, ban: []string{self("api"), self("internal/kube"), self("internal/controller"), self("internal/planner"), self("internal/webhook"), "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}, why: "has no access to the API server"},
 	{path: "internal/instance/client", layer: layerOrchestration, may: []string{"internal/autopilot/signals", "internal/wire", "internal/naming"}, ban: []string{self("internal/mysql"), self("internal/instance/supervisor")}, why: "the operator's gRPC client"},
 	{path: "internal/controller/*", layer: layerOrchestration, may: []string{"internal/controller/sqlobject", "internal/autopilot/signals", "internal/autopilot/advice", "api", "internal/rollout/revision", "internal/gtid", "internal/naming", "internal/version", "internal/wire", "internal/planner", "internal/scaling", "internal/readreplica", "internal/rollout/resize", "internal/rollout", "internal/mycnf", "internal/backup/plan", "internal/autopilot/rules", "internal/validation", "internal/conversion", "internal/pki", "internal/objectstore", "internal/resources", "internal/kube", "internal/olm", "internal/audit", "internal/diagnosis", "internal/events", "internal/metrics", "internal/instance/client", "internal/backup/spec", "internal/backup/task"}, ban: drivers, why: "never opens a SQL connection"},
-	{path: "internal/plugin", layer: layerOrchestration, may: []string{"api", "internal/activity", "internal/diagnosis", "internal/backup/spec", "internal/rollout", "internal/gtid", "internal/naming"}, ban: append([]string{self("internal/controller"), self("internal/planner")}, drivers...), why: "reads the status and writes requests; makes no HA decision"},
+	{path: "internal/plugin", layer: layerOrchestration, may: []string{"api", "internal/mysql/activity", "internal/diagnosis", "internal/backup/spec", "internal/rollout", "internal/gtid", "internal/naming"}, ban: append([]string{self("internal/controller"), self("internal/planner")}, drivers...), why: "reads the status and writes requests; makes no HA decision"},
 	{path: "internal/webhook", layer: layerOrchestration, may: []string{"api", "internal/resources", "internal/audit", "internal/validation", "internal/conversion", "internal/naming", "internal/kube"}, ban: []string{self("internal/mysql"), self("internal/controller")}, why: "adapts admission requests to validation and conversion"},
 	{path: "cmd/*", layer: layerOrchestration, may: []string{anything}, why: "wires the packages together"},
 

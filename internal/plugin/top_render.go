@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/keelson-dev/mysql-operator/internal/activity"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
 )
 
 const (

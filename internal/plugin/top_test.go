@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	"github.com/keelson-dev/mysql-operator/internal/activity"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
 )
 
 func runTop(t *testing.T, report activity.Report, args ...string) string {
