@@ -14,6 +14,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	backupspec "github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/schedule"
 )
 
 // maxClockSkew is how far a target time may be ahead of the operator's clock, because the user's may differ.
@@ -39,12 +40,12 @@ func validateCron(cron string, path *field.Path) field.ErrorList {
 	if cron == "" {
 		return nil
 	}
-	_, err := backupspec.ParseSchedule(cron, "")
+	_, err := schedule.Parse(cron, "")
 	return invalid(path, err)
 }
 
 func validateTimeZone(name string, path *field.Path) field.ErrorList {
-	_, err := backupspec.ParseTimeZone(name)
+	_, err := schedule.ParseTimeZone(name)
 	return invalid(path, err)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/schedule"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
@@ -30,7 +31,7 @@ type state struct {
 	object *mysqlv1.MySQLBackupSchedule
 	now    time.Time
 	// schedule is usable only if invalid is nil.
-	schedule       spec.Schedule
+	schedule       schedule.Schedule
 	invalid        error
 	missingSecrets string
 	// podWaiting is why the pod of a dump does not run yet.
@@ -52,11 +53,11 @@ func newState(object *mysqlv1.MySQLBackupSchedule, now time.Time) *state {
 }
 
 // validate repeats the checks of the webhook, which fails open.
-func validate(object *mysqlv1.MySQLBackupSchedule) (spec.Schedule, error) {
+func validate(object *mysqlv1.MySQLBackupSchedule) (schedule.Schedule, error) {
 	if invalid := validation.ValidateSchedule(object); len(invalid) > 0 {
-		return spec.Schedule{}, invalid.ToAggregate()
+		return schedule.Schedule{}, invalid.ToAggregate()
 	}
-	return spec.ParseSchedule(object.Spec.Schedule, object.Spec.TimeZone)
+	return schedule.Parse(object.Spec.Schedule, object.Spec.TimeZone)
 }
 
 func (s *state) active() bool { return s.invalid == nil && !s.object.Spec.Suspend && !s.hibernated }

@@ -17,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/schedule"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
@@ -36,7 +37,7 @@ type state struct {
 	enabled  bool
 	paused   bool
 	// schedule and verifySchedule are nil if they are unset or invalid.
-	schedule, verifySchedule *spec.Schedule
+	schedule, verifySchedule *schedule.Schedule
 	// invalidStorage stops all backups. invalidSchedule stops only the schedule that it names.
 	invalidStorage, invalidSchedule error
 
@@ -81,9 +82,9 @@ func (s *state) validate() {
 	s.invalidSchedule, s.invalidStorage = schedules.ToAggregate(), others.ToAggregate()
 }
 
-func (s *state) parseSchedule(cron string) *spec.Schedule {
-	if schedule, err := spec.ParseSchedule(cron, s.settings.TimeZone); err == nil {
-		return &schedule
+func (s *state) parseSchedule(cron string) *schedule.Schedule {
+	if parsed, err := schedule.Parse(cron, s.settings.TimeZone); err == nil {
+		return &parsed
 	}
 	return nil
 }

@@ -15,12 +15,12 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	backupspec "github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/schedule"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -93,11 +93,11 @@ func windowOpens(window *mysqlv1.MaintenanceWindow, now time.Time) time.Time {
 	if window == nil {
 		return time.Time{}
 	}
-	schedule, err := backupspec.ParseSchedule(window.Schedule, window.TimeZone)
+	starts, err := schedule.Parse(window.Schedule, window.TimeZone)
 	if err != nil {
 		return time.Time{} // validation rejects the spec, so no update is made
 	}
-	if start := schedule.Next(now.Add(-window.Duration.Duration)); start.After(now) {
+	if start := starts.Next(now.Add(-window.Duration.Duration)); start.After(now) {
 		return start
 	}
 	return time.Time{}

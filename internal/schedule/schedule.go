@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package spec
+package schedule
 
 import (
 	"errors"
@@ -25,8 +25,8 @@ type Schedule struct {
 	zone      *time.Location
 }
 
-// ParseSchedule parses five cron fields or a descriptor such as @daily. An empty time zone is UTC.
-func ParseSchedule(cron, timeZone string) (Schedule, error) {
+// Parse parses five cron fields or a descriptor such as @daily. An empty time zone is UTC.
+func Parse(cron, timeZone string) (Schedule, error) {
 	zone, err := ParseTimeZone(timeZone)
 	if err != nil {
 		return Schedule{}, err
