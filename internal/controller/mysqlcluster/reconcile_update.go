@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	// updateInterval is the requeue delay while an update waits for a deadline, the soak or a hook.
+	// updateInterval is the requeue delay while an update waits for a deadline, the soak or a check.
 	updateInterval = time.Second
 	// updateIdleInterval is the requeue delay while it waits for something that may take hours.
 	updateIdleInterval = 30 * time.Second
@@ -100,12 +100,7 @@ func revisionsOf(s *scope, instance string) (from, to revision.Revision) {
 
 // updatePod deletes the pod of the instance that is being updated.
 func (r *Reconciler) updatePod(ctx context.Context, s *scope, next rollout.Step) kube.Outcome {
-	from, to := revisionsOf(s, next.Instance)
-	if prepare := r.updateHooks().beforeRestart; prepare != nil {
-		if ready, err := prepare(ctx, s, next.Instance, from, to); err != nil || !ready {
-			return kube.From(err)
-		}
-	}
+	_, to := revisionsOf(s, next.Instance)
 	return r.deletePod(ctx, s, next, events.PodUpdated(next.Instance, to.Name))
 }
 
@@ -123,7 +118,7 @@ func (r *Reconciler) updateOnline(ctx context.Context, s *scope, instance string
 	if previous, found := revision.Stored(s.cluster, marks[naming.AnnotationApplying]); found {
 		from = previous
 	}
-	result, err := r.updateHooks().applyOnline(ctx, s, instance, from, to)
+	result, err := r.applyOnline(ctx, s, instance, from, to)
 	switch {
 	case err != nil:
 		return kube.Retry(fmt.Errorf("update %s without a restart: %w", instance, err))

@@ -38,7 +38,8 @@ func (p *Pool) ApplySettings(ctx context.Context, key client.Key, request *wire.
 	return p.pool.ApplySettings(ctx, key, request)
 }
 
-// canApplyOnline implements the hook of that name. The instance and Kubernetes may still refuse.
+// canApplyOnline reports whether an instance can move between two revisions without a restart. It is asked only if they
+// differ in nothing but settings and resources. The instance and Kubernetes may still refuse.
 func (r *Reconciler) canApplyOnline(s *scope, instance string, from, to revision.Revision) bool {
 	_, supported := r.Instances.(settingsApplier)
 	reported, pod := s.observations[instance].Snapshot, s.pods[instance]
@@ -53,7 +54,8 @@ func (r *Reconciler) canApplyOnline(s *scope, instance string, from, to revision
 		(!revision.Diff(from, to).Resources || resize.Possible(pod, from.Spec.Resources, to.Spec.Resources))
 }
 
-// applyOnline implements the hook of that name.
+// applyOnline converges a running instance to a revision. It is repeated until it reports a result, and must cope with
+// an earlier attempt for any revision that was left unfinished.
 func (r *Reconciler) applyOnline(ctx context.Context, s *scope, instance string, from, to revision.Revision) (result rollout.OnlineResult, err error) {
 	// An unfinished change may have been replaced by another with the same resources, so from alone does not show whether
 	// the pod has them. The pod is not compared with the spec, because a mutating webhook may have changed it.

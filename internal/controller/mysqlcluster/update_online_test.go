@@ -68,7 +68,7 @@ func (z *resizing) actAsKubelet() {
 	z.e.must(z.e.api.Status().Update(z.e.t.Context(), z.pod))
 }
 
-// step calls the hook once, and checks its result and the GiB that the pod and mysqld are then sized for.
+// step calls applyOnline once, and checks its result and the GiB that the pod and mysqld are then sized for.
 func (z *resizing) step(to corev1.ResourceRequirements, want rollout.OnlineState, pod, mysqld int64) {
 	e := z.e
 	e.t.Helper()

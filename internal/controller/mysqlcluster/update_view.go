@@ -33,9 +33,18 @@ const (
 // progress returns the stored progress of the update, including this reconcile's own write.
 func (s *scope) progress() rollout.Progress { return convert.Progress(s.cluster.Status.Rollout) }
 
+// updateInFlight reports whether an instance is being updated or is soaking. No other voluntary disruption may begin.
+// A stalled update does not count, because removing its instance may be the remedy. A change of the version counts
+// until it has ended, because a scale-in would remove the copies that its rollback needs.
+func (s *scope) updateInFlight() bool {
+	p := s.progress()
+	begun := p.Phase != rollout.PhasePending || p.WaitingFor == rollout.WaitRestart
+	return p.Instance != "" && !p.Stalled || begun && p.Goal() != p.LastGood && revision.ChangesImage(s.cluster)
+}
+
 // updateView returns the complete input of internal/rollout.
 func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
-	hooks, view, desired, p := r.updateHooks(), rolloutView(s), revision.Of(s.cluster), s.progress()
+	view, desired, p := rolloutView(s), revision.Of(s.cluster), s.progress()
 	view.Update = rollout.Update{
 		Now: s.now.Truncate(time.Second), Desired: desired.Name, Progress: p,
 		Strategy:      updateStrategy(s.cluster.Spec.UpdateStrategy, s.now),
@@ -45,27 +54,22 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 	if isStatusCurrent(s.set) {
 		view.Update.Template = s.set.Spec.Template.Annotations[naming.AnnotationRevision]
 	}
-	view.Update.Busy, view.Update.Stopped = otherOperations(s, hooks)
-	if hooks.inspect != nil && p.Revision == desired.Name && p.Revision != p.LastGood {
+	view.Update.Busy, view.Update.Stopped = otherOperations(s)
+	if p.Revision == desired.Name && p.Revision != p.LastGood {
 		if good, found := revision.Stored(s.cluster, p.LastGood); found {
-			view.Update.Checks = hooks.inspect(ctx, s, good, desired)
+			view.Update.Checks = r.inspectVersion(ctx, s, good, desired)
 		}
 	}
 	for n := range view.Instances {
-		addUpdateFacts(s, hooks, &view.Instances[n])
+		r.addUpdateFacts(s, &view.Instances[n])
 	}
 	return view
 }
 
 // otherOperations describes what keeps a restart from beginning, and what is stopping all instances.
-func otherOperations(s *scope, hooks updateHooks) (busy, stopped string) {
+func otherOperations(s *scope) (busy, stopped string) {
 	const restoring = "waiting for the restore to finish"
-	if hooks.busy != nil {
-		busy = hooks.busy(s)
-	}
-	if hooks.stopped != nil {
-		stopped = hooks.stopped(s)
-	}
+	busy, stopped = cmp.Or(scalingBusy(s), readReplicasBusy(s)), scalingStopped(s)
 	replacing := []mysqlv1.RestoreStep{mysqlv1.RestoreClosing, mysqlv1.RestoreStopping, mysqlv1.RestoreLoading}
 	switch step := restoreOf(s.cluster).Step; {
 	case s.cluster.DeletionTimestamp != nil:
@@ -104,7 +108,7 @@ func windowOpens(window *mysqlv1.MaintenanceWindow, now time.Time) time.Time {
 }
 
 // addUpdateFacts adds what only rolling updates need to know about an instance.
-func addUpdateFacts(s *scope, hooks updateHooks, i *rollout.Instance) {
+func (r *Reconciler) addUpdateFacts(s *scope, i *rollout.Instance) {
 	pod, p := s.pods[i.Name], s.progress()
 	if pod == nil {
 		i.Problem = s.found.refusedPods[i.Name]
@@ -127,19 +131,19 @@ func addUpdateFacts(s *scope, hooks updateHooks, i *rollout.Instance) {
 	from, recorded := revision.Stored(s.cluster, p.RevisionOf(i.Pod))
 	i.Pod.Recorded = recorded
 	if to, found := revision.Stored(s.cluster, p.Goal()); found && recorded {
-		i.Pod.Online = canApplyOnline(s, hooks, i, from, to)
+		i.Pod.Online = r.needsOnlineUpdate(s, i, from, to)
 	}
 }
 
-// canApplyOnline reports whether an instance needs a revision and can get it without a restart.
-func canApplyOnline(s *scope, hooks updateHooks, i *rollout.Instance, from, to revision.Revision) bool {
-	if hooks.canApplyOnline == nil || i.Pod.Revision == "" {
+// needsOnlineUpdate reports whether an instance needs a revision and can get it without a restart.
+func (r *Reconciler) needsOnlineUpdate(s *scope, i *rollout.Instance, from, to revision.Revision) bool {
+	if i.Pod.Revision == "" {
 		return false
 	}
 	if from.Name == to.Name {
 		return i.Pod.Applying // an attempt is under way
 	}
-	return !revision.Diff(from, to).NeedsRestart() && hooks.canApplyOnline(s, i.Name, from, to)
+	return !revision.Diff(from, to).NeedsRestart() && r.canApplyOnline(s, i.Name, from, to)
 }
 
 func addReportedFacts(reported *wire.Snapshot, i *rollout.Instance) {
