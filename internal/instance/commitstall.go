@@ -11,6 +11,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/poll"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -34,6 +35,47 @@ type commitWait struct {
 	// first is the executed and owned set when the wait began. Later transactions may still be in transit to the members.
 	first gtid.Set
 	stall poll.Async[stall]
+	// slowLoginsSince is since when every login has timed out for no visible cause, or zero.
+	slowLoginsSince time.Time
+}
+
+// slowLoginsHangAfter is how long every login must time out before that is reported as a hang. The operator would
+// replace a primary whose node is merely busy if one login counted.
+const slowLoginsHangAfter = 10 * time.Second
+
+// observeLogins records the latest diagnosis, which may be nil.
+func (w *commitWait) observeLogins(found *stall, now time.Time) {
+	switch {
+	case found == nil || found.logins != mysql.LoginsSlow:
+		w.slowLoginsSince = time.Time{}
+	case w.slowLoginsSince.IsZero():
+		w.slowLoginsSince = now
+	}
+}
+
+// loginsSlowFor reports whether every login has timed out for at least that long.
+func (w *commitWait) loginsSlowFor(limit time.Duration, now time.Time) bool {
+	return !w.slowLoginsSince.IsZero() && now.Sub(w.slowLoginsSince) >= limit
+}
+
+// hangs returns why the commits will never finish according to a diagnosis, which may be nil, or "" if they may.
+func (w *commitWait) hangs(found *stall, now time.Time) string {
+	if found == nil || found.hangs == hangLoginsSlow && !w.loginsSlowFor(slowLoginsHangAfter, now) {
+		return ""
+	}
+	return found.hangs
+}
+
+// loginDeadlock returns why the commits can be released only by killing mysqld, or "". Without an account-management
+// statement as evidence, a server that answers no login gets as long as one that answers no query.
+func (w *commitWait) loginDeadlock(found *stall, hangTimeout time.Duration, now time.Time) string {
+	switch {
+	case found != nil && found.logins == mysql.LoginsBlocked && now.Sub(w.since) >= blockedLoginsTimeout:
+		return hangLoginsBlocked
+	case w.loginsSlowFor(hangTimeout, now):
+		return hangLoginsSlow
+	}
+	return ""
 }
 
 // observe restarts the wait if anything was committed since the last call. If all of first is executed, the waiting
@@ -56,9 +98,9 @@ type stall struct {
 	lacking []string
 	// hangs explains why the commits will never finish although every member is reachable. It is empty if they may.
 	hangs string
-	// loginsBlocked is true when no login succeeds. unconfirmed lists the members that do not confirm this primary.
-	loginsBlocked bool
-	unconfirmed   string
+	// logins is probed only while a replica is missing. unconfirmed lists the members that do not confirm this primary.
+	logins      mysql.LoginState
+	unconfirmed string
 }
 
 // releaseStalledCommits releases a commit that every member holds but none acknowledges. A replica that received a
@@ -83,8 +125,9 @@ func (m *Manager) releaseStalledCommits(ctx context.Context, rec marker.Record) 
 	}
 	server, first := m.server, m.commits.first
 	found := m.commits.stall.Poll(&m.tasks, func() stall {
-		return m.askAll(ctx, rec.Order.Members).diagnose(rec, st, first, func() bool { return server.DB.LoginsBlocked(ctx) })
+		return m.askAll(ctx, rec.Order.Members).diagnose(rec, st, first, func() mysql.LoginState { return server.DB.ProbeLogins(ctx) })
 	})
+	m.commits.observeLogins(found, time.Now())
 	if st.Clients < st.WaitFor {
 		m.unblockLogins(found, waited)
 		return
@@ -143,19 +186,21 @@ func (m *Manager) relayedPeerStatus(rec marker.Record) *wire.Hearsay {
 func (m *Manager) commitsWait() bool { return m.status.WaitSessions > 0 && m.memory.Opened() }
 
 // diagnose determines why commits wait. first holds the oldest of the waiting transactions.
-func (r replies) diagnose(rec marker.Record, st mysql.Status, first gtid.Set, loginsBlocked func() bool) stall {
+func (r replies) diagnose(rec marker.Record, st mysql.Status, first gtid.Set, probeLogins func() mysql.LoginState) stall {
 	found := stall{members: r, lacking: r.lacking(first), unconfirmed: r.unconfirmed(rec)}
-	allReachable := r.missing(rec) == ""
-	switch {
-	case st.Clients >= st.WaitFor:
+	if st.Clients >= st.WaitFor {
 		if len(found.lacking) == 0 {
 			found.hangs = hangUnacknowledged
 		}
-	case loginsBlocked():
-		found.loginsBlocked = true
-		if allReachable {
-			found.hangs = hangLoginsBlocked
-		}
+		return found
+	}
+	found.logins = probeLogins()
+	switch {
+	case r.missing(rec) != "":
+	case found.logins == mysql.LoginsBlocked:
+		found.hangs = hangLoginsBlocked
+	case found.logins == mysql.LoginsSlow:
+		found.hangs = hangLoginsSlow
 	}
 	return found
 }
@@ -164,6 +209,7 @@ func (r replies) diagnose(rec marker.Record, st mysql.Status, first gtid.Set, lo
 const (
 	hangUnacknowledged = "commits are not acknowledged although every member has received them"
 	hangLoginsBlocked  = "logins are blocked by an account-management statement that waits for an acknowledgement"
+	hangLoginsSlow     = "commits wait for a disconnected replica, and mysqld answers no login"
 )
 
 // blockedLoginsTimeout keeps a short account-management statement from being mistaken for a deadlock.
@@ -175,15 +221,16 @@ const blockedLoginsTimeout = time.Second
 // primary once the other members confirm it. If one of them would not, killing mysqld would only drop the remaining
 // sessions, so it is left running.
 func (m *Manager) unblockLogins(found *stall, waited time.Duration) {
+	cause := m.commits.loginDeadlock(found, m.cfg.Timeouts.Hang, time.Now())
 	// While connections are blocked, the replica is already being removed.
-	if found == nil || !found.loginsBlocked || waited < blockedLoginsTimeout || m.memory.ConnectionsBlocked() {
+	if cause == "" || m.memory.ConnectionsBlocked() {
 		return
 	}
 	if found.unconfirmed != "" {
-		m.why = hangLoginsBlocked + ": " + found.unconfirmed
+		m.why = cause + ": " + found.unconfirmed
 		return
 	}
-	m.log.Info("Killing mysqld: a commit waits for a replica, and all logins are blocked", "waited", waited.String())
+	m.log.Info("Killing mysqld: a commit waits for a replica, and all logins are blocked", naming.LogReason, cause, "waited", waited.String())
 	if err := m.server.Kill(); err != nil {
 		m.log.Error(err, "Failed to kill mysqld")
 	}

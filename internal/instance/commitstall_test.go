@@ -4,6 +4,7 @@ package instance
 
 import (
 	"testing"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
@@ -64,22 +65,52 @@ func TestDiagnoseReportsOnlyPermanentWaitsAsHang(t *testing.T) {
 	for name, c := range map[string]struct {
 		clients int
 		second  *wire.AskReply // the reply of the second member
-		blocked bool
+		logins  mysql.LoginState
 		hangs   string
 	}{
-		"every member has them":                     {2, says(5, ":6-7"), false, hangUnacknowledged},
-		"one lacks some of them":                    {2, says(5, ":6"), false, ""},
-		"one does not respond":                      {2, nil, false, ""},
-		"one is not connected":                      {1, says(5, ":6-7"), false, ""},
-		"one cannot log in":                         {1, says(5, ":6"), true, hangLoginsBlocked},
-		"one cannot log in and is in a later epoch": {1, says(6, ":6"), true, ""},
+		"every member has them":                     {2, says(5, ":6-7"), mysql.LoginsAnswered, hangUnacknowledged},
+		"one lacks some of them":                    {2, says(5, ":6"), mysql.LoginsAnswered, ""},
+		"one does not respond":                      {2, nil, mysql.LoginsAnswered, ""},
+		"one is not connected":                      {1, says(5, ":6-7"), mysql.LoginsAnswered, ""},
+		"one cannot log in":                         {1, says(5, ":6"), mysql.LoginsBlocked, hangLoginsBlocked},
+		"a login timed out":                         {1, says(5, ":6"), mysql.LoginsSlow, hangLoginsSlow},
+		"one cannot log in and is in a later epoch": {1, says(6, ":6"), mysql.LoginsBlocked, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			all := replies{members[0]: says(5, ":6-7"), members[1]: c.second}
 			st := mysql.Status{WaitFor: 2, Clients: c.clients}
-			if got := all.diagnose(rec, st, gtid.MustParse(uuid+":1-7"), func() bool { return c.blocked }).hangs; got != c.hangs {
+			if got := all.diagnose(rec, st, gtid.MustParse(uuid+":1-7"), func() mysql.LoginState { return c.logins }).hangs; got != c.hangs {
 				t.Errorf("hangs = %q, want %q", got, c.hangs)
 			}
 		})
+	}
+}
+
+// On a busy node a login can time out while commits wait for a replica that is restarting. Only a server that answers
+// none for long is hung.
+func TestSlowLoginsCountOnlyWhenTheyPersist(t *testing.T) {
+	began := time.Unix(1000, 0)
+	slow, blocked := &stall{logins: mysql.LoginsSlow, hangs: hangLoginsSlow}, &stall{logins: mysql.LoginsBlocked, hangs: hangLoginsBlocked}
+	w := &commitWait{since: began}
+	for _, step := range []struct {
+		second      time.Duration
+		found       *stall
+		hang, kills string
+	}{
+		{0, blocked, hangLoginsBlocked, ""},
+		{1, blocked, hangLoginsBlocked, hangLoginsBlocked},
+		{3, slow, "", ""},
+		{12, slow, "", ""},
+		{13, slow, hangLoginsSlow, ""},
+		{62, &stall{}, "", ""},
+		{64, slow, "", ""},
+		{123, slow, hangLoginsSlow, ""},
+		{124, slow, hangLoginsSlow, hangLoginsSlow},
+	} {
+		now := began.Add(step.second * time.Second)
+		w.observeLogins(step.found, now)
+		if hang, kills := w.hangs(step.found, now), w.loginDeadlock(step.found, time.Minute, now); hang != step.hang || kills != step.kills {
+			t.Errorf("second %d: hang %q and kill %q, want %q and %q", step.second, hang, kills, step.hang, step.kills)
+		}
 	}
 }

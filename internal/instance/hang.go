@@ -42,12 +42,12 @@ func (m *Manager) hang() *wire.Hang {
 }
 
 func (m *Manager) commitHang() *wire.Hang {
-	found, lasts := m.commits.stall.Last(), time.Since(m.commits.since)
+	why, lasts := m.commits.hangs(m.commits.stall.Last(), time.Now()), time.Since(m.commits.since)
 	// While connections are blocked, a member is being removed, which releases the commits.
-	if !m.commitsWait() || found == nil || found.hangs == "" || lasts < commitHangThreshold || m.memory.ConnectionsBlocked() {
+	if !m.commitsWait() || why == "" || lasts < commitHangThreshold || m.memory.ConnectionsBlocked() {
 		return nil
 	}
-	return &wire.Hang{Kind: wire.HangKind_HANG_KIND_COMMIT, Milliseconds: milliseconds(lasts), Why: found.hangs}
+	return &wire.Hang{Kind: wire.HangKind_HANG_KIND_COMMIT, Milliseconds: milliseconds(lasts), Why: why}
 }
 
 func (m *Manager) diskHang() *wire.Hang {

@@ -40,6 +40,9 @@ type Server struct {
 	prefix    string
 	// locals is the ID of the last session that ran statements without binary logging.
 	locals atomic.Uint64
+	// unlogged is that session until its binary logging is on again, and otherwise 0. The pool then reuses it for
+	// statements that can wait for an acknowledgement, such as those of SetOwner.
+	unlogged atomic.Uint64
 	// killQuerySent is when each binlog dump thread got KILL QUERY, by session. Like exclusions, it may be used only by
 	// the goroutine that admits and evicts members.
 	killQuerySent map[uint64]time.Time
@@ -149,6 +152,7 @@ func (s *Server) locally(ctx context.Context, conn *sql.Conn, f func(context.Con
 		return err
 	}
 	s.locals.Store(session)
+	s.unlogged.Store(session)
 	// A statement that only the client abandons would still run later, and could admit an account that has been locked
 	// since. The lock timeout makes the server abandon it.
 	if _, err := conn.ExecContext(ctx, `SET SESSION sql_log_bin = 0, SESSION lock_wait_timeout = 1`); err != nil {
@@ -163,7 +167,9 @@ func (s *Server) locally(ctx context.Context, conn *sql.Conn, f func(context.Con
 	if err := f(ctx, conn); err != nil {
 		return err
 	}
-	_, err = conn.ExecContext(ctx, `SET SESSION sql_log_bin = 1, SESSION lock_wait_timeout = DEFAULT`)
+	if _, err = conn.ExecContext(ctx, `SET SESSION sql_log_bin = 1, SESSION lock_wait_timeout = DEFAULT`); err == nil {
+		s.unlogged.CompareAndSwap(session, 0)
+	}
 	return err
 }
 

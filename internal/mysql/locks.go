@@ -9,29 +9,45 @@ import (
 	"time"
 )
 
-// LoginsBlocked reports whether new connections get no response while open ones work. That happens while an
-// account-management statement waits for its acknowledgement (HA rule B1).
-func (s *Server) LoginsBlocked(ctx context.Context) bool {
-	if s.keepsChangingAccounts(ctx) {
-		return true
+// LoginState says whether mysqld accepts logins.
+type LoginState int
+
+const (
+	// LoginsAnswered means that a login succeeded or was refused.
+	LoginsAnswered LoginState = iota
+	// LoginsSlow means that a login timed out for no visible cause, as it can on a busy node.
+	LoginsSlow
+	// LoginsBlocked means that an account-management statement keeps the lock that every login needs. It does so while it
+	// waits for its acknowledgement (HA rule B1).
+	LoginsBlocked
+)
+
+// ProbeLogins finds out whether new connections get a response.
+func (s *Server) ProbeLogins(ctx context.Context) LoginState {
+	if s.AccountStatementWaits(ctx) {
+		return LoginsBlocked
 	}
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 	conn, err := s.connector.Connect(ctx)
-	if err != nil {
-		return ctx.Err() != nil
+	switch {
+	case err == nil:
+		_ = conn.Close() // only a probe
+	case ctx.Err() != nil:
+		return LoginsSlow
 	}
-	_ = conn.Close() // only a probe
-	return false
+	return LoginsAnswered
 }
 
 // accountStatementRecheck is the time between two checks for an account-management statement. A statement that
 // finishes quickly is seen by only one of them.
 const accountStatementRecheck = 100 * time.Millisecond
 
-func (s *Server) keepsChangingAccounts(ctx context.Context) bool {
-	session, err := s.AccountStatementSession(ctx)
-	if err != nil || session == 0 {
+// AccountStatementWaits reports whether one and the same account-management statement blocks logins in two checks. A
+// check that fails is no evidence.
+func (s *Server) AccountStatementWaits(ctx context.Context) bool {
+	first, err := s.RunningAccountStatement(ctx)
+	if err != nil || !first.Exists() {
 		return false
 	}
 	select {
@@ -39,22 +55,28 @@ func (s *Server) keepsChangingAccounts(ctx context.Context) bool {
 		return false
 	case <-time.After(accountStatementRecheck): //nolint:forbidigo // a real server lives in real time
 	}
-	again, err := s.AccountStatementSession(ctx)
-	return err == nil && again == session
+	again, err := s.RunningAccountStatement(ctx)
+	return err == nil && again == first
 }
 
-// AccountStatementSession returns the session that is running an account-management statement and thereby blocks
-// logins, or 0. Its process state need not mention the acknowledgement, because it may be queued behind another
-// commit. Our own statements are not binlogged and never wait for one, so they are excluded by session ID; an
-// administrator may be using our account.
-func (s *Server) AccountStatementSession(ctx context.Context) (session uint64, err error) {
+// AccountStatement identifies one execution of an account-management statement. Without the event, a session that runs
+// many short statements would look like one statement that waits.
+type AccountStatement struct{ session, event uint64 }
+
+// Exists reports whether a statement was found.
+func (a AccountStatement) Exists() bool { return a.session != 0 }
+
+// RunningAccountStatement returns the account-management statement that blocks logins, if any. Its process state need
+// not mention the acknowledgement, because it may be queued behind another commit. Our own statements without binary
+// logging never wait for one, so they are excluded by session ID; an administrator may be using our account.
+func (s *Server) RunningAccountStatement(ctx context.Context) (found AccountStatement, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
-	err = s.db.QueryRowContext(ctx, `SELECT COALESCE(MAX(t.PROCESSLIST_ID), 0) FROM performance_schema.metadata_locks l
-		JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
+	err = s.db.QueryRowContext(ctx, `SELECT COALESCE(MAX(t.PROCESSLIST_ID), 0), COALESCE(MIN(l.OWNER_EVENT_ID), 0)
+		FROM performance_schema.metadata_locks l JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
 		WHERE l.OBJECT_TYPE = 'ACL CACHE' AND l.LOCK_TYPE = 'EXCLUSIVE' AND l.LOCK_STATUS = 'GRANTED'
-			AND t.PROCESSLIST_ID <> ?`, s.locals.Load()).Scan(&session)
-	return session, classify("check for account-management statements", err)
+			AND t.PROCESSLIST_ID <> ?`, s.unlogged.Load()).Scan(&found.session, &found.event)
+	return found, classify("check for account-management statements", err)
 }
 
 // LockHolder is a session that blocks account-management statements.

@@ -10,24 +10,25 @@ import (
 // A primary must not be killed for a CREATE USER that finishes quickly while another commit waits for a slow replica.
 func TestLoginsBlockedIgnoresBriefAccountStatement(t *testing.T) {
 	for name, c := range map[string]struct {
-		looks []int64
-		want  bool
+		looks [][]driver.Value // session and event
+		want  LoginState
 	}{
-		"there is none":     {[]int64{0}, false},
-		"it was done":       {[]int64{7, 0}, false},
-		"another has come":  {[]int64{7, 8}, false},
-		"it is still there": {[]int64{7, 7}, true},
+		"there is none":           {[][]driver.Value{{0, 0}}, LoginsAnswered},
+		"it was done":             {[][]driver.Value{{7, 1}, {0, 0}}, LoginsAnswered},
+		"another has come":        {[][]driver.Value{{7, 1}, {8, 1}}, LoginsAnswered},
+		"its session has gone on": {[][]driver.Value{{7, 1}, {7, 2}}, LoginsAnswered},
+		"it is still there":       {[][]driver.Value{{7, 1}, {7, 1}}, LoginsBlocked},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := &fakeServer{answer: func(string) [][]driver.Value {
-				now := c.looks[0]
+				now := c.looks[:1]
 				c.looks = c.looks[1:]
-				return [][]driver.Value{{now}}
+				return now
 			}}
 			s := f.open()
 			s.connector = fakeConnector{to: f} // logins work
-			if got := s.LoginsBlocked(t.Context()); got != c.want {
-				t.Errorf("blocked = %v, want %v", got, c.want)
+			if got := s.ProbeLogins(t.Context()); got != c.want {
+				t.Errorf("ProbeLogins() = %v, want %v", got, c.want)
 			}
 		})
 	}

@@ -3,6 +3,8 @@
 package mysql
 
 import (
+	"context"
+	"database/sql"
 	"errors"
 	"net"
 	"os"
@@ -128,12 +130,41 @@ func TestStatusWorksWithMinimalInstrumentation(t *testing.T) {
 	if err != nil || st.OldestWait == 0 {
 		t.Errorf("%d commits wait, and the oldest for %s: %v", st.WaitSessions, st.OldestWait, err)
 	}
-	if session, err := s.AccountStatementSession(t.Context()); err != nil || session == 0 {
-		t.Errorf("session %d changes accounts: %v", session, err)
+	if got := s.ProbeLogins(t.Context()); got != LoginsBlocked {
+		t.Errorf("ProbeLogins() = %d while CREATE USER waits", got)
 	}
 	if all, err := s.sessions(t.Context()); err != nil || len(all) < Connections {
 		t.Errorf("sessions are %v, %v", all, err)
 	}
+}
+
+// mysqld is killed only for a statement that is seen, so the manager's own must be seen too. The pool may run it in the
+// session that last changed accounts without binary logging.
+func TestOwnWaitingAccountStatementIsSeen(t *testing.T) {
+	server := mysqld.StartBare(t, "--server-id=1", "--log-bin=binlog", "--plugin-load-add=semisync_source.so")
+	s, err := Open(Config{Socket: server.Socket, User: "root", Prefix: "keelson"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = s.Close() }()
+	if err := errors.Join(s.WaitForAcks(t.Context(), 1), s.local(t.Context(), "do nothing", func(context.Context, *sql.Conn) error { return nil })); err != nil {
+		t.Fatal(err)
+	}
+	reused, err := s.db.Conn(t.Context()) // the only one in the pool
+	if err := errors.Join(err, s.WarmPool(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	var waits sync.WaitGroup
+	waits.Go(func() { _, _ = reused.ExecContext(t.Context(), "CREATE USER waits"); _ = reused.Close() })
+	defer waits.Wait()
+	defer func() { _ = s.WaitForAcks(t.Context(), 0) }()
+	for range 1000 {
+		if s.AccountStatementWaits(t.Context()) {
+			return
+		}
+		_, _ = s.db.ExecContext(t.Context(), `DO SLEEP(0.005)`)
+	}
+	t.Error("the statement was never seen")
 }
 
 // leastMeasured returns the lowest value of every instrumentation option that the operator does not own.

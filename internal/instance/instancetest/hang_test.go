@@ -5,12 +5,14 @@ package instancetest
 import (
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -42,6 +44,34 @@ func blockedLoginsAreReported(w *world) {
 		return s.GetServer().GetOpen() && s.GetServer().GetStartId() != start && notHung(s)
 	})
 	w.sendRoles()
+	w.equal()
+}
+
+// slowLoginsDoNotKill: commits wait for a disconnected replica, and logins time out, as they can on a busy node. A
+// listener that never answers takes the place of mysqld's socket; the open connections are unaffected.
+func slowLoginsDoNotKill(w *world) {
+	admin, start := w.admin("db-0"), w.snapshot("db-0").GetServer().GetStartId()
+	dump := admin.query("SELECT ID FROM information_schema.PROCESSLIST WHERE USER = '" + naming.AccountReplication(2) + "'")
+	resume := w.instances["db-2"].pause()
+	admin.exec("KILL " + dump)
+	write := w.waiting("INSERT INTO ledger VALUES (9100001)")
+	socket := w.instances["db-0"].setup.Paths.Socket()
+	w.must(os.Rename(socket, socket+".real"))
+	silent, err := new(net.ListenConfig).Listen(w.t.Context(), "unix", socket)
+	w.must(err)
+	s := w.await("db-0", "it reports a hang or is killed", func(s *wire.Snapshot) bool {
+		return s.GetHang() != nil || s.GetServer().GetStartId() != start
+	})
+	w.must(silent.Close())
+	w.must(os.Rename(socket+".real", socket))
+	resume()
+	if h := s.GetHang(); !strings.Contains(h.GetWhy(), "answers no login") || h.GetMilliseconds() < 10_000 {
+		w.t.Errorf("the hang is %v, want one after ten seconds without a login", h)
+	}
+	w.must(<-write)
+	if w.await("db-0", "it hangs no more", notHung).GetServer().GetStartId() != start {
+		w.t.Error("mysqld was killed")
+	}
 	w.equal()
 }
 

@@ -26,6 +26,7 @@ func TestThreeInstances(t *testing.T) {
 		{"a replica that missed a transaction reports it", holeInAReplica},
 		{"blocked logins are freed", blockedLogins},
 		{"blocked logins are reported", blockedLoginsAreReported},
+		{"slow logins do not kill", slowLoginsDoNotKill},
 		{"a hang starts at the first unanswered query", hangStartsAtFirstUnansweredQuery},
 		{"a stalled disk is reported", stalledDiskIsReported},
 		{"a stalled storage engine is reported", stalledEngineIsReported},

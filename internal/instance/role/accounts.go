@@ -81,7 +81,7 @@ func ackerMissing(st mysql.Status) bool { return st.Clients < st.WaitFor }
 func (p *pass) watchLogins(over <-chan struct{}, abort context.CancelCauseFunc, stalled func(mysql.Status) bool) {
 	tick := time.NewTicker(blockerPollInterval)
 	defer tick.Stop()
-	var before uint64
+	var before mysql.AccountStatement
 	for {
 		select {
 		case <-over:
@@ -89,7 +89,7 @@ func (p *pass) watchLogins(over <-chan struct{}, abort context.CancelCauseFunc, 
 		case <-tick.C:
 		}
 		now := p.loginBlocker(stalled)
-		if now != 0 && now == before {
+		if now.Exists() && now == before {
 			abort(errLoginsBlocked)
 			return
 		}
@@ -97,30 +97,29 @@ func (p *pass) watchLogins(over <-chan struct{}, abort context.CancelCauseFunc, 
 	}
 }
 
-// loginBlocker returns the session that blocks all logins while commits are stalled, or 0 if there is none or the query
-// fails.
-func (p *pass) loginBlocker(stalled func(mysql.Status) bool) (session uint64) {
+// loginBlocker returns the statement that blocks all logins while commits are stalled. It returns none if a query fails.
+func (p *pass) loginBlocker(stalled func(mysql.Status) bool) (none mysql.AccountStatement) {
 	st, err := p.DB.Status(p.ctx)
 	if err != nil || st.WaitSessions == 0 || !stalled(st) {
-		return 0
+		return none
 	}
-	session, err = p.DB.AccountStatementSession(p.ctx)
+	found, err := p.DB.RunningAccountStatement(p.ctx)
 	if err != nil {
-		return 0
+		return none
 	}
-	return session
+	return found
 }
 
 // diagnoseTimeout determines why an account-management statement timed out. If it is queued behind a commit that waits
 // for an acknowledgement, only killing mysqld or lowering the count helps (HA rule B1). Otherwise a backup may hold a
 // lock, and its session is killed.
 func (p *pass) diagnoseTimeout(err error) error {
-	session, sessionErr := p.DB.AccountStatementSession(p.ctx)
+	waits := p.DB.AccountStatementWaits(p.ctx)
 	st, statusErr := p.DB.Status(p.ctx)
-	if sessionErr != nil || statusErr != nil {
-		return errors.Join(err, sessionErr, statusErr)
+	if statusErr != nil {
+		return errors.Join(err, statusErr)
 	}
-	if session != 0 && st.WaitSessions > 0 {
+	if waits && st.WaitSessions > 0 {
 		return fmt.Errorf("%w: %w", errLoginsBlocked, err)
 	}
 	return errors.Join(err, p.killLockHolders(AdviceBackUpReplica))

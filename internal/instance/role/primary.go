@@ -114,7 +114,7 @@ func (p *pass) updateAccounts(want Primary, logins []mysql.Login, lock []string)
 	if out := slices.Concat(lock, m.stale(want)); len(out) > 0 {
 		m.mustEvict(out)
 	}
-	if m.ConnectionsBlocked() && p.loginBlocker(ackerMissing) != 0 {
+	if m.ConnectionsBlocked() && p.loginBlocker(ackerMissing).Exists() {
 		return errLoginsBlocked // each attempt would break a pool connection
 	}
 	m.barrier = nil
