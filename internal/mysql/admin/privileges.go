@@ -85,23 +85,46 @@ func describe(c grants.Change) string {
 	return names + " ON " + object
 }
 
+// databaseColumns and globalColumns list the privileges of a row of mysql.db and mysql.user under the names that REVOKE
+// accepts. MySQL adds no more such columns; its newer privileges are rows of mysql.global_grants.
+const (
+	databaseColumns = `'USAGE', IF(Select_priv = 'Y', 'SELECT', NULL), IF(Insert_priv = 'Y', 'INSERT', NULL),
+		IF(Update_priv = 'Y', 'UPDATE', NULL), IF(Delete_priv = 'Y', 'DELETE', NULL), IF(Create_priv = 'Y', 'CREATE', NULL),
+		IF(Drop_priv = 'Y', 'DROP', NULL), IF(Grant_priv = 'Y', 'GRANT', NULL), IF(References_priv = 'Y', 'REFERENCES', NULL),
+		IF(Index_priv = 'Y', 'INDEX', NULL), IF(Alter_priv = 'Y', 'ALTER', NULL), IF(Execute_priv = 'Y', 'EXECUTE', NULL),
+		IF(Create_tmp_table_priv = 'Y', 'CREATE TEMPORARY TABLES', NULL), IF(Lock_tables_priv = 'Y', 'LOCK TABLES', NULL),
+		IF(Create_view_priv = 'Y', 'CREATE VIEW', NULL), IF(Show_view_priv = 'Y', 'SHOW VIEW', NULL),
+		IF(Create_routine_priv = 'Y', 'CREATE ROUTINE', NULL), IF(Alter_routine_priv = 'Y', 'ALTER ROUTINE', NULL),
+		IF(Event_priv = 'Y', 'EVENT', NULL), IF(Trigger_priv = 'Y', 'TRIGGER', NULL)`
+	globalColumns = databaseColumns + `, IF(Reload_priv = 'Y', 'RELOAD', NULL), IF(Shutdown_priv = 'Y', 'SHUTDOWN', NULL),
+		IF(Process_priv = 'Y', 'PROCESS', NULL), IF(File_priv = 'Y', 'FILE', NULL), IF(Super_priv = 'Y', 'SUPER', NULL),
+		IF(Show_db_priv = 'Y', 'SHOW DATABASES', NULL), IF(Repl_slave_priv = 'Y', 'REPLICATION SLAVE', NULL),
+		IF(Repl_client_priv = 'Y', 'REPLICATION CLIENT', NULL), IF(Create_user_priv = 'Y', 'CREATE USER', NULL),
+		IF(Create_tablespace_priv = 'Y', 'CREATE TABLESPACE', NULL), IF(Create_role_priv = 'Y', 'CREATE ROLE', NULL),
+		IF(Drop_role_priv = 'Y', 'DROP ROLE', NULL)`
+)
+
 // readPrivileges returns everything that an account was granted. Each query returns a schema, an object, a column and a
-// list of privileges. The first two levels come from information_schema, which has the names that REVOKE accepts.
+// list of privileges.
+//
+// It reads the grant tables by index. The tables of information_schema are filled with the privileges of all accounts
+// for each query, so checking every account would take quadratic time. mysql.role_edges has no index on the grantee;
+// DISTINCT lets MySQL make one lookup for each role instead of reading every grant of it.
 func (s *Session) readPrivileges(ctx context.Context, a Account) ([]grants.Privilege, error) {
-	const withGrant = `CONCAT(PRIVILEGE_TYPE, IF(IS_GRANTABLE = 'YES', ',Grant', ''))`
-	grantee := ` WHERE CAST(GRANTEE AS BINARY) = ` + mysql.Quote("'"+a.Name+"'@'"+a.Host+"'")
 	name, host := mysql.Quote(a.Name), mysql.Quote(a.Host)
 	user := ` WHERE User = ` + name + ` AND Host = ` + host
 	var out []grants.Privilege
 	for level, query := range map[grants.Level]string{
-		grants.Global:    `SELECT '', '', '', ` + withGrant + ` FROM information_schema.USER_PRIVILEGES` + grantee,
-		grants.Database:  `SELECT TABLE_SCHEMA, '', '', ` + withGrant + ` FROM information_schema.SCHEMA_PRIVILEGES` + grantee,
+		grants.Global: `SELECT '', '', '', CONCAT_WS(',', ` + globalColumns + `) FROM mysql.user` + user +
+			` UNION ALL SELECT '', '', '', CONCAT(PRIV, IF(WITH_GRANT_OPTION = 'Y', ',GRANT', '')) FROM mysql.global_grants` + user,
+		grants.Database:  `SELECT Db, '', '', CONCAT_WS(',', ` + databaseColumns + `) FROM mysql.db` + user,
 		grants.Column:    `SELECT Db, Table_name, Column_name, Column_priv FROM mysql.columns_priv` + user + ` AND Column_priv <> ''`,
 		grants.Table:     `SELECT Db, Table_name, '', Table_priv FROM mysql.tables_priv` + user + ` AND Table_priv <> ''`,
 		grants.Procedure: `SELECT Db, Routine_name, '', Proc_priv FROM mysql.procs_priv` + user + ` AND Routine_type = 'PROCEDURE'`,
 		grants.Function:  `SELECT Db, Routine_name, '', Proc_priv FROM mysql.procs_priv` + user + ` AND Routine_type = 'FUNCTION'`,
-		grants.Role:      `SELECT FROM_USER, FROM_HOST, '', '' FROM mysql.role_edges WHERE TO_USER = ` + name + ` AND TO_HOST = ` + host,
-		grants.Proxy:     `SELECT Proxied_user, Proxied_host, '', '' FROM mysql.proxies_priv` + user,
+		grants.Role: `SELECT FROM_USER, FROM_HOST, '', '' FROM (SELECT DISTINCT FROM_HOST, FROM_USER FROM mysql.role_edges` +
+			` WHERE TO_USER = ` + name + ` AND TO_HOST = ` + host + `) AS granted`,
+		grants.Proxy: `SELECT Proxied_user, Proxied_host, '', '' FROM mysql.proxies_priv` + user,
 	} {
 		found, err := s.readLevel(ctx, level, query)
 		if err != nil {
