@@ -10,8 +10,8 @@ const (
 	// ReasonAlreadyClaimed means that an older object manages the same account or database. The message names it. Delete
 	// one of the two; nothing is dropped.
 	ReasonAlreadyClaimed Reason = "AlreadyClaimed"
-	// ReasonSecretConflict means that a Secret that the operator must write for a MySQLUser exists and belongs to
-	// something else. Delete that Secret, or recreate the MySQLUser under another name.
+	// ReasonSecretConflict means that the name of a Secret that the operator must write for a MySQLUser belongs to
+	// something else. Recreate the MySQLUser under another metadata.name, and set spec.name.
 	ReasonSecretConflict Reason = "SecretConflict"
 	// ReasonPasswordInvalid means that the password of a MySQLUser is too long or contains a line break or a NUL byte.
 	// The account keeps its current password. Correct the Secret.

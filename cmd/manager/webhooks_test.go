@@ -301,6 +301,7 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 		}
 	})
 	t.Run("backup objects", func(t *testing.T) { testBackupAdmission(t, alice, warnings) })
+	t.Run("names of Secrets", func(t *testing.T) { testSecretNameAdmission(t, alice) })
 
 	stop()
 	t.Run("the status of a v1alpha1 cluster is writable without the conversion webhook", func(t *testing.T) {

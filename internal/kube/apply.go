@@ -53,7 +53,7 @@ func Apply[T client.Object, C Configuration](ctx context.Context, c *Client, own
 	case err != nil:
 		return live, false, fmt.Errorf("get %s %s: %w", what, key.Name, err)
 	case !IsManaged(live, owner):
-		return live, false, TakenError{what, key.Name}
+		return live, false, Taken(what, live)
 	default:
 		var same bool
 		if same, desired, err = isApplied(c, kind, live, owner, want); err != nil || same {
@@ -117,12 +117,18 @@ func (c *Client) List(ctx context.Context, list client.ObjectList, options ...cl
 	return err //nolint:wrapcheck // returns the client's errors unchanged
 }
 
-// TakenError means that an object that the operator did not create has a name that the operator needs.
-type TakenError struct{ Kind, Name string }
-
-// Error describes the conflict and how to resolve it.
-func (t TakenError) Error() string {
-	return fmt.Sprintf("%s %s exists and was not created by the operator, which will not modify it: delete or rename it, or give the cluster another name", t.Kind, t.Name)
+// Taken returns the error for an object that has a name that a cluster needs, but that IsManaged rejects. It advises
+// deleting the object only if the operator did not write it, because applications may depend on what it did write.
+func Taken(kind string, object client.Object) error {
+	switch labels := object.GetLabels(); {
+	case labels[naming.LabelUser] != "":
+		return fmt.Errorf("%s %s belongs to MySQLUser %s: give the cluster another name, or recreate the MySQLUser under "+
+			"another metadata.name, with deletionPolicy Delete on the old one", kind, object.GetName(), labels[naming.LabelUser])
+	case labels[naming.LabelAppManagedBy] == naming.AppManagedBy:
+		return fmt.Errorf("%s %s was created by the operator for another purpose: give the cluster another name", kind, object.GetName())
+	}
+	return fmt.Errorf("%s %s exists and was not created by the operator, which will not modify it: "+
+		"delete or rename it, or give the cluster another name", kind, object.GetName())
 }
 
 // IsManaged reports whether the operator created or adopted an object: it has the cluster label, or fields owned by

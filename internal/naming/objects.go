@@ -71,6 +71,11 @@ func SecretInternal(cluster string) string { return cluster + "-internal" }
 // SecretApp returns the name of the Secret with the application owner's connection data.
 func SecretApp(cluster string) string { return cluster + "-app" }
 
+// ClusterSecrets returns the names of all Secrets that the operator writes for a cluster.
+func ClusterSecrets(cluster string) []string {
+	return []string{SecretApp(cluster), SecretInternal(cluster), SecretCA(cluster), SecretTLS(cluster), SecretBackup(cluster)}
+}
+
 // PDB returns the name of the PodDisruptionBudget.
 func PDB(cluster string) string { return cluster }
 

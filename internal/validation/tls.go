@@ -15,11 +15,7 @@ const messageOwnTLSSecret = "the operator writes a Secret with this name; store 
 
 // validateTLSSecret rejects the operator's Secrets. cert-manager and the operator would overwrite each other's keys.
 func validateTLSSecret(cluster string, ref *mysqlv1.ObjectReference, path *field.Path) field.ErrorList {
-	own := []string{
-		naming.SecretCA(cluster), naming.SecretTLS(cluster), naming.SecretInternal(cluster), naming.SecretBackup(cluster),
-		naming.SecretApp(cluster),
-	}
-	if ref == nil || !slices.Contains(own, ref.Name) {
+	if ref == nil || !slices.Contains(naming.ClusterSecrets(cluster), ref.Name) {
 		return nil
 	}
 	return field.ErrorList{field.Invalid(path.Child("name"), ref.Name, messageOwnTLSSecret)}

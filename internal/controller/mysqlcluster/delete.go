@@ -19,8 +19,8 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/secretname"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=delete;get;list;watch
@@ -118,7 +118,7 @@ func (r *Reconciler) deleteData(ctx context.Context, s *scope) error {
 		if client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("get Secret %s: %w", name, err)
 		}
-		if err != nil || secret.Labels[naming.LabelCluster] != resources.Labels(s.cluster)[naming.LabelCluster] {
+		if err != nil || secretname.Of(secret) != secretname.Cluster(s.cluster.Name) {
 			continue
 		}
 		if _, err := kube.DeleteExact(ctx, r.Client, secret); err != nil {

@@ -198,6 +198,27 @@ func TestDeleteLeavesVolumesThatNeverBelongedToTheCluster(t *testing.T) {
 	}
 }
 
+// A MySQLUser named c-app took the name before the cluster existed. Its Secret has the cluster label too.
+func TestDeleteLeavesSecretOfMySQLUser(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t, 1)
+	secret := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: e.key.Namespace, Name: "c-app", Labels: map[string]string{naming.LabelCluster: "c", naming.LabelUser: "c-app"},
+		},
+		Data: map[string][]byte{"username": []byte("c-app"), "password": []byte("precious")},
+	}
+	e.create(secret)
+	cluster := e.cluster(1)
+	cluster.Spec.DeletionPolicy = mysqlv1.DeletionDelete
+	e.create(cluster)
+	if err := e.settle(); err == nil || !strings.Contains(err.Error(), "Secret c-app belongs to MySQLUser c-app") {
+		t.Errorf("got %v, want an error that names the MySQLUser", err)
+	}
+	e.deleteCluster()
+	e.must(e.api.Get(t.Context(), client.ObjectKeyFromObject(secret), secret))
+}
+
 // The user recreated the PVCs for existing volumes, and the instances found the cluster's data on them.
 func TestDeleteTakesRestoredVolumesOfTheCluster(t *testing.T) {
 	t.Parallel()

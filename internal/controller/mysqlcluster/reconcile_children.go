@@ -165,7 +165,7 @@ func (r *Reconciler) applyMonitoring(ctx context.Context, s *scope, want *unstru
 	switch err := r.Client.Find(ctx, client.ObjectKeyFromObject(want), live); {
 	case err == nil:
 		if !kube.IsManaged(live, naming.OwnerCluster) {
-			return kube.TakenError{Kind: want.GetKind(), Name: want.GetName()}
+			return kube.Taken(want.GetKind(), live)
 		}
 		if sameMonitor(want, live) && !resources.MonitoringMetadata(s.cluster).SetOn(live) {
 			return nil

@@ -113,7 +113,7 @@ func (r *Reconciler) adoptSecret(ctx context.Context, s *scope, secret *corev1.S
 	}
 	for key := range secret.Data {
 		if !slices.Contains(keys, key) {
-			return kube.TakenError{Kind: "Secret", Name: secret.Name}
+			return kube.Taken("Secret", secret)
 		}
 	}
 	return r.addClusterLabels(ctx, s, secret, secret.DeepCopy())

@@ -39,6 +39,9 @@ func (k kind) Apply(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobj
 	if err := k.refreshCA(ctx, user, &secrets); err != nil {
 		return nil, err
 	}
+	if err := k.checkNames(ctx, user, secrets); err != nil {
+		return nil, err
+	}
 	if err := secrets.check(user); err != nil {
 		return nil, err
 	}

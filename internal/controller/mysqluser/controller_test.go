@@ -13,8 +13,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -30,6 +32,7 @@ func TestUsersAndDatabases(t *testing.T) {
 		{"rotation", w.testRotation},
 		{"adoption", w.testAdoption},
 		{"conflicts", w.testConflicts},
+		{"names of Secrets", w.testSecretNames},
 		{"never applied", w.testNeverApplied},
 		{"definer", w.testDefiner},
 		{"stale cluster cache", w.testStaleClusterCache},
@@ -223,6 +226,38 @@ func (w *world) testConflicts(t *testing.T, g *gomega.WithT) {
 	w.reports(t, user, mysqlv1.ReasonSecretConflict)
 	w.remove(t, user)
 	g.Expect(w.as(t, "taken", w.secret(t, "taken", "password"), "DO 1")).To(gomega.Succeed())
+}
+
+// No webhook runs here, as during an outage.
+func (w *world) testSecretNames(t *testing.T, g *gomega.WithT) {
+	t.Helper()
+	w.create(t, &mysqlv1.MySQLCluster{}, "next", `{version: 9.7.4, replicas: 1, storage: {size: 1Gi}}`)
+	first := w.user(t, "first", "")
+	w.reports(t, first, mysqlv1.ReasonApplied)
+	password := w.secret(t, "first", "password")
+	for name, owner := range map[string]string{
+		"db-app": "MySQLCluster db", "db-backup-client": "MySQLCluster db", "next-ca": "MySQLCluster next",
+		"first-generated-password": "MySQLUser first",
+	} {
+		user := w.user(t, name, "")
+		w.reports(t, user, mysqlv1.ReasonSecretConflict)
+		g.Expect(user.Status.Conditions[0].Message).To(gomega.And(
+			gomega.ContainSubstring("belongs to "+owner), gomega.Not(gomega.ContainSubstring("delete"))))
+		g.Expect(w.secret(t, name, "username")).To(gomega.BeEmpty())
+		w.remove(t, user)
+	}
+	g.Expect(w.secret(t, "db-app", naming.KeyCACert)).To(gomega.Equal("the CA"))
+	g.Expect(w.secret(t, "first-generated-password", "password")).To(gomega.Equal(password))
+	w.remove(t, first)
+
+	// A user that has its Secret keeps it, and the cluster that came later is told whose it is.
+	early := w.user(t, "late-app", "")
+	w.reports(t, early, mysqlv1.ReasonApplied)
+	w.create(t, &mysqlv1.MySQLCluster{}, "late", `{version: 9.7.4, replicas: 1, storage: {size: 1Gi}}`)
+	w.check(t, "late-app")
+	_, _, err := kube.Apply(t.Context(), kube.NewClient(w, w), naming.OwnerCluster, kube.Secrets(), corev1ac.Secret("late-app", w.namespace))
+	g.Expect(err).To(gomega.MatchError(gomega.ContainSubstring("Secret late-app belongs to MySQLUser late-app: give the cluster another name")))
+	w.remove(t, early)
 }
 
 func (w *world) testSecrets(t *testing.T, g *gomega.WithT) {

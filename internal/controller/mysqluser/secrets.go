@@ -95,23 +95,10 @@ func notReady(reason mysqlv1.Reason, format string, args ...any) error {
 
 // check returns an error if the Secrets do not allow the account to be changed.
 func (s userSecrets) check(user *mysqlv1.MySQLUser) error {
-	written := []*corev1.Secret{s.connection}
-	if user.Spec.PasswordSecretRef == nil {
-		written = append(written, s.source)
-	} else if isReserved(user, s.source) {
+	if user.Spec.PasswordSecretRef != nil && isReserved(user, s.source) {
 		return notReady(mysqlv1.ReasonInvalidSpec, "spec.passwordSecretRef: Secret %s belongs to the operator; "+
 			"put the password in a Secret of your own", s.source.Name)
 	}
-	for _, secret := range written {
-		if exists(secret) && !isOurs(user, secret) {
-			return notReady(mysqlv1.ReasonSecretConflict, "Secret %s exists and was not written for this MySQLUser; delete it, "+
-				"or recreate the MySQLUser under another metadata.name and set spec.name", secret.Name)
-		}
-	}
-	return s.checkContent(user)
-}
-
-func (s userSecrets) checkContent(user *mysqlv1.MySQLUser) error {
 	switch password := s.password(); {
 	case !exists(s.app):
 		return notReady(mysqlv1.ReasonWaitingForCluster, "the cluster's Secret %s does not exist yet", s.app.Name)

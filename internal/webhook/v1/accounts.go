@@ -26,7 +26,7 @@ func SetupAccountKinds(mgr ctrl.Manager) error {
 		ctrl.NewWebhookManagedBy(mgr, &mysqlv1.MySQLDatabase{}).WithValidator(rules[*mysqlv1.MySQLDatabase]{
 			kind: "MySQLDatabase", validate: validation.ValidateDatabase, warn: func(*mysqlv1.MySQLDatabase) []string { return nil },
 		}).Complete(),
-		ctrl.NewWebhookManagedBy(mgr, &mysqlv1.MySQLUser{}).WithValidator(userValidator{userRules(""), mgr.GetAPIReader()}).Complete(),
+		ctrl.NewWebhookManagedBy(mgr, &mysqlv1.MySQLUser{}).WithValidator(userValidator{userRules(), mgr.GetAPIReader()}).Complete(),
 	)
 	if err != nil {
 		return fmt.Errorf("build the webhooks of users and databases: %w", err)
@@ -34,26 +34,27 @@ func SetupAccountKinds(mgr ctrl.Manager) error {
 	return nil
 }
 
-func userRules(owner string) rules[*mysqlv1.MySQLUser] {
+func userRules() rules[*mysqlv1.MySQLUser] {
 	return rules[*mysqlv1.MySQLUser]{
 		kind:     "MySQLUser",
-		validate: func(user *mysqlv1.MySQLUser) field.ErrorList { return validation.ValidateUser(user, owner) },
+		validate: func(user *mysqlv1.MySQLUser) field.ErrorList { return validation.ValidateUser(user, "") },
 		warn:     func(*mysqlv1.MySQLUser) []string { return nil },
 	}
 }
 
-// userValidator also compares a new user with the application's account. An update cannot change the name.
+// userValidator also compares a new user with the application's account, and its Secrets with those of other objects.
+// An update cannot change the names.
 type userValidator struct {
 	rules[*mysqlv1.MySQLUser]
-	clusters client.Reader
+	reader client.Reader
 }
 
 // ValidateCreate accepts a user whose cluster cannot be read, because manifests are applied in any order. The
 // controller checks again.
 func (v userValidator) ValidateCreate(ctx context.Context, user *mysqlv1.MySQLUser) (admission.Warnings, error) {
 	cluster, owner := &mysqlv1.MySQLCluster{}, ""
-	if v.clusters.Get(ctx, client.ObjectKey{Namespace: user.Namespace, Name: user.Spec.MySQLClusterRef.Name}, cluster) == nil {
+	if v.reader.Get(ctx, client.ObjectKey{Namespace: user.Namespace, Name: user.Spec.MySQLClusterRef.Name}, cluster) == nil {
 		owner = resources.InitDB(cluster).Owner
 	}
-	return userRules(owner).ValidateCreate(ctx, user)
+	return nil, v.reject(user, append(validation.ValidateUser(user, owner), validateUserSecretNames(ctx, v.reader, user)...))
 }

@@ -22,6 +22,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/secretname"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 	"github.com/keelson-dev/mysql-operator/internal/webhook/convert"
@@ -34,7 +35,7 @@ func kind() schema.GroupVersionKind { return mysqlv1.GroupVersion.WithKind("MySQ
 func SetupMySQLCluster(mgr ctrl.Manager, c clock.PassiveClock) error {
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(kind())
-	validator := unstructuredValidator{Validator{Claims: mgr.GetAPIReader(), Clock: c}}
+	validator := unstructuredValidator{Validator{Reader: mgr.GetAPIReader(), Clock: c}}
 	if err := ctrl.NewWebhookManagedBy(mgr, object).WithDefaulter(Defaulter{}).WithValidator(validator).Complete(); err != nil {
 		return fmt.Errorf("build webhooks of MySQLCluster: %w", err)
 	}
@@ -53,8 +54,8 @@ func SetupMySQLCluster(mgr ctrl.Manager, c clock.PassiveClock) error {
 
 // Validator returns the errors and warnings of internal/validation.
 type Validator struct {
-	// Claims reads PVCs and StorageClasses.
-	Claims client.Reader
+	// Reader reads PVCs, StorageClasses, Secrets and MySQLUsers.
+	Reader client.Reader
 	// Clock is used to reject a recovery target in the future.
 	Clock clock.PassiveClock
 }
@@ -65,7 +66,8 @@ var _ admission.Validator[*mysqlv1.MySQLCluster] = Validator{}
 func (v Validator) ValidateCreate(ctx context.Context, cluster *mysqlv1.MySQLCluster) (admission.Warnings, error) {
 	errs := append(validation.ValidateCreate(cluster), validation.ValidateRecovery(cluster, v.Clock.Now())...)
 	if len(errs) == 0 {
-		errs = v.validateExpansion(ctx, "maxSize", &cluster.Spec.Storage.Size, cluster.Spec.Storage.MaxSize, cluster)
+		errs = append(v.validateExpansion(ctx, "maxSize", &cluster.Spec.Storage.Size, cluster.Spec.Storage.MaxSize, cluster),
+			validateSecretNames(ctx, v.Reader, cluster, secretname.Cluster(cluster.Name), remedyCluster)...)
 	}
 	return validation.Warnings(cluster), refuse(cluster.Name, errs)
 }
@@ -89,10 +91,10 @@ func (v Validator) validateExpansion(ctx context.Context, name string, from, to 
 		return nil
 	}
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: cluster.Namespace, Name: naming.PVC(naming.Instance(cluster.Name, 0))}}
-	if err := v.Claims.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
+	if err := v.Reader.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
 		// The PVC does not exist yet. Neither may the StorageClass, if both are applied together.
 		class := ptr.Deref(cluster.Spec.Storage.StorageClassName, "")
-		if !apierrors.IsNotFound(err) || v.Claims.Get(ctx, client.ObjectKey{Name: class}, &storagev1.StorageClass{}) != nil {
+		if !apierrors.IsNotFound(err) || v.Reader.Get(ctx, client.ObjectKey{Name: class}, &storagev1.StorageClass{}) != nil {
 			return nil
 		}
 		claim.Spec.StorageClassName = &class
@@ -100,7 +102,7 @@ func (v Validator) validateExpansion(ctx context.Context, name string, from, to 
 	if asked := claim.Spec.Resources.Requests[corev1.ResourceStorage]; asked.Cmp(*to) >= 0 {
 		return nil // an adopted PVC is already large enough
 	}
-	if why, err := kube.ExpansionBlocker(ctx, v.Claims, claim); err == nil && why != "" {
+	if why, err := kube.ExpansionBlocker(ctx, v.Reader, claim); err == nil && why != "" {
 		return field.ErrorList{field.Invalid(field.NewPath("spec", "storage", name), to.String(), why)}
 	}
 	return nil

@@ -11,11 +11,14 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-func newValidator() Validator { return Validator{Clock: clock.RealClock{}} }
+func newValidator() Validator {
+	return Validator{Reader: fake.NewClientBuilder().Build(), Clock: clock.RealClock{}}
+}
 
 func newCluster(memory string) *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
