@@ -33,7 +33,7 @@ generate-docs: $(TOOL_crd-ref-docs) ## Generate the reference pages, tables and 
 	$(TOOL_crd-ref-docs) --source-path=api --config=hack/crd-ref-docs/config.yaml --renderer=markdown --log-level=ERROR --output-path=docs/reference/api.md
 	sed -E -i -f hack/crd-ref-docs/tidy.sed docs/reference/api.md
 	go test ./internal/archtest -count=1 -run '^(TestLayersPicture|TestRBACIsExpected|TestConditionsPage|TestEventsPage|TestMetricsPage|TestCompatibilityPage|TestPluginKnowsEveryReason)$$' -update
-	go test ./internal/mycnf -count=1 -run '^TestReferencePage$$' -update
+	go test ./internal/mycnf ./internal/operation -count=1 -run '^TestReferencePage$$' -update
 	go test ./internal/planner -count=1 -run '^Test(DecisionTableMatchesManual|EveryFailureModeHasScenario)$$' -update
 	go test -C test/gitops -count=1 -run '^TestHealthChecksMatchManual$$' . -update
 

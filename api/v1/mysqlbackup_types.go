@@ -176,7 +176,8 @@ type MySQLBackupStatus struct {
 	// +optional
 	SnapshotID string `json:"snapshotID,omitempty"`
 
-	// timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster.
+	// timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster when
+	// the backup was requested. The backup fails if that data is replaced first.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Timeline string `json:"timeline,omitempty"`

@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 )
 
 func statusCommand(open opener) *cobra.Command {
@@ -57,7 +59,20 @@ func summary(c *mysqlv1.MySQLCluster) string {
 		rows = append(rows, []string{"Step:", stepName(ha)})
 	}
 	rows = append(rows, rolloutRows(c)...)
+	rows = append(rows, waitingRows(c)...)
 	return columns(append(rows, backupRows(c)...))
+}
+
+// waitingRows returns a line for each change of the spec that waits for another operation.
+func waitingRows(c *mysqlv1.MySQLCluster) [][]string {
+	var rows [][]string
+	running := operation.Of(c, time.Now())
+	for _, request := range running.Requested(c) {
+		if answer := running.Ask(request); answer.Blocks() {
+			rows = append(rows, []string{string(request) + ":", answer.Message})
+		}
+	}
+	return rows
 }
 
 func stepName(ha mysqlv1.HAStatus) string {

@@ -119,6 +119,15 @@ func (p Progress) waiting(what Wait, message string) Progress {
 	return p
 }
 
+// suspended returns the state while the instances are stopped. A change that is not checked yet keeps waiting for its
+// preflight, because read replicas take any other wait to mean that it has passed.
+func (p Progress) suspended(u Update) Progress {
+	if p.Phase == PhasePending && u.Checks.PreflightPending != "" {
+		return p.waiting(WaitPreflight, u.Stopped)
+	}
+	return p.waiting(WaitOperation, u.Stopped)
+}
+
 // released ends the step of the current instance, so that the next one is selected.
 func (p Progress) released() Progress { return p.waiting("", "selecting the next instance") }
 

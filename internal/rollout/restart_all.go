@@ -62,8 +62,8 @@ func answerRestartAll(v View) Step {
 // count, because a restart may be what it needs.
 func (v View) otherDisruption() string {
 	switch u := v.Update; {
-	case u.Stopped != "":
-		return u.Stopped
+	case u.Refusal != "":
+		return u.Refusal
 	case u.Progress.Instance != "" && !u.Progress.Stalled:
 		return "a rolling update is in progress"
 	}

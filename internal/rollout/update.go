@@ -27,6 +27,8 @@ type Update struct {
 	Busy string
 	// Stopped names an operation that stops all instances. The current step is abandoned.
 	Stopped string
+	// Refusal is why other operations do not allow the pending restart request.
+	Refusal string
 	// Restoring is true while an in-place restore recreates the pods. They must have the version of the restore Job.
 	Restoring bool
 }
@@ -45,8 +47,12 @@ type Checks struct {
 	PreflightPending, PreflightFailed string
 	// Gate describes a prerequisite that must be met immediately before the first instance is updated.
 	Gate string
+	// Impossible describes why the update cannot go on, and must be rolled back.
+	Impossible string
 	// Committed is true once the change cannot be rolled back.
 	Committed bool
+	// Superseded is the revision of the primary if that cannot be rolled back, although the spec has changed since.
+	Superseded string
 }
 
 // TemplateRevision returns the revision that new pods must get. The StatefulSet has one template for all pods, so an
@@ -95,6 +101,8 @@ func track(v View) Progress {
 		p = recordFirst(v, p, primary.Pod)
 	case v.Update.Checks.Committed && p.Revision != p.LastGood:
 		p = commit(p)
+	case v.Update.Checks.Superseded != "":
+		p.LastGood = v.Update.Checks.Superseded // new pods could not open the data with the earlier one
 	case v.Request.All && v.Request.ID != p.RestartRequest && restartAllRefusal(v) == "":
 		p = acceptRestartAll(v, p)
 	}
@@ -156,7 +164,9 @@ func advance(v View, p Progress) (Progress, Step) {
 	case v.Update.Stopped != "" && p.isAtRest():
 		return p, Step{}
 	case v.Update.Stopped != "":
-		return p.waiting(WaitOperation, v.Update.Stopped), Step{}
+		return p.suspended(v.Update), Step{}
+	case v.Update.Checks.Impossible != "" && p.Goal() != p.LastGood:
+		return p.failing(v.Update.Checks.Impossible), Step{}
 	case i.Name == "":
 		return choose(v, p), Step{}
 	case p.WaitingFor == WaitSwitchover:

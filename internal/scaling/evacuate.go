@@ -4,6 +4,7 @@ package scaling
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,10 +37,22 @@ func (v View) choose() choice {
 	default:
 		c = v.chooseReplacement()
 	}
-	if c.instance != "" && v.Updating && v.State.Phase == Idle && !v.Volumes[c.instance].Reclone {
-		return choice{reason: c.reason, message: "waiting for the rolling update of an instance to finish"}
+	if why := v.waitBefore(c); c.instance != "" && v.State.Phase == Idle && why != "" {
+		return choice{reason: c.reason, message: c.message + ": " + why}
 	}
 	return c
+}
+
+// waitBefore returns what a choice must wait for, or "". A re-clone of the primary waits as any replacement does,
+// because its switchover could pass the point of no return of an upgrade.
+func (v View) waitBefore(c choice) string {
+	switch {
+	case v.Volumes[c.instance].Reclone && c.instance != v.Cluster.HA.Primary:
+		return v.Waits.Reclone
+	case c.reason == ReasonScalingIn:
+		return v.Waits.ScaleIn
+	}
+	return v.Waits.Replacement
 }
 
 // others returns the instances, apart from one, that are not healthy, and whether enough healthy ones remain for the
@@ -69,10 +82,18 @@ func (v View) whyNeeded(i planner.Instance, remaining []planner.Instance) string
 		return "waiting for " + strings.Join(unhealthy, ", ") + " to be running and in sync"
 	case !enough:
 		return fmt.Sprintf("waiting for %d other instances to be in sync", v.requiredCopies())
+	case i.Name == v.Cluster.HA.Primary && !hasSuccessor(remaining, i):
+		return "waiting for an instance that remains to get the MySQL version of " + i.Name
 	case inSync && r.BackupLease && v.State.Instance != i.Name:
 		return "waiting for the backup from " + i.Name + " to finish"
 	}
 	return ""
+}
+
+// hasSuccessor reports whether the primary role can move to an instance with the primary's version. An older one would
+// take an upgrade back past its point of no return.
+func hasSuccessor(remaining []planner.Instance, primary planner.Instance) bool {
+	return slices.ContainsFunc(remaining, func(i planner.Instance) bool { return i.Name != primary.Name && !i.LastResort })
 }
 
 // evacuate takes the chosen instance out of service, or ends a step that is no longer wanted or safe.

@@ -48,8 +48,8 @@ func (v View) whyNoHibernation() string {
 	switch {
 	case v.SpecInvalid:
 		return "the spec is invalid; see the UpToDate condition"
-	case v.Restoring:
-		return "waiting for the restore to finish"
+	case v.Waits.Hibernation != "":
+		return v.Waits.Hibernation
 	case len(terminating) > 0:
 		return "PVC deletion is pending for " + strings.Join(terminating, ", ") +
 			", so stopping the pods would delete data; restart these instances one at a time first"

@@ -127,7 +127,7 @@ func TestScaleInEndsRecloneOfRemovedInstance(t *testing.T) {
 
 func TestScaleInWaitsForRollingUpdate(t *testing.T) {
 	v := cluster(3, 3)
-	v.Cluster.Spec.Replicas, v.Updating = 2, true
+	v.Cluster.Spec.Replicas, v.Waits.ScaleIn = 2, "updating"
 	if settle(t, &v); v.State.Phase != Idle || Adjust(v).Instances[2].FenceWanted {
 		t.Errorf("the state is %+v, want no instance disturbed", v.State)
 	}
@@ -165,10 +165,27 @@ func TestReplacementIsAbortedIfPrimaryFailsFirst(t *testing.T) {
 
 func TestRecloneRequestReplacesUnreachableInstance(t *testing.T) {
 	v := cluster(3, 2)
-	v.Volumes["c-2"], v.Updating = Volume{UID: "old", Reclone: true}, true
+	v.Volumes["c-2"], v.Waits.Replacement = Volume{UID: "old", Reclone: true}, "updating"
 	v.Cluster.Instances[2].Report = planner.Known[planner.Report]{}
 	if step := settle(t, &v); step.Action != ActionReplaceVolume || v.State.VolumeUID != "old" {
 		t.Errorf("Next() = %+v in %+v, want the volume replaced", step, v.State)
+	}
+}
+
+func TestRecloneOfThePrimaryWaitsForAnUpgrade(t *testing.T) {
+	v := cluster(3, 2)
+	v.Volumes["c-0"], v.Waits.Replacement = Volume{UID: "old", Reclone: true}, "upgrading"
+	if settle(t, &v); v.State.Phase != Idle || Adjust(v).Instances[0].FenceWanted {
+		t.Errorf("the state is %+v, want the primary undisturbed", v.State)
+	}
+}
+
+func TestScaleInDoesNotMoveThePrimaryToAnotherVersion(t *testing.T) {
+	v := cluster(3, 3)
+	v.Cluster.Spec.Replicas, v.Cluster.Spec.MinInSync = 1, 1
+	v.Cluster.HA.Primary, v.Cluster.Instances[0].LastResort = "c-2", true
+	if step := settle(t, &v); v.State.Phase != Idle || !strings.Contains(step.Message, "the MySQL version of c-2") {
+		t.Errorf("Next() = %+v in %+v, want to wait for the upgrade of c-0", step, v.State)
 	}
 }
 

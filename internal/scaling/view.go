@@ -33,12 +33,15 @@ type View struct {
 
 	// SpecInvalid is true if the spec fails validation, so the StatefulSet is not written.
 	SpecInvalid bool
-	// Updating is true while a rolling update disturbs an instance.
-	Updating bool
-	// Restoring is true while a restore is in progress.
-	Restoring bool
+	// Waits holds what other operations keep from beginning.
+	Waits Waits
 	// ArchivePending is true if the cluster has a binlog archive that is not known to contain State.ClosedGTIDs.
 	ArchivePending bool
+}
+
+// Waits holds the answers of package operation. An empty message lets the step begin.
+type Waits struct {
+	ScaleIn, Replacement, Reclone, Hibernation string
 }
 
 // Volume is the PVC of an instance. The zero value means that there is none.

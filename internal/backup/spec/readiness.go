@@ -3,33 +3,15 @@
 package spec
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
-
-// WaitForCluster returns why a cluster cannot be backed up now, or "".
-func WaitForCluster(c *mysqlv1.MySQLCluster) string {
-	replacing := []mysqlv1.RestoreStep{mysqlv1.RestoreClosing, mysqlv1.RestoreStopping, mysqlv1.RestoreLoading}
-	if restore := c.Status.Restore; restore != nil && slices.Contains(replacing, restore.Step) {
-		return fmt.Sprintf("MySQLCluster %s is being restored", c.Name)
-	}
-	if c.Status.ScalingStep().Hibernates() {
-		return fmt.Sprintf("MySQLCluster %s is hibernated", c.Name)
-	}
-	available := meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionAvailable))
-	if ha := c.Status.HA; ha == nil || !ha.Bootstrapped || !ha.Opened || !available {
-		return fmt.Sprintf("MySQLCluster %s has no primary that accepts writes", c.Name)
-	}
-	return ""
-}
 
 // RestartRequired returns a message that names the instance pods which cannot serve backups, or "".
 func RestartRequired(cluster string, pods []corev1.Pod) string {

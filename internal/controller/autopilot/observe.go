@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -163,7 +164,7 @@ func (s *scope) readReplica(count int64) string {
 func (s *scope) busy() bool {
 	c := s.cluster
 	if c.Status.ObservedGeneration != c.Generation || !isTrue(c, mysqlv1.ConditionReady) || !isTrue(c, mysqlv1.ConditionUpToDate) ||
-		isTrue(c, mysqlv1.ConditionProgressing) || c.Spec.Hibernate || isRestoring(c) || s.disrupted() {
+		isTrue(c, mysqlv1.ConditionProgressing) || s.mustWait(operation.Tuning) {
 		return true
 	}
 	return slices.ContainsFunc(s.instances, func(i *instance) bool {
@@ -172,16 +173,9 @@ func (s *scope) busy() bool {
 	})
 }
 
-// disrupted reports whether an instance is being updated or the primary is changing. No other pod may be disturbed.
-func (s *scope) disrupted() bool {
-	status := &s.cluster.Status
-	return status.HA.Step != "" || status.Rollout != nil && status.Rollout.Instance != "" && !status.Rollout.Stalled ||
-		slices.ContainsFunc(status.ReadReplicas, func(r mysqlv1.ReadReplicaStatus) bool { return r.State == mysqlv1.ReadReplicaUpdating })
-}
-
-func isRestoring(c *mysqlv1.MySQLCluster) bool {
-	r := c.Status.Restore
-	return r != nil && r.Step != "" && r.Step != mysqlv1.RestoreDone && r.Step != mysqlv1.RestoreFailed
+// mustWait reports whether the primary is changing, or another operation is in the way of a request.
+func (s *scope) mustWait(request operation.Kind) bool {
+	return s.cluster.Status.HA.Step != "" || operation.Of(s.cluster, s.now).Ask(request).Blocks()
 }
 
 // hasGoal reports whether no rollout is changing a pod or is about to.

@@ -21,6 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/rollout/resize"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -95,7 +96,7 @@ func (r *Reconciler) convergePod(ctx context.Context, s *scope, i *instance) (ru
 	if !s.hasGoal(i.pod) || i.pod.Status.Phase != corev1.PodRunning {
 		return rules.Progress{Pending: "the pod is being created or updated"}, nil
 	}
-	if i.running() && s.disrupted() {
+	if i.running() && s.mustWait(operation.Resize) {
 		return rules.Progress{Pending: "another instance is being updated, or the primary is changing"}, nil
 	}
 	// The pod is marked first, so that a change that is only partly applied is undone too. A pod that the autopilot has

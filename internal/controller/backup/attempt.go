@@ -18,6 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
@@ -38,6 +39,11 @@ func (r *Reconciler) startAttempt(ctx context.Context, s *state) error {
 		s.wait(mysqlv1.ReasonWaitingForCluster, fmt.Sprintf("MySQLCluster %s does not exist", s.backup.Spec.MySQLClusterRef.Name))
 		return nil
 	}
+	var replaced string
+	if s.backup.Status.Timeline, replaced = spec.RequestedTimeline(s.backup, cluster); replaced != "" {
+		s.fail(mysqlv1.ReasonBackupFailed, replaced)
+		return nil
+	}
 	reason, message, err := r.blocker(ctx, s.backup, cluster)
 	if err != nil || message != "" {
 		s.wait(reason, message)
@@ -50,7 +56,7 @@ func (r *Reconciler) startAttempt(ctx context.Context, s *state) error {
 func (r *Reconciler) blocker(
 	ctx context.Context, backup *mysqlv1.MySQLBackup, cluster *mysqlv1.MySQLCluster,
 ) (reason mysqlv1.Reason, message string, err error) {
-	if message = spec.WaitForCluster(cluster); message != "" {
+	if message = operation.WaitForPrimary(operation.Backup, cluster); message != "" {
 		return mysqlv1.ReasonWaitingForCluster, message, nil
 	}
 	var pods corev1.PodList

@@ -28,6 +28,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
@@ -74,7 +75,7 @@ func unblocks(e event.UpdateEvent) bool {
 	state := func(object client.Object) string {
 		switch o := object.(type) {
 		case *mysqlv1.MySQLCluster:
-			return spec.WaitForCluster(o)
+			return operation.WaitForPrimary(operation.Backup, o)
 		case *mysqlv1.MySQLBackup:
 			return spec.Complete(o).Reason
 		}

@@ -33,6 +33,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/backup"
 	"github.com/keelson-dev/mysql-operator/internal/controller/backupschedule"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterbackup"
+	"github.com/keelson-dev/mysql-operator/internal/controller/restore"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
@@ -48,7 +49,7 @@ var server kubeapi.Server
 
 func TestMain(m *testing.M) { server.Main(m) }
 
-// env is a namespace with restricted Pod Security and the three controllers, which have only the operator's RBAC
+// env is a namespace with restricted Pod Security and the four controllers, which have only the operator's RBAC
 // permissions. The test plays the cluster controller, the Job controller and the kubelet.
 type env struct {
 	t         *testing.T
@@ -58,8 +59,8 @@ type env struct {
 	sink      *kubeevents.FakeRecorder
 	registry  *prometheus.Registry
 	// served is the status that each running pod serves, by IP address.
-	served                       podStatuses
-	clusters, schedules, backups reconcile.Reconciler
+	served                                 podStatuses
+	clusters, schedules, backups, restores reconcile.Reconciler
 }
 
 type podStatuses map[string]task.Status
@@ -90,6 +91,7 @@ func newEnv(t *testing.T) *env {
 	exported, err := metrics.NewBackups(e.registry)
 	e.must(err)
 	e.backups = &backup.Reconciler{Runner: runner, Platform: platform, Events: recorder, Clock: e.clock}
+	e.restores = &restore.Reconciler{Tasks: runner, Platform: platform, Events: recorder, Clock: e.clock}
 	e.clusters = &clusterbackup.Reconciler{Runner: runner, Platform: platform, Events: recorder, Metrics: exported, Clock: e.clock}
 	e.schedules = &backupschedule.Reconciler{Runner: runner, Platform: platform, Events: recorder, Metrics: exported, Clock: e.clock}
 	return e
@@ -248,7 +250,9 @@ func (e *env) after(d time.Duration) {
 }
 
 func (e *env) activeJobs() []batchv1.Job {
-	return slices.DeleteFunc(list(e, &batchv1.JobList{}).Items, func(job batchv1.Job) bool { return taskpod.JobEnded(&job) })
+	return slices.DeleteFunc(list(e, &batchv1.JobList{}).Items, func(job batchv1.Job) bool {
+		return taskpod.JobEnded(&job) || job.Labels[naming.LabelTask] == string(task.KindRestore)
+	})
 }
 
 func (e *env) wantNoJob() {

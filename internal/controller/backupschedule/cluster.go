@@ -17,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 )
@@ -35,7 +36,8 @@ func (r *Reconciler) reconcileCluster(ctx context.Context, s *state) error {
 	if err := r.Client.Get(ctx, key, cluster); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("get MySQLCluster %s: %w", key.Name, err)
 	}
-	s.hibernated = cluster.Status.ScalingStep().Hibernates()
+	answer := operation.Of(cluster, s.now).Ask(operation.ScheduledBackup)
+	s.hibernated, s.postponed = answer.By == operation.Hibernation, answer.Message
 	s.summarize(runs)
 	settings, _ := spec.ForCluster(cluster)
 	next := newBackup(s, settings)
@@ -45,7 +47,7 @@ func (r *Reconciler) reconcileCluster(ctx context.Context, s *state) error {
 		Paths:  spec.BackupPaths(next.Spec, settings.StoragePath),
 		Access: spec.MergeAccess(next.Spec.StorageAccess, settings.StorageAccess),
 	}))
-	if s.due() && len(runs.Unfinished()) == 0 {
+	if s.due() && !answer.Blocks() && len(runs.Unfinished()) == 0 {
 		err = errors.Join(err, r.createBackup(ctx, s, next))
 	}
 	for _, failed := range runs.ExcessFailed(spec.FailedBackupsKept) {

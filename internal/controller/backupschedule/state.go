@@ -27,6 +27,8 @@ const (
 type state struct {
 	// hibernated is true while the cluster is hibernated, which suspends the schedule.
 	hibernated bool
+	// postponed is why a run that is due waits for another operation.
+	postponed string
 
 	object *mysqlv1.MySQLBackupSchedule
 	now    time.Time
@@ -112,6 +114,9 @@ func (s *state) finish() {
 		s.set(t, mysqlv1.ReasonSuspended, "the cluster is hibernated")
 	case s.missingSecrets != "":
 		s.set(t, mysqlv1.ReasonSecretMissing, s.missingSecrets)
+		s.checkIn(waitInterval)
+	case s.postponed != "" && s.due():
+		s.set(t, mysqlv1.ReasonScheduleActive, "the current run has not started: "+s.postponed)
 		s.checkIn(waitInterval)
 	case s.podWaiting != "":
 		s.set(t, mysqlv1.ReasonScheduleActive, "the current run has not started: "+s.podWaiting)

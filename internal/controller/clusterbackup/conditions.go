@@ -12,6 +12,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 )
 
 const (
@@ -86,7 +87,7 @@ func (s *state) overdue() string {
 		return ""
 	}
 	return fmt.Sprintf("the backup scheduled for %s has not started: %s",
-		planned.UTC().Format(time.RFC3339), cmp.Or(spec.WaitForCluster(s.cluster), "the cluster is paused"))
+		planned.UTC().Format(time.RFC3339), cmp.Or(operation.WaitForPrimary(operation.ScheduledBackup, s.cluster), "the cluster is paused"))
 }
 
 func (s *state) binlogsArchived() kube.Condition {

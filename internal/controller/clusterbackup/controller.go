@@ -31,6 +31,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 )
@@ -85,7 +86,7 @@ func progressed(e event.UpdateEvent) bool {
 	digest := func(object client.Object) string {
 		switch o := object.(type) {
 		case *mysqlv1.MySQLCluster:
-			return fmt.Sprint(spec.WaitForCluster(o), o.Status.ReadyReplicas, restoreStep(o))
+			return fmt.Sprint(operation.WaitForPrimary(operation.ScheduledBackup, o), o.Status.ReadyReplicas, restoreStep(o))
 		case *mysqlv1.MySQLBackup:
 			return fmt.Sprint(o.Generation, o.Status.Phase, spec.Expired(o))
 		}

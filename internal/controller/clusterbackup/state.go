@@ -17,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/schedule"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
@@ -97,12 +98,7 @@ func (s *state) checkIn(d time.Duration) {
 }
 
 // timeline returns the ID of the current timeline, or "" while the cluster has no data.
-func (s *state) timeline() string {
-	if ha := s.cluster.Status.HA; ha != nil && ha.Bootstrapped && restoreStep(s.cluster) != mysqlv1.RestoreLoading {
-		return ha.ClusterUID
-	}
-	return ""
-}
+func (s *state) timeline() string { return spec.CurrentTimeline(s.cluster) }
 
 func restoreStep(c *mysqlv1.MySQLCluster) mysqlv1.RestoreStep {
 	if c.Status.Restore == nil {
@@ -130,7 +126,7 @@ func (s *state) blocked() (mysqlv1.Reason, string) {
 // mayStartWork reports whether a backup or a drill could start now.
 func (s *state) mayStartWork() bool {
 	_, blocked := s.blocked()
-	return s.enabled && blocked == "" && spec.WaitForCluster(s.cluster) == ""
+	return s.enabled && blocked == "" && operation.WaitForPrimary(operation.ScheduledBackup, s.cluster) == ""
 }
 
 // stored returns the completed backups of the current timeline in the storage path.

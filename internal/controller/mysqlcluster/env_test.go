@@ -63,6 +63,8 @@ type env struct {
 	r         *Reconciler
 	// unpullable makes pods with that image fail as the kubelet would.
 	unpullable string
+	// unschedulable names an instance whose new pods stay Pending.
+	unschedulable string
 	// holds maps an image to its mysqld version. The default is 9.7.4.
 	holds map[string]string
 	// expands makes volumes as large as their claims ask for, as a storage driver would.
@@ -509,7 +511,7 @@ func (e *env) runPod(name string) bool {
 	e.t.Helper()
 	pod := &corev1.Pod{}
 	err := e.api.Get(e.t.Context(), types.NamespacedName{Namespace: e.key.Namespace, Name: name}, pod)
-	if apierrors.IsNotFound(err) {
+	if apierrors.IsNotFound(err) || name == e.unschedulable && pod.Status.Phase == corev1.PodPending {
 		return false
 	}
 	e.must(err)

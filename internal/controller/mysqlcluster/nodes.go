@@ -8,10 +8,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -20,42 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
-
-// drainTaints returns the taints of a node that is about to be drained. `kubectl drain` cordons the node first; node
-// autoscalers only taint it and evict immediately.
-func drainTaints() []string {
-	return []string{
-		corev1.TaintNodeUnschedulable, "ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted", "karpenter.sh/disruption",
-	}
-}
-
-// nodeState is the part of a node's state that affects instances. The zero value is a healthy node.
-type nodeState struct {
-	// leaving is true if the node is cordoned or about to be drained.
-	leaving bool
-	// outOfService is true if the node has been declared shut down, so its volumes may be attached elsewhere.
-	outOfService bool
-	// unreachable is true if Kubernetes cannot reach the node, or the Node was deleted. Its pods may still be running.
-	unreachable bool
-	// unreadySince is when the node became reachable but NotReady: its network or container runtime is not working, so it
-	// starts no containers. Nodes pass through this state briefly after a power failure.
-	unreadySince time.Time
-}
-
-func stateOfNode(node *corev1.Node) nodeState {
-	state := nodeState{leaving: node.Spec.Unschedulable}
-	for _, t := range node.Spec.Taints {
-		state.leaving = state.leaving || slices.Contains(drainTaints(), t.Key)
-		state.outOfService = state.outOfService || t.Key == corev1.TaintNodeOutOfService
-		state.unreachable = state.unreachable || t.Key == corev1.TaintNodeUnreachable
-		if t.Key == corev1.TaintNodeNotReady && t.TimeAdded != nil {
-			state.unreadySince = t.TimeAdded.Time
-		}
-	}
-	return state
-}
 
 // TrimNode reduces a Node to the fields that the cache needs. A Node's status lists all its images and changes often.
 func TrimNode(object any) (any, error) {
@@ -70,18 +35,18 @@ func TrimNode(object any) (any, error) {
 	}, nil
 }
 
-// nodeChanged passes the node events that change its nodeState.
+// nodeChanged passes the node events that change its state.
 func nodeChanged() predicate.Predicate {
-	of := func(object client.Object) nodeState {
+	of := func(object client.Object) kube.NodeState {
 		if node, ok := object.(*corev1.Node); ok {
-			return stateOfNode(node)
+			return kube.StateOfNode(node)
 		}
-		return nodeState{}
+		return kube.NodeState{}
 	}
 	return predicate.Funcs{
-		CreateFunc:  func(e event.CreateEvent) bool { return of(e.Object) != nodeState{} },
+		CreateFunc:  func(e event.CreateEvent) bool { return of(e.Object) != kube.NodeState{} },
 		UpdateFunc:  func(e event.UpdateEvent) bool { return of(e.ObjectOld) != of(e.ObjectNew) },
-		DeleteFunc:  func(e event.DeleteEvent) bool { return of(e.Object) != nodeState{} },
+		DeleteFunc:  func(e event.DeleteEvent) bool { return of(e.Object) != kube.NodeState{} },
 		GenericFunc: func(event.GenericEvent) bool { return false },
 	}
 }
@@ -109,22 +74,15 @@ func (r *Reconciler) toClustersOn() handler.EventHandler {
 
 // observeNodes reads the state of the nodes on which instances run or last ran.
 func (r *Reconciler) observeNodes(ctx context.Context, s *scope) error {
-	s.nodes = map[string]nodeState{}
+	s.nodes = map[string]kube.NodeState{}
 	var failed error
 	for _, instance := range s.names() {
 		name := s.nodeOf(instance)
 		if _, known := s.nodes[name]; known || name == "" {
 			continue
 		}
-		node := &corev1.Node{}
-		switch err := r.Client.Get(ctx, types.NamespacedName{Name: name}, node); {
-		case apierrors.IsNotFound(err):
-			s.nodes[name] = nodeState{unreachable: true}
-		case err != nil:
-			failed = errors.Join(failed, fmt.Errorf("get node %s: %w", name, err))
-		default:
-			s.nodes[name] = stateOfNode(node)
-		}
+		state, err := kube.NodeStateOf(ctx, r.Client, name)
+		s.nodes[name], failed = state, errors.Join(failed, err)
 	}
 	if readRequest(s.cluster).AcceptDataLoss {
 		failed = errors.Join(failed, r.findPartitionedNode(ctx, s))
@@ -141,10 +99,10 @@ func (r *Reconciler) findPartitionedNode(ctx context.Context, s *scope) error {
 	}
 	all := maps.Clone(s.nodes)
 	for i := range list.Items {
-		all[list.Items[i].Name] = stateOfNode(&list.Items[i])
+		all[list.Items[i].Name] = kube.StateOfNode(&list.Items[i])
 	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if all[name].unreachable && !all[name].outOfService {
+		if all[name].Unreachable && !all[name].OutOfService {
 			s.partitionedNode = name
 			return nil
 		}

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -64,16 +65,16 @@ func TestNodeState(t *testing.T) {
 	}
 	tests := map[string]struct {
 		spec corev1.NodeSpec
-		want nodeState
+		want kube.NodeState
 	}{
-		"one that stays":                         {corev1.NodeSpec{}, nodeState{}},
-		"one that is cordoned":                   {corev1.NodeSpec{Unschedulable: true}, nodeState{leaving: true}},
-		"one that an autoscaler is about to end": {tainted("karpenter.sh/disrupted"), nodeState{leaving: true}},
-		"one that was declared out of service":   {tainted("node.kubernetes.io/out-of-service"), nodeState{outOfService: true}},
-		"one that is kept for others":            {tainted("example.com/gpu"), nodeState{}},
+		"one that stays":                         {corev1.NodeSpec{}, kube.NodeState{}},
+		"one that is cordoned":                   {corev1.NodeSpec{Unschedulable: true}, kube.NodeState{Leaving: true}},
+		"one that an autoscaler is about to end": {tainted("karpenter.sh/disrupted"), kube.NodeState{Leaving: true}},
+		"one that was declared out of service":   {tainted("node.kubernetes.io/out-of-service"), kube.NodeState{OutOfService: true}},
+		"one that is kept for others":            {tainted("example.com/gpu"), kube.NodeState{}},
 		// The pod is not being evicted, and may still be running.
-		"one that is not reachable": {tainted("node.kubernetes.io/unreachable"), nodeState{unreachable: true}},
-		"one that starts nothing":   {tainted("node.kubernetes.io/not-ready"), nodeState{unreadySince: since}},
+		"one that is not reachable": {tainted("node.kubernetes.io/unreachable"), kube.NodeState{Unreachable: true}},
+		"one that starts nothing":   {tainted("node.kubernetes.io/not-ready"), kube.NodeState{UnreadySince: since}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -82,11 +83,11 @@ func TestNodeState(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := stateOfNode(trimmed.(*corev1.Node)); got != test.want {
+			if got := kube.StateOfNode(trimmed.(*corev1.Node)); got != test.want {
 				t.Errorf("the state is %+v, want %+v", got, test.want)
 			}
 			was := &corev1.Node{Status: corev1.NodeStatus{Phase: corev1.NodeRunning}}
-			if wakes := nodeChanged().Update(event.UpdateEvent{ObjectOld: was, ObjectNew: node}); wakes != (test.want != nodeState{}) {
+			if wakes := nodeChanged().Update(event.UpdateEvent{ObjectOld: was, ObjectNew: node}); wakes != (test.want != kube.NodeState{}) {
 				t.Errorf("the change wakes its clusters: %t", wakes)
 			}
 		})
@@ -122,30 +123,30 @@ func TestViewReflectsNodeState(t *testing.T) {
 		s.seen = seenSince(now.Add(-time.Minute))
 	}
 	tests := map[string]struct {
-		node   nodeState
+		node   kube.NodeState
 		change func(*scope)
 		want   planner.Instance // only the fields that depend on the node
 	}{
-		"nothing":                                                   {nodeState{}, func(*scope) {}, planner.Instance{}},
-		"a pod on a cordoned node is to go":                         {nodeState{leaving: true}, func(*scope) {}, planner.Instance{Leaving: true}},
-		"without a pod there is nothing to go":                      {nodeState{leaving: true}, gone, planner.Instance{Silence: time.Minute}},
-		"a reporting instance is not gone":                          {nodeState{outOfService: true}, func(*scope) {}, planner.Instance{}},
-		"an unreachable instance on an out-of-service node is gone": {nodeState{outOfService: true}, silent, planner.Instance{Silence: time.Minute, Gone: true}},
-		"so is one whose pod was deleted there":                     {nodeState{outOfService: true}, gone, planner.Instance{Silence: time.Minute, Gone: true}},
-		"and one whose new pod has no node yet": {nodeState{outOfService: true}, func(s *scope) {
+		"nothing":                                                   {kube.NodeState{}, func(*scope) {}, planner.Instance{}},
+		"a pod on a cordoned node is to go":                         {kube.NodeState{Leaving: true}, func(*scope) {}, planner.Instance{Leaving: true}},
+		"without a pod there is nothing to go":                      {kube.NodeState{Leaving: true}, gone, planner.Instance{Silence: time.Minute}},
+		"a reporting instance is not gone":                          {kube.NodeState{OutOfService: true}, func(*scope) {}, planner.Instance{}},
+		"an unreachable instance on an out-of-service node is gone": {kube.NodeState{OutOfService: true}, silent, planner.Instance{Silence: time.Minute, Gone: true}},
+		"so is one whose pod was deleted there":                     {kube.NodeState{OutOfService: true}, gone, planner.Instance{Silence: time.Minute, Gone: true}},
+		"and one whose new pod has no node yet": {kube.NodeState{OutOfService: true}, func(s *scope) {
 			s.pods["c-0"].Spec.NodeName = ""
 			delete(s.observations, "c-0")
 		}, planner.Instance{Silence: time.Hour, Gone: true}},
-		"not one whose new pod is elsewhere": {nodeState{outOfService: true}, func(s *scope) {
+		"not one whose new pod is elsewhere": {kube.NodeState{OutOfService: true}, func(s *scope) {
 			s.pods["c-0"].Spec.NodeName = "other"
 			delete(s.observations, "c-0")
 		}, planner.Instance{Silence: time.Hour}},
-		"silence alone proves nothing": {nodeState{}, silent, planner.Instance{Silence: time.Minute}},
+		"silence alone proves nothing": {kube.NodeState{}, silent, planner.Instance{Silence: time.Minute}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			s := onNode(now)
-			s.nodes = map[string]nodeState{"n": test.node}
+			s.nodes = map[string]kube.NodeState{"n": test.node}
 			test.change(s)
 			got := viewInstance(s, "c-0")
 			if got.Leaving != test.want.Leaving || got.Gone != test.want.Gone || got.Silence != test.want.Silence {

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -34,7 +35,7 @@ func strands(s *scope, since time.Duration) {
 	pod := s.pods["c-0"]
 	pod.Status = *s.pods["c-1"].Status.DeepCopy()
 	pod.Spec.NodeName = "n"
-	s.nodes = map[string]nodeState{"n": {unreadySince: s.now.Add(-since)}}
+	s.nodes = map[string]kube.NodeState{"n": {UnreadySince: s.now.Add(-since)}}
 	s.pods["c-1"].Status, s.pods["c-1"].Labels[naming.LabelRole], s.observations = corev1.PodStatus{}, "", nil
 }
 
@@ -84,7 +85,7 @@ func TestPodToReplace(t *testing.T) {
 		// After a power failure every node is briefly NotReady, and its pods are about to start.
 		"not one that was down before its node was not ready": {func(s *scope) {
 			strands(s, rollout.FailureGrace)
-			s.nodes["n"] = nodeState{unreadySince: s.now.Add(-time.Second)}
+			s.nodes["n"] = kube.NodeState{UnreadySince: s.now.Add(-time.Second)}
 		}, "c-1"},
 		// In a new pod its relay log could not be trusted, so the last copy could not be promoted.
 		"not one that may have to take over there": {func(s *scope) {

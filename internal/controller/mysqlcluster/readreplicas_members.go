@@ -15,7 +15,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/readreplica"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 )
 
@@ -64,11 +63,8 @@ func (r *Reconciler) deleteReadReplicas(ctx context.Context, s *scope) error {
 	return kube.DeleteOwned(ctx, r.Client, s.cluster, naming.ReadReplicaSet(s.cluster.Name), &appsv1.StatefulSet{})
 }
 
-// readReplicasBusy describes why the next member's update waits for the read replicas, or returns "".
-func readReplicasBusy(s *scope) string {
-	if name := readreplica.Updating(s.cluster.Status.ReadReplicas, s.now); name != "" {
-		return "updating read replica " + name
-	}
+// readReplicasFirst describes why the next member's update lets the read replicas go first, or returns "".
+func readReplicasFirst(s *scope) string {
 	// Without the last two conditions, each side could wait for the other.
 	if s.readReplicaRollout().Precedes() && s.membersAreHealthy() && s.mayRestartReadReplicas() {
 		return "updating the read replicas"
@@ -97,10 +93,4 @@ func (s *scope) membersAreHealthy() bool {
 func (s *scope) mayRestartReadReplicas() bool {
 	p := s.progress()
 	return p.Requested || p.Failed != "" || windowOpens(s.cluster.Spec.UpdateStrategy.Window, s.now).IsZero()
-}
-
-// isUpdatingMember reports whether the rolling update has a member in hand. A soak does not disrupt it.
-func (s *scope) isUpdatingMember() bool {
-	p := s.progress()
-	return p.Instance != "" && !p.Stalled && p.WaitingFor != rollout.WaitSoak
 }

@@ -12,6 +12,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/readreplica"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
@@ -28,7 +29,7 @@ func (r *readReplicas) readReplicaView(s *readScope) readreplica.View {
 		KeepErrant: s.cluster.Spec.Replication.ErrantPolicy == mysqlv1.ErrantManual,
 		Stopped:    s.whyStopped(),
 		Open:       ha.Opened && ha.Step == "" && s.serves(ha.Primary) && s.primaryReport().GetServer().GetOpen(),
-		MemberBusy: ha.Reprovision != nil || s.isUpdatingMember(),
+		MemberBusy: ha.Reprovision != nil || s.operations().Has(operation.Update),
 		Update:     s.readReplicaUpdate(),
 		Primary:    s.asDonor(ha.Primary),
 	}
@@ -85,7 +86,8 @@ func (s *readScope) readReplicaUpdate() readreplica.Update {
 		Target: s.target.Name,
 		TemplateReady: s.invalid == nil && s.progress().LastGood != "" && isStatusCurrent(s.readSet) &&
 			s.readSet.Spec.Template.Annotations[naming.AnnotationRevision] == s.target.Name,
-		MayBegin:   s.invalid == nil && s.progress().LastGood != "" && s.membersAreHealthy() && !s.isUpdatingMember(),
+		MayBegin: s.invalid == nil && s.progress().LastGood != "" && s.membersAreHealthy() &&
+			!s.operations().Ask(operation.ReadReplicaUpdate).Blocks(),
 		MayRestart: s.mayRestartReadReplicas(),
 		Timeout:    updateStrategy(s.cluster.Spec.UpdateStrategy, s.now).Timeout,
 	}

@@ -125,7 +125,7 @@ func rolloutPod(s *scope, pod *corev1.Pod) rollout.Pod {
 	if at := pod.DeletionTimestamp; at != nil {
 		out.Terminating, out.PastGracePeriod = true, s.now.Sub(at.Time)
 	}
-	if since := s.nodes[pod.Spec.NodeName].unreadySince; !since.IsZero() {
+	if since := s.nodes[pod.Spec.NodeName].UnreadySince; !since.IsZero() {
 		out.NodeNotReadyFor = s.now.Sub(since)
 	}
 	for _, c := range pod.Status.Conditions {

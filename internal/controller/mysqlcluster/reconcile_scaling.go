@@ -166,22 +166,3 @@ func (r *Reconciler) holdForHibernation(ctx context.Context, s *scope) (out kube
 	}
 	return kube.Done(), true
 }
-
-// scalingBusy describes the disruption in progress for the rolling update, or returns "".
-func scalingBusy(s *scope) string {
-	switch state := s.scalingState(); {
-	case state.Instance == "":
-		return ""
-	case state.Phase == scaling.Removing || state.Replicas > 0:
-		return "scaling in"
-	}
-	return "replacing a volume"
-}
-
-// scalingStopped tells the rolling update that the pods are stopped on purpose, or returns "".
-func scalingStopped(s *scope) string {
-	if state := s.scalingState(); state.Hibernates() || state.Phase == scaling.Waking {
-		return "hibernating"
-	}
-	return ""
-}

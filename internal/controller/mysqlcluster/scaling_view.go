@@ -13,7 +13,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
-	"github.com/keelson-dev/mysql-operator/internal/readreplica"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/scaling"
@@ -63,8 +62,7 @@ func scalingView(s *scope, cluster planner.View) scaling.View {
 		Existing: s.existingInstances(),
 		Volumes:  map[string]scaling.Volume{}, StuckPods: map[string]bool{},
 		SpecInvalid:    s.invalid != nil,
-		Updating:       s.updateInFlight() || readreplica.Updating(s.cluster.Status.ReadReplicas, s.now) != "",
-		Restoring:      isRestoring(s.cluster),
+		Waits:          convert.ScalingWaits(s.operations()),
 		ArchivePending: isArchivePending(s.cluster),
 	}
 	view.SetScaledIn = isStatusCurrent(s.set) && int(ptr.Deref(s.set.Spec.Replicas, 1)) <= view.State.Replicas
@@ -86,11 +84,6 @@ func scalingVolume(claim *corev1.PersistentVolumeClaim, reported Observation) sc
 		Reclone:  claim.Annotations[naming.AnnotationReclone] == "true",
 		Retained: claim.Annotations[naming.AnnotationRetained] != "",
 	}
-}
-
-func isRestoring(cluster *mysqlv1.MySQLCluster) bool {
-	step := restoreOf(cluster).Step
-	return step != "" && step != mysqlv1.RestoreDone && step != mysqlv1.RestoreFailed
 }
 
 // isArchivePending reports whether the backup controller has yet to confirm that the archive has the last transaction

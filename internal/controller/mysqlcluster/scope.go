@@ -12,6 +12,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
@@ -35,9 +36,9 @@ type scope struct {
 	set             *appsv1.StatefulSet // nil if it does not exist
 	pods            map[string]*corev1.Pod
 	claims          map[string]*corev1.PersistentVolumeClaim
-	nodes           map[string]nodeState // by node name
-	partitionedNode string               // an unreachable node; set only when data loss is accepted
-	seen            map[string]seen      // when each instance's pod, or its absence, was first seen
+	nodes           map[string]kube.NodeState // by node name
+	partitionedNode string                    // an unreachable node; set only when data loss is accepted
+	seen            map[string]seen           // when each instance's pod, or its absence, was first seen
 
 	// The pods and PVCs of read replicas are kept apart, so that no decision about members sees them.
 	readPods   map[string]*corev1.Pod

@@ -110,13 +110,22 @@ func (r *Reconciler) inspectVersion(ctx context.Context, s *scope, from, to revi
 // inspectCompatible checks a change to a version that can use the data as it is now. It may still be irreversible, as
 // the patch releases of MySQL 8.0 are.
 func (r *Reconciler) inspectCompatible(ctx context.Context, s *scope, was, target version.MySQL, to string) rollout.Checks {
-	if !was.Opens(s.versionView().Floor()) {
-		return rollout.Checks{Committed: s.podRevision(s.ha().Primary) == to}
+	if floor := s.versionView().Floor(); !was.Opens(floor) {
+		return pointOfNoReturn(s.cluster, s.podRevision(s.ha().Primary), to, floor)
 	}
 	if !was.Opens(target) && len(s.names()) == 1 && awaitsPreflight(s.progress()) {
 		return r.backupFirst(ctx, s, target)
 	}
 	return rollout.Checks{}
+}
+
+// pointOfNoReturn names the revision that takes the place of a last good one which cannot open the data any more.
+func pointOfNoReturn(cluster *mysqlv1.MySQLCluster, primary, desired string, data version.MySQL) rollout.Checks {
+	stored, found := revision.Stored(cluster, primary)
+	if own, known := validation.RequestedVersion(&stored.Apply(cluster).Spec); found && known && own.Opens(data) && primary != desired {
+		return rollout.Checks{Superseded: primary}
+	}
+	return rollout.Checks{Committed: primary == desired}
 }
 
 // awaitsPreflight reports whether the first instance has yet to be released. In the mode Manual that happens once:

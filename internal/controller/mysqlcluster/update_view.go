@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
@@ -33,14 +33,8 @@ const (
 // progress returns the stored progress of the update, including this reconcile's own write.
 func (s *scope) progress() rollout.Progress { return convert.Progress(s.cluster.Status.Rollout) }
 
-// updateInFlight reports whether an instance is being updated or is soaking. No other voluntary disruption may begin.
-// A stalled update does not count, because removing its instance may be the remedy. A change of the version counts
-// until it has ended, because a scale-in would remove the copies that its rollback needs.
-func (s *scope) updateInFlight() bool {
-	p := s.progress()
-	begun := p.Phase != rollout.PhasePending || p.WaitingFor == rollout.WaitRestart
-	return p.Instance != "" && !p.Stalled || begun && p.Goal() != p.LastGood && revision.ChangesImage(s.cluster)
-}
+// operations returns the running operations, including those that this reconcile has stored.
+func (s *scope) operations() operation.Set { return operation.Of(s.cluster, s.now) }
 
 // updateView returns the complete input of internal/rollout.
 func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
@@ -54,32 +48,19 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 	if isStatusCurrent(s.set) {
 		view.Update.Template = s.set.Spec.Template.Annotations[naming.AnnotationRevision]
 	}
-	view.Update.Busy, view.Update.Stopped = otherOperations(s)
-	if p.Revision == desired.Name && p.Revision != p.LastGood {
-		if good, found := revision.Stored(s.cluster, p.LastGood); found {
+	running := s.operations()
+	convert.AddUpdateWaits(&view, running)
+	view.Update.Busy = cmp.Or(view.Update.Busy, readReplicasFirst(s))
+	if good, found := revision.Stored(s.cluster, p.LastGood); found && p.Revision == desired.Name && p.Revision != p.LastGood {
+		if view.Update.Checks.PreflightPending = convert.UpgradeWait(running); view.Update.Checks.PreflightPending == "" {
 			view.Update.Checks = r.inspectVersion(ctx, s, good, desired)
 		}
+		view.Update.Checks.Impossible = s.versionView().LacksDonor()
 	}
 	for n := range view.Instances {
 		r.addUpdateFacts(s, &view.Instances[n])
 	}
 	return view
-}
-
-// otherOperations describes what keeps a restart from beginning, and what is stopping all instances.
-func otherOperations(s *scope) (busy, stopped string) {
-	const restoring = "waiting for the restore to finish"
-	busy, stopped = cmp.Or(scalingBusy(s), readReplicasBusy(s)), scalingStopped(s)
-	replacing := []mysqlv1.RestoreStep{mysqlv1.RestoreClosing, mysqlv1.RestoreStopping, mysqlv1.RestoreLoading}
-	switch step := restoreOf(s.cluster).Step; {
-	case s.cluster.DeletionTimestamp != nil:
-		stopped = "the cluster is being deleted"
-	case slices.Contains(replacing, step):
-		stopped = restoring
-	case step == mysqlv1.RestorePreparing:
-		busy = restoring
-	}
-	return busy, stopped
 }
 
 func updateStrategy(spec mysqlv1.UpdateStrategySpec, now time.Time) rollout.Strategy {

@@ -18,8 +18,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/scaling"
 )
 
-// buildView builds the planner's only input: the observed state, and what internal/scaling asks of the planner.
-func buildView(s *scope) planner.View { return scaling.Adjust(scalingView(s, observedView(s))) }
+// buildView builds the planner's only input: the observed state, and what scaling and a restore ask of the planner.
+func buildView(s *scope) planner.View {
+	return convert.WhileLoading(scaling.Adjust(scalingView(s, observedView(s))), restoreOf(s.cluster))
+}
 
 func observedView(s *scope) planner.View {
 	view := planner.View{
@@ -79,7 +81,7 @@ func viewInstance(s *scope, name string) planner.Instance {
 	}
 	out.Deleting, out.Leaving = s.terminationState(name)
 	// An instance that still reports is not gone, even if its node is declared out of service.
-	out.Gone = s.nodes[s.nodeOf(name)].outOfService && out.Silence > planner.FailureThreshold
+	out.Gone = s.nodes[s.nodeOf(name)].OutOfService && out.Silence > planner.FailureThreshold
 	return out
 }
 
@@ -93,7 +95,7 @@ func (s *scope) terminationState(name string) (now, soon bool) {
 	}
 	at := pod.DeletionTimestamp
 	ignored := at != nil && !s.now.Before(at.Add(rollout.StuckAfter)) && reported.isRecent(s.now) && !reported.Snapshot.GetStopRequested()
-	leaves := s.nodes[s.nodeOf(name)].leaving && pod.Spec.NodeName != ""
+	leaves := s.nodes[s.nodeOf(name)].Leaving && pod.Spec.NodeName != ""
 	return at != nil && !ignored || s.liveWithoutPod[name], ignored || leaves
 }
 

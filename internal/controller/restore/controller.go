@@ -31,7 +31,7 @@ import (
 
 // +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlrestores,verbs=get;list;watch
 // +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlrestores/status,verbs=update
-// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlbackups,verbs=get
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlbackups,verbs=get;list
 
 // Reconciler reconciles the restores of one cluster at a time. A request names the cluster.
 type Reconciler struct {
@@ -73,7 +73,18 @@ type state struct {
 }
 
 func (s *state) hasWork() bool {
-	return len(s.restores) > 0 || s.cluster != nil && (active(s.cluster.Status.Restore) || needsRecovery(s.cluster))
+	return len(s.restores) > 0 || s.continues() && (active(s.cluster.Status.Restore) || needsRecovery(s.cluster))
+}
+
+// continues reports whether the cluster's restore goes on. In a cluster that is being deleted it does so only to abort,
+// or if deletionProtection keeps the cluster. Otherwise the instances could stay stopped forever.
+func (s *state) continues() bool {
+	if s.cluster == nil {
+		return false
+	}
+	r := s.cluster.Status.Restore
+	abortable := r != nil && r.Name != "" && r.Step != mysqlv1.RestoreLoading
+	return s.cluster.DeletionTimestamp == nil || s.cluster.Spec.DeletionProtection || abortable
 }
 
 // Reconcile advances the restore of a cluster. Every decision is made from uncached objects, because a stale
@@ -97,7 +108,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 }
 
 func (r *Reconciler) work(ctx context.Context, s *state) error {
-	if s.cluster == nil {
+	if !s.continues() {
 		return r.reconcileRestores(ctx, s)
 	}
 	if err := r.beginRecovery(ctx, s); err != nil {
@@ -116,8 +127,8 @@ func (r *Reconciler) advance(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
-	s.progress = taskpod.Progress(f.job.Status.Progress)
-	return r.store(ctx, s, advance(s.cluster.Status, f))
+	s.progress = taskpod.Progress(f.Job.Status.Progress)
+	return r.store(ctx, s, Advance(s.cluster.Status, f))
 }
 
 // store writes the cluster's status by compare-and-swap on the resource version that was read.

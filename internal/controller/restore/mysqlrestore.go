@@ -14,7 +14,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 )
 
 // report is the state of a MySQLRestore.
@@ -31,7 +31,7 @@ func failure(format string, args ...any) report {
 // reconcileRestores starts, refuses or reports each unfinished MySQLRestore.
 func (r *Reconciler) reconcileRestores(ctx context.Context, s *state) error {
 	for _, restore := range s.restores {
-		result, decided := reportOf(restore, s.cluster)
+		result, decided := reportOf(restore, s.cluster, r.Clock.Now())
 		if !decided {
 			var err error
 			if result, err = r.begin(ctx, s, restore); err != nil {
@@ -52,7 +52,7 @@ func (r *Reconciler) reconcileRestores(ctx context.Context, s *state) error {
 
 // reportOf returns the state of a MySQLRestore; decided is false if it may start. A restore that cannot start now
 // fails instead of waiting, so that it cannot replace data at some later, unexpected time.
-func reportOf(restore *mysqlv1.MySQLRestore, cluster *mysqlv1.MySQLCluster) (result report, decided bool) {
+func reportOf(restore *mysqlv1.MySQLRestore, cluster *mysqlv1.MySQLCluster, now time.Time) (result report, decided bool) {
 	name := restore.Spec.MySQLClusterRef.Name
 	switch namespace := restore.Spec.MySQLClusterRef.Namespace; {
 	case namespace != "" && namespace != restore.Namespace:
@@ -64,22 +64,11 @@ func reportOf(restore *mysqlv1.MySQLRestore, cluster *mysqlv1.MySQLCluster) (res
 	case restore.Status.Phase == mysqlv1.OperationRunning:
 		return failure("the cluster's status no longer has this restore; check the cluster before you try again"), true
 	}
-	return refusal(cluster)
-}
-
-func refusal(cluster *mysqlv1.MySQLCluster) (result report, refused bool) {
-	switch status := cluster.Status; {
-	case active(status.Restore):
-		return failure("another restore of %s is in progress; wait for it and try again", cluster.Name), true
-	case status.HA == nil || !status.HA.Bootstrapped:
-		return failure("%s has no data to replace; to restore into a new cluster, use spec.bootstrap.recovery", cluster.Name), true
-	case cluster.Spec.Hibernate || status.ScalingStep().Hibernates():
-		return failure("%s is hibernated; set spec.hibernate to false and try again", cluster.Name), true
-	case revision.ChangesImage(cluster):
-		return failure("the MySQL version of %s is being changed, so new pods could not clone the restored data; "+
-			"finish the update or revert it, and try again", cluster.Name), true
-	case cluster.Annotations[naming.AnnotationPaused] == "true":
-		return failure("%s is paused; remove the annotation %s and try again", cluster.Name, naming.AnnotationPaused), true
+	if answer := operation.Of(cluster, now).Ask(operation.Restore); answer.Blocks() {
+		return failure("%s", answer.Message), true
+	}
+	if ha := cluster.Status.HA; ha == nil || !ha.Bootstrapped {
+		return failure("%s has no data to replace; to restore into a new cluster, use spec.bootstrap.recovery", name), true
 	}
 	return report{}, false
 }
@@ -100,9 +89,15 @@ func progressOf(status mysqlv1.MySQLClusterStatus) report {
 
 // begin stores a new restore in the cluster's status.
 func (r *Reconciler) begin(ctx context.Context, s *state, restore *mysqlv1.MySQLRestore) (report, error) {
+	members, err := r.observeMembers(ctx, s.cluster)
+	if err != nil {
+		return report{}, err
+	}
+	if why := WhyNotStart(s.cluster, members, r.Clock.Now()); why != "" {
+		return failure("%s, and create the MySQLRestore again", why), nil
+	}
 	found := resolved{from: fromCluster(s.cluster)}
 	if ref := restore.Spec.BackupRef; ref != nil {
-		var err error
 		if found, err = r.resolveBackup(ctx, restore.Namespace, ref.Name, mysqlv1.StorageAccess{}); err != nil {
 			return report{}, err
 		}

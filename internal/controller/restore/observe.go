@@ -13,8 +13,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -27,14 +25,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 )
 
-// load reads a cluster and its unfinished restores. A cluster that is being deleted counts as missing.
+// load reads a cluster and its unfinished restores.
 func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*state, error) {
 	s := &state{cluster: &mysqlv1.MySQLCluster{}}
 	err := reader.Get(ctx, key, s.cluster)
 	if client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("get MySQLCluster: %w", err)
 	}
-	if err != nil || s.cluster.DeletionTimestamp != nil {
+	if err != nil {
 		s.cluster = nil
 	}
 	var list mysqlv1.MySQLRestoreList
@@ -52,29 +50,41 @@ func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*sta
 	return s, nil
 }
 
-func (r *Reconciler) observe(ctx context.Context, s *state) (f facts, err error) {
+func (r *Reconciler) observe(ctx context.Context, s *state) (f Facts, err error) {
 	cluster := s.cluster
 	restore := cluster.Status.Restore
-	available := cmp.Or(meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionAvailable)), &metav1.Condition{})
-	f = facts{
-		now:         r.Clock.Now(),
-		canceled:    !slices.ContainsFunc(s.restores, func(one *mysqlv1.MySQLRestore) bool { return string(one.UID) == restore.ID }),
-		primaryLost: available.Status != metav1.ConditionTrue && available.Reason != string(mysqlv1.ReasonRestoring),
+	f = Facts{
+		Now:         r.Clock.Now(),
+		Canceled:    !slices.ContainsFunc(s.restores, func(one *mysqlv1.MySQLRestore) bool { return string(one.UID) == restore.ID }),
+		PrimaryLost: lacksPrimary(cluster),
 	}
-	if waiting(restore, f.now) {
+	if cluster.DeletionTimestamp != nil && restore.Name != "" && restore.Step != mysqlv1.RestoreLoading {
+		f.Obstacle = CutoverObstacle(cluster, nil, nil, f.Now) // it aborts the restore, so no Job is created
 		return f, nil
 	}
-	if f.job, err = r.runJob(ctx, cluster); err != nil || restore.Name == "" {
+	if waiting(restore, f.Now) {
+		return f, nil
+	}
+	if f.Job, err = r.runJob(ctx, cluster); err != nil || restore.Name == "" || restore.Step == mysqlv1.RestoreLoading {
 		return f, err
 	}
-	if f.volumeBytes, err = r.smallestVolume(ctx, cluster); err != nil {
-		return f, err
-	}
-	if f.archive, err = r.observeArchiver(ctx, cluster); err != nil || restore.Step != mysqlv1.RestoreStopping {
-		return f, err
-	}
-	f.pods, err = r.instancePods(ctx, cluster)
+	err = r.observeInstances(ctx, cluster, &f)
 	return f, err
+}
+
+// observeInstances adds the facts that an in-place restore needs until it has replaced the data.
+func (r *Reconciler) observeInstances(ctx context.Context, cluster *mysqlv1.MySQLCluster, f *Facts) (err error) {
+	if f.Obstacle, err = r.observeObstacle(ctx, cluster, f.verified()); err != nil {
+		return err
+	}
+	if f.VolumeBytes, err = r.smallestVolume(ctx, cluster); err != nil {
+		return err
+	}
+	if f.Archive, err = r.observeArchiver(ctx, cluster); err != nil || cluster.Status.Restore.Step != mysqlv1.RestoreStopping {
+		return err
+	}
+	f.Pods, err = r.instancePods(ctx, cluster)
+	return err
 }
 
 // runJob observes the Job of the current attempt, and creates it if it does not exist.

@@ -6,9 +6,11 @@ import (
 	"cmp"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -17,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
 const (
@@ -24,6 +27,9 @@ const (
 	// the grace period of an instance pod.
 	closingTimeout  = 90 * time.Second
 	stoppingTimeout = 6 * time.Minute
+	// obstacleTimeout is how long verified data waits for an obstacle that makes no progress. Without a limit, a restore
+	// that was forgotten could replace the data weeks later.
+	obstacleTimeout = 10 * time.Minute
 	// maxRetries applies to an in-place restore until it has replaced data.
 	maxRetries  = 3
 	firstRetry  = 5 * time.Second
@@ -34,20 +40,38 @@ const (
 	cloneOverhead = 256 << 20
 )
 
-// facts are what a step is decided from.
-type facts struct {
-	now time.Time
-	// canceled is true if the MySQLRestore no longer exists.
-	canceled bool
-	job      taskpod.Observation
-	// primaryLost is true if the cluster does not accept writes for a reason other than this restore.
-	primaryLost bool
-	// archive is nil if binlog archiving is disabled.
-	archive *task.ArchiveStatus
-	// volumeBytes is the size of the smallest data volume.
-	volumeBytes int64
-	// pods are the instance pods that exist or may still be created.
-	pods []string
+// Facts are what a step is decided from.
+type Facts struct {
+	Now time.Time
+	// Canceled is true if the MySQLRestore no longer exists.
+	Canceled bool
+	Job      taskpod.Observation
+	// PrimaryLost is true if the cluster does not accept writes for a reason other than this restore.
+	PrimaryLost bool
+	// Archive is nil if binlog archiving is disabled.
+	Archive *task.ArchiveStatus
+	// VolumeBytes is the size of the smallest data volume.
+	VolumeBytes int64
+	// Pods are the instance pods that exist or may still be created.
+	Pods []string
+	// Obstacle is what keeps an in-place restore from stopping the instances.
+	Obstacle Obstacle
+}
+
+// verified reports whether the Job offers the restored data.
+func (f Facts) verified() bool {
+	return f.Job.Status.Stage == task.StageServing && f.Job.Status.Restore != nil
+}
+
+// whyAbort returns why an in-place restore must end at once, or "".
+func (f Facts) whyAbort() string {
+	switch {
+	case f.Canceled:
+		return "the MySQLRestore was deleted"
+	case f.Obstacle.Final:
+		return f.Obstacle.Message
+	}
+	return ""
 }
 
 // active reports whether a restore has work to do. bootstrap.recovery is retried for ever, because its spec is
@@ -63,24 +87,24 @@ func waiting(r *mysqlv1.ClusterRestoreStatus, now time.Time) bool {
 
 // transition changes a copy of a cluster's status.
 type transition struct {
-	facts
+	Facts
 	status  *mysqlv1.MySQLClusterStatus
 	restore *mysqlv1.ClusterRestoreStatus
 }
 
-// advance returns the status that follows from the facts. It is stored in one write, so that the HA state is reset
+// Advance returns the status that follows from the facts. It is stored in one write, so that the HA state is reset
 // together with the step that requires it.
-func advance(before mysqlv1.MySQLClusterStatus, f facts) mysqlv1.MySQLClusterStatus {
+func Advance(before mysqlv1.MySQLClusterStatus, f Facts) mysqlv1.MySQLClusterStatus {
 	status := before.DeepCopy()
-	t := transition{facts: f, status: status, restore: status.Restore}
+	t := transition{Facts: f, status: status, restore: status.Restore}
 	inPlace, loading := t.restore.Name != "", t.restore.Step == mysqlv1.RestoreLoading
 	switch {
 	case (loading || !inPlace) && status.HA != nil && status.HA.Bootstrapped:
 		t.enter(mysqlv1.RestoreDone, "the data has been restored")
-	case inPlace && !loading && f.canceled:
-		t.abort("the MySQLRestore was deleted")
-	case waiting(t.restore, f.now):
-	case f.job.Finished:
+	case inPlace && !loading && f.whyAbort() != "":
+		t.abort(f.whyAbort())
+	case waiting(t.restore, f.Now):
+	case f.Job.Finished:
 		t.jobFailed()
 	default:
 		t.step()
@@ -89,7 +113,7 @@ func advance(before mysqlv1.MySQLClusterStatus, f facts) mysqlv1.MySQLClusterSta
 }
 
 func (t transition) enter(step mysqlv1.RestoreStep, message string) {
-	t.restore.Step, t.restore.StepTime, t.restore.Progress = step, metav1.NewTime(t.now), nil
+	t.restore.Step, t.restore.StepTime, t.restore.Progress = step, metav1.NewTime(t.Now), nil
 	t.say(message)
 	if step == mysqlv1.RestoreDone || step == mysqlv1.RestoreFailed {
 		t.restore.Source, t.restore.ClosedGTIDSet = "", nil
@@ -109,11 +133,11 @@ func (t transition) abort(cause string) {
 
 func (t transition) jobFailed() {
 	r := t.restore
-	cause := cmp.Or(t.job.Status.Error, "the restore Job ended unexpectedly")
+	cause := cmp.Or(t.Job.Status.Error, "the restore Job ended unexpectedly")
 	r.Attempts++
 	r.Source, r.Progress = "", nil
 	delay := min(firstRetry<<min(r.Attempts-1, 10), longestWait)
-	hopeless := t.job.Status.Permanent || r.Attempts > maxRetries
+	hopeless := t.Job.Status.Permanent || r.Attempts > maxRetries
 	switch {
 	case r.Step == mysqlv1.RestoreLoading:
 		t.say("retrying after: " + cause)
@@ -126,7 +150,7 @@ func (t transition) jobFailed() {
 	default:
 		t.say("retrying after: " + cause)
 	}
-	r.NextAttemptTime = new(metav1.NewTime(t.now.Add(delay)))
+	r.NextAttemptTime = new(metav1.NewTime(t.Now.Add(delay)))
 }
 
 func (t transition) step() {
@@ -145,10 +169,10 @@ func (t transition) step() {
 
 // served records the Job's address once it offers verified data.
 func (t transition) served() bool {
-	if t.job.Status.Stage != task.StageServing || t.job.Status.Restore == nil {
+	if !t.verified() {
 		return false
 	}
-	t.restore.Source = net.JoinHostPort(t.job.PodIP, strconv.Itoa(naming.PortMySQL))
+	t.restore.Source = net.JoinHostPort(t.Job.PodIP, strconv.Itoa(naming.PortMySQL))
 	return true
 }
 
@@ -156,17 +180,17 @@ func (t transition) prepare() {
 	r := t.restore
 	if !t.served() {
 		// A failure stays visible until a later attempt gets past the checks.
-		if r.Step == mysqlv1.RestoreFailed && cmp.Or(t.job.Status.Stage, task.StageStarting) == task.StageStarting {
+		if r.Step == mysqlv1.RestoreFailed && cmp.Or(t.Job.Status.Stage, task.StageStarting) == task.StageStarting {
 			return
 		}
 		r.Step = mysqlv1.RestorePreparing
-		t.say(describeJob(t.job))
+		t.say(describeJob(t.Job))
 		if r.Name == "" { // in place, these writes would compete with a failover's, and the MySQLRestore has them
-			r.Progress = taskpod.Progress(t.job.Status.Progress)
+			r.Progress = taskpod.Progress(t.Job.Status.Progress)
 		}
 		return
 	}
-	result := t.job.Status.Restore
+	result := t.Job.Status.Restore
 	r.Point = &mysqlv1.RestorePoint{
 		Timeline: result.Timeline, GTIDSet: result.GTIDSet, Database: result.Database, Owner: result.Owner,
 		DataBytes: result.DataBytes,
@@ -174,13 +198,27 @@ func (t transition) prepare() {
 	switch {
 	case r.Name == "":
 		t.beginLoading()
-	case result.DataBytes+cloneOverhead > t.volumeBytes:
+	case result.DataBytes+cloneOverhead > t.VolumeBytes:
 		t.abort(fmt.Sprintf("the restored data needs volumes of %d MiB; increase spec.storage.size and create the "+
 			"MySQLRestore again", (result.DataBytes+cloneOverhead)>>20))
-	case t.archive != nil:
+	case t.Obstacle.Message != "":
+		t.awaitCutover()
+	case t.Archive != nil:
 		t.enter(mysqlv1.RestoreClosing, "closing the primary to writes and archiving its last binlogs")
 	default:
 		t.enter(mysqlv1.RestoreStopping, stoppingMessage)
+	}
+}
+
+// awaitCutover keeps verified data waiting while the cluster serves. The step's time is that of the current obstacle.
+func (t transition) awaitCutover() {
+	message := kube.Truncate("the data is verified, but the cluster cannot be stopped yet: "+t.Obstacle.Message, maxMessage)
+	switch {
+	case message != t.restore.Message:
+		t.enter(mysqlv1.RestorePreparing, message)
+	case !t.Obstacle.Advancing && t.Now.Sub(t.restore.StepTime.Time) > obstacleTimeout:
+		t.abort(fmt.Sprintf("the cluster could not be stopped for %s: %s, and create the MySQLRestore again",
+			obstacleTimeout, t.Obstacle.Message))
 	}
 }
 
@@ -199,13 +237,15 @@ func (t transition) close() {
 	r := t.restore
 	problem := "the primary did not close"
 	if r.ClosedGTIDSet != nil {
-		problem = archiveLacks(t.archive, *r.ClosedGTIDSet)
+		problem = archiveLacks(t.Archive, *r.ClosedGTIDSet)
 	}
 	switch {
-	case problem == "" || t.archive == nil:
+	case (problem == "" || t.Archive == nil) && t.Obstacle.Message == "":
 		t.enter(mysqlv1.RestoreStopping, stoppingMessage)
-	case t.now.Sub(r.StepTime.Time) <= closingTimeout:
-	case t.primaryLost && r.ClosedGTIDSet == nil:
+	case t.Now.Sub(r.StepTime.Time) <= closingTimeout:
+	case t.Obstacle.Message != "":
+		t.abort(t.Obstacle.Message + ", and create the MySQLRestore again")
+	case t.PrimaryLost && r.ClosedGTIDSet == nil:
 		// The cluster may never get a primary, and a restore may be the way out.
 		t.enter(mysqlv1.RestoreStopping, stoppingMessage+"; there is no primary, so writes that were not archived are lost")
 	default:
@@ -233,33 +273,50 @@ func archiveLacks(archive *task.ArchiveStatus, final string) string {
 // copy, or an unrestored replica would be elected.
 func (t transition) stop() {
 	switch {
-	case len(t.pods) == 0:
+	case len(t.Pods) == 0:
 		old := cmp.Or(t.status.HA, &mysqlv1.HAStatus{})
 		t.status.HA = &mysqlv1.HAStatus{Revision: old.Revision + 1, Answered: old.Answered}
 		t.beginLoading()
 		t.status.Origin.ReplacedClusterUID = old.ClusterUID
-	case t.now.Sub(t.restore.StepTime.Time) > stoppingTimeout:
+	case t.Now.Sub(t.restore.StepTime.Time) > stoppingTimeout:
 		t.abort(fmt.Sprintf("%v did not stop within %s; check their nodes and create the MySQLRestore again",
-			t.pods, stoppingTimeout))
+			t.Pods, stoppingTimeout))
 	}
 }
 
 func (t transition) beginLoading() {
-	t.status.Origin = &mysqlv1.OriginStatus{RestorePoint: *t.restore.Point, Time: metav1.NewTime(t.now)}
+	t.status.Origin = &mysqlv1.OriginStatus{RestorePoint: *t.restore.Point, Time: metav1.NewTime(t.Now)}
 	t.enter(mysqlv1.RestoreLoading, loadingMessage)
 }
 
 const (
 	stoppingMessage = "stopping all instances"
-	loadingMessage  = "the first instance is cloning the restored data"
+	loadingMessage  = "waiting for an instance to clone the restored data"
 )
 
 // load follows a Job that is replaced while the first instance needs it.
 func (t transition) load() {
 	switch {
 	case t.served():
-		t.say(loadingMessage)
-	case t.job.Unreachable == "":
+		t.say(describeLoading(t.status))
+	case t.Job.Unreachable == "":
 		t.restore.Source = ""
 	}
+}
+
+// describeLoading says what the first instance does, or passes on what the planner waits for.
+func describeLoading(status *mysqlv1.MySQLClusterStatus) string {
+	cloning := func(i mysqlv1.InstanceStatus) bool {
+		working := i.State == string(planner.StateInitializing) || i.State == string(planner.StateCloning)
+		return working && status.HA != nil && i.Name == status.HA.Bootstrapping
+	}
+	if slices.ContainsFunc(status.Instances, cloning) {
+		return "the first instance is cloning the restored data"
+	}
+	// With the reason Restoring, the condition repeats the message of the restore.
+	available := meta.FindStatusCondition(status.Conditions, string(mysqlv1.ConditionAvailable))
+	if available == nil || available.Reason == string(mysqlv1.ReasonRestoring) {
+		return loadingMessage
+	}
+	return loadingMessage + ": " + available.Message
 }

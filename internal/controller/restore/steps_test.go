@@ -20,12 +20,12 @@ const uuid = "11111111-1111-1111-1111-111111111111"
 
 var began = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
-func serving() facts {
+func serving() Facts {
 	job := taskpod.Observation{PodIP: "127.0.0.1"}
 	job.Status.Stage, job.Status.Restore = task.StageServing, &task.RestoreResult{Timeline: "old", GTIDSet: uuid + ":1-5", DataBytes: 10}
-	return facts{
-		now: began, job: job, volumeBytes: 1 << 30, pods: []string{"pod/db-0"},
-		archive: &task.ArchiveStatus{Timeline: "old", GTIDSet: uuid + ":1-8"},
+	return Facts{
+		Now: began, Job: job, VolumeBytes: 1 << 30, Pods: []string{"pod/db-0"},
+		Archive: &task.ArchiveStatus{Timeline: "old", GTIDSet: uuid + ":1-8"},
 	}
 }
 
@@ -46,32 +46,36 @@ func TestInPlaceRestoreSteps(t *testing.T) {
 	for name, test := range map[string]struct {
 		from, want mysqlv1.RestoreStep
 		closed     string
-		change     func(*facts)
+		change     func(*Facts)
 		message    string
 	}{
-		"verified data closes the primary":  {preparing, closing, "", func(*facts) {}, ""},
-		"a failover is waited for":          {closing, closing, "", func(f *facts) { f.primaryLost = true }, ""},
-		"a lost primary is not":             {closing, stopping, "", func(f *facts) { f.primaryLost, f.now = true, began.Add(time.Hour) }, "are lost"},
-		"data larger than the volume":       {preparing, failed, "", func(f *facts) { f.volumeBytes = cloneOverhead }, "spec.storage.size"},
-		"a transient failure is retried":    {preparing, preparing, "", func(f *facts) { f.job = taskpod.Failed("reset") }, "retrying"},
-		"a permanent failure is not":        {preparing, failed, "", func(f *facts) { f.job = permanent }, "wrong key"},
-		"an open primary is waited for":     {closing, closing, "", func(*facts) {}, ""},
-		"the archive is behind":             {closing, closing, ":1-9", func(*facts) {}, ""},
-		"the archive has everything":        {closing, stopping, ":1-8", func(*facts) {}, ""},
-		"the archive never catches up":      {closing, failed, ":1-9", func(f *facts) { f.now = began.Add(time.Hour) }, "not archived"},
-		"a pod is waited for":               {stopping, stopping, "", func(*facts) {}, ""},
-		"a pod never stops":                 {stopping, failed, "", func(f *facts) { f.now = began.Add(time.Hour) }, "pod/db-0"},
-		"the Job is lost before the switch": {stopping, failed, "", func(f *facts) { f.job, f.pods = taskpod.Failed("evicted"), nil }, "not changed"},
-		"canceled before the switch":        {stopping, failed, "", func(f *facts) { f.canceled, f.pods = true, nil }, "not changed"},
-		"canceled after the switch":         {loading, loading, "", func(f *facts) { f.canceled = true }, ""},
-		"the Job is lost after the switch":  {loading, loading, "", func(f *facts) { f.job = permanent }, "retrying"},
+		"verified data closes the primary":        {preparing, closing, "", func(*Facts) {}, ""},
+		"a failover is waited for":                {closing, closing, "", func(f *Facts) { f.PrimaryLost = true }, ""},
+		"a lost primary is not":                   {closing, stopping, "", func(f *Facts) { f.PrimaryLost, f.Now = true, began.Add(time.Hour) }, "are lost"},
+		"data larger than the volume":             {preparing, failed, "", func(f *Facts) { f.VolumeBytes = cloneOverhead }, "spec.storage.size"},
+		"a transient failure is retried":          {preparing, preparing, "", func(f *Facts) { f.Job = taskpod.Failed("reset") }, "retrying"},
+		"a permanent failure is not":              {preparing, failed, "", func(f *Facts) { f.Job = permanent }, "wrong key"},
+		"an obstacle is waited for":               {preparing, preparing, "", func(f *Facts) { f.Obstacle.Message = "db-2" }, "db-2"},
+		"a final obstacle is not":                 {stopping, failed, "", func(f *Facts) { f.Obstacle, f.Pods = Obstacle{Message: "paused", Final: true}, nil }, "paused"},
+		"a new obstacle holds the closed primary": {closing, closing, ":1-8", func(f *Facts) { f.Obstacle.Message = "db-2" }, ""},
+		"but not for long":                        {closing, failed, ":1-8", func(f *Facts) { f.Obstacle.Message, f.Now = "db-2", began.Add(time.Hour) }, "db-2"},
+		"an open primary is waited for":           {closing, closing, "", func(*Facts) {}, ""},
+		"the archive is behind":                   {closing, closing, ":1-9", func(*Facts) {}, ""},
+		"the archive has everything":              {closing, stopping, ":1-8", func(*Facts) {}, ""},
+		"the archive never catches up":            {closing, failed, ":1-9", func(f *Facts) { f.Now = began.Add(time.Hour) }, "not archived"},
+		"a pod is waited for":                     {stopping, stopping, "", func(*Facts) {}, ""},
+		"a pod never stops":                       {stopping, failed, "", func(f *Facts) { f.Now = began.Add(time.Hour) }, "pod/db-0"},
+		"the Job is lost before the switch":       {stopping, failed, "", func(f *Facts) { f.Job, f.Pods = taskpod.Failed("evicted"), nil }, "not changed"},
+		"canceled before the switch":              {stopping, failed, "", func(f *Facts) { f.Canceled, f.Pods = true, nil }, "not changed"},
+		"canceled after the switch":               {loading, loading, "", func(f *Facts) { f.Canceled = true }, ""},
+		"the Job is lost after the switch":        {loading, loading, "", func(f *Facts) { f.Job = permanent }, "retrying"},
 	} {
 		before, f := inPlace(test.from), serving()
 		if test.closed != "" {
 			before.Restore.ClosedGTIDSet = new(uuid + test.closed)
 		}
 		test.change(&f)
-		got := advance(before, f)
+		got := Advance(before, f)
 		if got.Restore.Step != test.want || !strings.Contains(got.Restore.Message, test.message) {
 			t.Errorf("%s: step %s, %q; want %s, %q", name, got.Restore.Step, got.Restore.Message, test.want, test.message)
 		}
@@ -83,8 +87,8 @@ func TestInPlaceRestoreSteps(t *testing.T) {
 
 func TestInPlaceRestoreResetsHAOnceNoPodIsLeft(t *testing.T) {
 	f := serving()
-	f.pods = nil
-	got := advance(inPlace(mysqlv1.RestoreStopping), f)
+	f.Pods = nil
+	got := Advance(inPlace(mysqlv1.RestoreStopping), f)
 	if diff := cmp.Diff(&mysqlv1.HAStatus{Revision: 21}, got.HA); diff != "" {
 		t.Errorf("status.ha (-want +got):\n%s", diff)
 	}
@@ -92,23 +96,52 @@ func TestInPlaceRestoreResetsHAOnceNoPodIsLeft(t *testing.T) {
 		t.Errorf("restore = %+v, origin = %+v", got.Restore, got.Origin)
 	}
 	got.HA.Bootstrapped = true
-	if got = advance(got, f); got.Restore.Step != mysqlv1.RestoreDone || active(got.Restore) {
+	if got = Advance(got, f); got.Restore.Step != mysqlv1.RestoreDone || active(got.Restore) {
 		t.Errorf("after the bootstrap: %+v", got.Restore)
+	}
+}
+
+func TestVerifiedDataWaitsOnlyWhileItsObstacleAdvances(t *testing.T) {
+	for advancing, want := range map[bool]mysqlv1.RestoreStep{true: mysqlv1.RestorePreparing, false: mysqlv1.RestoreFailed} {
+		f := serving()
+		f.Now, f.Obstacle = began.Add(time.Hour), Obstacle{Message: "a backup", Advancing: advancing}
+		status := Advance(inPlace(mysqlv1.RestorePreparing), f)
+		f.Now = f.Now.Add(obstacleTimeout)
+		if status = Advance(status, f); status.Restore.Step != mysqlv1.RestorePreparing {
+			t.Errorf("the time of preparing counts as waiting: %+v", status.Restore)
+		}
+		f.Now = f.Now.Add(time.Second)
+		if status = Advance(status, f); status.Restore.Step != want {
+			t.Errorf("advancing = %t: %+v, want step %s", advancing, status.Restore, want)
+		}
+	}
+}
+
+func TestLoadingSaysWhatItWaitsFor(t *testing.T) {
+	status := inPlace(mysqlv1.RestoreLoading)
+	status.HA.Bootstrapping = "db-0"
+	status.Conditions = []metav1.Condition{{Type: string(mysqlv1.ConditionAvailable), Reason: "Bootstrapping", Message: "db-0 has no pod"}}
+	if got := Advance(status, serving()).Restore.Message; strings.Contains(got, "is cloning") || !strings.Contains(got, "db-0 has no pod") {
+		t.Errorf("without a pod the message is %q", got)
+	}
+	status.Instances = []mysqlv1.InstanceStatus{{Name: "db-0", State: "Initializing"}}
+	if got := Advance(status, serving()).Restore.Message; !strings.Contains(got, "is cloning") {
+		t.Errorf("during the clone the message is %q", got)
 	}
 }
 
 func TestRecoveryIsRetriedAfterAPermanentFailure(t *testing.T) {
 	status := mysqlv1.MySQLClusterStatus{Restore: &mysqlv1.ClusterRestoreStatus{Step: mysqlv1.RestorePreparing}}
 	f := serving()
-	f.job = taskpod.Failed("no such bucket")
-	f.job.Status.Permanent = true
-	status = advance(status, f)
+	f.Job = taskpod.Failed("no such bucket")
+	f.Job.Status.Permanent = true
+	status = Advance(status, f)
 	if status.Restore.Step != mysqlv1.RestoreFailed || !active(status.Restore) || !waiting(status.Restore, began) {
 		t.Fatalf("after the failure: %+v", status.Restore)
 	}
 	f = serving()
-	f.now = began.Add(slowRetry)
-	if status = advance(status, f); status.Restore.Step != mysqlv1.RestoreLoading || status.Restore.Source != "127.0.0.1:3306" {
+	f.Now = began.Add(slowRetry)
+	if status = Advance(status, f); status.Restore.Step != mysqlv1.RestoreLoading || status.Restore.Source != "127.0.0.1:3306" {
 		t.Errorf("after the next attempt: %+v", status.Restore)
 	}
 }
@@ -123,15 +156,15 @@ func TestMySQLRestoreThatCannotStartFails(t *testing.T) {
 		"is being changed":       upgrading,
 		"does not exist":         nil,
 		"has no data to replace": {},
-		"another restore":        {Status: inPlace(mysqlv1.RestoreClosing)},
+		"is being restored":      {Status: inPlace(mysqlv1.RestoreClosing)},
 	} {
-		if got, _ := reportOf(restore, cluster); got.phase != mysqlv1.OperationFailed || !strings.Contains(got.message, want) {
+		if got, _ := reportOf(restore, cluster, began); got.phase != mysqlv1.OperationFailed || !strings.Contains(got.message, want) {
 			t.Errorf("got %+v; want a failure with %q", got, want)
 		}
 	}
 	// A restore that has run must never run again, even if the cluster's status no longer has it.
 	restore.Status.Phase = mysqlv1.OperationRunning
-	if got, _ := reportOf(restore, &mysqlv1.MySQLCluster{Status: inPlace(mysqlv1.RestoreDone)}); got.phase != mysqlv1.OperationFailed {
+	if got, _ := reportOf(restore, &mysqlv1.MySQLCluster{Status: inPlace(mysqlv1.RestoreDone)}, began); got.phase != mysqlv1.OperationFailed {
 		t.Errorf("got %+v; want a failure", got)
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 )
 
 // unavailable returns why no statement can be sent to a cluster, or "". cluster is nil if it does not exist.
@@ -21,12 +21,10 @@ func unavailable(name string, cluster *mysqlv1.MySQLCluster) string {
 	switch {
 	case cluster == nil:
 		return fmt.Sprintf("MySQLCluster %s does not exist in this namespace", name)
-	case cluster.DeletionTimestamp != nil:
-		return fmt.Sprintf("MySQLCluster %s is being deleted", name)
 	case cluster.Annotations[naming.AnnotationPaused] == "true":
 		return fmt.Sprintf("MySQLCluster %s is paused; remove its annotation %s to continue", name, naming.AnnotationPaused)
 	}
-	return spec.WaitForCluster(cluster)
+	return operation.WaitForPrimary(operation.AccountChange, cluster)
 }
 
 // claimant is an object that claims an account or a database.

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
@@ -31,6 +32,7 @@ const (
 	reasonCloning      = "Cloning"
 	reasonVersionSkew  = "VersionSkew"
 	reasonRollingOut   = string(mysqlv1.ReasonRollingOut)
+	reasonRestoring    = string(mysqlv1.ReasonRestoring)
 	reasonGrowing      = string(mysqlv1.ReasonStorageGrowing)
 )
 
@@ -42,7 +44,7 @@ const (
 //   - A clone. It needs no operator, but the cluster has less redundancy meanwhile and depends on a working operator
 //     for failover.
 //   - Volume and file system expansion.
-//   - A rolling update, because the next pod would also get a manager that the canary has not tested.
+//   - Those that the table of operations waits for.
 //
 // ADR 0022 lists the operations that do not.
 func blockingOperation(cluster *mysqlv1.MySQLCluster) metav1.Condition {
@@ -59,23 +61,28 @@ func blockingOperation(cluster *mysqlv1.MySQLCluster) metav1.Condition {
 	case upToDate != nil && upToDate.Reason == reasonGrowing:
 		return no(reasonGrowing, "Volumes of MySQLCluster %s/%s are being expanded", cluster)
 	default:
-		return rollingUpdate(cluster)
+		return otherOperation(cluster)
 	}
 	return metav1.Condition{}
 }
 
-// rollingUpdate returns the condition for an update that is past its start and advancing, or the zero value.
-func rollingUpdate(cluster *mysqlv1.MySQLCluster) metav1.Condition {
-	r := cluster.Status.Rollout
-	if r == nil || r.Stalled {
-		return metav1.Condition{}
+// otherOperation returns the condition for an operation that the table waits for, or the zero value.
+func otherOperation(cluster *mysqlv1.MySQLCluster) metav1.Condition {
+	// The time only ends the update of a read replica, which is not waited for.
+	answer := operation.Of(cluster, time.Time{}).Ask(operation.OperatorUpgrade)
+	switch {
+	case answer.By == operation.Cutover:
+		return no(reasonRestoring, "MySQLCluster %s/%s is being restored", cluster)
+	case answer.Blocks() || isBetweenInstances(cluster.Status.Rollout):
+		return no(reasonRollingOut, "The instances of MySQLCluster %s/%s are being updated", cluster)
 	}
-	// Between two instances the update waits briefly for the cluster, or for nothing.
-	between := r.Phase == mysqlv1.RolloutUpdating && (r.WaitingFor == "" || r.WaitingFor == mysqlv1.WaitingForCluster)
-	if r.Instance == "" && !between {
-		return metav1.Condition{}
-	}
-	return no(reasonRollingOut, "The instances of MySQLCluster %s/%s are being updated", cluster)
+	return metav1.Condition{}
+}
+
+// isBetweenInstances reports whether an update waits briefly for the cluster, or for nothing, before its next step.
+func isBetweenInstances(r *mysqlv1.RolloutStatus) bool {
+	return r != nil && !r.Stalled && r.Phase == mysqlv1.RolloutUpdating &&
+		(r.WaitingFor == "" || r.WaitingFor == mysqlv1.WaitingForCluster)
 }
 
 // isCloned reports whether an instance is being cloned or is waiting for it, so that no upgrade starts between two

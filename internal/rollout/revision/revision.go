@@ -118,7 +118,8 @@ func ChangesImage(cluster *mysqlv1.MySQLCluster) bool {
 	if status == nil || status.FailedRevision != "" || status.Phase == mysqlv1.RolloutPreflightFailed {
 		return false
 	}
-	return Diff(Of(Effective(cluster)), Of(cluster)).Image
+	good, found := Stored(cluster, status.LastGoodRevision)
+	return found && (good.Spec.Version != cluster.Spec.Version || good.Spec.Image != cluster.Spec.Image)
 }
 
 // Change says which parts of two revisions differ.

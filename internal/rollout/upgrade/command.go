@@ -103,6 +103,22 @@ func (v View) primary() Instance {
 	return Instance{}
 }
 
+// LacksDonor describes an empty instance with a newer version that no instance with data has, or returns "". It cannot
+// be cloned, and the update would wait for it before it upgrades another instance.
+func (v View) LacksDonor() string {
+	unknown := func(i Instance) bool { return i.Server == version.MySQL{} }
+	if !v.primary().Running || slices.ContainsFunc(v.Instances, unknown) {
+		return ""
+	}
+	for _, i := range v.Instances {
+		donor := func(o Instance) bool { return !o.Provisioning && o.Server.CloneGroup() == i.Server.CloneGroup() }
+		if i.Provisioning && i.Server.Compare(v.Data) > 0 && !slices.ContainsFunc(v.Instances, donor) {
+			return i.Name + " has no data, and no other instance has MySQL " + i.Server.String() + " to clone it from"
+		}
+	}
+	return ""
+}
+
 // Floor returns the version whose data every later image must be able to use. It is that of the last running primary.
 // A single instance has no donor, so its data counts from the moment when a newer mysqld may have touched it.
 func (v View) Floor() version.MySQL {
