@@ -5,8 +5,8 @@ package v1
 const (
 	// ConditionBackedUp reports whether backups work. It is set on a MySQLCluster with spec.backup and on a
 	// MySQLBackupSchedule.
-	// True: the most recent backup succeeded and the next is not overdue. Reason BackupCompleted.
-	// False: NoBackupYet, BackupFailed, BackupOverdue, RestartRequired, SecretMissing or InvalidSpec.
+	// True: the most recent backup succeeded and is still stored, and the next is not overdue. Reason BackupCompleted.
+	// False: NoBackupYet, BackupFailed, BackupMissing, BackupOverdue, RestartRequired, SecretMissing or InvalidSpec.
 	ConditionBackedUp ConditionType = "BackedUp"
 	// ConditionBinlogsArchived reports whether committed transactions reach the storage path.
 	// True: they do. Reason Archiving.
@@ -16,15 +16,20 @@ const (
 	// ConditionBackupVerified reports the result of the most recent restore drill.
 	// True: it succeeded. Reason DrillSucceeded.
 	// False: it failed. Reason DrillFailed.
-	// Unknown: no drill has finished. Reason NoDrillYet.
+	// Unknown: no drill of the current backups has finished. Reason NoDrillYet.
 	ConditionBackupVerified ConditionType = "BackupVerified"
+	// ConditionStoragePathExclusive reports whether the cluster is the only writer of its directory in the storage path.
+	// It is set once the directory has been read.
+	// True: it is. Reason SoleWriter.
+	// False: SecondWriter.
+	ConditionStoragePathExclusive ConditionType = "StoragePathExclusive"
 	// ConditionComplete reports whether a MySQLBackup or MySQLRestore has succeeded.
 	// True: it has. Reason BackupCompleted or RestoreCompleted.
 	// False: it is waiting (WaitingForCluster, WaitingForBackup, RestartRequired, SecretMissing), is in progress
 	// (BackupRunning, Restoring), or has failed (BackupFailed, RestoreFailed, InvalidSpec).
 	ConditionComplete ConditionType = "Complete"
-	// ConditionExpired reports that retention has deleted the data of a MySQLBackup.
-	// True: it has. Reason RetentionEnded.
+	// ConditionExpired reports that the data of a MySQLBackup is no longer stored.
+	// True: RetentionEnded or BackupMissing.
 	ConditionExpired ConditionType = "Expired"
 	// ConditionScheduled reports whether a MySQLBackupSchedule will start backups.
 	// True: it will. Reason ScheduleActive.
@@ -40,6 +45,14 @@ const (
 	ReasonBackupRunning Reason = "BackupRunning"
 	// ReasonBackupFailed means that a backup failed and will not be retried. The message gives the cause.
 	ReasonBackupFailed Reason = "BackupFailed"
+	// ReasonBackupMissing means that a completed backup, a part of it or a backup that it builds on has disappeared from
+	// the storage path. If it is the newest full backup, the operator takes another.
+	ReasonBackupMissing Reason = "BackupMissing"
+	// ReasonSoleWriter means that no other cluster writes to the cluster's directory in the storage path.
+	ReasonSoleWriter Reason = "SoleWriter"
+	// ReasonSecondWriter means that another cluster of the same namespace and name has written to the storage path within
+	// the last 24 hours. Give each cluster its own storage path.
+	ReasonSecondWriter Reason = "SecondWriter"
 	// ReasonBackupOverdue means that a scheduled backup has not completed in time.
 	ReasonBackupOverdue Reason = "BackupOverdue"
 	// ReasonNoBackupYet means that the current data has no completed backup.
@@ -63,8 +76,8 @@ const (
 	ReasonArchiving Reason = "Archiving"
 	// ReasonArchiveLagging means that committed transactions have been waiting for upload for more than a minute.
 	ReasonArchiveLagging Reason = "ArchiveLagging"
-	// ReasonArchiveGap means that binlogs were purged before they were archived. The operator takes a full backup,
-	// which starts a new recoverable range.
+	// ReasonArchiveGap means that binlogs were purged before they were archived, or stored objects are missing. The
+	// operator takes a full backup, which starts a new recoverable range.
 	ReasonArchiveGap Reason = "ArchiveGap"
 	// ReasonArchiveFailed means that the archiver cannot read from the primary or write to the storage path.
 	ReasonArchiveFailed Reason = "ArchiveFailed"
@@ -74,7 +87,7 @@ const (
 	ReasonDrillSucceeded Reason = "DrillSucceeded"
 	// ReasonDrillFailed means that a restore drill failed. The message gives the cause.
 	ReasonDrillFailed Reason = "DrillFailed"
-	// ReasonNoDrillYet means that no restore drill has finished.
+	// ReasonNoDrillYet means that no restore drill of the current backups has finished.
 	ReasonNoDrillYet Reason = "NoDrillYet"
 	// ReasonRestoring means that a restore is in progress.
 	ReasonRestoring Reason = "Restoring"

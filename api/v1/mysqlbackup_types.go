@@ -214,7 +214,7 @@ type MySQLBackupStatus struct {
 	// +optional
 	Progress *Progress `json:"progress,omitempty"`
 
-	// conditions are Complete, and Expired once retention has deleted the data.
+	// conditions are Complete, and Expired once the data is no longer stored.
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=8

@@ -14,6 +14,7 @@ const (
 	ReasonBackupDataRetained mysqlv1.Reason = "BackupDataRetained"
 	ReasonBackupVolumeFailed mysqlv1.Reason = "BackupVolumeFailed"
 	ReasonFinalBackupFailed  mysqlv1.Reason = "FinalBackupFailed"
+	ReasonInspectionFailed   mysqlv1.Reason = "InspectionFailed"
 	ReasonDrillStarted       mysqlv1.Reason = "DrillStarted"
 )
 
@@ -60,6 +61,17 @@ func BackupDataRetained(id, cause string) Event {
 // BackupVolumeFailed is recorded when the default backup PVC could not be created or expanded.
 func BackupVolumeFailed(pvc, cause string) Event {
 	return warning(ReasonBackupVolumeFailed, "Backup", "Cannot create or expand PVC %s: %s", pvc, cause)
+}
+
+// BackupMissing is recorded when the data of a completed MySQLBackup has disappeared from the storage path.
+func BackupMissing(backup string, path mysqlv1.StoragePath) Event {
+	return warning(mysqlv1.ReasonBackupMissing, "Backup", "The data of MySQLBackup %s is missing from %s, in whole or in part",
+		backup, path)
+}
+
+// InspectionFailed is recorded when the storage path of a cluster without a binlog archive could not be checked.
+func InspectionFailed(cause string) Event {
+	return warning(ReasonInspectionFailed, "Backup", "Cannot check that the backups are still stored: %s", cause)
 }
 
 // FinalBackupFailed is recorded when deletionPolicy BackupThenDelete fell back to Retain.

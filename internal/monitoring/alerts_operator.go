@@ -80,6 +80,18 @@ func backupAlerts(subject string, restrict func(expr string) string) []Alert {
 			Description: "It has not started or finished in time. kubectl get mysqlbackups -o wide shows what it is waiting for.",
 		},
 		{
+			Name: "MySQLBackupMissing", For: "0m", Severity: severityWarning,
+			Expr:        restrict(condition(`condition="BackedUp",reason="BackupMissing"`)),
+			Summary:     "The newest backup of " + subject + " has disappeared from the storage path.",
+			Description: "It cannot be restored. Find out what deleted it, such as a lifecycle rule of the bucket.",
+		},
+		{
+			Name: "MySQLBackupPathShared", For: "5m", Severity: severityWarning,
+			Expr:        restrict(condition(`condition="StoragePathExclusive",status="False"`)),
+			Summary:     "Another cluster of the same name writes to the storage path of " + subject + ".",
+			Description: "A restore cannot tell which data is meant. Give each cluster its own storagePath.",
+		},
+		{
 			Name: "MySQLBackupRestartRequired", For: "15m", Severity: severityWarning,
 			Expr:        restrict(condition(`condition="BackedUp",reason="RestartRequired"`)),
 			Summary:     subject + " has no backups until its instances are restarted.",

@@ -125,3 +125,7 @@ func WithSuffix(name, suffix string) string {
 	name = strings.ReplaceAll(name, ".", "-")
 	return strings.TrimRight(name[:min(len(name), maxLabel-len(suffix)-1)], "-") + "-" + suffix
 }
+
+// AnnotationPruneTimelines on a MySQLCluster lists, separated by commas, the timelines of deleted clusters of the same
+// name that its retention may prune.
+const AnnotationPruneTimelines = Group + "/prune-timelines"

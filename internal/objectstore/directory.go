@@ -57,7 +57,7 @@ func (d *directory) within(ctx context.Context, action string, operation func(*o
 func explainFileError(err error) error {
 	switch {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return fmt.Errorf("the backup volume is full; expand it or shorten the retention: %w", err)
+		return fmt.Errorf("the backup volume %w; expand it or shorten the retention: %w", ErrFull, err)
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
 		return misconfigured("give the pod's user or group read and write access to the backup volume: %w", err)
 	}

@@ -69,7 +69,7 @@ func (b *bucket) classifyStatus(status int, err error) error {
 		return misconfigured("access is denied; check the credentials in the S3 Secret, and allow them to list bucket %q "+
 			"and to read, write and delete its objects: %w", b.name, err)
 	case http.StatusInsufficientStorage:
-		return final(fmt.Errorf("the S3 server is full; add capacity or shorten the retention: %w", err))
+		return final(fmt.Errorf("the S3 server %w; add capacity or shorten the retention: %w", ErrFull, err))
 	case http.StatusRequestTimeout, http.StatusTooManyRequests:
 		return err
 	}

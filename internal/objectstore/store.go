@@ -11,6 +11,8 @@ import (
 var (
 	// ErrNotFound means that an object does not exist.
 	ErrNotFound = errors.New("object not found")
+	// ErrFull marks a write for which the store has no room. Deleting objects still works.
+	ErrFull = errors.New("is full")
 	// ErrConfiguration marks an error that a retry cannot fix, such as wrong credentials or a missing bucket.
 	ErrConfiguration = errors.New("storage is misconfigured")
 )

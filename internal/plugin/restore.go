@@ -155,7 +155,7 @@ func (s session) checkBackup(ctx context.Context, name string) error {
 	case backup.Status.Phase == mysqlv1.OperationFailed:
 		return fmt.Errorf("backup %s failed and has no data; %s", name, advice)
 	case meta.IsStatusConditionTrue(backup.Status.Conditions, string(mysqlv1.ConditionExpired)):
-		return fmt.Errorf("backup %s has expired and its data is deleted; %s", name, advice)
+		return fmt.Errorf("backup %s has expired and its data is deleted or missing; %s", name, advice)
 	}
 	return nil
 }

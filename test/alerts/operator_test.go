@@ -66,6 +66,16 @@ func backups() map[string][]scenario {
 			{"a backup is overdue", "20m", cluster("BackedUp", "False", "BackupOverdue"), &firing{}},
 			{"a backup of a schedule is overdue", "20m", schedule("BackedUp", "False", "BackupOverdue"), ofSchedule},
 		},
+		"MySQLBackupMissing": {
+			{"the backup is stored", "20m", cluster("BackedUp", "True", "BackupCompleted"), nil},
+			{"the backup was deleted", "1m", cluster("BackedUp", "False", "BackupMissing"), &firing{}},
+			{"a schedule's backup was deleted", "1m", schedule("BackedUp", "False", "BackupMissing"), ofSchedule},
+		},
+		"MySQLBackupPathShared": {
+			{"there is one writer", "20m", cluster("StoragePathExclusive", "True", "SoleWriter"), nil},
+			{"there are two writers", "20m", cluster("StoragePathExclusive", "False", "SecondWriter"), &firing{}},
+			{"a schedule has two writers", "20m", schedule("StoragePathExclusive", "False", "SecondWriter"), ofSchedule},
+		},
 		"MySQLBackupRestartRequired": {
 			{"instances serve backups", "20m", cluster("BackedUp", "True", "BackupCompleted"), nil},
 			{"instances are too old", "20m", cluster("BackedUp", "False", "RestartRequired"), &firing{}},

@@ -263,8 +263,8 @@ spec:
                 format: date-time
                 type: string
               conditions:
-                description: conditions are Complete, and Expired once retention has
-                  deleted the data.
+                description: conditions are Complete, and Expired once the data is
+                  no longer stored.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -51,7 +51,9 @@ func Run(ctx context.Context, t task.Task, repo *repository.Repository, report *
 	var group sync.WaitGroup
 	defer group.Wait()
 	group.Go(func() { a.status.refreshLag(ctx) })
-	group.Go(func() { (&historyWatcher{repo: repo, timeline: t.Timeline, status: a.status}).run(ctx) })
+	group.Go(func() {
+		(&historyWatcher{repo: repo, timeline: t.Timeline, writer: t.Writer, status: a.status}).run(ctx)
+	})
 
 	for retry := (backoff{}); ctx.Err() == nil; {
 		limit, began := maxStoreBackoff, time.Now()
@@ -96,7 +98,9 @@ func (a *archiver) setUp(ctx context.Context) (err error) {
 	if err != nil {
 		return fmt.Errorf("read the archive: %w", err)
 	}
-	a.writer = &writer{repo: a.repo, timeline: timeline, dir: dir, status: a.status, log: a.log, stored: positionOf(runs)}
+	a.writer = &writer{
+		repo: a.repo, timeline: timeline, id: a.task.Writer.ID, dir: dir, status: a.status, log: a.log, stored: positionOf(runs),
+	}
 	a.status.loaded(a.writer.stored.archived)
 	return nil
 }

@@ -14,27 +14,35 @@ import (
 
 const (
 	backupPollInterval = 5 * time.Second
-	// historyMaxAge bounds the time until the effect of retention, or of a deleted segment, shows in the range.
+	// probeInterval is the time between checks for a new timeline and for the deletion of the oldest segment.
+	probeInterval = time.Minute
+	// historyMaxAge bounds the time until any other missing segment, or a missing part of a backup, is noticed.
 	historyMaxAge = time.Hour
 )
 
-// historyWatcher keeps the recoverable range current. Reading the history lists every segment, so it is done rarely.
+// historyWatcher keeps the recoverable range and the inventory current. Reading the history lists every segment and
+// part, so it is done rarely.
 type historyWatcher struct {
 	repo     *repository.Repository
 	timeline plan.Timeline
+	writer   plan.Writer
 	status   *status
 
-	// backups is the listing at the last read, which is valid until expires.
-	backups []objectstore.Object
-	expires time.Time
+	// backups and timelines are the listings at the last read, which is valid until expires.
+	backups, timelines []objectstore.Object
+	expires            time.Time
+	// oldest is the first segment at the last read. Retention and lifecycle rules delete it first.
+	oldest *plan.Segment
+	probed time.Time
 }
 
 func (w *historyWatcher) run(ctx context.Context) {
 	tick := time.NewTicker(backupPollInterval)
 	defer tick.Stop()
 	for {
-		if err := w.refresh(ctx); ctx.Err() == nil {
-			w.status.historyPolled(err)
+		began := time.Now()
+		if err := w.refresh(ctx, began); ctx.Err() == nil {
+			w.status.historyPolled(began, err)
 		}
 		select {
 		case <-ctx.Done():
@@ -46,17 +54,60 @@ func (w *historyWatcher) run(ctx context.Context) {
 	}
 }
 
-func (w *historyWatcher) refresh(ctx context.Context) error {
+func (w *historyWatcher) refresh(ctx context.Context, now time.Time) error {
 	backups, err := w.repo.BackupKeys(ctx, w.timeline.ID)
-	if err != nil || slices.Equal(backups, w.backups) && time.Now().Before(w.expires) {
-		return err
-	}
-	before := w.status.written()
-	history, err := w.repo.History(ctx, w.timeline)
 	if err != nil {
 		return err
 	}
-	w.backups, w.expires = backups, time.Now().Add(historyMaxAge)
-	w.status.historyRead(before, history)
+	if slices.Equal(backups, w.backups) && now.Before(w.expires) {
+		if changed, err := w.probe(ctx, now); err != nil || !changed {
+			return err
+		}
+	}
+	w.expires = time.Time{} // A failed read is repeated.
+	if err := w.read(ctx, now); err != nil {
+		return err
+	}
+	w.backups, w.expires, w.probed = backups, now.Add(historyMaxAge), now
+	return nil
+}
+
+// probe reports whether the store has changed in a way that the list of backups does not show.
+func (w *historyWatcher) probe(ctx context.Context, now time.Time) (changed bool, err error) {
+	if now.Sub(w.probed) < probeInterval {
+		return false, nil
+	}
+	w.probed = now
+	timelines, err := w.repo.TimelineKeys(ctx)
+	if changed = !slices.Equal(timelines, w.timelines); err != nil || changed || w.oldest == nil {
+		return changed, err
+	}
+	stored, err := w.repo.HasSegment(ctx, w.timeline.ID, *w.oldest)
+	return !stored, err
+}
+
+func (w *historyWatcher) read(ctx context.Context, now time.Time) error {
+	// Without its record, a restore would not find the timeline, so a deleted one is written again.
+	timeline, err := w.repo.EnsureTimeline(ctx, w.timeline)
+	if err != nil {
+		timeline = w.timeline // A store that refuses writes can still be read, and the uploads report it.
+	}
+	if w.timelines, err = w.repo.TimelineKeys(ctx); err != nil {
+		return err
+	}
+	before := w.status.written()
+	history, err := w.repo.Inspect(ctx, timeline)
+	if err != nil {
+		return err
+	}
+	inventory, err := w.repo.Inventory(ctx, history, w.writer, now)
+	if err != nil {
+		return err
+	}
+	w.oldest = nil
+	if i := slices.IndexFunc(history.Runs, func(run plan.ArchivedRun) bool { return len(run.Segments) > 0 }); i >= 0 {
+		w.oldest = new(history.Runs[i].Segments[0])
+	}
+	w.status.historyRead(before, history, inventory)
 	return nil
 }

@@ -24,7 +24,7 @@ const (
 )
 
 // errReload means that the store no longer holds what the archiver has written.
-var errReload = errors.New("the record of the current archive run has been deleted from the store")
+var errReload = errors.New("the end of the archive has been deleted from the store")
 
 // observation is a confirmed read of the primary's sets.
 type observation struct {

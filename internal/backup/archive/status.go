@@ -5,6 +5,7 @@ package archive
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 )
 
 // status is the state that the archiver's goroutines share. Every change is published to the reporter.
@@ -27,6 +29,12 @@ type status struct {
 	// complete is the last time at which the archive held everything that the primary had committed.
 	complete                   time.Time
 	archiveError, historyError string
+	// full is true if archiveError means that the store has no room.
+	full bool
+
+	// inventory is nil until the history has been read. listed is when the last listing began that confirmed it.
+	inventory *plan.Inventory
+	listed    time.Time
 
 	// recoverable is nil until the history has been read. lastCommit is the latest commit time of this process's uploads.
 	recoverable *plan.Range
@@ -38,8 +46,9 @@ type status struct {
 
 // written identifies a state of the archiver's own records.
 type written struct {
-	// run is the ID of the current run.
+	// run is the ID of the current run, and end the set that its uploads have reached.
 	run string
+	end gtid.Set
 	// changes counts the new epochs and gaps. Uploads extend only a range that was read after the last of them.
 	changes int
 }
@@ -62,7 +71,11 @@ func (s *status) update(change func()) {
 	}
 	archive := s.archive
 	archive.LagSeconds, archive.Error = time.Since(s.complete).Seconds(), cmp.Or(s.archiveError, s.historyError)
-	s.report.Update(func(out *task.Status) { out.Archive, out.Range = &archive, s.recoverable })
+	archive.Full = s.full && s.archiveError != ""
+	if s.inventory != nil {
+		archive.InventoryAgeSeconds = time.Since(s.listed).Seconds()
+	}
+	s.report.Update(func(out *task.Status) { out.Archive, out.Range, out.Inventory = &archive, s.recoverable, s.inventory })
 }
 
 // refreshLag keeps the lag current while the other goroutines are blocked.
@@ -73,7 +86,11 @@ func (s *status) refreshLag(ctx context.Context) {
 }
 
 func (s *status) loaded(archived gtid.Set) {
+	lost := s.runLost()
 	s.update(func() { s.archive.GTIDSet, s.current.run, s.lost = archived.String(), "", false })
+	if lost {
+		s.historyChanged() // A segment may have been uploaded after the missing ones.
+	}
 }
 
 func (s *status) connected(primary string) {
@@ -81,7 +98,7 @@ func (s *status) connected(primary string) {
 }
 
 func (s *status) runBegan(run plan.Run) {
-	s.update(func() { s.archive.GTIDSet, s.current.run = run.Start.String(), run.ID() })
+	s.update(func() { s.archive.GTIDSet, s.current.run, s.current.end = run.Start.String(), run.ID(), run.Start })
 }
 
 func (s *status) historyChanged() {
@@ -95,6 +112,7 @@ func (s *status) historyChanged() {
 func (s *status) uploaded(header plan.SegmentHeader) {
 	s.update(func() {
 		s.archive.GTIDSet, s.lastCommit, s.archiveError = header.After().String(), later(s.lastCommit, header.Last), ""
+		s.current.end = header.After()
 	})
 }
 
@@ -108,12 +126,12 @@ func (s *status) failed(err error) {
 		if err.Error() != s.archiveError {
 			s.log.Error(err, "Binlog archiving failed and will be retried")
 		}
-		s.archiveError = err.Error()
+		s.archiveError, s.full = err.Error(), errors.Is(err, objectstore.ErrFull)
 	})
 }
 
-// historyPolled reports the outcome of looking for a changed history.
-func (s *status) historyPolled(err error) {
+// historyPolled reports the outcome of looking for a changed history, which began at a time.
+func (s *status) historyPolled(began time.Time, err error) {
 	message := ""
 	if err != nil {
 		message = "read the recoverable range: " + err.Error()
@@ -122,7 +140,9 @@ func (s *status) historyPolled(err error) {
 		if err != nil && message != s.historyError {
 			s.log.Error(err, "Failed to read the recoverable range")
 		}
-		s.historyError = message
+		if s.historyError = message; err == nil {
+			s.listed = began
+		}
 	})
 }
 
@@ -133,21 +153,22 @@ func (s *status) written() written {
 }
 
 // historyRead takes in a history whose reading began in the state before.
-func (s *status) historyRead(before written, history plan.History) {
+func (s *status) historyRead(before written, history plan.History, inventory plan.Inventory) {
 	found := before.run == ""
 	for _, run := range history.Runs {
-		found = found || run.ID() == before.run
+		found = found || run.ID() == before.run && run.End.Contains(before.end)
 	}
 	recoverable := history.Range()
 	s.update(func() {
-		s.recoverable, s.read = &recoverable, before
+		s.recoverable, s.inventory, s.read = &recoverable, &inventory, before
 		if !found && before.run == s.current.run {
 			s.lost, s.lastCommit = true, time.Time{}
 		}
 	})
 }
 
-// runLost reports whether the record of the current run has disappeared, so that its segments cannot be restored.
+// runLost reports whether the record or the last segments of the current run have disappeared. The archiver then
+// continues from what is stored, which loses nothing while the primary has the binlogs.
 func (s *status) runLost() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -20,9 +20,11 @@ import (
 type writer struct {
 	repo     *repository.Repository
 	timeline plan.Timeline
-	dir      string
-	status   *status
-	log      logr.Logger
+	// id is that of the plan.Writer.
+	id     string
+	dir    string
+	status *status
+	log    logr.Logger
 
 	stored position
 	// end is the set that the next segment continues from.
@@ -79,7 +81,7 @@ func (w *writer) beginRun(ctx context.Context, primary source.Primary) error {
 		// Runs are ordered by time, and the previous archiver's clock may have been ahead.
 		w.stored.created = later(time.Now().UTC(), w.stored.created.Add(time.Microsecond))
 		w.run = plan.Run{
-			Epoch: primary.Epoch, Created: w.stored.created, Primary: primary.Instance.Name,
+			Epoch: primary.Epoch, Created: w.stored.created, Primary: primary.Instance.Name, Writer: w.id,
 			PrimarySet: primary.Executed, Start: w.end,
 		}
 	}

@@ -130,17 +130,17 @@ func TestStatusExtendsRangeOnlyAfterHistoryIsRead(t *testing.T) {
 	s.runBegan(run)
 	before := s.written()
 	s.uploaded(plan.SegmentHeader{Last: time.Unix(20, 0)})
-	s.historyRead(before, history)
+	s.historyRead(before, history, plan.Inventory{})
 	expect("after an upload during the read", 20)
 	s.historyChanged()
 	s.uploaded(plan.SegmentHeader{Last: time.Unix(30, 0)})
 	expect("after a possible gap", 20)
-	s.historyRead(s.written(), history)
+	s.historyRead(s.written(), history, plan.Inventory{})
 	expect("after the next read", 30)
 	if s.runLost() {
 		t.Error("a stored run was reported as lost")
 	}
-	s.historyRead(s.written(), plan.History{})
+	s.historyRead(s.written(), plan.History{}, plan.Inventory{})
 	if !s.runLost() {
 		t.Error("a deleted run was not noticed")
 	}

@@ -22,38 +22,45 @@ const (
 	cleanupTimeout = 20 * time.Second
 )
 
-// backup takes the backup unless an earlier attempt has completed it, and then applies retention.
+// backup takes the backup unless an earlier attempt has completed it. Retention runs before it too, because a full
+// store could otherwise never be freed.
 func (r Runner) backup(ctx context.Context, copies []*repository.Repository) error {
+	result := &task.BackupResult{ID: r.Task.Backup.ID}
+	defer r.Report.Update(func(s *task.Status) { s.Backup = result })
+	retentionErr := r.pruneAll(ctx, copies, result)
+	r.begin(task.StageStarting, 0)
+	manifest, err := r.storeOnce(ctx, copies)
+	if errors.Is(err, objectstore.ErrFull) {
+		return errors.Join(err, retentionErr, r.deleteUnfinished(ctx, copies))
+	} else if err != nil {
+		return err
+	}
+	result.GTIDSet, result.Size, result.Copies = manifest.GTIDSet.String(), manifest.Size(), len(copies)
+	result.Warnings = manifest.Warnings
+	if err := r.pruneAll(ctx, copies, result); err != nil {
+		// The backup exists, and the next one repeats the retention.
+		result.Warnings = append(result.Warnings, err.Error())
+	}
+	for i, repo := range copies {
+		recoverable, warnings := r.review(ctx, repo)
+		if result.Warnings = append(result.Warnings, warnings...); i == 0 {
+			r.Report.Update(func(s *task.Status) { s.Range = recoverable })
+		}
+	}
+	return nil
+}
+
+func (r Runner) storeOnce(ctx context.Context, copies []*repository.Repository) (plan.Manifest, error) {
 	for _, repo := range copies {
 		if _, err := repo.EnsureTimeline(ctx, r.Task.Timeline); err != nil {
-			return err
+			return plan.Manifest{}, err
 		}
 	}
 	manifest, err := copies[0].Backup(ctx, r.Task.Timeline.ID, r.Task.Backup.ID)
 	if errors.Is(err, objectstore.ErrNotFound) {
-		manifest, err = r.store(ctx, copies)
+		return r.store(ctx, copies)
 	}
-	if err != nil {
-		return err
-	}
-	result := &task.BackupResult{
-		ID: manifest.ID, GTIDSet: manifest.GTIDSet.String(), Size: manifest.Size(), Copies: len(copies),
-		Warnings: manifest.Warnings,
-	}
-	r.begin(task.StagePruning, 0)
-	for i, repo := range copies {
-		deleted, recoverable, err := r.prune(ctx, repo)
-		if err != nil {
-			// The backup exists, and the next one repeats the retention.
-			result.Warnings = append(result.Warnings, fmt.Sprintf("retention in %s failed: %v", repo, err))
-		}
-		if i == 0 {
-			result.Deleted = deleted
-			r.Report.Update(func(s *task.Status) { s.Range = recoverable })
-		}
-	}
-	r.Report.Update(func(s *task.Status) { s.Backup = result })
-	return nil
+	return manifest, err
 }
 
 // store uploads the data and then the manifest.
@@ -75,6 +82,7 @@ func (r Runner) store(ctx context.Context, copies []*repository.Repository) (pla
 		return manifest, err
 	}
 	manifest.Method, manifest.Name, manifest.Schedule = request.Method, request.Name, request.Schedule
+	manifest.Writer = r.Task.Writer.ID
 	// Rounding up keeps the time an upper bound, and exact in Kubernetes fields that have no fractional seconds.
 	manifest.Time = manifest.Time.UTC().Truncate(time.Second).Add(time.Second)
 	if request.Keep == 0 && request.RetentionDays > 0 {

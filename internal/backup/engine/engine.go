@@ -58,6 +58,8 @@ func (r Runner) dispatch(ctx context.Context) (err error) {
 		return archive.Run(ctx, r.Task, copies[0], r.Report, r.Log)
 	case task.KindRestore, task.KindDrill:
 		return r.restore(ctx, copies[0])
+	case task.KindInspect:
+		return r.inspect(ctx, copies[0])
 	case task.KindReport:
 		return copies[0].PutReport(ctx, r.Task.Report)
 	}

@@ -37,3 +37,10 @@ func (s repositoryStore) Transactions(timeline string, segment plan.Segment) (pl
 	})
 	return header, transactions, err
 }
+
+// inspectingStore also finds incomplete backups, so that retention does not take one for the last good copy.
+type inspectingStore struct{ repositoryStore }
+
+func (s inspectingStore) History(timeline plan.Timeline) (plan.History, error) {
+	return s.repo.Inspect(s.ctx, timeline)
+}

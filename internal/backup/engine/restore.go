@@ -38,10 +38,13 @@ func (r Runner) restore(ctx context.Context, repo *repository.Repository) error 
 		r.Task.Restore = &task.Restore{}
 	}
 	work := restoration{Runner: r, repo: repo, directory: filepath.Join(r.Task.WorkDir, "data")}
+	pin := r.pinAll(ctx, repo)
+	defer pin.release(ctx)
 	var err error
 	if work.plan, err = r.planRestore(ctx, repo); err != nil {
 		return fmt.Errorf("cannot restore from %s: %w", repo, err)
 	}
+	pin.narrow(ctx, work.plan)
 	r.Log.Info("Planned restore", "timeline", work.plan.Timeline, "backup", work.plan.Backups[0].ID,
 		"gtidSet", work.plan.Set.String())
 	server, err := work.build(ctx)

@@ -3,8 +3,10 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
@@ -12,76 +14,129 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 )
 
-// abandonedAfter is longer than any backup Job may run.
-const abandonedAfter = 3 * day
+const (
+	// abandonedAfter is longer than any backup Job may run.
+	abandonedAfter = 3 * day
+	// pruneAttempts bounds how often retention decides again because a restore has begun.
+	pruneAttempts = 3
+)
 
-// prune applies retention to the current timeline and its earlier relatives. Unrelated timelines belong to another
-// cluster of the same name and are never touched. It returns the deleted backups and the range that remains.
-func (r Runner) prune(ctx context.Context, repo *repository.Repository) ([]string, *plan.Range, error) {
-	request := r.Task.Backup
-	policy := plan.Retention{
-		Now: time.Now(), Window: time.Duration(request.WindowDays) * day, Schedule: request.Schedule, Keep: request.Keep,
-	}
-	timelines, err := repo.Timelines(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
-	current, err := repo.History(ctx, r.Task.Timeline)
-	if err != nil {
-		return nil, nil, err
-	}
-	store := planStore(ctx, repo)
-	expired, err := plan.ForRetention(store, current, policy)
-	if err != nil {
-		return nil, nil, err
-	}
-	deleted, err := remove(ctx, repo, r.Task.Timeline.ID, expired)
-	if err != nil {
-		return deleted, nil, err
-	}
-	if current, err = repo.History(ctx, r.Task.Timeline); err != nil {
-		return deleted, nil, err
-	}
-	stored, _ := plan.Timelines(timelines).Find(r.Task.Timeline.ID)
-	for _, timeline := range plan.Timelines(timelines).Family(stored) {
-		if timeline.ID != stored.ID {
-			more, failure := pruneSuperseded(ctx, repo, timeline, current, policy)
-			deleted, err = append(deleted, more...), errors.Join(err, failure)
+var errPinAdded = errors.New("a restore began meanwhile; the next backup deletes the rest")
+
+// pruneAll applies retention to each copy, and adds what it deleted from the first to the result.
+func (r Runner) pruneAll(ctx context.Context, copies []*repository.Repository, result *task.BackupResult) error {
+	r.begin(task.StagePruning, 0)
+	var failures []error
+	for i, repo := range copies {
+		p := &pruning{repo: repo}
+		err := errPinAdded
+		for attempt := 0; attempt < pruneAttempts && errors.Is(err, errPinAdded); attempt++ {
+			err = p.run(ctx, r.Task)
+		}
+		if err != nil {
+			failures = append(failures, fmt.Errorf("retention in %s failed: %w", repo, err))
+		}
+		if i == 0 {
+			result.Deleted = append(result.Deleted, p.deleted...)
 		}
 	}
-	return deleted, new(current.Range()), errors.Join(err, current.Damaged)
+	return errors.Join(failures...)
 }
 
-func pruneSuperseded(
-	ctx context.Context, repo *repository.Repository, timeline plan.Timeline, current plan.History, policy plan.Retention,
-) ([]string, error) {
-	h, err := repo.History(ctx, timeline)
+// pruning applies retention to one repository. It needs no room in the store.
+type pruning struct {
+	repo *repository.Repository
+	// pins are those that the decision was made with.
+	pins    plan.Pins
+	deleted []string
+}
+
+func (p *pruning) run(ctx context.Context, t task.Task) error {
+	timelines, err := readTimelines(ctx, p.repo)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	expired, err := plan.ForSupersededTimeline(planStore(ctx, repo), h, current, policy)
-	if err != nil {
-		return nil, err
+	now, request := time.Now(), t.Backup
+	if p.pins, err = p.repo.Pins(ctx, now); err != nil {
+		return err
 	}
-	return remove(ctx, repo, timeline.ID, expired)
+	store := inspectingStore{repositoryStore{ctx: ctx, repo: p.repo}}
+	list, err := plan.ForRetention(store, timelines, currentTimeline(timelines, t.Timeline), plan.Retention{
+		Now: now, Writer: t.Writer, Window: time.Duration(request.WindowDays) * day,
+		Schedule: request.Schedule, Keep: request.Keep, Shortened: request.Shortened, HandedOver: request.HandedOver,
+		Pins: p.pins,
+	})
+	for _, expired := range list {
+		err = errors.Join(err, p.remove(ctx, expired))
+	}
+	return err
+}
+
+// readTimelines leaves out a corrupt record. That keeps retention away from its timeline, but not from the others.
+func readTimelines(ctx context.Context, repo *repository.Repository) (plan.Timelines, error) {
+	timelines, err := repo.Timelines(ctx)
+	if errors.Is(err, plan.ErrDamaged) {
+		err = nil
+	}
+	return timelines, err
+}
+
+// currentTimeline combines the stored record with the cluster's status. Either may be the only one to know what the
+// timeline replaced, and a full store may not have accepted the record.
+func currentTimeline(stored plan.Timelines, given plan.Timeline) plan.Timeline {
+	timeline, found := stored.Find(given.ID)
+	if !found {
+		return given
+	}
+	timeline.Replaces = cmp.Or(timeline.Replaces, given.Replaces)
+	return timeline
 }
 
 // remove deletes backups before the binlogs that follow them, so that no remaining backup appears to have a range.
-func remove(ctx context.Context, repo *repository.Repository, timeline string, expired plan.Expired) ([]string, error) {
-	for i, id := range expired.Backups {
-		if err := repo.DeleteBackup(ctx, timeline, id, time.Now()); err != nil {
-			return expired.Backups[:i], err
+func (p *pruning) remove(ctx context.Context, expired plan.Expired) error {
+	for _, id := range expired.Backups {
+		if err := p.checkPins(ctx); err != nil {
+			return err
 		}
+		if err := p.repo.DeleteBackup(ctx, expired.Timeline, id, time.Now()); err != nil {
+			return err
+		}
+		p.deleted = append(p.deleted, id)
 	}
-	if err := repo.DeleteSegments(ctx, timeline, expired.Segments); err != nil {
-		return expired.Backups, err
+	if err := p.checkPins(ctx); err != nil {
+		return err
+	}
+	if err := p.repo.DeleteSegments(ctx, expired.Timeline, expired.Segments); err != nil {
+		return err
 	}
 	for _, run := range expired.Runs {
-		if err := repo.DeleteRun(ctx, timeline, run); err != nil {
-			return expired.Backups, err
+		if err := p.repo.DeleteRun(ctx, expired.Timeline, run); err != nil {
+			return err
 		}
 	}
-	return expired.Backups, repo.DeleteAbandoned(ctx, timeline, time.Now().Add(-abandonedAfter))
+	return p.repo.DeleteAbandoned(ctx, expired.Timeline, time.Now().Add(-abandonedAfter))
+}
+
+// checkPins precedes each deletion, because deciding and deleting can take minutes.
+func (p *pruning) checkPins(ctx context.Context) error {
+	pins, err := p.repo.Pins(ctx, time.Now())
+	if err == nil && pins.AddedSince(p.pins) {
+		return errPinAdded
+	}
+	return err
+}
+
+// deleteUnfinished makes room for the next attempt by deleting the parts that killed uploads have left, without waiting
+// for abandonedAfter. The backups of one writer run one at a time, so only another writer could be uploading.
+func (r Runner) deleteUnfinished(ctx context.Context, copies []*repository.Repository) (err error) {
+	for _, repo := range copies {
+		h, failure := repo.History(ctx, r.Task.Timeline)
+		if failure == nil && !h.Shared(r.Task.Writer, time.Now()) {
+			failure = repo.DeleteAbandoned(ctx, r.Task.Timeline.ID, time.Now())
+		}
+		err = errors.Join(err, failure)
+	}
+	return err
 }
 
 // delete deletes one backup from every copy in which nothing depends on it.
@@ -89,11 +144,15 @@ func (r Runner) delete(ctx context.Context, copies []*repository.Repository) err
 	id := r.Task.Backup.ID
 	result := &task.BackupResult{ID: id}
 	for i, repo := range copies {
-		h, err := repo.History(ctx, r.Task.Timeline)
+		h, err := repo.Inspect(ctx, r.Task.Timeline)
 		if err != nil {
 			return err
 		}
-		if refusal := plan.CheckDeletable(h, id); refusal != nil {
+		pins, err := repo.Pins(ctx, time.Now())
+		if err != nil {
+			return err
+		}
+		if refusal := plan.CheckDeletable(h, id, pins, time.Now()); refusal != nil {
 			result.Warnings = append(result.Warnings, repo.String()+": "+refusal.Error())
 			continue
 		}

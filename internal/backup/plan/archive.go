@@ -33,13 +33,24 @@ func (h History) survives(backup Manifest) bool {
 	return h.Committed(backup.GTIDSet, backup.Epoch).Equal(backup.GTIDSet)
 }
 
-// stored returns the transactions that are known to be in stored segments. A run with a missing segment counts for
-// nothing, because the listing does not say which transactions are missing.
+// intact reports whether a backup and those that it builds on are completely stored.
+func (h History) intact(backup Manifest) bool {
+	chain, err := h.chain(backup)
+	return err == nil && !slices.ContainsFunc(chain, func(b Manifest) bool { return h.Incomplete[b.ID] })
+}
+
+// usable reports whether a backup can be the base of a restore to the latest point.
+func (h History) usable(backup Manifest) bool { return h.intact(backup) && h.survives(backup) }
+
+// stored returns the transactions that are known to be in stored segments. In a run with missing segments, only those
+// after the last hole count.
 func (h History) stored() gtid.Set {
 	var set gtid.Set
 	for _, run := range h.Runs {
 		if consecutive(run.Segments) {
 			set = set.Union(run.End.Subtract(run.Begin))
+		} else if run.AfterHole != nil {
+			set = set.Union(run.End.Subtract(*run.AfterHole))
 		}
 	}
 	return set
@@ -67,10 +78,7 @@ func later(a, b time.Time) time.Time {
 func (h History) Range() Range {
 	end, archived := h.Archived()
 	stored := h.stored()
-	backups := slices.DeleteFunc(slices.Clone(h.Backups), func(b Manifest) bool {
-		_, err := h.chain(b)
-		return err != nil || !h.survives(b)
-	})
+	backups := slices.DeleteFunc(slices.Clone(h.Backups), func(b Manifest) bool { return !h.usable(b) })
 	if len(backups) == 0 {
 		return Range{Gap: archived && len(h.Backups) > 0}
 	}

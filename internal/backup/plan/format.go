@@ -21,6 +21,8 @@ type Timeline struct {
 	// Parent is the timeline that the data was restored from, and Fork the GTID set that was restored.
 	Parent string   `json:"parent,omitempty"`
 	Fork   gtid.Set `json:"fork,omitzero"`
+	// Replaces is the timeline that an in-place restore ended. Parent does not prove that: its cluster may still run.
+	Replaces string `json:"replaces,omitempty"`
 }
 
 // Method is how a backup is stored.
@@ -46,6 +48,8 @@ type Manifest struct {
 	// Name is the MySQLBackup, and Schedule the MySQLBackupSchedule, that asked for the backup.
 	Name     string `json:"name,omitempty"`
 	Schedule string `json:"schedule,omitempty"`
+	// Writer is the ID of the Writer. Release 0.3.0 did not record it.
+	Writer string `json:"writer,omitempty"`
 	// Time is a moment by which every transaction in GTIDSet had been committed.
 	Time time.Time `json:"time"`
 	// Expires is the end of the retention period. It is zero for a backup that is retained by count.
@@ -96,6 +100,8 @@ type Run struct {
 	Epoch   int64     `json:"epoch"`
 	Created time.Time `json:"created"`
 	Primary string    `json:"primary"`
+	// Writer is the ID of the Writer. Release 0.3.0 did not record it.
+	Writer string `json:"writer,omitempty"`
 	// PrimarySet is gtid_executed of the open primary when the run began. Transactions of earlier epochs outside this
 	// set were discarded by a failover and are never restored.
 	PrimarySet gtid.Set `json:"primarySet"`
@@ -147,6 +153,9 @@ type ArchivedRun struct {
 	// Begin is the set before the first stored segment and End the set after the last. Both are Start if there is no
 	// segment.
 	Begin, End gtid.Set
+	// AfterHole is the set before the segment that follows the last missing one. It is nil if none is missing, or if
+	// that segment cannot be read.
+	AfterHole *gtid.Set
 	// Unreadable is why segments at the end of the run were left out. It is nil if there are none.
 	Unreadable error
 }
@@ -158,6 +167,8 @@ type History struct {
 	Runs     []ArchivedRun
 	// Damaged is the error of a corrupt manifest, which is left out of Backups. It is nil if there is none.
 	Damaged error
+	// Incomplete has the IDs of the backups of which a part is missing or has the wrong size.
+	Incomplete map[string]bool
 }
 
 // Range is the span of time that can be restored. It is zero if there is no full backup.

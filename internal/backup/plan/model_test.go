@@ -5,6 +5,7 @@ package plan_test
 import (
 	"fmt"
 	"slices"
+	"testing"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
@@ -141,23 +142,56 @@ func (c *cluster) at(t time.Time) gtid.Set {
 	return set
 }
 
-func (c *cluster) remove(expired plan.Expired) {
-	h := c.history
+// restoreInPlace continues the cluster on a new timeline, from its latest point.
+func (c *cluster) restoreInPlace(id string) *cluster {
+	next := c.cluster(id, c.history.Timeline.ID, c.executed)
+	next.history.Timeline.Replaces = c.history.Timeline.ID
+	c.timelines[len(c.timelines)-1] = next.history.Timeline
+	return next
+}
+
+// prune applies the retention of a cluster, by default at the current time. It returns what it deleted, by timeline.
+func (c *cluster) prune(t *testing.T, policy plan.Retention) map[string]plan.Expired {
+	t.Helper()
+	if policy.Now.IsZero() {
+		policy.Now = c.now
+	}
+	list, err := plan.ForRetention(c, c.timelines, c.history.Timeline, policy)
+	if err != nil {
+		t.Fatal(err)
+	}
+	deleted := map[string]plan.Expired{}
+	for _, expired := range list {
+		deleted[expired.Timeline] = expired
+		c.remove(expired)
+	}
+	return deleted
+}
+
+func count(deleted map[string]plan.Expired) (objects int) {
+	for _, expired := range deleted {
+		objects += len(expired.Backups) + len(expired.Segments) + len(expired.Runs)
+	}
+	return objects
+}
+
+func (s *store) remove(expired plan.Expired) {
+	h := s.histories[expired.Timeline]
 	h.Backups = slices.DeleteFunc(h.Backups, func(m plan.Manifest) bool { return slices.Contains(expired.Backups, m.ID) })
 	h.Runs = slices.DeleteFunc(h.Runs, func(r plan.ArchivedRun) bool {
 		return slices.ContainsFunc(expired.Runs, func(gone plan.Run) bool { return gone.ID() == r.ID() })
 	})
 	for i := range h.Runs {
 		run := &h.Runs[i]
-		run.Segments = slices.DeleteFunc(run.Segments, func(s plan.Segment) bool { return slices.Contains(expired.Segments, s) })
+		run.Segments = slices.DeleteFunc(run.Segments, func(one plan.Segment) bool { return slices.Contains(expired.Segments, one) })
 		if len(run.Segments) == 0 {
 			run.Begin, run.End = run.Start, run.Start
 		} else {
-			run.Begin = c.segments[run.Segments[0].Key].header.Before
+			run.Begin = s.segments[run.Segments[0].Key].header.Before
 		}
 	}
-	for _, s := range expired.Segments {
-		delete(c.segments, s.Key)
+	for _, one := range expired.Segments {
+		delete(s.segments, one.Key)
 	}
 }
 

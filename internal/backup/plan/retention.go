@@ -3,59 +3,112 @@
 package plan
 
 import (
+	"errors"
 	"slices"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
-// Retention is the policy that one backup applies when it has completed.
+// Retention is the policy that one backup applies before it begins and when it has completed.
 type Retention struct {
-	Now time.Time
+	Now    time.Time
+	Writer Writer
 	// Window is how far back every point must remain restorable. With zero, the archive is left as it is.
 	Window time.Duration
 	// Keep is the number of backups of Schedule to retain. Zero means no limit by count.
 	Schedule string
 	Keep     int
+	// Shortened are the IDs of backups that have expired although their manifest has a later time.
+	Shortened []string
+	// HandedOver are timelines whose cluster, according to the user, no longer exists.
+	HandedOver []string
+	Pins       Pins
 }
 
 // Expired is what retention deletes from one timeline.
 type Expired struct {
+	Timeline string
 	Backups  []string
 	Segments []Segment
 	Runs     []Run
 }
 
-// ForRetention decides what may be deleted from a timeline. It never deletes the last full backup, the parent of a
-// retained backup, or anything that a restore within the window needs.
-func ForRetention(store Store, h History, policy Retention) (Expired, error) {
-	keep := policy.unexpired(h)
+// ForRetention decides what may be deleted from the current timeline and from those that it has provably replaced.
+// Every other timeline may belong to a cluster that still runs, even if the current one was restored from it.
+//
+// It never deletes the last usable full backup, the parent of a retained backup, what a pin holds, or anything that a
+// restore within the window needs. If it cannot read an earlier timeline, it returns the others with the error.
+func ForRetention(store Store, timelines Timelines, current Timeline, policy Retention) ([]Expired, error) {
+	h, err := store.History(current)
+	if err != nil {
+		return nil, err
+	}
+	if len(h.usableFullBackups()) == 0 {
+		pin, err := forkPin(store, timelines, current, policy.Now)
+		if err != nil {
+			return nil, err
+		}
+		policy.Pins = append(slices.Clone(policy.Pins), pin)
+	}
+	expired, err := policy.forTimeline(store, h)
+	if err != nil {
+		return nil, err
+	}
+	expired.Timeline = current.ID
+	list := []Expired{expired}
+	for _, c := range policy.claims(timelines, current) {
+		earlier, failure := store.History(c.timeline)
+		if failure != nil || earlier.lastWrite().After(c.until) {
+			err = errors.Join(err, failure)
+			continue
+		}
+		if expired, failure = policy.forReplaced(store, earlier, h); failure == nil {
+			expired.Timeline = c.timeline.ID
+			list = append(list, expired)
+		}
+		err = errors.Join(err, failure)
+	}
+	return list, err
+}
+
+func (p Retention) forTimeline(store Store, h History) (Expired, error) {
 	full := h.usableFullBackups()
 	if len(full) == 0 {
 		return Expired{}, nil
 	}
-	keep[full[len(full)-1].ID] = true
-	if policy.Window == 0 || len(h.Runs) == 0 {
+	keep, pins := p.unexpired(h), p.Pins.on(h.Timeline.ID, p.Now)
+	// Without an archive, only the newest backup has the latest point. The next incremental backup builds on it too.
+	keep[full[len(full)-1].ID], keep[h.Backups[len(h.Backups)-1].ID] = true, true
+	pins.keep(h, keep)
+	p.keepOfOtherWriters(h, keep)
+	if p.Window == 0 || len(h.Runs) == 0 {
 		return Expired{Backups: h.allBut(keep)}, nil
 	}
-	start := policy.Now.Add(-policy.Window)
-	base := full[max(0, countUpTo(full, start)-1)]
+	base := full[max(0, countUpTo(full, p.Now.Add(-p.Window))-1)]
 	keep[base.ID] = true
 	h.keepFirstAfterGaps(base, keep)
 	expired := Expired{Backups: h.allBut(keep)}
+	base, ok := pins.archiveFrom(h, base)
+	if !ok || h.Shared(p.Writer, p.Now) {
+		return expired, nil
+	}
 	return expired.withArchiveBefore(store, h, base)
 }
 
-// ForSupersededTimeline decides what may be deleted from an earlier timeline of the same family. It follows the normal
-// rules until the current timeline covers the whole window; after that only unexpired backups remain.
-func ForSupersededTimeline(store Store, h, current History, policy Retention) (Expired, error) {
-	start := policy.Now.Add(-policy.Window)
-	if policy.Window == 0 || countUpTo(current.usableFullBackups(), start) == 0 || h.lastActivity().After(start) {
-		return ForRetention(store, h, policy)
+// forReplaced follows the normal rules until the current timeline covers the whole window. After that, only unexpired
+// backups remain of the replaced one.
+func (p Retention) forReplaced(store Store, h, current History) (Expired, error) {
+	start := p.Now.Add(-p.Window)
+	covered := p.Window > 0 && countUpTo(current.usableFullBackups(), start) > 0 && !h.lastActivity().After(start)
+	if !covered || len(p.Pins.on(h.Timeline.ID, p.Now)) > 0 {
+		return p.forTimeline(store, h)
 	}
 	// Backups of the current timeline count towards the limit.
-	newer := slices.DeleteFunc(slices.Clone(current.Backups), func(b Manifest) bool { return b.Schedule != policy.Schedule })
-	keep := policy.unexpired(History{Backups: slices.Concat(h.Backups, newer)})
+	newer := slices.DeleteFunc(slices.Clone(current.Backups), func(b Manifest) bool {
+		return b.Schedule != p.Schedule || !current.intact(b)
+	})
+	keep := p.unexpired(History{Backups: slices.Concat(h.Backups, newer), Incomplete: h.Incomplete})
 	expired := Expired{Backups: h.allBut(keep)}
 	for _, run := range h.Runs {
 		expired.Segments, expired.Runs = append(expired.Segments, run.Segments...), append(expired.Runs, run.Run)
@@ -63,8 +116,8 @@ func ForSupersededTimeline(store Store, h, current History, policy Retention) (E
 	return expired, nil
 }
 
-// CheckDeletable refuses to delete the last full backup and the parent of another backup.
-func CheckDeletable(h History, id string) error {
+// CheckDeletable refuses to delete the last usable full backup, the parent of another backup, and a pinned backup.
+func CheckDeletable(h History, id string, pins Pins, now time.Time) error {
 	for _, backup := range h.Backups {
 		if backup.Parent == id {
 			return refuse("backup %s was kept because incremental backup %s builds on it", id, backup.ID)
@@ -73,17 +126,27 @@ func CheckDeletable(h History, id string) error {
 	if full := h.usableFullBackups(); len(full) == 1 && full[0].ID == id {
 		return refuse("backup %s was kept because it is the last full backup", id)
 	}
+	for _, pin := range pins.on(h.Timeline.ID, now) {
+		if pin.holds(id) {
+			return refuse("backup %s was kept because it is pinned by %s", id, pin.Holder)
+		}
+	}
 	return nil
 }
 
+// unexpired counts only complete backups of this writer and its predecessors, so that others cannot displace them.
 func (p Retention) unexpired(h History) map[string]bool {
 	keep, counted := map[string]bool{}, 0
+	beside := h.otherWriters(p.Writer, p.Writer.Created.Add(overlapTolerance))
 	for _, backup := range slices.Backward(h.Backups) {
-		if p.Keep > 0 && backup.Schedule == p.Schedule {
+		if p.Keep == 0 || backup.Schedule != p.Schedule {
+			ended := !backup.Expires.IsZero() && (!backup.Expires.After(p.Now) || slices.Contains(p.Shortened, backup.ID))
+			keep[backup.ID] = !ended
+			continue
+		}
+		keep[backup.ID] = counted < p.Keep
+		if !h.Incomplete[backup.ID] && !slices.Contains(beside, backup.Writer) {
 			counted++
-			keep[backup.ID] = counted <= p.Keep
-		} else {
-			keep[backup.ID] = backup.Expires.IsZero() || backup.Expires.After(p.Now)
 		}
 	}
 	return keep
@@ -94,14 +157,14 @@ func (p Retention) unexpired(h History) map[string]bool {
 func (h History) keepFirstAfterGaps(base Manifest, keep map[string]bool) {
 	stored := h.stored()
 	for _, backup := range h.Backups {
-		if backup.Time.After(base.Time) && h.survives(backup) && !stored.Contains(backup.GTIDSet.Subtract(base.GTIDSet)) {
+		if backup.Time.After(base.Time) && h.usable(backup) && !stored.Contains(backup.GTIDSet.Subtract(base.GTIDSet)) {
 			keep[backup.ID], base = true, backup
 		}
 	}
 }
 
 func (h History) usableFullBackups() []Manifest {
-	return slices.DeleteFunc(slices.Clone(h.Backups), func(b Manifest) bool { return !b.Full() || !h.survives(b) })
+	return slices.DeleteFunc(slices.Clone(h.Backups), func(b Manifest) bool { return !b.Full() || !h.usable(b) })
 }
 
 // countUpTo returns the number of backups that were taken at or before a time.

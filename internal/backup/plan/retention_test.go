@@ -29,11 +29,7 @@ func TestRetentionKeepsTheWindowRestorable(t *testing.T) {
 				continue
 			}
 			requests := c.restorable(t, window)
-			expired, err := plan.ForRetention(c, *c.history, plan.Retention{Now: c.now, Window: window})
-			if err != nil {
-				t.Fatal(err)
-			}
-			c.remove(expired)
+			expired := c.prune(t, plan.Retention{Window: window})["a"]
 			backups, segments, runs = backups+len(expired.Backups), segments+len(expired.Segments), runs+len(expired.Runs)
 			for request, want := range requests {
 				c.expect(t, request, want)
@@ -100,40 +96,56 @@ func TestRetentionByCountTouchesOnlyItsSchedule(t *testing.T) {
 		ids = append(ids, c.backup(plan.Logical, 0).ID)
 		c.history.Backups[i].Schedule, c.history.Backups[i].Expires = schedule, time.Time{}
 	}
-	got, err := plan.ForRetention(c, *c.history, plan.Retention{Now: c.now, Schedule: "nightly", Keep: 2})
-	if diff := cmp.Diff([]string{ids[2], ids[0]}, got.Backups); diff != "" || err != nil {
-		t.Errorf("error %v; deleted (-want +got):\n%s", err, diff)
+	got := c.prune(t, plan.Retention{Schedule: "nightly", Keep: 2})["external"]
+	if diff := cmp.Diff([]string{ids[2], ids[0]}, got.Backups); diff != "" {
+		t.Errorf("deleted (-want +got):\n%s", diff)
 	}
 }
 
 func TestRetentionKeepsTheLastFullBackupAndParents(t *testing.T) {
 	c := newStore().cluster("a", "", gtid.Set{})
 	full := c.backup(plan.Physical, time.Hour)
-	got, err := plan.ForRetention(c, *c.history, plan.Retention{Now: c.now.Add(100 * week)})
-	if err != nil || len(got.Backups) > 0 || plan.CheckDeletable(*c.history, full.ID) == nil {
-		t.Errorf("the last full backup may be deleted: %+v, %v", got, err)
+	deletable := func(id string) bool { return plan.CheckDeletable(*c.history, id, nil, c.now) == nil }
+	if got := c.prune(t, plan.Retention{Now: c.now.Add(100 * week)})["a"]; len(got.Backups) > 0 || deletable(full.ID) {
+		t.Errorf("the last full backup may be deleted: %+v", got)
 	}
 	incremental := c.backup(plan.Incremental, week)
 	c.backup(plan.Physical, week)
-	if plan.CheckDeletable(*c.history, full.ID) == nil || plan.CheckDeletable(*c.history, incremental.ID) != nil {
+	if deletable(full.ID) || !deletable(incremental.ID) {
 		t.Error("only the incremental backup may be deleted, not its parent")
 	}
 }
 
-func TestRetentionDropsASupersededTimelineAfterTheWindow(t *testing.T) {
-	a := newStore().cluster("a", "", gtid.Set{})
-	short, long := a.backup(plan.Physical, week), a.backup(plan.Physical, 52*week)
-	a.write(2)
-	b := a.cluster("b", "a", a.executed)
-	b.backup(plan.Physical, week)
-
-	got, err := plan.ForSupersededTimeline(a, *a.history, *b.history, plan.Retention{Now: b.now, Window: week})
-	if err != nil || len(got.Backups)+len(got.Segments) > 0 {
-		t.Errorf("within the window: deleted %+v, %v", got, err)
+func TestRetentionKeepsTheLastCompleteBackup(t *testing.T) {
+	c := newStore().cluster("a", "", gtid.Set{})
+	old, good := c.backup(plan.Physical, time.Hour), c.backup(plan.Physical, time.Hour)
+	c.write(1)
+	broken := c.backup(plan.Physical, time.Hour)
+	c.history.Incomplete = map[string]bool{broken.ID: true}
+	got := c.prune(t, plan.Retention{Now: c.now.Add(2 * week), Window: week})["a"]
+	if !slices.Equal(got.Backups, []string{old.ID}) || len(got.Segments) > 0 || plan.CheckDeletable(*c.history, good.ID, nil, c.now) == nil {
+		t.Errorf("deleted %+v; want only %s, and %s to count as the last full backup", got, old.ID, good.ID)
 	}
-	got, err = plan.ForSupersededTimeline(a, *a.history, *b.history, plan.Retention{Now: b.now.Add(week), Window: week})
-	if err != nil || !slices.Equal(got.Backups, []string{short.ID}) || len(got.Segments) != 1 {
-		t.Errorf("after the window: deleted %+v, %v; want all but %s", got, err, long.ID)
+}
+
+func TestRetentionKeepsTheParentOfTheNextIncrementalBackup(t *testing.T) {
+	c := newStore().cluster("a", "", gtid.Set{})
+	c.history.Runs = nil
+	c.backup(plan.Physical, time.Hour)
+	c.commit()
+	c.backup(plan.Incremental, time.Hour)
+	if got := c.prune(t, plan.Retention{Now: c.now.Add(week)})["a"]; len(got.Backups) > 0 {
+		t.Errorf("deleted %v, which has the latest point", got.Backups)
+	}
+}
+
+func TestRetentionAppliesAShortenedPeriod(t *testing.T) {
+	c := newStore().cluster("a", "", gtid.Set{})
+	shortened, _ := c.backup(plan.Physical, 52*week), c.backup(plan.Physical, 52*week)
+	last := c.backup(plan.Physical, 52*week)
+	got := c.prune(t, plan.Retention{Now: c.now.Add(2 * week), Window: week, Shortened: []string{shortened.ID, last.ID}})["a"]
+	if !slices.Equal(got.Backups, []string{shortened.ID}) {
+		t.Errorf("deleted %v, want %s", got.Backups, shortened.ID)
 	}
 }
 
@@ -142,7 +154,43 @@ func TestRetentionKeepsARunThatItCannotRead(t *testing.T) {
 	c.backup(plan.Physical, week)
 	c.history.Runs[0].Unreadable = errors.New("wrong encryption key")
 	c.beginRun()
-	if got, err := plan.ForRetention(c, *c.history, plan.Retention{Now: c.now, Window: week}); err != nil || len(got.Runs) > 0 {
-		t.Errorf("deleted %+v, %v", got, err)
+	if got := c.prune(t, plan.Retention{Window: week})["a"]; len(got.Runs) > 0 {
+		t.Errorf("deleted %+v", got)
+	}
+}
+
+// Retention with the shortest window runs between the planning of a restore and its download.
+func TestRetentionKeepsWhatARestoreHasPinned(t *testing.T) {
+	var freed int
+	for seed := range uint64(40) {
+		random := rand.New(rand.NewPCG(seed, 1))
+		c := newStore().cluster("a", "", gtid.Set{})
+		c.backup(plan.Physical, time.Hour)
+		for range 30 {
+			c.randomStep(random)
+		}
+		request := plan.Request{Time: start.Add(time.Duration(5+random.IntN(20)) * time.Hour)}
+		chosen, err := plan.ForRestore(c, c.timelines, request)
+		if err != nil {
+			continue // in a gap
+		}
+		if seed%2 == 0 {
+			c = c.restoreInPlace("b")
+		}
+		c.backup(plan.Physical, time.Hour)
+		policy := plan.Retention{Now: c.now.Add(week), Window: time.Hour}
+		all := plan.Pin{Expires: policy.Now.Add(time.Minute)}
+		if policy.Pins = (plan.Pins{all}); count(c.prune(t, policy)) > 0 {
+			t.Errorf("seed %d: retention deleted something while a restore was choosing", seed)
+		}
+		policy.Pins = plan.Pins{all.NarrowedTo(chosen)}
+		c.prune(t, policy)
+		request.SnapshotID = chosen.Backups[len(chosen.Backups)-1].ID
+		c.expect(t, request, chosen.Set)
+		policy.Now = all.Expires
+		freed += count(c.prune(t, policy))
+	}
+	if freed == 0 {
+		t.Error("nothing was deleted after the pins had expired")
 	}
 }

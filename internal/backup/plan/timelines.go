@@ -78,7 +78,7 @@ func (p planner) candidates() (Timelines, error) {
 	case p.request.Timeline != "":
 		return Timelines{timeline}, nil
 	}
-	return p.timelines.Family(timeline), nil
+	return p.timelines.Family(timeline).withoutCopies(p.timelines.replacedBy(timeline)), nil
 }
 
 // history selects the timeline that holds the target.

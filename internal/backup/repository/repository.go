@@ -21,9 +21,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 )
 
-// Directories below the directory of a cluster (dirTimelines) and of a timeline (all others).
+// Directories below the directory of a cluster (dirTimelines, dirPins) and of a timeline (all others).
 const (
 	dirTimelines = "timelines"
+	dirPins      = "pins"
 	dirBackups   = "backups"
 	dirData      = "data"
 	dirPending   = "pending"
@@ -63,15 +64,20 @@ func (r *Repository) Timelines(ctx context.Context) ([]plan.Timeline, error) {
 	return timelines, err
 }
 
-// EnsureTimeline records a timeline unless it is recorded, and returns the stored record.
+// EnsureTimeline records a timeline unless it is recorded, and returns the stored record. It adds Replaces to a record
+// of release 0.3.0, because the cluster's status keeps that only until the next restore.
 func (r *Repository) EnsureTimeline(ctx context.Context, timeline plan.Timeline) (plan.Timeline, error) {
 	key := r.key(dirTimelines, timeline.ID+".json")
 	stored, err := read[plan.Timeline](ctx, r, key)
-	if !errors.Is(err, objectstore.ErrNotFound) {
-		return stored, err
+	switch {
+	case errors.Is(err, objectstore.ErrNotFound):
+		timeline.Format = plan.FormatVersion
+		return timeline, r.write(ctx, key, timeline)
+	case err == nil && stored.Replaces == "" && timeline.Replaces != "":
+		stored.Replaces = timeline.Replaces
+		_ = r.write(ctx, key, stored) // The record is valid without it, and the next call tries again.
 	}
-	timeline.Format = plan.FormatVersion
-	return timeline, r.write(ctx, key, timeline)
+	return stored, err
 }
 
 // BackupKeys lists the manifests of a timeline without reading them. It is a cheap way to notice a new backup.

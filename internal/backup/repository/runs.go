@@ -23,26 +23,55 @@ func (r *Repository) Runs(ctx context.Context, timeline string) ([]plan.Archived
 	if err != nil {
 		return nil, err
 	}
-	objects, err := r.store.List(ctx, r.key(timeline, dirBinlogs))
+	segments, err := r.listSegments(ctx, timeline, "")
 	if err != nil {
 		return nil, err
-	}
-	segments := map[string][]plan.Segment{}
-	for _, object := range objects {
-		if segment, _, ok := parseSegment(strings.TrimPrefix(object.Key, r.key(timeline)+"/")); ok {
-			run := path.Base(path.Dir(segment.Key))
-			segment.Size = object.Size
-			segments[run] = append(segments[run], segment)
-		}
 	}
 	runs := make([]plan.ArchivedRun, len(records))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelReads)
 	for i, record := range records {
 		runs[i] = plan.ArchivedRun{Run: record, Segments: segments[record.ID()], Begin: record.Start, End: record.Start}
-		group.Go(func() error { return r.readEnds(ctx, timeline, &runs[i]) })
+		group.Go(func() error {
+			if err := r.readEnds(ctx, timeline, &runs[i]); err != nil {
+				return err
+			}
+			return r.readLastHole(ctx, timeline, &runs[i])
+		})
 	}
 	return runs, group.Wait()
+}
+
+// listSegments returns the segments of one run, or for "" of all, by the ID of their run.
+func (r *Repository) listSegments(ctx context.Context, timeline, run string) (map[string][]plan.Segment, error) {
+	objects, err := r.store.List(ctx, r.key(timeline, dirBinlogs, run))
+	segments := map[string][]plan.Segment{}
+	for _, object := range objects {
+		if segment, _, ok := parseSegment(strings.TrimPrefix(object.Key, r.key(timeline)+"/")); ok {
+			id := path.Base(path.Dir(segment.Key))
+			segment.Size = object.Size
+			segments[id] = append(segments[id], segment)
+		}
+	}
+	return segments, err
+}
+
+// readLastHole sets AfterHole. Without it, one missing segment would be a gap for as long as the run continues, and no
+// later backup could close it.
+func (r *Repository) readLastHole(ctx context.Context, timeline string, run *plan.ArchivedRun) error {
+	for i := len(run.Segments) - 1; i > 0; i-- {
+		if run.Segments[i].Sequence == run.Segments[i-1].Sequence+1 {
+			continue
+		}
+		header, err := r.ReadSegment(ctx, timeline, run.Segments[i], nil)
+		if err == nil {
+			run.AfterHole = &header.Before
+		} else if !unreadable(err) {
+			return err
+		}
+		break
+	}
+	return nil
 }
 
 // readEnds sets Begin and End from the outermost readable segments.

@@ -212,6 +212,17 @@ func (r *Repository) getPart(ctx context.Context, decoder *zstd.Decoder, b *buff
 
 // Check verifies, without downloading the backup, that every part exists with its size and that the key decrypts it.
 func (r *Repository) Check(ctx context.Context, backup plan.Manifest) error {
+	if err := r.checkParts(ctx, backup); err != nil {
+		return err
+	}
+	if len(backup.Parts) > 1 {
+		backup.Parts = backup.Parts[len(backup.Parts)-1:]
+	}
+	return r.Read(ctx, backup, io.Discard)
+}
+
+// checkParts verifies that every part exists with its size.
+func (r *Repository) checkParts(ctx context.Context, backup plan.Manifest) error {
 	objects, err := r.store.List(ctx, r.key(backup.Timeline, dirData, backup.ID))
 	if err != nil {
 		return err
@@ -229,8 +240,5 @@ func (r *Repository) Check(ctx context.Context, backup plan.Manifest) error {
 			return corrupt(key, fmt.Errorf("it has %d bytes instead of %d", size, part.Size))
 		}
 	}
-	if len(backup.Parts) > 1 {
-		backup.Parts = backup.Parts[len(backup.Parts)-1:]
-	}
-	return r.Read(ctx, backup, io.Discard)
+	return nil
 }

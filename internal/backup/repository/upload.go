@@ -80,15 +80,30 @@ func (r *Repository) Backup(ctx context.Context, timeline, id string) (plan.Mani
 
 // deleteUnnamed deletes the data of a pending backup, except the parts that its manifest names, and then the record.
 func (r *Repository) deleteUnnamed(ctx context.Context, timeline, id string) error {
-	if id != path.Base(id) || strings.HasPrefix(id, ".") {
-		return corrupt(r.key(timeline, dirPending), errors.New("a record has an invalid ID"))
+	if err := r.checkID(timeline, id); err != nil {
+		return err
 	}
 	manifest, err := r.Backup(ctx, timeline, id)
 	if err != nil && !errors.Is(err, objectstore.ErrNotFound) {
 		return err
 	}
+	if err := r.deleteParts(ctx, timeline, id, manifest.Parts); err != nil {
+		return err
+	}
+	return r.store.Delete(ctx, r.key(timeline, dirPending, id+".json"))
+}
+
+// checkID refuses an ID that would lead out of the directory of one backup.
+func (r *Repository) checkID(timeline, id string) error {
+	if id != path.Base(id) || strings.HasPrefix(id, ".") {
+		return corrupt(r.key(timeline), errors.New("a record has an invalid ID"))
+	}
+	return nil
+}
+
+func (r *Repository) deleteParts(ctx context.Context, timeline, id string, except []plan.Part) error {
 	named := map[string]bool{}
-	for _, part := range manifest.Parts {
+	for _, part := range except {
 		named[r.key(timeline, part.Key)] = true
 	}
 	objects, err := r.store.List(ctx, r.key(timeline, dirData, id))
@@ -101,16 +116,22 @@ func (r *Repository) deleteUnnamed(ctx context.Context, timeline, id string) err
 			keys = append(keys, object.Key)
 		}
 	}
-	if err := r.store.Delete(ctx, keys...); err != nil {
-		return err
-	}
-	return r.store.Delete(ctx, r.key(timeline, dirPending, id+".json"))
+	return r.store.Delete(ctx, keys...)
 }
 
 // DeleteBackup deletes the manifest first, so that an interrupted deletion never leaves a backup with missing parts.
+//
+// That needs a pending record. If the store has no room for one, the parts go first: an interrupted deletion then
+// leaves an incomplete backup, which Inspect reports and retention deletes, instead of parts that nothing names.
 func (r *Repository) DeleteBackup(ctx context.Context, timeline, id string, now time.Time) error {
-	if err := r.markPending(ctx, timeline, id, now); err != nil {
+	if err := r.checkID(timeline, id); err != nil {
 		return err
+	}
+	// Any error counts, because S3 servers report an exceeded quota in many ways.
+	if r.markPending(ctx, timeline, id, now) != nil {
+		if err := r.deleteParts(ctx, timeline, id, nil); err != nil {
+			return err
+		}
 	}
 	if err := r.store.Delete(ctx, r.manifestKey(timeline, id)); err != nil {
 		return err

@@ -75,9 +75,18 @@ func Complete(backup *mysqlv1.MySQLBackup) metav1.Condition {
 	return metav1.Condition{}
 }
 
-// Expired reports whether retention has deleted the data of a backup.
+// Expired reports whether the data of a backup is no longer stored.
 func Expired(backup *mysqlv1.MySQLBackup) bool {
 	return meta.IsStatusConditionTrue(backup.Status.Conditions, string(mysqlv1.ConditionExpired))
+}
+
+// Missing returns the condition Expired if the data of a backup has disappeared before retention deleted it, or nil.
+func Missing(backup *mysqlv1.MySQLBackup) *metav1.Condition {
+	c := meta.FindStatusCondition(backup.Status.Conditions, string(mysqlv1.ConditionExpired))
+	if c == nil || c.Reason != string(mysqlv1.ReasonBackupMissing) {
+		return nil
+	}
+	return c
 }
 
 // Backups is a list of MySQLBackups.

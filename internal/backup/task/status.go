@@ -37,6 +37,8 @@ type Status struct {
 	Archive *ArchiveStatus `json:"archive,omitempty"`
 	// Range is the recoverable range of the first store, as a backup or the archiver last saw it.
 	Range *plan.Range `json:"range,omitempty"`
+	// Inventory is reported by the archiver and by KindInspect.
+	Inventory *plan.Inventory `json:"inventory,omitempty"`
 }
 
 // Progress is the state of the current stage.
@@ -48,7 +50,7 @@ type Progress struct {
 	SecondsLeft int64 `json:"secondsLeft,omitempty"`
 }
 
-// BackupResult describes a completed backup, or the outcome of KindDelete.
+// BackupResult describes a completed backup, what retention deleted before a failed one, or the outcome of KindDelete.
 type BackupResult struct {
 	ID      string `json:"id"`
 	GTIDSet string `json:"gtidSet,omitempty"`
@@ -83,6 +85,11 @@ type ArchiveStatus struct {
 	LagSeconds float64 `json:"lagSeconds"`
 	// Error is the most recent error, until an attempt succeeds.
 	Error string `json:"error,omitempty"`
+	// Full is true if Error means that the store has no room.
+	Full bool `json:"full,omitempty"`
+	// InventoryAgeSeconds is the time since the list of backups in Status.Inventory and Status.Range was last confirmed.
+	// It is not a time of day, because the operator has another clock.
+	InventoryAgeSeconds float64 `json:"inventoryAgeSeconds,omitempty"`
 }
 
 // maxTerminationMessage is the share of the kubelet's limit of 4096 bytes that a Status may use.
@@ -109,6 +116,9 @@ func (s Status) shortened(limit int) Status {
 			b.Warnings = []string{truncate(strings.Join(b.Warnings, "; "), limit)}
 		}
 		s.Backup = &b
+	}
+	if s.Inventory != nil {
+		s.Inventory = new(s.Inventory.Newest(max(1, limit/bytesPerItem)))
 	}
 	if s.Restore != nil {
 		r := *s.Restore

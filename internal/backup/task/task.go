@@ -26,9 +26,9 @@ const (
 type Kind string
 
 const (
-	// KindBackup takes a backup, then applies retention.
+	// KindBackup takes a backup, and applies retention before and after it.
 	KindBackup Kind = "backup"
-	// KindDelete deletes the backup Backup.ID, unless it is the last full backup or the parent of another.
+	// KindDelete deletes the backup Backup.ID, unless it is the last full backup, the parent of another or pinned.
 	KindDelete Kind = "delete"
 	// KindArchive archives binlogs until it is stopped.
 	KindArchive Kind = "archive"
@@ -36,6 +36,8 @@ const (
 	KindRestore Kind = "restore"
 	// KindDrill restores into the work directory, checks every table and exits.
 	KindDrill Kind = "drill"
+	// KindInspect reports the inventory of a cluster that has no archiver to do so.
+	KindInspect Kind = "inspect"
 	// KindReport stores a diagnosis report and deletes the oldest ones.
 	KindReport Kind = "report"
 )
@@ -57,6 +59,8 @@ type Task struct {
 	// Timeline is written to by a backup and the archiver. For a restore or a drill only ID is used, and an empty ID
 	// selects the timeline by the target.
 	Timeline plan.Timeline `json:"timeline,omitzero"`
+	// Writer is recorded in what a backup and the archiver store.
+	Writer plan.Writer `json:"writer,omitzero"`
 	// IdentityFile holds the age identities. It is empty if there is no encryption.
 	IdentityFile string `json:"identityFile,omitempty"`
 	// WorkDir is a writable directory. For a physical backup, a restore and a drill it must have room for the data.
@@ -132,6 +136,9 @@ type Backup struct {
 	Keep int `json:"keep,omitempty"`
 	// WindowDays is how far back the binlog archive must reach. With zero, no archived binlog is deleted.
 	WindowDays int `json:"windowDays,omitempty"`
+	// Shortened and HandedOver are those of plan.Retention.
+	Shortened  []string `json:"shortened,omitempty"`
+	HandedOver []string `json:"handedOver,omitempty"`
 }
 
 // Restore describes the point to restore. With no field of the target set, it is the latest point.

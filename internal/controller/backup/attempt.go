@@ -98,7 +98,7 @@ func (r *Reconciler) activeJob(ctx context.Context, backup *mysqlv1.MySQLBackup,
 // finds the Job under the same name.
 func (r *Reconciler) startJob(ctx context.Context, s *state, cluster *mysqlv1.MySQLCluster) error {
 	pod, invalidCluster := attemptPod(s.backup, resources.Input{Cluster: cluster, Platform: r.Platform})
-	if err := r.Prepare(ctx, &pod); err != nil {
+	if err := errors.Join(r.Prepare(ctx, &pod), r.shortenRetention(ctx, s, &pod)); err != nil {
 		return err
 	}
 	job, invalidPod := backuppod.Job(pod)
@@ -122,6 +122,17 @@ func (r *Reconciler) startJob(ctx context.Context, s *state, cluster *mysqlv1.My
 	s.begin(pod)
 	s.record(observed)
 	return nil
+}
+
+// shortenRetention applies a lowered retentionDays to existing backups, whose manifests have the earlier period.
+func (r *Reconciler) shortenRetention(ctx context.Context, s *state, pod *backuppod.Pod) error {
+	if pod.Task.Backup.WindowDays == 0 {
+		return nil
+	}
+	siblings, err := r.siblings(ctx, s.backup)
+	settings, _ := spec.ForCluster(pod.Cluster)
+	pod.Task.Backup.Shortened = siblings.Shortened(settings, s.now)
+	return err
 }
 
 // validatePaths validates a backup with the storage settings that it inherits from its cluster.

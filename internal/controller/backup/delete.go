@@ -3,7 +3,9 @@
 package backup
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -74,8 +76,8 @@ func (r *Reconciler) finalize(ctx context.Context, backup *mysqlv1.MySQLBackup) 
 
 // deletesData reports whether a deleted backup may have stored data that is to be deleted with it.
 func deletesData(backup *mysqlv1.MySQLBackup) bool {
-	// Expired describes only the first copy.
-	gone := spec.Expired(backup) && len(backup.Spec.AdditionalPaths) == 0
+	// Expired describes only the first copy, and a backup that is missing may have left parts.
+	gone := spec.Expired(backup) && spec.Missing(backup) == nil && len(backup.Spec.AdditionalPaths) == 0
 	return backup.Spec.DeletionPolicy == mysqlv1.BackupDelete && backup.Status.SnapshotID != "" && !gone
 }
 
@@ -122,8 +124,30 @@ func (r *Reconciler) storeIsBusy(ctx context.Context, backup *mysqlv1.MySQLBacku
 	if job, err := r.activeJob(ctx, backup, task.KindBackup, task.KindDelete); err != nil || job != "" {
 		return true, err
 	}
+	if restoring, err := r.restoreReads(ctx, backup); err != nil || restoring {
+		return true, err
+	}
 	pod, err := taskpod.NewestPod(ctx, r.Uncached, backup.Namespace, backuppod.OwnerSelector(backup, task.KindBackup))
 	return pod != nil && pod.Status.Phase == corev1.PodRunning, err
+}
+
+// restoreReads reports whether a cluster in the namespace is being restored from the directory of a backup. The pin of
+// a restore does not protect it before its pod runs, or if the store is full.
+func (r *Reconciler) restoreReads(ctx context.Context, backup *mysqlv1.MySQLBackup) (bool, error) {
+	var list mysqlv1.MySQLClusterList
+	if err := r.Client.List(ctx, &list, client.InNamespace(backup.Namespace)); err != nil {
+		return false, fmt.Errorf("list MySQLClusters: %w", err)
+	}
+	return slices.ContainsFunc(list.Items, func(c mysqlv1.MySQLCluster) bool {
+		restore := c.Status.Restore
+		if restore == nil || restore.From == nil || restore.Step == mysqlv1.RestoreDone || restore.Step == mysqlv1.RestoreFailed {
+			return false
+		}
+		source := strings.TrimPrefix(cmp.Or(restore.From.SourceCluster, c.Name), backup.Namespace+"/")
+		return source == backup.Spec.MySQLClusterRef.Name && slices.ContainsFunc(
+			spec.BackupPaths(backup.Spec, backup.Status.BackupPath),
+			func(path mysqlv1.StoragePath) bool { return spec.SamePath(path, restore.From.StoragePath) })
+	}), nil
 }
 
 // startDeletion creates the Job. A terminating namespace refuses it, which retains the data.

@@ -61,6 +61,8 @@ type env struct {
 	// served is the status that each running pod serves, by IP address.
 	served                                 podStatuses
 	clusters, schedules, backups, restores reconcile.Reconciler
+	// inspections makes the helpers for Jobs see the hourly inspections, and no other Jobs.
+	inspections bool
 }
 
 type podStatuses map[string]task.Status
@@ -251,7 +253,8 @@ func (e *env) after(d time.Duration) {
 
 func (e *env) activeJobs() []batchv1.Job {
 	return slices.DeleteFunc(list(e, &batchv1.JobList{}).Items, func(job batchv1.Job) bool {
-		return taskpod.JobEnded(&job) || job.Labels[naming.LabelTask] == string(task.KindRestore)
+		kind := task.Kind(job.Labels[naming.LabelTask])
+		return taskpod.JobEnded(&job) || kind == task.KindRestore || (kind == task.KindInspect) != e.inspections
 	})
 }
 

@@ -39,6 +39,7 @@ func attemptPod(backup *mysqlv1.MySQLBackup, in resources.Input) (backuppod.Pod,
 		Name:          backup.Name,
 		Schedule:      backup.Annotations[naming.AnnotationSchedule],
 		Donors:        donors(in.Cluster),
+		HandedOver:    spec.HandedOver(in.Cluster),
 		RetentionDays: int(cmp.Or(backup.Spec.RetentionDays, mysqlv1.DefaultRetentionDays)),
 	}
 	if keep, err := strconv.Atoi(backup.Annotations[naming.AnnotationKeep]); err == nil && pod.Task.Backup.Schedule != "" {

@@ -104,6 +104,8 @@ func (s *state) summarize(runs spec.Backups) {
 	case last == nil:
 	case last.Status.Phase == mysqlv1.OperationFailed:
 		s.set(t, mysqlv1.ReasonBackupFailed, fmt.Sprintf("MySQLBackup %s failed: %s", last.Name, spec.Complete(last).Message))
+	case spec.Missing(last) != nil:
+		s.set(t, mysqlv1.ReasonBackupMissing, fmt.Sprintf("MySQLBackup %s: %s", last.Name, spec.Missing(last).Message))
 	default:
 		s.set(t, mysqlv1.ReasonBackupCompleted, "the most recent backup is MySQLBackup "+last.Name)
 	}

@@ -149,6 +149,7 @@ func dumpPod(s *state, platform resources.Platform, slot time.Time, attempt int3
 			Kind:     task.KindBackup,
 			Source:   task.ExternalSource(object.Name),
 			Timeline: plan.Timeline{Format: plan.FormatVersion, ID: task.ExternalTimeline, Created: object.CreationTimestamp.UTC()},
+			Writer:   backuppod.Writer(object),
 			External: &task.External{
 				Host:     given.DatabaseHost,
 				Port:     int(cmp.Or(given.DatabasePort, naming.PortMySQL)),

@@ -92,8 +92,20 @@ func (r *Reconciler) observeArchiver(ctx context.Context, s *state) error {
 	if archive := s.archiver.Status.Archive; s.archiver.PodIP != "" && (archive == nil || archive.Timeline != s.timeline()) {
 		s.archiver = taskpod.Observation{Waiting: cmp.Or(s.archiver.Unreachable, "it has not reported on the current timeline")}
 	}
+	s.takeArchiverEvidence(pod)
 	s.pollWhileSettling(pod.CreationTimestamp.Time)
 	return nil
+}
+
+// takeArchiverEvidence ignores a pod that still works on the previous storage path. It would report every backup in the
+// new one as missing.
+func (s *state) takeArchiverEvidence(pod *corev1.Pod) {
+	status := s.archiver.Status
+	if status.Archive == nil || status.Inventory == nil || !backuppod.UsesPath(pod, s.settings.StoragePath) {
+		return
+	}
+	age := time.Duration(status.Archive.InventoryAgeSeconds * float64(time.Second))
+	s.evidence = evidence{Inventory: *status.Inventory, at: s.now.Add(-age)}
 }
 
 // pollWhileSettling polls quickly after the archiver has started or a backup has completed, until the archiver reports

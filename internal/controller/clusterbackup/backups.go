@@ -119,14 +119,25 @@ func (s *state) automaticBackup() (backup *mysqlv1.MySQLBackup, cause string) {
 
 func (s *state) fullBackupNeeded() string {
 	switch {
+	case s.missingFull() != nil:
+		return "the newest full backup is missing from the storage path"
 	case s.lastFull() == nil:
 		return "the storage path has no full backup of the current data"
 	case spec.PredatesUpgrade(s.cluster, s.lastFull()):
 		return "the newest full backup is of the MySQL series before the upgrade"
 	case s.hasGap():
 		return "the binlog archive has a gap"
+	case s.storeIsFull():
+		return "the storage path is full, and a backup begins with retention"
 	}
 	return ""
+}
+
+// storeIsFull reports whether the archiver has no room. It may take a while to notice that the last backup has made
+// some.
+func (s *state) storeIsFull() bool {
+	archive := s.archiver.Status.Archive
+	return archive != nil && archive.Full && s.now.Sub(spec.TimeOf(s.lastFull().Status.CompletionTime)) >= settleTime
 }
 
 // hasGap reports whether the archiver sees a gap that the newest full backup has not closed. A report from before that
@@ -144,7 +155,8 @@ func (s *state) hasGap() bool {
 func (s *state) settingsKey() string {
 	set := s.settings
 	return naming.ShortHash(s.timeline()+s.upgradeKey(), string(set.StoragePath), string(set.Method), set.ServiceAccountName,
-		spec.S3Secret(set.StorageAccess), fmt.Sprint(set.EncryptionSecretRef), set.Resources.String())
+		spec.S3Secret(set.StorageAccess), fmt.Sprint(set.EncryptionSecretRef), set.Resources.String(),
+		fmt.Sprint(set.RetentionDays, set.VolumeSize, spec.HandedOver(s.cluster)))
 }
 
 // upgradeKey keeps the backup after an upgrade from counting as a retry. It is empty if there was no upgrade.

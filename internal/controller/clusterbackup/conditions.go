@@ -39,6 +39,9 @@ func (s *state) conditions() []kube.Condition {
 	if s.settings.VerifySchedule != "" {
 		list = append(list, s.backupVerified())
 	}
+	if c, applies := s.storagePathExclusive(); applies {
+		list = append(list, c)
+	}
 	return list
 }
 
@@ -47,7 +50,7 @@ func (s *state) backedUp() kube.Condition {
 	if reason, message := s.blocked(); message != "" {
 		return isFalse(t, reason, message)
 	}
-	last, failed, overdue := s.lastFull(), s.lastFailure(), s.overdue()
+	last, failed, missing, overdue := s.lastFull(), s.lastFailure(), s.missingFull(), s.overdue()
 	switch {
 	case s.invalidSchedule != nil:
 		return isFalse(t, mysqlv1.ReasonInvalidSpec, s.invalidSchedule.Error())
@@ -55,6 +58,8 @@ func (s *state) backedUp() kube.Condition {
 		return isFalse(t, mysqlv1.ReasonBackupFailed, s.createFailure.Error())
 	case failed != nil:
 		return isFalse(t, mysqlv1.ReasonBackupFailed, fmt.Sprintf("MySQLBackup %s failed: %s", failed.Name, spec.Complete(failed).Message))
+	case missing != nil:
+		return isFalse(t, mysqlv1.ReasonBackupMissing, fmt.Sprintf("MySQLBackup %s: %s", missing.Name, spec.Missing(missing).Message))
 	case last == nil:
 		return isFalse(t, mysqlv1.ReasonNoBackupYet, fmt.Sprintf("%s has no full backup of the current data yet", s.settings.StoragePath))
 	case overdue != "":
@@ -71,7 +76,7 @@ func (s *state) lastFailure() *mysqlv1.MySQLBackup {
 	failed := s.ownBackups().InPhase(mysqlv1.OperationFailed).Where(func(b *mysqlv1.MySQLBackup) bool {
 		return b.Status.Attempts == 0 || s.isCurrent(b)
 	})
-	if last := append(failed, s.stored().Where(isFull)...).LastFinished(); last != nil && last.Status.Phase == mysqlv1.OperationFailed {
+	if last := append(failed, s.completedFull()...).LastFinished(); last != nil && last.Status.Phase == mysqlv1.OperationFailed {
 		return last
 	}
 	return nil
@@ -110,7 +115,8 @@ func (s *state) archiverCondition() kube.Condition {
 	switch {
 	case s.hasGap():
 		return isFalse(t, mysqlv1.ReasonArchiveGap,
-			"binlogs were purged before they were archived; the next full backup starts a new recoverable range")
+			"binlogs were purged before they were archived, or stored objects are missing; the next full backup starts a "+
+				"new recoverable range")
 	case archive.Error != "" && (!wasArchiving || archive.LagSeconds >= errorGraceSeconds):
 		return isFalse(t, mysqlv1.ReasonArchiveFailed, archive.Error)
 	case archive.LagSeconds > maxLagSeconds:
@@ -133,13 +139,16 @@ func archiverUnavailable(cause string) kube.Condition {
 
 func (s *state) backupVerified() kube.Condition {
 	const t = mysqlv1.ConditionBackupVerified
+	c, found := s.storedCondition(t)
 	if s.drillResult != nil {
-		return *s.drillResult
+		c, found = *s.drillResult, true
 	}
-	if stored := s.condition(t); stored.Type != "" {
-		return kube.Condition{Type: t, Status: stored.Status, Reason: mysqlv1.Reason(stored.Reason), Message: stored.Message}
+	// A success says nothing about another timeline or storage path, or about backups that have disappeared since.
+	if outdated := s.lastFull() == nil || s.missingFull() != nil; found && (c.Status != metav1.ConditionTrue || !outdated) {
+		return c
 	}
 	return kube.Condition{
-		Type: t, Status: metav1.ConditionUnknown, Reason: mysqlv1.ReasonNoDrillYet, Message: "no restore drill has finished",
+		Type: t, Status: metav1.ConditionUnknown, Reason: mysqlv1.ReasonNoDrillYet,
+		Message: "no restore drill of the current backups has finished",
 	}
 }

@@ -150,8 +150,8 @@ func (r *Reconciler) run(ctx context.Context, s *state) error {
 	}
 	if !s.paused {
 		for _, step := range []func(context.Context, *state) error{
-			r.reconcileNetworkPolicy, r.reconcilePVC, r.reconcileArchiver, r.reconcileBackups, r.startDrill,
-			r.reconcileMetadata,
+			r.reconcileNetworkPolicy, r.reconcilePVC, r.reconcileArchiver, r.reconcileMissing, r.reconcileBackups,
+			r.startDrill, r.startInspection, r.reconcileMetadata,
 		} {
 			err = errors.Join(err, step(ctx, s))
 		}
@@ -185,7 +185,7 @@ func haQuietTime(c *mysqlv1.MySQLCluster, now time.Time) time.Duration {
 	return 0
 }
 
-// observe reads the instance pods, the user's Secrets, the archiver and the drill.
+// observe reads the instance pods, the user's Secrets, the archiver, the inspection and the drill.
 func (r *Reconciler) observe(ctx context.Context, s *state) error {
 	if !s.enabled {
 		return nil
@@ -204,7 +204,9 @@ func (r *Reconciler) observe(ctx context.Context, s *state) error {
 	if s.missingSecrets, err = taskpod.MissingSecrets(ctx, r.Uncached, s.cluster.Namespace, secrets); err != nil {
 		return err
 	}
-	return errors.Join(r.observeArchiver(ctx, s), r.observeDrill(ctx, s))
+	err = errors.Join(r.observeArchiver(ctx, s), r.observeInspection(ctx, s), r.observeDrill(ctx, s))
+	s.applyEvidence()
+	return err
 }
 
 func (r *Reconciler) input(s *state) resources.Input {

@@ -49,6 +49,7 @@ func (s *state) recordDrill(o taskpod.Observation, completed *metav1.Time) {
 	s.drillRunning = !o.Finished || o.Succeeded && completed == nil
 	switch result := o.Status.Restore; {
 	case s.drillRunning:
+	case o.Succeeded && completed.Equal(s.status.LastVerifiedTime): // It was recorded, and may be outdated since.
 	case o.Succeeded:
 		message := "the latest point was restored and checked"
 		if result != nil {

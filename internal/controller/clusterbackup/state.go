@@ -47,7 +47,12 @@ type state struct {
 	missingSecrets  string
 	archiver        taskpod.Observation
 	drillRunning    bool
+	inspectionDue   bool
 	createFailure   error
+
+	evidence evidence
+	// changedBackups are those of backups whose status the evidence has changed.
+	changedBackups spec.Backups
 
 	// status is the next status.backup, and drillResult the next BackupVerified if a drill has finished.
 	status      mysqlv1.ClusterBackupStatus
@@ -149,4 +154,10 @@ func isFull(b *mysqlv1.MySQLBackup) bool { return b.Spec.BackupType != mysqlv1.B
 // condition returns a condition of the cluster's stored status, or the zero condition.
 func (s *state) condition(t mysqlv1.ConditionType) metav1.Condition {
 	return ptr.Deref(meta.FindStatusCondition(s.cluster.Status.Conditions, string(t)), metav1.Condition{})
+}
+
+// storedCondition returns a condition as it is stored, and whether it is.
+func (s *state) storedCondition(t mysqlv1.ConditionType) (c kube.Condition, found bool) {
+	stored := s.condition(t)
+	return kube.Condition{Type: t, Status: stored.Status, Reason: mysqlv1.Reason(stored.Reason), Message: stored.Message}, stored.Type != ""
 }

@@ -70,8 +70,9 @@ func (s *state) updateStatus(rangeWritten time.Time) bool {
 	if from.Equal(s.status.RecoverableFrom) && to.Equal(s.status.RecoverableTo) {
 		return false
 	}
-	// A range whose start has changed is written at once: the stored one may promise points that are gone.
-	if wait := rangeWritten.Add(rangeInterval).Sub(s.now); wait > 0 && from.Equal(s.status.RecoverableFrom) {
+	// Only an extension may wait. Otherwise the stored range could promise points that are gone.
+	extended := from.Equal(s.status.RecoverableFrom) && s.status.RecoverableTo.Before(to)
+	if wait := rangeWritten.Add(rangeInterval).Sub(s.now); wait > 0 && extended {
 		s.checkIn(wait)
 		return false
 	}
@@ -85,16 +86,25 @@ func (s *state) recoverableRange() (from, to *metav1.Time) {
 		from, to = spec.RoundRange(seen.From, seen.To)
 	}
 	last := s.stored().LastFinished()
-	if last == nil {
+	if last == nil || s.archives() && s.evidence.follows(last) {
 		return from, to
 	}
 	if from == nil && s.archives() {
 		from, to = s.status.RecoverableFrom, s.status.RecoverableTo
+		if s.wasReported(last) {
+			return from, to // It may have shrunk since that backup.
+		}
 	}
 	if spec.TimeOf(last.Status.RecoverableTo).After(spec.TimeOf(to)) {
 		return last.Status.RecoverableFrom, last.Status.RecoverableTo
 	}
 	return from, to
+}
+
+// wasReported reports whether the stored status takes a completed backup into account.
+func (s *state) wasReported(backup *mysqlv1.MySQLBackup) bool {
+	stored := s.cluster.Status.Backup
+	return stored != nil && stored.LastSuccessfulTime != nil && !stored.LastSuccessfulTime.Before(backup.Status.CompletionTime)
 }
 
 // nextConditions returns the backup conditions to store. Those that no longer apply are dropped.

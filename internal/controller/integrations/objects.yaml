@@ -1114,6 +1114,30 @@ spec:
       for: 5m
       labels:
         severity: warning
+    - alert: MySQLBackupMissing
+      annotations:
+        description: It cannot be restored. Find out what deleted it, such as a lifecycle
+          rule of the bucket.
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackupmissing
+        summary: The newest backup of {{ $labels.namespace }}/{{ $labels.schedule
+          }} has disappeared from the storage path.
+      expr: max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BackedUp",reason="BackupMissing"},
+        "namespace", "$1", "exported_namespace", "(.+)"))
+      for: 0m
+      labels:
+        severity: warning
+    - alert: MySQLBackupPathShared
+      annotations:
+        description: A restore cannot tell which data is meant. Give each cluster
+          its own storagePath.
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackuppathshared
+        summary: Another cluster of the same name writes to the storage path of {{
+          $labels.namespace }}/{{ $labels.schedule }}.
+      expr: max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="StoragePathExclusive",status="False"},
+        "namespace", "$1", "exported_namespace", "(.+)"))
+      for: 5m
+      labels:
+        severity: warning
     - alert: MySQLBackupRestartRequired
       annotations:
         description: Pods that release 0.2.0 created cannot serve backups. The condition

@@ -80,6 +80,7 @@ func TestArchiverStoresOnlyCommittedHistory(t *testing.T) {
 		{"a failover discards an unacknowledged transaction", step(f.failoverDiscards)},
 		{"a silent primary is noticed", step(f.silenceIsNoticed)},
 		{"a gap is reported until the next backup", step(func() { f.gapIsReported(t) })},
+		{"deleted backups end the range", step(f.deletionIsNoticed)},
 	})
 }
 
@@ -286,5 +287,15 @@ func (f *archiveFixture) gapIsReported(t *testing.T) {
 	f.addNote()
 	f.awaitRange("the range begins at the new backup", func(r plan.Range) bool {
 		return !r.Gap && r.From.Equal(taken) && r.To.After(taken)
+	})
+}
+
+func (f *archiveFixture) deletionIsNoticed() {
+	for _, id := range []string{"first", "second"} {
+		f.must(f.repo.DeleteBackup(f.t.Context(), f.ha.uid, id, time.Now()))
+	}
+	f.eventually("there is neither a range nor a backup", func() bool {
+		s := f.report.Status()
+		return s.Range.From.IsZero() && s.Range.To.IsZero() && len(s.Inventory.Backups) == 0 && s.Archive.InventoryAgeSeconds < 10
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -17,12 +18,14 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/engine"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/backup/source"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/testing/s3"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -94,6 +97,16 @@ func (k tasks) drill(target task.Restore) task.Task {
 	return t
 }
 
+func (k tasks) expectPinned(backup string) {
+	k.w.t.Helper()
+	store, err := objectstore.Open(objectstore.Config(k.base.Stores[0]))
+	k.w.must(err)
+	pins, err := repository.New(store, k.base.Namespace, k.base.Source, repository.Keys{}).Pins(k.w.t.Context(), time.Now())
+	if !slices.ContainsFunc(pins, func(pin plan.Pin) bool { return slices.Contains(pin.Backups, backup) }) {
+		k.w.t.Errorf("backup %s is not pinned: %+v, %v", backup, pins, err)
+	}
+}
+
 // restoreInPlace does what the operator does for a MySQLRestore, and leaves db-0 as the open primary.
 func (k tasks) restoreInPlace(target task.Restore) *task.RestoreResult {
 	w := k.w
@@ -110,6 +123,7 @@ func (k tasks) restoreInPlace(target task.Restore) *task.RestoreResult {
 	if failure := report.Status().Error; failure != "" {
 		w.t.Fatalf("restore %+v: %s", target, failure)
 	}
+	k.expectPinned(report.Status().Restore.SnapshotID)
 	for _, n := range w.instances {
 		n.end()
 	}

@@ -164,7 +164,7 @@ func (l *layout) addS3(access mysqlv1.StorageAccess) string {
 
 func (l *layout) addCluster(c *mysqlv1.MySQLCluster) {
 	l.task.Source = cmp.Or(l.task.Source, c.Name)
-	if l.task.Kind == task.KindDelete || l.task.Kind == task.KindReport {
+	if l.task.Kind == task.KindDelete || l.task.Kind == task.KindInspect || l.task.Kind == task.KindReport {
 		return
 	}
 	client := Secret{Name: naming.SecretBackup(c.Name), Keys: []string{

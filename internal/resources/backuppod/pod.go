@@ -107,7 +107,7 @@ func inherit(cluster *mysqlv1.MySQLCluster, meta metav1.ObjectMeta) metav1.Objec
 
 // needsMySQL reports whether the task runs programs of the MySQL image.
 func (p Pod) needsMySQL() bool {
-	return p.Task.Kind != task.KindArchive && p.Task.Kind != task.KindDelete && p.Task.Kind != task.KindReport
+	return !slices.Contains([]task.Kind{task.KindArchive, task.KindDelete, task.KindInspect, task.KindReport}, p.Task.Kind)
 }
 
 func (p Pod) template() (corev1.PodTemplateSpec, error) {

@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
@@ -68,11 +69,16 @@ func Timeline(c *mysqlv1.MySQLCluster) (plan.Timeline, error) {
 	if err != nil {
 		return plan.Timeline{}, fmt.Errorf("read status.origin.gtidSet of MySQLCluster %s: %w", c.Name, err)
 	}
-	timeline.Parent, timeline.Fork = origin.Timeline, fork
+	timeline.Parent, timeline.Fork, timeline.Replaces = origin.Timeline, fork, origin.ReplacedClusterUID
 	if !origin.Time.IsZero() {
 		timeline.Created = origin.Time.UTC()
 	}
 	return timeline, nil
+}
+
+// Writer identifies the object on whose behalf a pod writes to a timeline.
+func Writer(owner metav1.Object) plan.Writer {
+	return plan.Writer{ID: string(owner.GetUID()), Created: owner.GetCreationTimestamp().UTC()}
 }
 
 // ForCluster describes a pod that belongs to a cluster and works on its storage path and its current timeline.
@@ -87,8 +93,21 @@ func ForCluster(in resources.Input, name string, kind task.Kind) (Pod, error) {
 		Platform:  in.Platform,
 		Paths:     []mysqlv1.StoragePath{settings.StoragePath},
 		Access:    settings.StorageAccess,
-		Task:      task.Task{Kind: kind, Timeline: timeline},
+		Task:      task.Task{Kind: kind, Timeline: timeline, Writer: Writer(in.Cluster)},
 	}, err
+}
+
+// UsesPath reports whether the task of a pod works on a storage path.
+func UsesPath(pod *corev1.Pod, path mysqlv1.StoragePath) bool {
+	for _, container := range pod.Spec.Containers {
+		for _, variable := range container.Env {
+			if variable.Name == task.Env {
+				t, err := task.Decode(variable.Value)
+				return err == nil && len(t.Stores) > 0 && spec.SamePath(mysqlv1.StoragePath(t.Stores[0].Path), path)
+			}
+		}
+	}
+	return false
 }
 
 // ArchiverSelector returns the labels that select the archiver pod of a cluster.

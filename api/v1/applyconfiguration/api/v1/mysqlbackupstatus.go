@@ -50,7 +50,7 @@ type MySQLBackupStatusApplyConfiguration struct {
 	RecoverableTo *metav1.Time `json:"recoverableTo,omitempty"`
 	// progress of the running attempt.
 	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
-	// conditions are Complete, and Expired once retention has deleted the data.
+	// conditions are Complete, and Expired once the data is no longer stored.
 	Conditions []applyconfigurationsmetav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 
