@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -137,17 +138,7 @@ const (
 	// although another instance has. Without it, each step of a failover would wait for that instance. An instance still
 	// stores an order that arrives after the timeout.
 	shortOrderTimeout = time.Second / 2
-	// heartbeatTimeout is the snapshot age at which an instance has missed one of its one-second heartbeats. It is also
-	// the longest wait for an order, because by then the missed heartbeat is the better signal.
-	heartbeatTimeout = 3 * time.Second / 2
 )
-
-// isStalled reports whether an instance cannot store an order because its disk hangs, or has missed a heartbeat and may
-// have failed together with the primary.
-func (s *scope) isStalled(instance string) bool {
-	reported := s.observations[instance]
-	return reported.Snapshot.GetHang().GetKind() == wire.HangKind_HANG_KIND_DISK || s.now.Sub(reported.Received) > heartbeatTimeout
-}
 
 // order sends the orders concurrently and returns when all have been answered or have timed out. An instance that does
 // not answer, such as one whose container just exited, must not delay the others.
@@ -188,13 +179,13 @@ func (r *Reconciler) order(ctx context.Context, s *scope) kube.Outcome {
 // proceed without this instance. With a long timeout, an order to a primary that has just failed would delay the
 // failover.
 func (r *Reconciler) send(ctx context.Context, s *scope, instance string, message any) error {
-	timeout := heartbeatTimeout
-	if s.isStalled(instance) || s.changesPrimary() {
+	timeout := clusterstate.HeartbeatTimeout
+	if s.state().IsStalled(instance) || s.changesPrimary() {
 		timeout = shortOrderTimeout
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	return r.Instances.Send(ctx, r.key(s, instance), message)
+	return r.Instances.Send(ctx, s.state().Key(instance), message)
 }
 
 // recordOrderResult records the reply to an order. A refusal is not an operator error: the instance has newer
@@ -216,13 +207,13 @@ func (r *Reconciler) recordOrderResult(ctx context.Context, s *scope, o planner.
 // buildOrder builds the wire message for an order. Its header is the stored state that the decision was based on.
 func buildOrder(s *scope, o planner.Order) (any, error) {
 	ha := s.ha()
-	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.addresses()}
+	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.state().Addresses()}
 	switch o.Kind {
 	case planner.OrderInitialize:
 		return initializeOrder(s.cluster, header, o)
 	case planner.OrderClone:
 		return &wire.CloneOrder{
-			Order: header, Donor: o.Donor, DonorHost: s.host(o.Donor), DonorPort: naming.PortMySQL, Reprovision: o.Reprovision,
+			Order: header, Donor: o.Donor, DonorHost: s.state().Host(o.Donor), DonorPort: naming.PortMySQL, Reprovision: o.Reprovision,
 			Discarded: ha.Discarded,
 		}, nil
 	case planner.OrderSetRole:
@@ -256,7 +247,7 @@ func buildRole(s *scope, header *wire.Order, o planner.Order) (*wire.RoleOrder, 
 			return order, nil
 		}
 		order.Source = o.Source
-		order.SourceHost, order.SourcePort = s.host(o.Source), naming.PortMySQL
+		order.SourceHost, order.SourcePort = s.state().Host(o.Source), naming.PortMySQL
 		order.Acking = o.Acking
 		return order, addReplicaPassword(s, o, order)
 	case planner.RoleFenced:
@@ -306,19 +297,4 @@ func memberPassword(key []byte, m planner.Member) string {
 	mac := hmac.New(sha256.New, key)
 	mac.Write([]byte(m.Name + "/" + m.Incarnation))
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:24])
-}
-
-// addresses returns the pod IPs by instance, so that a replica can connect to its source without DNS.
-func (s *scope) addresses() map[string]string {
-	out := map[string]string{}
-	for name, pod := range s.pods {
-		if pod != nil && pod.Status.PodIP != "" {
-			out[name] = pod.Status.PodIP
-		}
-	}
-	return out
-}
-
-func (s *scope) host(instance string) string {
-	return naming.InstanceHost(s.cluster.Namespace, s.cluster.Name, instance)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
@@ -59,7 +60,7 @@ func TestSwitchoverDoesNotWaitForExitedInstance(t *testing.T) {
 
 // The primary fails just after a replica, and the only outstanding order tells the primary about that replica.
 func TestOrderToFailedPrimaryTimesOut(t *testing.T) {
-	mustNotWait(t, replicaBehind(0, ""), heartbeatTimeout)
+	mustNotWait(t, replicaBehind(0, ""), clusterstate.HeartbeatTimeout)
 }
 
 // mustNotWait fails if c-0, which does not answer, delays a step for more than longest. The step has orders for c-0 and

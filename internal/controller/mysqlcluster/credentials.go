@@ -85,7 +85,7 @@ func (r *Reconciler) track(s *scope, instance string, pod *corev1.Pod) error {
 		return err
 	}
 	want := pki.Identity{Namespace: s.cluster.Namespace, Cluster: s.cluster.Name, Role: naming.IdentityInstance, Instance: instance}
-	r.Instances.Track(r.key(s, instance), Target{
+	r.Instances.Track(s.state().Key(instance), Target{
 		PodUID:  pod.UID,
 		Address: net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(naming.PortManager)),
 		TLS:     pki.ClientTLS(source, pki.AcceptOnly(want), r.Clock.Now),

@@ -17,6 +17,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -101,7 +102,7 @@ func (r *Reconciler) decideAfterFinalBackup(ctx context.Context, s *scope, backu
 	}
 	// The GTID set in the status is not used, because it is updated only together with other changes.
 	primary := s.ha().Primary
-	reported := r.Instances.Observe(r.key(s, primary))
+	reported := r.Instances.Observe(s.state().Key(primary))
 	if cause := unsavedWrites(s.cluster, backup, reported, s.now); cause != "" {
 		justSeen := s.now.Sub(s.seen[primary].since) < finalReportTimeout
 		if reported.Snapshot == nil && justSeen && !instancesAreDeleted(s.cluster, s.set) {
@@ -121,10 +122,10 @@ func unsavedWrites(c *mysqlv1.MySQLCluster, backup *mysqlv1.MySQLBackup, primary
 		return ""
 	}
 	const prefix = "BinlogsArchived is not True, and "
-	written, known := executed(primary.Snapshot)
+	written, known := clusterstate.Executed(primary.Snapshot)
 	saved, err := gtid.Parse(backup.Status.GTIDSet)
 	switch {
-	case !known || !primary.isRecent(now):
+	case !known || !primary.IsRecent(now):
 		return prefix + "the primary does not report whether it has transactions that are not in MySQLBackup " + backup.Name
 	case err != nil:
 		return prefix + "the GTID set in the status of MySQLBackup " + backup.Name + " is truncated or invalid"
@@ -148,7 +149,7 @@ func finalBackupFailure(c *mysqlv1.MySQLCluster, set *appsv1.StatefulSet, backup
 		return "the instances are already being deleted, as they are in a foreground deletion or with their namespace"
 	case c.Status.ScalingStep().Hibernates():
 		return "the cluster is hibernated"
-	case !haOf(c).Bootstrapped:
+	case !clusterstate.HAOf(c).Bootstrapped:
 		return "the cluster has no data yet"
 	case startIsOverdue(backup, c.DeletionTimestamp.Time, now):
 		return fmt.Sprintf("the backup did not start within %s: %s", finalBackupStartTimeout,

@@ -15,6 +15,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1ac "github.com/keelson-dev/mysql-operator/api/v1/applyconfiguration/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -25,7 +26,7 @@ func (e *env) finalBackups() []mysqlv1.MySQLBackup {
 }
 
 func (e *env) primaryExecuted() string {
-	return e.sim.Observe(e.r.key(&scope{cluster: e.get()}, "c-0")).Snapshot.GetGtid().GetExecuted()
+	return e.sim.Observe((&clusterstate.State{Cluster: e.get()}).Key("c-0")).Snapshot.GetGtid().GetExecuted()
 }
 
 func TestBackupThenDeleteDeletesDataOnlyAfterTheBackup(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 )
 
 const (
@@ -51,7 +52,7 @@ func (m *haCache) newest(cluster *mysqlv1.MySQLCluster, now time.Time) (newest *
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	last, known := m.clusters[client.ObjectKeyFromObject(cluster)]
-	seen := haOf(cluster)
+	seen := clusterstate.HAOf(cluster)
 	switch {
 	case !known || last.uid != cluster.UID || seen.Revision > last.ha.Revision:
 		return cluster, time.Time{}
@@ -67,13 +68,6 @@ func (m *haCache) forget(name types.NamespacedName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.clusters, name)
-}
-
-func haOf(cluster *mysqlv1.MySQLCluster) mysqlv1.HAStatus {
-	if cluster.Status.HA == nil {
-		return mysqlv1.HAStatus{}
-	}
-	return *cluster.Status.HA
 }
 
 // withHA returns a shallow copy with the given HA state, because cluster belongs to the informer cache.

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -41,25 +41,7 @@ type Target struct {
 }
 
 // Observation is the latest state that an instance reported.
-type Observation struct {
-	Snapshot *wire.Snapshot
-	Received time.Time
-	// Since is when the operator started to track the instance's current pod.
-	Since time.Time
-	// Err is the reason why the stream is down.
-	Err error
-}
-
-// isRecent reports whether the last snapshot arrived within the failure threshold.
-func (o Observation) isRecent(now time.Time) bool {
-	return o.Snapshot != nil && now.Sub(o.Received) <= planner.FailureThreshold
-}
-
-// isLive reports whether the snapshot is recent and the stream is still up. Without the second check, the operator
-// would start a switchover on a primary that was just killed with its pod, and wait for its reply.
-func (o Observation) isLive(now time.Time) bool {
-	return o.isRecent(now) && o.Err == nil
-}
+type Observation = clusterstate.Observation
 
 // Pool implements Instances with gRPC streams.
 type Pool struct {

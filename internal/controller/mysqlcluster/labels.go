@@ -12,7 +12,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
-	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -111,7 +110,7 @@ func servesReads(s *scope, name string, pod *corev1.Pod) bool {
 	return name != s.ha().Primary && reported.GetReady() && isReplica(reported) && !s.lags(name)
 }
 
-func (s *scope) changesPrimary() bool { return convert.HAToPlanner(s.ha()).ChangesPrimary() }
+func (s *scope) changesPrimary() bool { return s.state().ChangesPrimary() }
 
 // isReplica reports whether an instance is running as a replica.
 func isReplica(reported *wire.Snapshot) bool {

@@ -7,52 +7,25 @@ import (
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// maxLag is the default of spec.replication.maxLag.
-const maxLag = 10 * time.Second
-
-// uptimeCap is the highest uptime that an instance reports.
-const uptimeCap = 10 * time.Second
-
-func maxLagOf(cluster *mysqlv1.MySQLCluster) time.Duration {
-	if d := cluster.Spec.Replication.MaxLag; d != nil {
-		return d.Duration
-	}
-	return maxLag
-}
-
 // rejoinLag is the lag below which a replica serves reads again.
-func rejoinLag(cluster *mysqlv1.MySQLCluster) time.Duration { return maxLagOf(cluster) / 2 }
-
-// lagOf returns how stale a replica's data is. It is unknown while the applier is not running. A replica that is
-// disconnected from an open primary reports no lag but still becomes stale, so the disconnected time counts as lag, up
-// to the primary's uptime. An uptime at its cap is no limit; otherwise the lag would never exceed the default maxLag.
-func lagOf(replica, primary *wire.Snapshot) (lag time.Duration, known bool) {
-	server, source := replica.GetServer(), primary.GetServer()
-	lag = milliseconds(server.GetLagMilliseconds())
-	if source.GetOpen() {
-		disconnected := milliseconds(server.GetReceiverDownMilliseconds())
-		if uptime := milliseconds(source.GetUpMilliseconds()); uptime < uptimeCap {
-			disconnected = min(disconnected, uptime)
-		}
-		lag = max(lag, disconnected)
-	}
-	return lag, server.GetLagMilliseconds() >= 0
+func rejoinLag(cluster *mysqlv1.MySQLCluster) time.Duration {
+	return clusterstate.MaxLagOf(cluster) / 2
 }
 
 // lags reports whether a replica is too far behind to be in the -ro Service. A replica that was removed returns at half
 // the limit. Without this hysteresis it would flap at the limit and drop connections each time.
 func (s *scope) lags(name string) bool {
-	limit := maxLagOf(s.cluster)
+	limit := clusterstate.MaxLagOf(s.cluster)
 	if s.pods[name].Labels[naming.LabelTraffic] == "" {
 		limit = rejoinLag(s.cluster)
 	}
-	lag, known := lagOf(s.observations[name].Snapshot, s.observations[s.ha().Primary].Snapshot)
+	lag, known := clusterstate.LagOf(s.observations[name].Snapshot, s.observations[s.ha().Primary].Snapshot)
 	return !known || lag > limit
 }
 
@@ -83,5 +56,3 @@ func (s *scope) watchLag() kube.Outcome {
 	}
 	return kube.Done()
 }
-
-func milliseconds(n int64) time.Duration { return time.Duration(n) * time.Millisecond }

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
@@ -54,7 +55,7 @@ func (r *Reconciler) load(ctx context.Context, request ctrl.Request) (*scope, er
 		storedAt: storedAt,
 		alarm:    r.rightOfWay.next(),
 		// A pause takes effect only after a primary change has finished; otherwise the cluster would have no primary.
-		paused:  cluster.Annotations[naming.AnnotationPaused] == "true" && !convert.HAToPlanner(haOf(cluster)).ChangeEndsSoon(now),
+		paused:  cluster.Annotations[naming.AnnotationPaused] == "true" && !convert.HAToPlanner(clusterstate.HAOf(cluster)).ChangeEndsSoon(now),
 		invalid: validation.Validate(cluster).ToAggregate(),
 	}, nil
 }

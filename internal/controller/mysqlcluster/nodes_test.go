@@ -256,10 +256,10 @@ func TestWhichPodIsRecreated(t *testing.T) {
 func TestObservationWithBrokenStreamIsNotLive(t *testing.T) {
 	now := time.Unix(1000, 0)
 	reported := Observation{Snapshot: &wire.Snapshot{}, Received: now}
-	if !reported.isLive(now.Add(planner.FailureThreshold)) || reported.isLive(now.Add(planner.FailureThreshold+1)) {
+	if !reported.IsLive(now.Add(planner.FailureThreshold)) || reported.IsLive(now.Add(planner.FailureThreshold+1)) {
 		t.Error("a snapshot is not live for exactly the failure threshold")
 	}
-	if reported.Err = io.EOF; reported.isLive(now) {
+	if reported.Err = io.EOF; reported.IsLive(now) {
 		t.Error("a snapshot from a closed stream is live")
 	}
 }

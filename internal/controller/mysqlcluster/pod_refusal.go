@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -97,5 +98,5 @@ func (s *scope) startupFailure(instance string) status.Problem {
 	if message := s.found.refusedPods[instance]; message != "" {
 		return status.Problem{Reason: mysqlv1.ReasonPodRefused, Message: message}
 	}
-	return podFailure(s.pods[instance])
+	return clusterstate.PodFailure(s.pods[instance])
 }

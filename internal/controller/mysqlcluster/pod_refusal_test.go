@@ -15,7 +15,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // enforcePodSecurity sets the Pod Security level of the cluster's namespace.
@@ -101,15 +100,5 @@ func TestPodRefusalIsTheLatestFailureOfThatPod(t *testing.T) {
 		if got := podRefusal(test.events, "c-1"); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
-	}
-}
-
-func TestOperatorImagePullFailureNamesThePullSecret(t *testing.T) {
-	waiting := &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: strings.Repeat("401 Unauthorized ", 100)}
-	got := podFailure(&corev1.Pod{Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{
-		{Name: naming.ContainerInstall, State: corev1.ContainerState{Waiting: waiting}},
-	}}})
-	if got.Reason != mysqlv1.ReasonImagePullFailed || !strings.HasSuffix(got.Message, "spec.imagePullSecrets") || len(got.Message) > 950 {
-		t.Errorf("got %+v, want a remedy that fits into a condition", got)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
@@ -35,7 +36,7 @@ func (r *Reconciler) refreshPVCs(ctx context.Context, s *scope) error {
 	if err := r.Uncached.List(ctx, list, client.InNamespace(s.cluster.Namespace)); err != nil {
 		return fmt.Errorf("list PVCs: %w", err)
 	}
-	s.claims = claimsByInstance(s.cluster.Name, list)
+	s.claims = clusterstate.ClaimsByInstance(s.cluster.Name, list)
 	var failed error
 	for _, claim := range s.claims {
 		failed = errors.Join(failed, r.adoptPVC(ctx, s, claim))
@@ -62,14 +63,6 @@ func (r *Reconciler) adoptPVCs(ctx context.Context, s *scope) error {
 		}
 	}
 	return failed
-}
-
-// neverBound reports whether a PVC has no volume yet and will get an empty one. Only a PVC that was never bound is
-// Pending; one whose volume disappeared is Lost. A PVC for an existing volume or a snapshot is also Pending at first,
-// so it is excluded.
-func neverBound(claim *corev1.PersistentVolumeClaim) bool {
-	return claim != nil && claim.Status.Phase == corev1.ClaimPending &&
-		claim.Spec.VolumeName == "" && claim.Spec.DataSource == nil && claim.Spec.DataSourceRef == nil
 }
 
 // adoptPVC labels a PVC that has an instance's name, and marks it as unconfirmed. Without the mark, an unrelated PVC,

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -54,7 +55,7 @@ func (s *scope) withWantedMetadata(name string, claim *corev1.PersistentVolumeCl
 // volume, or the primary serves from another PVC that stays. The last lets the user re-clone an instance. It does not
 // apply when a namespace is deleted, because all PVCs are terminating by the time that the first pod has stopped.
 func (s *scope) isDispensable(name string, claim *corev1.PersistentVolumeClaim) bool {
-	if string(claim.UID) == s.scalingState().VolumeUID || neverBound(claim) {
+	if string(claim.UID) == s.scalingState().VolumeUID || clusterstate.NeverBound(claim) {
 		return true
 	}
 	primary := s.claims[s.ha().Primary]

@@ -88,18 +88,12 @@ func (r *Reconciler) deleteRunningPod(ctx context.Context, pod *corev1.Pod) erro
 	return err
 }
 
-// newVolume returns the settings for a new PVC.
-func (s *scope) newVolume() scaling.NewVolume {
-	largest := s.largestVolume()
-	return scalingView(s, observedView(s)).NewVolume(largest.Value())
-}
-
 // createPVC creates an instance's PVC from the StatefulSet's template and the current storage settings.
 func (r *Reconciler) createPVC(ctx context.Context, s *scope, name string) error {
 	if s.set == nil {
 		return errors.New("create PVC " + naming.PVC(name) + ": the StatefulSet does not exist")
 	}
-	volume := s.newVolume()
+	volume := s.state().NewVolume()
 	claim := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: naming.PVC(name), Labels: resources.Labels(s.cluster)},
 		Spec:       claimTemplate(s.set).Spec,

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
@@ -33,7 +34,7 @@ func (s *scope) blocksEviction() bool {
 	}
 	copies := 0
 	for _, m := range s.inSyncWithData() {
-		if isReady(s.pods[m.Name]) {
+		if clusterstate.IsReady(s.pods[m.Name]) {
 			copies++
 		}
 	}

@@ -107,7 +107,7 @@ func (r *readReplicas) observeReadReplicas(ctx context.Context, s *readScope) er
 	maps.Copy(s.pods, s.readPods)
 	s.observations = map[string]Observation{}
 	for name := range s.pods {
-		s.observations[name] = r.Instances.Observe(r.key(s.scope, name))
+		s.observations[name] = r.Instances.Observe(s.state().Key(name))
 	}
 	s.tls = &corev1.Secret{}
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: naming.SecretTLS(s.cluster.Name)}, s.tls)
@@ -126,7 +126,7 @@ func (s *readScope) isIdle() bool {
 func (r *readReplicas) converge(ctx context.Context, s *readScope) error {
 	s.invalid = validation.Validate(s.cluster).ToAggregate()
 	var known bool
-	if s.target, known = revision.Stored(s.cluster, s.readReplicaRollout().Target()); !known {
+	if s.target, known = revision.Stored(s.cluster, s.state().ReadReplicaRollout().Target()); !known {
 		s.target = revision.Of(s.cluster)
 	}
 	plan := readreplica.Next(r.readReplicaView(s))

@@ -79,18 +79,18 @@ func (r *readReplicas) execute(ctx context.Context, s *readScope, d readreplica.
 // command sends a command to the manager of a read replica.
 func (r *readReplicas) command(ctx context.Context, s *readScope, d readreplica.Decision) error {
 	ha, reported := s.ha(), s.observations[d.Name].Snapshot
-	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.addresses()}
+	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.state().Addresses()}
 	incarnation := reported.GetMarker().GetIncarnation()
 	switch d.Action { //nolint:exhaustive // the other actions are not commands
 	case readreplica.ActionFollow:
 		order := &wire.RoleOrder{Order: header, Role: wire.Role_ROLE_REPLICA, Source: d.From}
 		if d.From != "" {
-			order.SourceHost, order.SourcePort = s.host(d.From), naming.PortMySQL
+			order.SourceHost, order.SourcePort = s.state().Host(d.From), naming.PortMySQL
 		}
 		return r.send(ctx, s.scope, d.Name, order)
 	case readreplica.ActionClone:
 		err := r.send(ctx, s.scope, d.Name, &wire.CloneOrder{
-			Order: header, Donor: d.From, DonorHost: s.host(d.From), DonorPort: naming.PortMySQL, Reprovision: incarnation,
+			Order: header, Donor: d.From, DonorHost: s.state().Host(d.From), DonorPort: naming.PortMySQL, Reprovision: incarnation,
 		})
 		if err == nil {
 			s.found.events = append(s.found.events, events.ReadReplicaCloning(d.Name, d.From))
@@ -172,7 +172,7 @@ func (r *readReplicas) maintainReadReplicas(ctx context.Context, s *readScope) e
 	for name, claim := range s.readClaims {
 		failed = errors.Join(failed, kube.PatchMetadata(ctx, r.Client, claim, resources.Inherited(s.cluster).SetOn, owner))
 		if expandable && claim.DeletionTimestamp == nil {
-			failed = errors.Join(failed, r.growClaim(ctx, s.scope, claim, s.wantedSize(name, claim)))
+			failed = errors.Join(failed, r.growClaim(ctx, s.scope, claim, s.state().WantedSize(name, claim)))
 		}
 	}
 	for _, pod := range s.readPods {

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/operation"
@@ -25,7 +26,7 @@ func (r *readReplicas) readReplicaView(s *readScope) readreplica.View {
 	ha := s.ha()
 	view := readreplica.View{
 		Now: s.now, Desired: int(resources.ReadReplicas(s.cluster)),
-		Drain: resources.ReadReplicaDrain(s.cluster), MaxLag: maxLagOf(s.cluster),
+		Drain: resources.ReadReplicaDrain(s.cluster), MaxLag: clusterstate.MaxLagOf(s.cluster),
 		KeepErrant: s.cluster.Spec.Replication.ErrantPolicy == mysqlv1.ErrantManual,
 		Stopped:    s.whyStopped(),
 		Open:       ha.Opened && ha.Step == "" && s.serves(ha.Primary) && s.primaryReport().GetServer().GetOpen(),
@@ -44,13 +45,13 @@ func (r *readReplicas) readReplicaView(s *readScope) readreplica.View {
 
 // addMember adds what a member needs for itself, and what it can offer as a donor.
 func (s *readScope) addMember(view *readreplica.View, name string) {
-	if pod := s.pods[name]; podFailure(pod).Reason == mysqlv1.ReasonPodUnschedulable {
+	if pod := s.pods[name]; clusterstate.PodFailure(pod).Reason == mysqlv1.ReasonPodUnschedulable {
 		view.MemberNeedsNode = s.cluster.Spec.Placement.RequireSeparateNodes
 		view.Unschedulable = append(view.Unschedulable, pod.CreationTimestamp.Time)
 	}
 	observed := s.observations[name]
 	switch state := observed.Snapshot.GetState(); {
-	case name == s.ha().Primary || !observed.isLive(s.now):
+	case name == s.ha().Primary || !observed.IsLive(s.now):
 	case state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING:
 		view.MemberBusy = true
 	case s.serves(name) && s.holdsPurged(name): // after an import with GTID_PURGED, only the primary's clones can replicate
@@ -64,8 +65,8 @@ func (s *readScope) addMember(view *readreplica.View, name string) {
 // donor, which one that stays out of the set is not.
 func (s *readScope) joinsSoon(name string) bool {
 	reported := s.observations[name].Snapshot
-	started := reported.GetState() == wire.State_STATE_RUNNING && milliseconds(reported.GetServer().GetUpMilliseconds()) < uptimeCap
-	return started || reported.GetState() == wire.State_STATE_STARTING || isMember(s.ha().Joining, name, nil)
+	started := reported.GetState() == wire.State_STATE_RUNNING && clusterstate.Milliseconds(reported.GetServer().GetUpMilliseconds()) < clusterstate.UptimeCap
+	return started || reported.GetState() == wire.State_STATE_STARTING || clusterstate.IsMember(s.ha().Joining, name, nil)
 }
 
 func (s *readScope) primaryReport() *wire.Snapshot { return s.observations[s.ha().Primary].Snapshot }
@@ -84,12 +85,12 @@ func (s *readScope) whyStopped() string {
 func (s *readScope) readReplicaUpdate() readreplica.Update {
 	return readreplica.Update{
 		Target: s.target.Name,
-		TemplateReady: s.invalid == nil && s.progress().LastGood != "" && isStatusCurrent(s.readSet) &&
+		TemplateReady: s.invalid == nil && s.progress().LastGood != "" && clusterstate.IsStatusCurrent(s.readSet) &&
 			s.readSet.Spec.Template.Annotations[naming.AnnotationRevision] == s.target.Name,
-		MayBegin: s.invalid == nil && s.progress().LastGood != "" && s.membersAreHealthy() &&
+		MayBegin: s.invalid == nil && s.progress().LastGood != "" && s.state().MembersAreHealthy() &&
 			!s.operations().Ask(operation.ReadReplicaUpdate).Blocks(),
-		MayRestart: s.mayRestartReadReplicas(),
-		Timeout:    updateStrategy(s.cluster.Spec.UpdateStrategy, s.now).Timeout,
+		MayRestart: s.state().MayRestartReadReplicas(),
+		Timeout:    clusterstate.UpdateStrategy(s.cluster.Spec.UpdateStrategy, s.now).Timeout,
 	}
 }
 
@@ -101,7 +102,7 @@ func (s *readScope) asDonor(name string) readreplica.Member {
 
 // holdsPurged reports whether an instance has executed everything that the primary has purged from its binlogs.
 func (s *readScope) holdsPurged(name string) bool {
-	own, known := executed(s.observations[name].Snapshot)
+	own, known := clusterstate.Executed(s.observations[name].Snapshot)
 	purged, err := gtid.Parse(s.primaryReport().GetGtid().GetPurged())
 	return known && err == nil && own.Contains(purged)
 }
@@ -119,7 +120,7 @@ func (r *readReplicas) viewReadReplica(s *readScope, name string) readreplica.Re
 		Exists: true, Scheduled: pod.Spec.NodeName != "", Terminating: pod.DeletionTimestamp != nil,
 		Selected: pod.Labels[naming.LabelTraffic] == naming.TrafficRO,
 		Revision: pod.Annotations[naming.AnnotationRevision], Applying: pod.Annotations[naming.AnnotationApplying] != "",
-		Online: r.isOnline(s, pod), Failure: reportingFailure(pod).Message,
+		Online: r.isOnline(s, pod), Failure: clusterstate.ReportingFailure(pod).Message,
 	}
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue {
@@ -129,7 +130,7 @@ func (r *readReplicas) viewReadReplica(s *readScope, name string) readreplica.Re
 	if contact := s.lastContact(name); !contact.IsZero() {
 		out.Silence = s.now.Sub(contact)
 	}
-	if observed.isLive(s.now) && isReportOf(observed.Snapshot, pod) {
+	if observed.IsLive(s.now) && clusterstate.IsReportOf(observed.Snapshot, pod) {
 		out.Report = s.readReplicaReport(name)
 	}
 	return out
@@ -188,7 +189,7 @@ func (s *readScope) readReplicaReport(name string) *readreplica.Report {
 
 // readReplicaLag is lagOf, with a negative result for unknown.
 func readReplicaLag(replica, primary *wire.Snapshot) time.Duration {
-	if lag, known := lagOf(replica, primary); known {
+	if lag, known := clusterstate.LagOf(replica, primary); known {
 		return lag
 	}
 	return -1
@@ -219,7 +220,7 @@ func whyUnusable(ha mysqlv1.HAStatus, reported *wire.Snapshot) string {
 		return "its data predates a restore or belongs to an earlier cluster"
 	case ours && newer:
 		return "its volume is newer than status.ha"
-	case reported.GetState() == wire.State_STATE_QUARANTINED && err == nil && version.Supported(own) == nil && !refusesSeries(reported):
+	case reported.GetState() == wire.State_STATE_QUARANTINED && err == nil && version.Supported(own) == nil && !clusterstate.RefusesSeries(reported):
 		return reported.GetWhy() // mysqld is usable, so the volume is the cause
 	}
 	return ""

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -17,7 +18,7 @@ import (
 
 func TestReadReplicaLagCountsDisconnectedTime(t *testing.T) {
 	replica := &wire.Snapshot{Server: &wire.Server{ReceiverDownMilliseconds: time.Minute.Milliseconds()}}
-	for uptime, want := range map[time.Duration]time.Duration{time.Second: time.Second, uptimeCap: time.Minute} {
+	for uptime, want := range map[time.Duration]time.Duration{time.Second: time.Second, clusterstate.UptimeCap: time.Minute} {
 		primary := &wire.Snapshot{Server: &wire.Server{Open: true, UpMilliseconds: uptime.Milliseconds()}}
 		if got := readReplicaLag(replica, primary); got != want {
 			t.Errorf("lag behind a primary that has been up for %s = %s, want %s", uptime, got, want)

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -68,7 +69,7 @@ func (r *Reconciler) deletePod(ctx context.Context, s *scope, next rollout.Step,
 
 // recreateCause describes why a pod is recreated. It is empty for a pod that is only making no progress.
 func recreateCause(s *scope, next rollout.Step) string {
-	if cause := podFailure(s.pods[next.Instance]).Message; cause != "" || next.Reason != rollout.ReasonNodeNotReady {
+	if cause := clusterstate.PodFailure(s.pods[next.Instance]).Message; cause != "" || next.Reason != rollout.ReasonNodeNotReady {
 		return cause
 	}
 	return "its node is not ready"
@@ -92,10 +93,10 @@ func rolloutView(s *scope) rollout.View {
 		view.Instances = append(view.Instances, rollout.Instance{
 			Name:           name,
 			Pod:            rolloutPod(s, s.pods[name]),
-			InSync:         isMember(ha.InSync, name, nil),
+			InSync:         clusterstate.IsMember(ha.InSync, name, nil),
 			FenceRequested: wantsFence(s.cluster, name),
 			PVCTerminating: s.hasTerminatingPVC(name),
-			Reachable:      reported.isRecent(s.now),
+			Reachable:      reported.IsRecent(s.now),
 			LastContactAge: s.now.Sub(s.lastContact(name)),
 			PodAge:         s.now.Sub(s.seen[name].since),
 			ReportsReady:   reported.Snapshot.GetReady(),
@@ -116,10 +117,10 @@ func rolloutPod(s *scope, pod *corev1.Pod) rollout.Pod {
 		Revision:         pod.Annotations[naming.AnnotationRevision],
 		Applying:         pod.Annotations[naming.AnnotationApplying] != "",
 		Running:          pod.Status.Phase == corev1.PodRunning,
-		Ready:            isReady(pod),
+		Ready:            clusterstate.IsReady(pod),
 		WasReady:         pod.Labels[naming.LabelRole] != "",
-		Failing:          reportingFailure(pod).Message != "",
-		ContainerRunning: runsMySQL(pod),
+		Failing:          clusterstate.ReportingFailure(pod).Message != "",
+		ContainerRunning: clusterstate.RunsMySQL(pod),
 		ContainerStarted: hasStartedMySQL(pod),
 	}
 	if at := pod.DeletionTimestamp; at != nil {
@@ -144,15 +145,9 @@ func hasStartedMySQL(pod *corev1.Pod) bool {
 	})
 }
 
-// isStatusCurrent reports whether the StatefulSet controller has observed the latest template.
-func isStatusCurrent(set *appsv1.StatefulSet) bool {
-	return set != nil && set.DeletionTimestamp == nil &&
-		set.Status.ObservedGeneration == set.Generation && set.Status.UpdateRevision != ""
-}
-
 // isOutdated reports whether a pod was created from an older template than the StatefulSet's current one. It is false
 // until the StatefulSet controller has observed the latest template.
 func isOutdated(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	return isStatusCurrent(set) && pod.Labels[appsv1.ControllerRevisionHashLabelKey] != set.Status.UpdateRevision &&
+	return clusterstate.IsStatusCurrent(set) && pod.Labels[appsv1.ControllerRevisionHashLabelKey] != set.Status.UpdateRevision &&
 		!matchesTemplate(&set.Spec.Template, pod)
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=create;get;list;patch;watch
@@ -34,7 +33,7 @@ func (r *Reconciler) reconcileStorage(ctx context.Context, s *scope) kube.Outcom
 		if claim == nil || claim.DeletionTimestamp != nil || slices.Contains(replaced, name) {
 			continue
 		}
-		if err := r.growClaim(ctx, s, claim, s.wantedSize(name, claim)); err != nil {
+		if err := r.growClaim(ctx, s, claim, s.state().WantedSize(name, claim)); err != nil {
 			failed = errors.Join(failed, err)
 		}
 	}
@@ -43,44 +42,6 @@ func (r *Reconciler) reconcileStorage(ctx context.Context, s *scope) kube.Outcom
 		out = out.Merge(kube.Wait(kube.VolumeInterval, mysqlv1.ReasonStorageGrowing))
 	}
 	return out
-}
-
-// growAtPercent is the usage at which a volume is expanded. The MySQLVolumeFillsUp alert has a higher threshold,
-// because it is meant for volumes that cannot be expanded.
-const growAtPercent = 80
-
-// wantedSize returns storage.size or, with automatic expansion, the size that this volume needs. Each volume grows
-// according to its own usage (ADR 0035).
-func (s *scope) wantedSize(instance string, claim *corev1.PersistentVolumeClaim) resource.Quantity {
-	want, reported := s.cluster.Spec.Storage.Size, s.observations[instance].Snapshot
-	if asked := claim.Spec.Resources.Requests[corev1.ResourceStorage]; asked.Cmp(want) > 0 {
-		want = asked
-	}
-	// The StatefulSet creates PVCs with the cluster's original size. A clone target needs room for the current data.
-	if state := reported.GetState(); state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING {
-		if others := s.newVolume().Size; others > want.Value() {
-			return *resource.NewQuantity(others, resource.BinarySI)
-		}
-	}
-	// A file system larger than its PVC is the node's own or a shared one, and its usage is not only ours. It may also
-	// have just been expanded, before the PVC status is updated.
-	most, capacity := s.cluster.Spec.Storage.MaxSize, claim.Status.Capacity[corev1.ResourceStorage]
-	if most == nil || reported.GetVolume().GetSizeBytes() > capacity.Value() {
-		return want
-	}
-	return expandedSize(want, reported.GetVolume().GetUsedBytes(), *most)
-}
-
-// expandedSize returns a size with enough room for used, up to most. Each step adds 50%, because some providers allow
-// only a few expansions a day.
-func expandedSize(size resource.Quantity, used int64, most resource.Quantity) resource.Quantity {
-	for size.Cmp(most) < 0 && used >= size.Value()/100*growAtPercent {
-		size = *resource.NewQuantity(size.Value()/2*3, resource.BinarySI)
-		if size.Cmp(most) > 0 {
-			size = most
-		}
-	}
-	return size
 }
 
 func (r *Reconciler) growClaim(ctx context.Context, s *scope, claim *corev1.PersistentVolumeClaim, want resource.Quantity) error {
@@ -138,8 +99,8 @@ func (r *Reconciler) createPVCs(ctx context.Context, s *scope) error {
 		if s.set == nil || s.claims[name] != nil {
 			continue
 		}
-		volume, template := s.newVolume(), templateSize(s.set)
-		largest := s.largestVolume()
+		volume, template := s.state().NewVolume(), templateSize(s.set)
+		largest := s.state().LargestVolume()
 		if volume.Generation != 0 || s.found.growRefused == "" && largest.Cmp(template) > 0 {
 			failed = errors.Join(failed, r.createPVC(ctx, s, name))
 		}
@@ -156,24 +117,6 @@ func (s *scope) outdatedVolumes() []string {
 		return nil
 	}
 	return scalingView(s, observedView(s)).Outdated()
-}
-
-// largestVolume returns the largest actual size of the cluster's volumes, so that a clone fits. This may be less than
-// storage.size: if the driver cannot expand to that size, it cannot provision it either, and no instance could be added
-// or re-cloned. The new volume is then expanded with the others. Capacity beyond a PVC's request is ignored, because a
-// PVC for 100Gi may be bound to the only disk of 368Gi.
-func (s *scope) largestVolume() resource.Quantity {
-	var largest resource.Quantity
-	for _, claim := range s.claims {
-		has, asked := claim.Status.Capacity[corev1.ResourceStorage], claim.Spec.Resources.Requests[corev1.ResourceStorage]
-		if has.Cmp(asked) > 0 {
-			has = asked
-		}
-		if has.Cmp(largest) > 0 && claim.Annotations[naming.AnnotationRetained] == "" {
-			largest = has
-		}
-	}
-	return largest
 }
 
 func templateSize(set *appsv1.StatefulSet) resource.Quantity {

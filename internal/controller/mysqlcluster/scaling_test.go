@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -58,7 +59,7 @@ func (e *env) dataPVCs() map[string]*corev1.PersistentVolumeClaim {
 	e.t.Helper()
 	list := &corev1.PersistentVolumeClaimList{}
 	e.must(e.api.List(e.t.Context(), list, client.InNamespace(e.key.Namespace)))
-	return claimsByInstance(e.key.Name, list)
+	return clusterstate.ClaimsByInstance(e.key.Name, list)
 }
 
 // runUntil runs rounds with a write in each, and checks that the members hold every acknowledged one.
@@ -69,7 +70,7 @@ func (e *env) runUntil(what string, done func(*mysqlv1.MySQLCluster) bool) {
 		e.must(err)
 		e.releaseVolumes()
 		cluster := e.get()
-		e.must(e.sim.commit(convert.HAToPlanner(haOf(cluster))))
+		e.must(e.sim.commit(convert.HAToPlanner(clusterstate.HAOf(cluster))))
 		if done(cluster) {
 			return
 		}

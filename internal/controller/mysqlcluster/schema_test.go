@@ -22,6 +22,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
@@ -161,10 +162,10 @@ func outputsOf(t *testing.T, cluster *mysqlv1.MySQLCluster) map[string]string {
 		"certificate":       certificateRequest(s, "c-0", pki.Pair{}).DNSNames,
 		"planner input":     viewSpec(cluster),
 		"scaling input":     []any{scalingInput.Hibernate, scalingInput.Storage},
-		"update strategy":   updateStrategy(cluster.Spec.UpdateStrategy, time.Date(2026, 1, 1, 5, 0, 0, 0, time.UTC)),
+		"update strategy":   clusterstate.UpdateStrategy(cluster.Spec.UpdateStrategy, time.Date(2026, 1, 1, 5, 0, 0, 0, time.UTC)),
 		"router":            []any{built(router.Deployment(in, "")), router.Autoscaler(cluster)},
-		"lag limit":         maxLagOf(cluster),
-		"volume size":       s.wantedSize("c-0", claim),
+		"lag limit":         clusterstate.MaxLagOf(cluster),
+		"volume size":       s.state().WantedSize("c-0", claim),
 		"archiver":          built(backuppod.Archiver(in)),
 		"backup Job":        built(backuppod.Job(drill)),
 		"backup PVC":        backuppod.DefaultPVC(cluster),

@@ -3,13 +3,13 @@
 package mysqlcluster
 
 import (
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -81,6 +81,11 @@ type found struct {
 	refusedPods map[string]string // why the API server refuses the pod, by instance
 }
 
+// state returns the part of the scope that other controllers observe too. Steps replace s.cluster, so do not keep it.
+func (s *scope) state() *clusterstate.State {
+	return &clusterstate.State{Cluster: s.cluster, Now: s.now, Set: s.set, Pods: s.pods, Claims: s.claims, Observations: s.observations}
+}
+
 // connecting reports whether the first connection attempt to an instance with a role is still in progress. Without this
 // wait, an operator that has just started would briefly report every cluster as unreachable and trigger alerts. The
 // attempt is bounded by the client's dial timeout. Without a CA no attempt is made, so there is no wait; otherwise the
@@ -97,39 +102,10 @@ func (s *scope) connecting() bool {
 	return false
 }
 
-// names returns the instance names by ordinal: the desired instances, and any others that have a PVC or a pod.
-func (s *scope) names() []string {
-	ordinals := map[int]bool{}
-	for i := range s.instanceCount() {
-		ordinals[i] = true
-	}
-	add := func(instance string) {
-		if n, ok := naming.Ordinal(s.cluster.Name, instance); ok {
-			ordinals[n] = true
-		}
-	}
-	for name := range s.pods {
-		add(name)
-	}
-	for name := range s.claims {
-		if !s.isRetained(name) {
-			add(name)
-		}
-	}
-	list := make([]int, 0, len(ordinals))
-	for n := range ordinals {
-		list = append(list, n)
-	}
-	slices.Sort(list)
-	out := make([]string, 0, len(list))
-	for _, n := range list {
-		out = append(out, naming.Instance(s.cluster.Name, n))
-	}
-	return out
-}
+func (s *scope) names() []string { return s.state().Names() }
 
 // ha returns the stored HA state, including this reconcile's own write.
-func (s *scope) ha() mysqlv1.HAStatus { return haOf(s.cluster) }
+func (s *scope) ha() mysqlv1.HAStatus { return clusterstate.HAOf(s.cluster) }
 
 // onFastPath reports whether a step was just stored and clients are waiting for the next one, or are reconnecting to a
 // new primary. Other writes are deferred meanwhile, especially labels: each label change makes the network policy agent

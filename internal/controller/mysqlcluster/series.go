@@ -12,6 +12,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1ac "github.com/keelson-dev/mysql-operator/api/v1/applyconfiguration/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -59,7 +60,7 @@ func (s *scope) versionView() upgrade.View {
 
 func (s *scope) versionInstance(name string) upgrade.Instance {
 	out, observed := upgrade.Instance{Name: name}, s.observations[name]
-	if !observed.isLive(s.now) {
+	if !observed.IsLive(s.now) {
 		return out
 	}
 	reported, marker := observed.Snapshot, observed.Snapshot.GetMarker()
@@ -75,20 +76,7 @@ func (s *scope) versionInstance(name string) upgrade.Instance {
 	return out
 }
 
-// serves reports whether an instance's mysqld responds and has the data of a member of the in-sync set.
-func (s *scope) serves(name string) bool {
-	observed := s.observations[name]
-	reported := observed.Snapshot
-	if !observed.isLive(s.now) || reported.GetState() != wire.State_STATE_RUNNING || reported.GetServer() == nil {
-		return false
-	}
-	for _, m := range s.ha().InSync {
-		if m.Name == name {
-			return m.Incarnation == reported.GetMarker().GetIncarnation()
-		}
-	}
-	return false
-}
+func (s *scope) serves(name string) bool { return s.state().Serves(name) }
 
 // dataVersion returns the version of the running primary, or else the stored one. It is zero if neither is known.
 func (s *scope) dataVersion() version.MySQL {
@@ -163,12 +151,5 @@ func seriesMismatch(s *scope) string {
 // awaitsVersionCommand reports whether an instance is quarantined only until reconcileVersions has released it.
 func (s *scope) awaitsVersionCommand(name string) bool {
 	i := s.versionInstance(name)
-	return refusesSeries(s.observations[name].Snapshot) && (!i.Mismatched() || s.versionView().Plan(i) != upgrade.None)
-}
-
-// refusesSeries reports whether an instance refuses to start because its image has another MySQL series than its data.
-// The instance manager reports this only as text, and pods keep their old manager after an operator upgrade, so
-// naming.AdviceSeriesBack is part of the protocol. This is the only place that matches it.
-func refusesSeries(reported *wire.Snapshot) bool {
-	return strings.Contains(reported.GetWhy(), naming.AdviceSeriesBack)
+	return clusterstate.RefusesSeries(s.observations[name].Snapshot) && (!i.Mismatched() || s.versionView().Plan(i) != upgrade.None)
 }

@@ -196,7 +196,7 @@ func (r *Reconciler) askPreflight(ctx context.Context, s *scope) (*wire.Prefligh
 		if !s.serves(name) {
 			continue
 		}
-		switch reply, err := asker.Preflight(ctx, r.key(s, name)); {
+		switch reply, err := asker.Preflight(ctx, s.state().Key(name)); {
 		case err == nil:
 			r.preflights.put(s.cluster.UID, reply, s.now)
 			return reply, nil

@@ -112,7 +112,7 @@ func (r *Reconciler) certificateReports(s *scope) (instances []servercert.Instan
 			continue
 		}
 		instance := servercert.Instance{Name: name}
-		if seen := r.Instances.Observe(r.key(s, name)); seen.isLive(s.now) && seen.Snapshot.GetManagerId() != "" {
+		if seen := r.Instances.Observe(s.state().Key(name)); seen.IsLive(s.now) && seen.Snapshot.GetManagerId() != "" {
 			report := seen.Snapshot.GetServerCertificate()
 			instance.Reachable, instance.Outdated = true, report == nil
 			instance.Revision, instance.Fingerprint = report.GetRevision(), report.GetFingerprint()

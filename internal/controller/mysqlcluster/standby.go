@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
@@ -99,9 +100,9 @@ func (r *Reconciler) requestAll(ctx context.Context, cache client.Reader, queue 
 
 // takeoverPriority puts a cluster first if its clients may be waiting for a decision.
 func (r *Reconciler) takeoverPriority(cluster *mysqlv1.MySQLCluster) int {
-	ha, now := haOf(cluster), r.Clock.Now()
+	ha, now := clusterstate.HAOf(cluster), r.Clock.Now()
 	if ha.Bootstrapped && slices.ContainsFunc(ha.InSync, func(m mysqlv1.MemberStatus) bool {
-		return r.Instances.Observe(instances.Key{Namespace: cluster.Namespace, Cluster: cluster.Name, Instance: m.Name}).isFailing(now)
+		return r.Instances.Observe(instances.Key{Namespace: cluster.Namespace, Cluster: cluster.Name, Instance: m.Name}).IsFailing(now)
 	}) {
 		return priorityUrgent
 	}

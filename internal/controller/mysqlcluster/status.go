@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
@@ -71,7 +72,7 @@ func gatherFacts(s *scope) status.Facts {
 		Invalid:          s.invalid,
 		Certificates:     s.found.certificates,
 		Paused:           s.paused,
-		StatefulSetStale: !isStatusCurrent(s.set),
+		StatefulSetStale: !clusterstate.IsStatusCurrent(s.set),
 		Deleting:         s.found.deleting,
 		Rollout:          ptr.Deref(s.cluster.Status.Rollout, mysqlv1.RolloutStatus{}),
 		RolloutStale:     isRolloutStale(s),
@@ -83,7 +84,7 @@ func gatherFacts(s *scope) status.Facts {
 		pod := s.pods[name]
 		f.Why[name] = instanceWhy(s, name)
 		addHealthFacts(&f, s, name)
-		if isReady(pod) {
+		if clusterstate.IsReady(pod) {
 			f.Ready++
 		} else if i < f.Replicas {
 			f.NotReady = append(f.NotReady, name)
@@ -150,7 +151,7 @@ func instanceWhy(s *scope, name string) string {
 // instanceReasons returns the problems of an instance that clients need to recognize without parsing a message.
 func instanceReasons(s *scope, name string) []string {
 	var reasons []string
-	if refusesSeries(s.observations[name].Snapshot) {
+	if clusterstate.RefusesSeries(s.observations[name].Snapshot) {
 		reasons = append(reasons, string(mysqlv1.ReasonSeriesRefused))
 	}
 	if s.hasTerminatingPVC(name) {
@@ -217,15 +218,15 @@ func rootCause(err error) string {
 
 func instanceStatuses(s *scope) []mysqlv1.InstanceStatus {
 	ha := s.ha()
-	primary, known := executed(s.observations[ha.Primary].Snapshot)
+	primary, known := clusterstate.Executed(s.observations[ha.Primary].Snapshot)
 	var out []mysqlv1.InstanceStatus
 	for _, name := range s.names() {
 		pod, reported := s.pods[name], s.observations[name].Snapshot
 		instance := mysqlv1.InstanceStatus{
 			Name:           name,
 			Role:           roleOf(ha, name, reported),
-			InSync:         isMember(ha.InSync, name, reported),
-			Ready:          isReady(pod),
+			InSync:         clusterstate.IsMember(ha.InSync, name, reported),
+			Ready:          clusterstate.IsReady(pod),
 			State:          stateOf(s, name),
 			Version:        reported.GetMysqlVersion(),
 			ManagerVersion: managerVersion(s, name),
@@ -233,7 +234,7 @@ func instanceStatuses(s *scope) []mysqlv1.InstanceStatus {
 			Why:            kube.Truncate(instanceWhy(s, name), maxWhy),
 			Reasons:        instanceReasons(s, name),
 		}
-		if own, ok := executed(reported); ok {
+		if own, ok := clusterstate.Executed(reported); ok {
 			text := own.String()
 			if known && name != ha.Primary {
 				text = describeDifference(primary, own, reported.GetErrant() != "")
@@ -260,18 +261,7 @@ func roleOf(ha mysqlv1.HAStatus, name string, reported *wire.Snapshot) string {
 func (s *scope) inSyncWithData() []mysqlv1.MemberStatus {
 	ha := s.ha()
 	return slices.DeleteFunc(slices.Clone(ha.InSync), func(m mysqlv1.MemberStatus) bool {
-		return !isMember(ha.InSync, m.Name, s.observations[m.Name].Snapshot)
-	})
-}
-
-// isMember reports whether the instance's current incarnation is in the in-sync set. An instance that is not reporting
-// is assumed to be the stored incarnation.
-func isMember(inSync []mysqlv1.MemberStatus, name string, reported *wire.Snapshot) bool {
-	if state := reported.GetState(); state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING {
-		return false
-	}
-	return slices.ContainsFunc(inSync, func(m mysqlv1.MemberStatus) bool {
-		return m.Name == name && (reported.GetMarker() == nil || reported.GetMarker().GetIncarnation() == m.Incarnation)
+		return !clusterstate.IsMember(ha.InSync, m.Name, s.observations[m.Name].Snapshot)
 	})
 }
 
@@ -282,18 +272,10 @@ func stateOf(s *scope, name string) string {
 		return ""
 	case s.pods[name].Status.Phase == corev1.PodPending:
 		return string(corev1.PodPending)
-	case !reported.isRecent(s.now):
+	case !reported.IsRecent(s.now):
 		return stateUnreachable
 	}
 	return string(convert.State(reported.Snapshot.GetState()))
-}
-
-func executed(reported *wire.Snapshot) (gtid.Set, bool) {
-	if reported.GetGtid() == nil {
-		return gtid.Set{}, false
-	}
-	set, err := gtid.Parse(reported.GetGtid().GetExecuted())
-	return set, err == nil
 }
 
 // describeDifference formats a GTID set as its difference from the primary's. Extra transactions are shown only if the

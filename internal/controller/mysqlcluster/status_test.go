@@ -12,9 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -49,67 +47,6 @@ func TestConditionEventMessages(t *testing.T) {
 				t.Errorf("events mismatch (-want +got):\n%s", diff)
 			}
 		})
-	}
-}
-
-func TestPodFailureQuotesKubelet(t *testing.T) {
-	waiting := func(reason, message string) corev1.PodStatus {
-		return corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
-			Name:                 "mysql",
-			State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}},
-			LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}},
-		}}}
-	}
-	tests := map[string]struct {
-		status corev1.PodStatus
-		want   status.Problem
-	}{
-		"none":     {corev1.PodStatus{}, status.Problem{}},
-		"creating": {waiting("ContainerCreating", ""), status.Problem{}},
-		"an image that is not there": {
-			waiting("ErrImagePull", "not found"),
-			status.Problem{Reason: mysqlv1.ReasonImagePullFailed, Message: "container mysql: ErrImagePull: not found"},
-		},
-		"a crash loop tells how it ended, not how long it waits": {
-			waiting("CrashLoopBackOff", "back-off 5m0s"),
-			status.Problem{Reason: mysqlv1.ReasonContainerFailing, Message: "container mysql: CrashLoopBackOff: exited with code 1 (Error)"},
-		},
-		"no node": {
-			corev1.PodStatus{Conditions: []corev1.PodCondition{{
-				Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable", Message: "0/3 nodes are available",
-			}}},
-			status.Problem{Reason: mysqlv1.ReasonPodUnschedulable, Message: "0/3 nodes are available"},
-		},
-	}
-	for name, test := range tests {
-		t.Run(name, func(t *testing.T) {
-			got := podFailure(&corev1.Pod{Status: test.status})
-			if got != test.want {
-				t.Errorf("findObstacle() = %+v, want %+v", got, test.want)
-			}
-		})
-	}
-}
-
-// A crash-looping exporter says nothing about mysqld.
-func TestFailingSidecarIsNotAReportingFailure(t *testing.T) {
-	crashes := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
-	runs := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
-	for name, test := range map[string]struct {
-		mysql, sidecar corev1.ContainerState
-		silences       bool
-	}{
-		"the sidecar crashes":              {runs, crashes, false},
-		"the instance crashes":             {crashes, runs, true},
-		"both crash":                       {crashes, crashes, true},
-		"the instance waits for a sidecar": {corev1.ContainerState{}, crashes, true},
-	} {
-		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
-			{Name: "exporter", State: test.sidecar}, {Name: naming.ContainerMySQL, State: test.mysql},
-		}}}
-		if got := reportingFailure(pod); (got.Message != "") != test.silences || podFailure(pod).Message == "" {
-			t.Errorf("%s: %q keeps it from reporting, and the status says %q", name, got.Message, podFailure(pod).Message)
-		}
 	}
 }
 

@@ -15,7 +15,6 @@ import (
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 const (
@@ -137,7 +136,7 @@ func (t *triage) priority(key types.NamespacedName) int {
 
 // isUrgent reports whether clients may be waiting for the next decision.
 func (s *scope) isUrgent() bool {
-	failing := func(m mysqlv1.MemberStatus) bool { return s.observations[m.Name].isFailing(s.now) }
+	failing := func(m mysqlv1.MemberStatus) bool { return s.observations[m.Name].IsFailing(s.now) }
 	return s.ha().Bootstrapped && (s.found.fastPath && !s.found.yielded || s.changesPrimary() || slices.ContainsFunc(s.ha().InSync, failing))
 }
 
@@ -149,21 +148,6 @@ func (s *scope) isSteady() bool {
 	}
 	return !slices.ContainsFunc(s.names(), func(name string) bool {
 		o := s.observations[name]
-		return s.pods[name] == nil || !o.Snapshot.GetReady() || o.isFailing(s.now) || isReplica(o.Snapshot) && s.lags(name)
+		return s.pods[name] == nil || !o.Snapshot.GetReady() || o.IsFailing(s.now) || isReplica(o.Snapshot) && s.lags(name)
 	})
-}
-
-// isFailing reports whether an instance shows a sign that can precede a failover or block commits. One that is being
-// provisioned, or that the operator is still connecting to, does not.
-func (o Observation) isFailing(now time.Time) bool {
-	if o.Snapshot == nil || o.Err != nil {
-		return o.Err != nil
-	}
-	if !o.Snapshot.GetMarker().GetInitialized() {
-		return false
-	}
-	server := o.Snapshot.GetServer()
-	return now.Sub(o.Received) > heartbeatTimeout || o.Snapshot.GetState() != wire.State_STATE_RUNNING ||
-		o.Snapshot.GetStopRequested() || o.Snapshot.GetHang() != nil ||
-		server.GetReceiverDownMilliseconds() > 0 || milliseconds(server.GetOldestWaitMilliseconds()) >= time.Second
 }

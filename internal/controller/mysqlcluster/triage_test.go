@@ -150,7 +150,7 @@ func TestFailingInstanceIsRecognized(t *testing.T) {
 		o := Observation{Received: now, Snapshot: &wire.Snapshot{
 			State: wire.State_STATE_RUNNING, Marker: &wire.Marker{Initialized: true}, Server: &wire.Server{},
 		}}
-		if test.change(&o); o.isFailing(now) != test.want {
+		if test.change(&o); o.IsFailing(now) != test.want {
 			t.Errorf("%s: isFailing() = %t", name, !test.want)
 		}
 	}

@@ -130,7 +130,7 @@ func (r *Reconciler) applySettings(ctx context.Context, s *scope, instance strin
 	if !supported {
 		return rollout.OnlineResult{State: rollout.OnlineNeedsRestart, Message: "settings cannot be changed online"}, nil
 	}
-	if !s.observations[instance].isRecent(s.now) {
+	if !s.observations[instance].IsRecent(s.now) {
 		return rollout.OnlineResult{Message: "the instance is unreachable"}, nil // a call would delay a failover
 	}
 	text, err := resources.SettingsFile(to.Apply(s.cluster))

@@ -6,32 +6,23 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
-	"github.com/keelson-dev/mysql-operator/internal/schedule"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// Defaults of spec.updateStrategy.
-const (
-	defaultSoak          = 30 * time.Second
-	defaultUpdateTimeout = 10 * time.Minute
-)
-
 // progress returns the stored progress of the update, including this reconcile's own write.
-func (s *scope) progress() rollout.Progress { return convert.Progress(s.cluster.Status.Rollout) }
+func (s *scope) progress() rollout.Progress { return s.state().Progress() }
 
 // operations returns the running operations, including those that this reconcile has stored.
 func (s *scope) operations() operation.Set { return operation.Of(s.cluster, s.now) }
@@ -41,11 +32,11 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 	view, desired, p := rolloutView(s), revision.Of(s.cluster), s.progress()
 	view.Update = rollout.Update{
 		Now: s.now.Truncate(time.Second), Desired: desired.Name, Progress: p,
-		Strategy:      updateStrategy(s.cluster.Spec.UpdateStrategy, s.now),
+		Strategy:      clusterstate.UpdateStrategy(s.cluster.Spec.UpdateStrategy, s.now),
 		TemplateError: s.found.templateError,
 		Healthy:       s.found.planned && s.found.decision.Reason == planner.ReasonHealthy,
 	}
-	if isStatusCurrent(s.set) {
+	if clusterstate.IsStatusCurrent(s.set) {
 		view.Update.Template = s.set.Spec.Template.Annotations[naming.AnnotationRevision]
 	}
 	running := s.operations()
@@ -63,31 +54,6 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 	return view
 }
 
-func updateStrategy(spec mysqlv1.UpdateStrategySpec, now time.Time) rollout.Strategy {
-	return rollout.Strategy{
-		Manual:      spec.Mode == mysqlv1.UpdateManual,
-		Supervised:  spec.Primary == mysqlv1.PrimarySupervised,
-		Soak:        ptr.Deref(spec.Soak, metav1.Duration{Duration: defaultSoak}).Duration,
-		Timeout:     cmp.Or(duration(spec.Timeout), defaultUpdateTimeout),
-		WindowOpens: windowOpens(spec.Window, now),
-	}
-}
-
-// windowOpens returns the start of the next maintenance window, or the zero time if one is open or none is set.
-func windowOpens(window *mysqlv1.MaintenanceWindow, now time.Time) time.Time {
-	if window == nil {
-		return time.Time{}
-	}
-	starts, err := schedule.Parse(window.Schedule, window.TimeZone)
-	if err != nil {
-		return time.Time{} // validation rejects the spec, so no update is made
-	}
-	if start := starts.Next(now.Add(-window.Duration.Duration)); start.After(now) {
-		return start
-	}
-	return time.Time{}
-}
-
 // addUpdateFacts adds what only rolling updates need to know about an instance.
 func (r *Reconciler) addUpdateFacts(s *scope, i *rollout.Instance) {
 	pod, p := s.pods[i.Name], s.progress()
@@ -95,13 +61,13 @@ func (r *Reconciler) addUpdateFacts(s *scope, i *rollout.Instance) {
 		i.Problem = s.found.refusedPods[i.Name]
 		return
 	}
-	if reported := s.observations[i.Name].Snapshot; i.Reachable && isReportOf(reported, pod) {
+	if reported := s.observations[i.Name].Snapshot; i.Reachable && clusterstate.IsReportOf(reported, pod) {
 		addReportedFacts(reported, i)
 		if s.awaitsVersionCommand(i.Name) {
 			i.Crash = ""
 		}
 	}
-	failure := podFailure(pod)
+	failure := clusterstate.PodFailure(pod)
 	i.PodFailure, i.Unschedulable = failure.Message, failure.Reason == mysqlv1.ReasonPodUnschedulable
 	if pod.Status.Phase == corev1.PodFailed && pod.Status.Reason != "" {
 		i.Pod.Evicted, i.Crash = true, fmt.Sprintf("the kubelet stopped the pod: %s: %s", pod.Status.Reason, pod.Status.Message)
@@ -134,10 +100,4 @@ func addReportedFacts(reported *wire.Snapshot, i *rollout.Instance) {
 	if state == wire.State_STATE_DOWN || state == wire.State_STATE_QUARANTINED {
 		i.Crash = reported.GetWhy()
 	}
-}
-
-// isReportOf reports whether a snapshot comes from this pod. The last report of its predecessor may still be recent.
-func isReportOf(reported *wire.Snapshot, pod *corev1.Pod) bool {
-	_, uid, found := strings.Cut(reported.GetBootId(), "/")
-	return !found || uid == string(pod.UID)
 }

@@ -5,11 +5,11 @@ package mysqlcluster
 import (
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/uuid"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
@@ -70,11 +70,11 @@ func viewInstance(s *scope, name string) planner.Instance {
 		// A running pod has its volume, even if the PVC is missing from the cache.
 		PVC:            s.claims[name] != nil || pod != nil && pod.Status.PodIP != "",
 		Pod:            pod != nil || s.liveWithoutPod[name],
-		StartupFailure: reportingFailure(pod).Message,
+		StartupFailure: clusterstate.ReportingFailure(pod).Message,
 		FenceWanted:    wantsFence(s.cluster, name),
 		Report:         s.report(name),
 		Recreated:      s.seen[name].recreated && s.observations[name].Snapshot == nil,
-		Unbound:        neverBound(s.claims[name]),
+		Unbound:        clusterstate.NeverBound(s.claims[name]),
 	}
 	if contact := s.lastContact(name); !contact.IsZero() {
 		out.Silence = max(0, s.now.Sub(contact))
@@ -94,7 +94,7 @@ func (s *scope) terminationState(name string) (now, soon bool) {
 		return s.liveWithoutPod[name], false
 	}
 	at := pod.DeletionTimestamp
-	ignored := at != nil && !s.now.Before(at.Add(rollout.StuckAfter)) && reported.isRecent(s.now) && !reported.Snapshot.GetStopRequested()
+	ignored := at != nil && !s.now.Before(at.Add(rollout.StuckAfter)) && reported.IsRecent(s.now) && !reported.Snapshot.GetStopRequested()
 	leaves := s.nodes[s.nodeOf(name)].Leaving && pod.Spec.NodeName != ""
 	return at != nil && !ignored || s.liveWithoutPod[name], ignored || leaves
 }
@@ -118,17 +118,4 @@ func (s *scope) lastContact(name string) time.Time {
 		return s.seen[name].since // there is no stream to it
 	}
 	return reported.Since
-}
-
-// isReady reports whether a pod is Ready and not terminating.
-func isReady(pod *corev1.Pod) bool {
-	if pod == nil || pod.DeletionTimestamp != nil {
-		return false
-	}
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodReady {
-			return c.Status == corev1.ConditionTrue
-		}
-	}
-	return false
 }

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
@@ -57,7 +58,7 @@ func enqueueWakeup() handler.TypedEventHandler[wakeup, reconcile.Request] {
 // terminating. An operator that has just started has no other sign of which clusters need it first.
 func expediteFailingPrimary() handler.EventHandler {
 	expedite := func(object client.Object, queue requestQueue) {
-		if pod, ok := object.(*corev1.Pod); ok && pod.Labels[naming.LabelRole] == naming.RolePrimary && !isReady(pod) {
+		if pod, ok := object.(*corev1.Pod); ok && pod.Labels[naming.LabelRole] == naming.RolePrimary && !clusterstate.IsReady(pod) {
 			wakeup{types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[naming.LabelCluster]}, priorityUrgent}.addTo(queue)
 		}
 	}
@@ -110,7 +111,7 @@ func (r *Reconciler) route(ctx context.Context, change instances.Change) {
 	switch a := r.triage.get(key); {
 	case change.Progress && now.Before(a.steadyUntil):
 		r.triage.checks.AddAfter(key, a.checkedAt.Add(checkInterval).Sub(now))
-	case a.urgent || r.Instances.Observe(change.Key).isFailing(now):
+	case a.urgent || r.Instances.Observe(change.Key).IsFailing(now):
 		r.triage.wake(ctx, wakeup{key, priorityUrgent})
 	default:
 		r.triage.wake(ctx, wakeup{cluster: key})
@@ -177,7 +178,7 @@ func (r *Reconciler) planReadOnly(ctx context.Context, key types.NamespacedName)
 	}
 	s.now = r.Clock.Now()
 	for name := range s.pods {
-		s.observations[name] = r.Instances.Observe(r.key(s, name))
+		s.observations[name] = r.Instances.Observe(s.state().Key(name))
 	}
 	s.view = buildView(s)
 	s.found.decision, s.found.planned = r.Plan(s.view), true

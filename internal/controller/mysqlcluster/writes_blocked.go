@@ -64,7 +64,7 @@ func missingAcknowledgers(s *scope, primary *wire.Snapshot) []string {
 // cannotAcknowledge is false for a member that only the operator cannot reach.
 func cannotAcknowledge(s *scope, name string, primary *wire.Server) bool {
 	observed := s.observations[name]
-	if !observed.isRecent(s.now) {
+	if !observed.IsRecent(s.now) {
 		ordinal, _ := naming.Ordinal(s.cluster.Name, name)
 		return !slices.Contains(primary.GetDumpAccounts(), naming.AccountReplication(ordinal))
 	}

@@ -1,39 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package clusterstate
 
 import (
 	"fmt"
 	"slices"
-	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// reportingFailure returns the pod failure that stops an instance from reporting. A failing sidecar does not count
-// while the mysql container is running. Otherwise a crash-looping sidecar would be taken as proof that mysqld is down,
-// and the pod could be recreated during a clone.
-func reportingFailure(pod *corev1.Pod) status.Problem {
-	if pod != nil && runsMySQL(pod) {
-		return status.Problem{}
+// IsReady reports whether a pod is Ready and not terminating.
+func IsReady(pod *corev1.Pod) bool {
+	if pod == nil || pod.DeletionTimestamp != nil {
+		return false
 	}
-	return podFailure(pod)
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodReady {
+			return c.Status == corev1.ConditionTrue
+		}
+	}
+	return false
 }
 
-func runsMySQL(pod *corev1.Pod) bool {
+// IsStatusCurrent reports whether the StatefulSet controller has observed the latest template.
+func IsStatusCurrent(set *appsv1.StatefulSet) bool {
+	return set != nil && set.DeletionTimestamp == nil &&
+		set.Status.ObservedGeneration == set.Generation && set.Status.UpdateRevision != ""
+}
+
+// ReportingFailure returns the pod failure that stops an instance from reporting. A failing sidecar does not count
+// while the mysql container is running. Otherwise a crash-looping sidecar would be taken as proof that mysqld is down,
+// and the pod could be recreated during a clone.
+func ReportingFailure(pod *corev1.Pod) status.Problem {
+	if pod != nil && RunsMySQL(pod) {
+		return status.Problem{}
+	}
+	return PodFailure(pod)
+}
+
+// RunsMySQL reports whether the mysql container is running.
+func RunsMySQL(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
 		return c.Name == naming.ContainerMySQL && c.State.Running != nil
 	})
 }
 
-// podFailure returns why a pod cannot start, as reported by the scheduler or the kubelet.
-func podFailure(pod *corev1.Pod) status.Problem {
+// PodFailure returns why a pod cannot start, as reported by the scheduler or the kubelet.
+func PodFailure(pod *corev1.Pod) status.Problem {
 	if pod == nil {
 		return status.Problem{}
 	}
@@ -90,33 +109,6 @@ func describeExit(t *corev1.ContainerStateTerminated) string {
 		text += ": " + t.Message
 	}
 	return text
-}
-
-// outOfMemoryWindow is how long an OOM kill is reported. The instance restarts automatically, but is likely to be
-// killed again.
-const outOfMemoryWindow = time.Hour
-
-// outOfMemory describes a recent OOM kill and its remedy, or returns "". The kernel kills either the whole container,
-// which the kubelet reports, or only mysqld, which the instance reports.
-func outOfMemory(pod *corev1.Pod, reported *wire.Snapshot, now time.Time) string {
-	container, last := naming.ContainerMySQL, time.Time{}
-	if at := reported.GetOutOfMemoryAt(); at != 0 {
-		last = time.Unix(at, 0)
-	}
-	if pod != nil {
-		for _, c := range pod.Status.ContainerStatuses {
-			for _, t := range []*corev1.ContainerStateTerminated{c.State.Terminated, c.LastTerminationState.Terminated} {
-				if t != nil && t.Reason == "OOMKilled" && t.FinishedAt.After(last) {
-					container, last = c.Name, t.FinishedAt.Time
-				}
-			}
-		}
-	}
-	if last.IsZero() || now.Sub(last) >= outOfMemoryWindow {
-		return ""
-	}
-	return fmt.Sprintf("container %s ran out of memory at %s: raise spec.resources.limits.memory or reduce the load",
-		container, last.UTC().Format("15:04 UTC"))
 }
 
 func containerMessage(container, reason, message string) string {

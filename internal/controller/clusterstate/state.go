@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package clusterstate
+
+import (
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/scaling"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// State is one cluster at one time. The maps are keyed by instance name.
+type State struct {
+	Cluster *mysqlv1.MySQLCluster // from the cache; do not modify
+	Now     time.Time
+
+	Set          *appsv1.StatefulSet // of the members; nil if it does not exist
+	Pods         map[string]*corev1.Pod
+	Claims       map[string]*corev1.PersistentVolumeClaim // of the members
+	Observations map[string]Observation
+}
+
+// HAOf returns status.ha, which is zero until it is first stored.
+func HAOf(cluster *mysqlv1.MySQLCluster) mysqlv1.HAStatus {
+	if cluster.Status.HA == nil {
+		return mysqlv1.HAStatus{}
+	}
+	return *cluster.Status.HA
+}
+
+// HA returns the stored HA state.
+func (s *State) HA() mysqlv1.HAStatus { return HAOf(s.Cluster) }
+
+// ChangesPrimary reports whether a failover or switchover is in progress.
+func (s *State) ChangesPrimary() bool { return convert.HAToPlanner(s.HA()).ChangesPrimary() }
+
+// RestoreStep returns the stored step of a restore, or "".
+func (s *State) RestoreStep() mysqlv1.RestoreStep {
+	return ptr.Deref(s.Cluster.Status.Restore, mysqlv1.ClusterRestoreStatus{}).Step
+}
+
+// ScalingState returns the stored progress of a scale-in, volume replacement or hibernation.
+func (s *State) ScalingState() scaling.State { return convert.ScalingToState(s.Cluster.Status.Scaling) }
+
+// InstanceCount returns the number of instances that the cluster has now. It exceeds spec.replicas until a scale-in is
+// complete, and includes hibernated instances.
+func (s *State) InstanceCount() int {
+	return s.ScalingState().Count(int(resources.Replicas(s.Cluster)), s.ExistingInstances())
+}
+
+// ExistingInstances returns the number of instances that the StatefulSet and the status imply.
+func (s *State) ExistingInstances() int {
+	n := resources.Instances(s.Cluster)
+	if s.Set != nil {
+		n = max(n, ptr.Deref(s.Set.Spec.Replicas, 0))
+	}
+	return int(n)
+}
+
+// isRetained reports whether only a PVC that a scale-in has retained is left of an instance. It is not part of the
+// cluster, except for an adoption, which must not overlook any data.
+func (s *State) isRetained(name string) bool {
+	adopts := !s.HA().Bootstrapped && s.RestoreStep() != mysqlv1.RestoreLoading
+	return s.Claims[name].Annotations[naming.AnnotationRetained] != "" && !adopts
+}
+
+// Names returns the instance names by ordinal: the desired instances, and any others that have a PVC or a pod.
+func (s *State) Names() []string {
+	ordinals := map[int]bool{}
+	for i := range s.InstanceCount() {
+		ordinals[i] = true
+	}
+	add := func(instance string) {
+		if n, ok := naming.Ordinal(s.Cluster.Name, instance); ok {
+			ordinals[n] = true
+		}
+	}
+	for name := range s.Pods {
+		add(name)
+	}
+	for name := range s.Claims {
+		if !s.isRetained(name) {
+			add(name)
+		}
+	}
+	list := make([]int, 0, len(ordinals))
+	for n := range ordinals {
+		list = append(list, n)
+	}
+	slices.Sort(list)
+	out := make([]string, 0, len(list))
+	for _, n := range list {
+		out = append(out, naming.Instance(s.Cluster.Name, n))
+	}
+	return out
+}
+
+// Serves reports whether an instance's mysqld responds and has the data of a member of the in-sync set.
+func (s *State) Serves(name string) bool {
+	observed := s.Observations[name]
+	reported := observed.Snapshot
+	if !observed.IsLive(s.Now) || reported.GetState() != wire.State_STATE_RUNNING || reported.GetServer() == nil {
+		return false
+	}
+	for _, m := range s.HA().InSync {
+		if m.Name == name {
+			return m.Incarnation == reported.GetMarker().GetIncarnation()
+		}
+	}
+	return false
+}
+
+// IsStalled reports whether an instance cannot store an order because its disk hangs, or has missed a heartbeat and may
+// have failed together with the primary.
+func (s *State) IsStalled(instance string) bool {
+	reported := s.Observations[instance]
+	return reported.Snapshot.GetHang().GetKind() == wire.HangKind_HANG_KIND_DISK || s.Now.Sub(reported.Received) > HeartbeatTimeout
+}
+
+// Addresses returns the pod IPs by instance, so that a replica can connect to its source without DNS.
+func (s *State) Addresses() map[string]string {
+	out := map[string]string{}
+	for name, pod := range s.Pods {
+		if pod != nil && pod.Status.PodIP != "" {
+			out[name] = pod.Status.PodIP
+		}
+	}
+	return out
+}
+
+// Host returns the DNS name of an instance.
+func (s *State) Host(instance string) string {
+	return naming.InstanceHost(s.Cluster.Namespace, s.Cluster.Name, instance)
+}
+
+// Key identifies an instance among those of all clusters.
+func (s *State) Key(instance string) instances.Key {
+	return instances.Key{Namespace: s.Cluster.Namespace, Cluster: s.Cluster.Name, Instance: instance}
+}
