@@ -19,7 +19,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -133,13 +133,6 @@ func memberChanges(before, after []mysqlv1.MemberStatus) (joined, left []string)
 	return joined, left
 }
 
-const (
-	// shortOrderTimeout is the timeout for an order to an instance that is unlikely to answer, or that has not answered
-	// although another instance has. Without it, each step of a failover would wait for that instance. An instance still
-	// stores an order that arrives after the timeout.
-	shortOrderTimeout = time.Second / 2
-)
-
 // order sends the orders concurrently and returns when all have been answered or have timed out. An instance that does
 // not answer, such as one whose container just exited, must not delay the others.
 func (r *Reconciler) order(ctx context.Context, s *scope) kube.Outcome {
@@ -155,10 +148,10 @@ func (r *Reconciler) order(ctx context.Context, s *scope) kube.Outcome {
 	var group errgroup.Group
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	answered := sync.OnceFunc(func() { time.AfterFunc(shortOrderTimeout, cancel) })
+	answered := sync.OnceFunc(func() { time.AfterFunc(instanceop.ShortOrderTimeout, cancel) })
 	for i, o := range orders {
 		group.Go(func() error {
-			if results[i] = r.send(ctx, s, o.Instance, messages[i]); results[i] == nil {
+			if results[i] = r.actor(s).Send(ctx, o.Instance, messages[i]); results[i] == nil {
 				answered()
 			}
 			return nil
@@ -173,19 +166,6 @@ func (r *Reconciler) order(ctx context.Context, s *scope) kube.Outcome {
 		out = out.Merge(r.recordOrderResult(ctx, s, orders[i], err))
 	}
 	return out
-}
-
-// send sends one order. The timeout is shorter while the primary is changing, because the next reconcile may be able to
-// proceed without this instance. With a long timeout, an order to a primary that has just failed would delay the
-// failover.
-func (r *Reconciler) send(ctx context.Context, s *scope, instance string, message any) error {
-	timeout := clusterstate.HeartbeatTimeout
-	if s.state().IsStalled(instance) || s.changesPrimary() {
-		timeout = shortOrderTimeout
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	return r.Instances.Send(ctx, s.state().Key(instance), message)
 }
 
 // recordOrderResult records the reply to an order. A refusal is not an operator error: the instance has newer

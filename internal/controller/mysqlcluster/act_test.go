@@ -12,6 +12,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
@@ -36,26 +37,26 @@ func (stalledInstance) Send(ctx context.Context, key instances.Key, _ any) error
 func TestFailoverDoesNotWaitForAStalledDisk(t *testing.T) {
 	s := replicaBehind(0, "")
 	s.observations["c-0"].Snapshot.Hang = &wire.Hang{Kind: wire.HangKind_HANG_KIND_DISK}
-	mustNotWait(t, s, shortOrderTimeout)
+	mustNotWait(t, s, instanceop.ShortOrderTimeout)
 }
 
 // When a zone loses power, its instances miss their heartbeats at slightly different times.
 func TestFailoverDoesNotWaitForInstanceThatFailedWithPrimary(t *testing.T) {
 	s := replicaBehind(0, "")
 	s.observations["c-0"] = Observation{Snapshot: s.observations["c-0"].Snapshot, Received: s.now.Add(-planner.FailureThreshold + time.Millisecond)}
-	mustNotWait(t, s, shortOrderTimeout)
+	mustNotWait(t, s, instanceop.ShortOrderTimeout)
 }
 
 // A replica is partitioned just before the primary fails, and the only outstanding order is for that replica.
 func TestElectionDoesNotWaitForNewlyUnreachableInstance(t *testing.T) {
 	s := replicaBehind(0, "")
 	s.cluster.Status.HA = &mysqlv1.HAStatus{Bootstrapped: true, Opened: true, Step: "Elect", Primary: "c-1"}
-	mustNotWait(t, s, shortOrderTimeout)
+	mustNotWait(t, s, instanceop.ShortOrderTimeout)
 }
 
 // A second switchover can start just after the previous primary's container has exited.
 func TestSwitchoverDoesNotWaitForExitedInstance(t *testing.T) {
-	mustNotWait(t, replicaBehind(0, ""), shortOrderTimeout, "c-1")
+	mustNotWait(t, replicaBehind(0, ""), instanceop.ShortOrderTimeout, "c-1")
 }
 
 // The primary fails just after a replica, and the only outstanding order tells the primary about that replica.

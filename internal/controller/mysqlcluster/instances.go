@@ -115,5 +115,10 @@ func (p *Pool) Send(ctx context.Context, key client.Key, order any) error {
 	return err //nolint:wrapcheck // the caller branches on the gRPC code
 }
 
+// ApplySettings asks an instance to change its settings without a restart. It takes at most a second.
+func (p *Pool) ApplySettings(ctx context.Context, key client.Key, request *wire.SettingsRequest) (*wire.SettingsReply, error) {
+	return p.pool.ApplySettings(ctx, key, request)
+}
+
 // Changes implements Instances.
 func (p *Pool) Changes() <-chan client.Change { return p.pool.Changes() }

@@ -5,13 +5,11 @@ package mysqlcluster
 import (
 	"context"
 	"errors"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
+	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -44,38 +42,14 @@ func (r *Reconciler) reconcileLabels(ctx context.Context, s *scope) kube.Outcome
 }
 
 func (r *Reconciler) applyLabels(ctx context.Context, s *scope, name string, labels map[string]string) error {
-	want := corev1ac.Pod(name, s.cluster.Namespace).WithUID(s.pods[name].UID).WithLabels(labels)
-	_, wrote, err := kube.Apply(ctx, r.Client, naming.OwnerRole, podLabels(s.pods[name]), want)
+	wrote, err := r.actor(s).LabelPod(ctx, s.pods[name], labels)
 	if wrote {
 		s.recordLagEvent(name, labels)
 	}
-	if isReplaced(err) {
+	if instanceop.IsReplaced(err) {
 		return apierrors.NewConflict(corev1.Resource("pods"), name, err)
 	}
 	return err
-}
-
-// isReplaced reports whether a write failed because the object was replaced by another with the same name. The API
-// server reports this as a change to the immutable UID.
-func isReplaced(err error) bool {
-	refusal, ok := errors.AsType[*apierrors.StatusError](err)
-	return ok && refusal.ErrStatus.Details != nil &&
-		slices.ContainsFunc(refusal.ErrStatus.Details.Causes, func(c metav1.StatusCause) bool { return c.Field == "metadata.uid" })
-}
-
-// podLabels returns the Pod kind with the UID added to the extracted fields. Without the UID, an apply would try to
-// create a pod that has only labels if this pod has been deleted.
-func podLabels(pod *corev1.Pod) kube.Kind[*corev1.Pod, *corev1ac.PodApplyConfiguration] {
-	kind := kube.Pods()
-	extract := kind.Extract
-	kind.Extract = func(live *corev1.Pod, owner string) (*corev1ac.PodApplyConfiguration, error) {
-		got, err := extract(live, owner)
-		if err != nil {
-			return nil, err
-		}
-		return got.WithUID(pod.UID), nil
-	}
-	return kind
 }
 
 // wantedLabels returns the role and traffic labels for a pod. An instance that is not reporting keeps its labels unless

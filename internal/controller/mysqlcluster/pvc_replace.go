@@ -4,20 +4,14 @@ package mysqlcluster
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/scaling"
 )
 
@@ -51,7 +45,7 @@ func (r *Reconciler) replacePVC(ctx context.Context, s *scope) error {
 	claim, pod := s.claims[name], s.pods[name]
 	switch {
 	case claim == nil:
-		return r.createPVC(ctx, s, name)
+		return r.actor(s).CreatePVC(ctx, name)
 	case claim.DeletionTimestamp == nil:
 		if err := r.deleteHeldPVC(ctx, s, name); err != nil {
 			return err
@@ -67,7 +61,7 @@ func (r *Reconciler) replacePVC(ctx context.Context, s *scope) error {
 			return err
 		}
 	}
-	return r.createPVC(ctx, s, name)
+	return r.actor(s).CreatePVC(ctx, name)
 }
 
 func (r *Reconciler) deleteHeldPVC(ctx context.Context, s *scope, name string) error {
@@ -86,29 +80,4 @@ func (r *Reconciler) deleteRunningPod(ctx context.Context, pod *corev1.Pod) erro
 	}
 	_, err := kube.DeleteExact(ctx, r.Client, pod)
 	return err
-}
-
-// createPVC creates an instance's PVC from the StatefulSet's template and the current storage settings.
-func (r *Reconciler) createPVC(ctx context.Context, s *scope, name string) error {
-	if s.set == nil {
-		return errors.New("create PVC " + naming.PVC(name) + ": the StatefulSet does not exist")
-	}
-	volume := s.state().NewVolume()
-	claim := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: naming.PVC(name), Labels: resources.Labels(s.cluster)},
-		Spec:       claimTemplate(s.set).Spec,
-	}
-	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(volume.Size, resource.BinarySI)}
-	if volume.ClassChanged {
-		claim.Spec.StorageClassName = s.cluster.Spec.Storage.StorageClassName
-	}
-	if volume.Generation != 0 {
-		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, naming.AnnotationStorageGeneration, strconv.FormatInt(volume.Generation, 10))
-	}
-	// A PVC that already exists, without the label or just created by the StatefulSet, is found by the next reconcile.
-	resources.Inherited(s.cluster).SetOn(claim)
-	if err := client.IgnoreAlreadyExists(r.Client.Create(ctx, claim, client.FieldOwner(naming.OwnerCluster))); err != nil {
-		return fmt.Errorf("create PVC %s: %w", claim.Name, err)
-	}
-	return nil
 }

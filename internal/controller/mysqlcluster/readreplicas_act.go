@@ -10,10 +10,10 @@ import (
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -39,8 +39,7 @@ func (r *readReplicas) labelReadReplicas(ctx context.Context, s *readScope, plan
 		if d.Serving {
 			labels[naming.LabelTraffic] = naming.TrafficRO
 		}
-		want := corev1ac.Pod(d.Name, pod.Namespace).WithUID(pod.UID).WithLabels(labels)
-		if _, _, err := kube.Apply(ctx, r.Client, naming.OwnerRole, podLabels(pod), want); !isReplaced(err) {
+		if _, err := r.actor(s.scope).LabelPod(ctx, pod, labels); !instanceop.IsReplaced(err) {
 			failed = errors.Join(failed, err)
 		}
 	}
@@ -55,7 +54,7 @@ func (r *readReplicas) execute(ctx context.Context, s *readScope, d readreplica.
 	}
 	switch d.Action {
 	case readreplica.ActionCreatePVC:
-		return r.createPVC(ctx, s.scope, d.Name)
+		return r.actor(s.scope).CreatePVC(ctx, d.Name)
 	case readreplica.ActionClone, readreplica.ActionFollow, readreplica.ActionUpgrade, readreplica.ActionDiscard:
 		return r.command(ctx, s, d)
 	case readreplica.ActionApply:
@@ -87,9 +86,9 @@ func (r *readReplicas) command(ctx context.Context, s *readScope, d readreplica.
 		if d.From != "" {
 			order.SourceHost, order.SourcePort = s.state().Host(d.From), naming.PortMySQL
 		}
-		return r.send(ctx, s.scope, d.Name, order)
+		return r.actor(s.scope).Send(ctx, d.Name, order)
 	case readreplica.ActionClone:
-		err := r.send(ctx, s.scope, d.Name, &wire.CloneOrder{
+		err := r.actor(s.scope).Send(ctx, d.Name, &wire.CloneOrder{
 			Order: header, Donor: d.From, DonorHost: s.state().Host(d.From), DonorPort: naming.PortMySQL, Reprovision: incarnation,
 		})
 		if err == nil {
@@ -97,7 +96,7 @@ func (r *readReplicas) command(ctx context.Context, s *readScope, d readreplica.
 		}
 		return err
 	}
-	return r.send(ctx, s.scope, d.Name, &wire.VersionOrder{
+	return r.actor(s.scope).Send(ctx, d.Name, &wire.VersionOrder{
 		Order: header, Incarnation: incarnation, Version: reported.GetMysqlVersion(), Discard: d.Action == readreplica.ActionDiscard,
 	})
 }
@@ -106,7 +105,7 @@ func (r *readReplicas) command(ctx context.Context, s *readScope, d readreplica.
 // only partly applied is not mistaken for the previous revision.
 func (r *readReplicas) applyRevision(ctx context.Context, s *readScope, name string) error {
 	mark := func(value string) error {
-		return r.annotatePod(ctx, s.scope, name, func(meta *metav1.ObjectMeta) {
+		return r.actor(s.scope).AnnotatePod(ctx, name, func(meta *metav1.ObjectMeta) {
 			metav1.SetMetaDataAnnotation(meta, naming.AnnotationApplying, value)
 		})
 	}
@@ -115,14 +114,14 @@ func (r *readReplicas) applyRevision(ctx context.Context, s *readScope, name str
 		return mark(s.target.Name)
 	}
 	from, _ := revision.Stored(s.cluster, marks[naming.AnnotationRevision]) // isOnline has found it
-	result, err := r.applyOnline(ctx, s.scope, name, from, s.target)
+	result, err := r.actor(s.scope).ApplyOnline(ctx, name, from, s.target)
 	switch {
 	case err != nil || result.State == rollout.OnlineInProgress:
 		return err
 	case result.State != rollout.OnlineDone:
 		return mark(applyFailed)
 	}
-	err = r.annotatePod(ctx, s.scope, name, func(meta *metav1.ObjectMeta) {
+	err = r.actor(s.scope).AnnotatePod(ctx, name, func(meta *metav1.ObjectMeta) {
 		meta.Annotations[naming.AnnotationRevision] = s.target.Name
 		delete(meta.Annotations, naming.AnnotationApplying)
 	})
@@ -172,7 +171,8 @@ func (r *readReplicas) maintainReadReplicas(ctx context.Context, s *readScope) e
 	for name, claim := range s.readClaims {
 		failed = errors.Join(failed, kube.PatchMetadata(ctx, r.Client, claim, resources.Inherited(s.cluster).SetOn, owner))
 		if expandable && claim.DeletionTimestamp == nil {
-			failed = errors.Join(failed, r.growClaim(ctx, s.scope, claim, s.state().WantedSize(name, claim)))
+			_, err := r.actor(s.scope).GrowPVC(ctx, name, claim)
+			failed = errors.Join(failed, err)
 		}
 	}
 	for _, pod := range s.readPods {

@@ -164,7 +164,7 @@ func (r *readReplicas) isOnline(s *readScope, pod *corev1.Pod) bool {
 	if !known || from.Name == s.target.Name || cmp.Or(pod.Annotations[naming.AnnotationApplying], s.target.Name) != s.target.Name {
 		return false
 	}
-	return !revision.Diff(from, s.target).NeedsRestart() && r.canApplyOnline(s.scope, pod.Name, from, s.target)
+	return !revision.Diff(from, s.target).NeedsRestart() && r.actor(s.scope).CanApplyOnline(pod.Name, from, s.target)
 }
 
 func (s *readScope) readReplicaReport(name string) *readreplica.Report {

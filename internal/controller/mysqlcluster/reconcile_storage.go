@@ -3,11 +3,10 @@
 package mysqlcluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -15,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -33,57 +32,17 @@ func (r *Reconciler) reconcileStorage(ctx context.Context, s *scope) kube.Outcom
 		if claim == nil || claim.DeletionTimestamp != nil || slices.Contains(replaced, name) {
 			continue
 		}
-		if err := r.growClaim(ctx, s, claim, s.state().WantedSize(name, claim)); err != nil {
-			failed = errors.Join(failed, err)
+		growth, err := r.actor(s).GrowPVC(ctx, name, claim)
+		if growth.Progress != "" {
+			s.found.growing = append(s.found.growing, growth.Progress)
 		}
+		failed, s.found.growRefused = errors.Join(failed, err), cmp.Or(growth.Refusal, s.found.growRefused)
 	}
 	out := kube.From(errors.Join(failed, r.createPVCs(ctx, s)))
 	if len(s.found.growing) > 0 {
 		out = out.Merge(kube.Wait(kube.VolumeInterval, mysqlv1.ReasonStorageGrowing))
 	}
 	return out
-}
-
-func (r *Reconciler) growClaim(ctx context.Context, s *scope, claim *corev1.PersistentVolumeClaim, want resource.Quantity) error {
-	asked := claim.Spec.Resources.Requests[corev1.ResourceStorage]
-	capacity, bound := claim.Status.Capacity[corev1.ResourceStorage]
-	switch {
-	case asked.Cmp(want) >= 0:
-		if bound && capacity.Cmp(asked) < 0 {
-			s.found.growing = append(s.found.growing, describeExpansion(claim, capacity, asked))
-		}
-		return nil
-	case claim.Status.Phase != corev1.ClaimBound:
-		return nil // only a bound PVC can be expanded
-	}
-	refusal, err := kube.ExpansionBlocker(ctx, r.Uncached, claim)
-	if err != nil {
-		return err
-	}
-	if refusal != "" {
-		s.found.growRefused = refusal
-		return nil
-	}
-	larger := claim.DeepCopy()
-	larger.Spec.Resources.Requests[corev1.ResourceStorage] = want
-	if err := kube.PatchExact(ctx, r.Client, claim, larger, naming.OwnerCluster); err != nil {
-		return err
-	}
-	s.found.growing = append(s.found.growing, describeExpansion(claim, capacity, want))
-	if want.Cmp(s.cluster.Spec.Storage.Size) > 0 {
-		s.found.events = append(s.found.events, events.VolumeGrows(claim.Name, asked.String(), want.String()))
-	}
-	return nil
-}
-
-func describeExpansion(claim *corev1.PersistentVolumeClaim, from, to resource.Quantity) string {
-	parts := []string{fmt.Sprintf("%s from %s to %s", claim.Name, from.String(), to.String())}
-	for _, c := range claim.Status.Conditions {
-		if c.Status == corev1.ConditionTrue && c.Message != "" {
-			parts = append(parts, "("+c.Message+")")
-		}
-	}
-	return strings.Join(parts, " ")
 }
 
 // createPVCs creates the PVCs of new instances if the StatefulSet would create them with another size or StorageClass.
@@ -102,7 +61,7 @@ func (r *Reconciler) createPVCs(ctx context.Context, s *scope) error {
 		volume, template := s.state().NewVolume(), templateSize(s.set)
 		largest := s.state().LargestVolume()
 		if volume.Generation != 0 || s.found.growRefused == "" && largest.Cmp(template) > 0 {
-			failed = errors.Join(failed, r.createPVC(ctx, s, name))
+			failed = errors.Join(failed, r.actor(s).CreatePVC(ctx, name))
 		}
 	}
 	return failed
@@ -120,15 +79,5 @@ func (s *scope) outdatedVolumes() []string {
 }
 
 func templateSize(set *appsv1.StatefulSet) resource.Quantity {
-	return claimTemplate(set).Spec.Resources.Requests[corev1.ResourceStorage]
-}
-
-// claimTemplate returns a copy of the PVC template for the data volume.
-func claimTemplate(set *appsv1.StatefulSet) *corev1.PersistentVolumeClaim {
-	for i := range set.Spec.VolumeClaimTemplates {
-		if template := &set.Spec.VolumeClaimTemplates[i]; template.Name == naming.VolumeData {
-			return template.DeepCopy()
-		}
-	}
-	return &corev1.PersistentVolumeClaim{}
+	return instanceop.ClaimTemplate(set).Spec.Resources.Requests[corev1.ResourceStorage]
 }

@@ -110,7 +110,7 @@ func (r *Reconciler) updateOnline(ctx context.Context, s *scope, instance string
 	from, to := revisionsOf(s, instance)
 	marks := s.pods[instance].Annotations
 	if from.Name != to.Name {
-		return kube.From(r.annotatePod(ctx, s, instance, func(meta *metav1.ObjectMeta) {
+		return kube.From(r.actor(s).AnnotatePod(ctx, instance, func(meta *metav1.ObjectMeta) {
 			metav1.SetMetaDataAnnotation(meta, naming.AnnotationRevision, to.Name)
 			metav1.SetMetaDataAnnotation(meta, naming.AnnotationApplying, from.Name)
 		})).Merge(kube.Wait(kube.SoonInterval, mysqlv1.ReasonRollingOut))
@@ -118,26 +118,18 @@ func (r *Reconciler) updateOnline(ctx context.Context, s *scope, instance string
 	if previous, found := revision.Stored(s.cluster, marks[naming.AnnotationApplying]); found {
 		from = previous
 	}
-	result, err := r.applyOnline(ctx, s, instance, from, to)
+	result, err := r.actor(s).ApplyOnline(ctx, instance, from, to)
 	switch {
 	case err != nil:
 		return kube.Retry(fmt.Errorf("update %s without a restart: %w", instance, err))
 	case result.State != rollout.OnlineDone:
 		return r.storeProgress(ctx, s, rollout.AfterOnline(s.progress(), result))
 	}
-	err = r.annotatePod(ctx, s, instance, func(meta *metav1.ObjectMeta) { delete(meta.Annotations, naming.AnnotationApplying) })
+	err = r.actor(s).AnnotatePod(ctx, instance, func(meta *metav1.ObjectMeta) { delete(meta.Annotations, naming.AnnotationApplying) })
 	if err == nil {
 		s.found.events = append(s.found.events, events.InstanceUpdated(instance, to.Name))
 	}
 	return kube.From(err)
-}
-
-// +kubebuilder:rbac:groups="",resources=pods,verbs=patch
-
-func (r *Reconciler) annotatePod(ctx context.Context, s *scope, instance string, change func(*metav1.ObjectMeta)) error {
-	after := s.pods[instance].DeepCopy()
-	change(&after.ObjectMeta)
-	return kube.PatchExact(ctx, r.Client, s.pods[instance], after, naming.OwnerCluster)
 }
 
 // requeueUpdate schedules the next look at an unfinished update, because no event marks a deadline or a window.

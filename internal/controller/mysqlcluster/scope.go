@@ -10,6 +10,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -84,6 +85,11 @@ type found struct {
 // state returns the part of the scope that other controllers observe too. Steps replace s.cluster, so do not keep it.
 func (s *scope) state() *clusterstate.State {
 	return &clusterstate.State{Cluster: s.cluster, Now: s.now, Set: s.set, Pods: s.pods, Claims: s.claims, Observations: s.observations}
+}
+
+// actor returns what writes to single instances. Like the state, it must not be kept.
+func (r *Reconciler) actor(s *scope) instanceop.Actor {
+	return instanceop.Actor{Client: r.Client, Uncached: r.Uncached, Instances: r.Instances, State: s.state(), Events: &s.found.events}
 }
 
 // connecting reports whether the first connection attempt to an instance with a role is still in progress. Without this

@@ -37,7 +37,7 @@ func (r *Reconciler) reconcileVersions(ctx context.Context, s *scope) kube.Outco
 		Incarnation: reported.GetMarker().GetIncarnation(), Version: reported.GetMysqlVersion(),
 		Discard: command == upgrade.Discard,
 	}
-	if err := r.send(ctx, s, instance.Name, order); err != nil {
+	if err := r.actor(s).Send(ctx, instance.Name, order); err != nil {
 		logr.FromContextOrDiscard(ctx).Info("Command failed", naming.LogInstance, instance.Name, naming.LogReason, err.Error())
 		return kube.Wait(kube.OrderRetryInterval, mysqlv1.ReasonSeriesRefused)
 	}

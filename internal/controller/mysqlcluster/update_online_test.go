@@ -13,6 +13,7 @@ import (
 	ctrlclient "sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
@@ -68,7 +69,7 @@ func (z *resizing) actAsKubelet() {
 	z.e.must(z.e.api.Status().Update(z.e.t.Context(), z.pod))
 }
 
-// step calls applyOnline once, and checks its result and the GiB that the pod and mysqld are then sized for.
+// step calls ApplyOnline once, and checks its result and the GiB that the pod and mysqld are then sized for.
 func (z *resizing) step(to corev1.ResourceRequirements, want rollout.OnlineState, pod, mysqld int64) {
 	e := z.e
 	e.t.Helper()
@@ -81,7 +82,7 @@ func (z *resizing) step(to corev1.ResourceRequirements, want rollout.OnlineState
 		cluster: cluster, now: e.clock.Now(), pods: map[string]*corev1.Pod{"c-0": z.pod},
 		observations: map[string]Observation{"c-0": {Snapshot: &wire.Snapshot{}, Received: e.clock.Now()}},
 	}
-	got, err := e.r.applyOnline(e.t.Context(), s, "c-0", from, revision.Of(cluster))
+	got, err := e.r.actor(s).ApplyOnline(e.t.Context(), "c-0", from, revision.Of(cluster))
 	e.must(err)
 	e.must(e.api.Get(e.t.Context(), ctrlclient.ObjectKeyFromObject(z.pod), z.pod))
 	if has := resize.Memory(resize.Requested(z.pod)); got.State != want || has != pod<<30 || z.sizedFor != mysqld<<30 {
@@ -117,7 +118,7 @@ func TestResizeThatKubernetesRefusesBecomesARestart(t *testing.T) {
 func TestResizeBecomesARestartBeforeTheDeadline(t *testing.T) {
 	z := newResizing(t)
 	z.step(guaranteed("4Gi"), rollout.OnlineInProgress, 4, 0)
-	z.deadline = z.e.clock.Now().Add(onlineMargin / 2)
+	z.deadline = z.e.clock.Now().Add(instanceop.OnlineMargin / 2)
 	z.step(guaranteed("4Gi"), rollout.OnlineNeedsRestart, 4, 0)
 }
 

@@ -90,7 +90,7 @@ func (r *Reconciler) needsOnlineUpdate(s *scope, i *rollout.Instance, from, to r
 	if from.Name == to.Name {
 		return i.Pod.Applying // an attempt is under way
 	}
-	return !revision.Diff(from, to).NeedsRestart() && r.canApplyOnline(s, i.Name, from, to)
+	return !revision.Diff(from, to).NeedsRestart() && r.actor(s).CanApplyOnline(i.Name, from, to)
 }
 
 func addReportedFacts(reported *wire.Snapshot, i *rollout.Instance) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package instanceop
 
 import (
 	"context"
@@ -10,10 +10,10 @@ import (
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	ctrlclient "sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/keelson-dev/mysql-operator/internal/events"
-	"github.com/keelson-dev/mysql-operator/internal/instance/client"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
@@ -24,65 +24,60 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// onlineMargin is how long before the deadline of an update an unfinished online change gives way to a restart. At the
+// OnlineMargin is how long before the deadline of an update an unfinished online change gives way to a restart. At the
 // deadline it would be rolled back, although a restart can apply it.
-const onlineMargin = 15 * time.Second
+const OnlineMargin = 15 * time.Second
 
 // settingsApplier is implemented by Instances that can change the settings of a running mysqld.
 type settingsApplier interface {
-	ApplySettings(ctx context.Context, key client.Key, request *wire.SettingsRequest) (*wire.SettingsReply, error)
+	ApplySettings(ctx context.Context, key instances.Key, request *wire.SettingsRequest) (*wire.SettingsReply, error)
 }
 
-// ApplySettings asks an instance to change its settings without a restart. It takes at most a second.
-func (p *Pool) ApplySettings(ctx context.Context, key client.Key, request *wire.SettingsRequest) (*wire.SettingsReply, error) {
-	return p.pool.ApplySettings(ctx, key, request)
-}
-
-// canApplyOnline reports whether an instance can move between two revisions without a restart. It is asked only if they
+// CanApplyOnline reports whether an instance can move between two revisions without a restart. It is asked only if they
 // differ in nothing but settings and resources. The instance and Kubernetes may still refuse.
-func (r *Reconciler) canApplyOnline(s *scope, instance string, from, to revision.Revision) bool {
-	_, supported := r.Instances.(settingsApplier)
-	reported, pod := s.observations[instance].Snapshot, s.pods[instance]
+func (a Actor) CanApplyOnline(instance string, from, to revision.Revision) bool {
+	_, supported := a.Instances.(settingsApplier)
+	reported, pod := a.State.Observations[instance].Snapshot, a.State.Pods[instance]
 	release, err := version.ParseMySQL(reported.GetMysqlVersion())
 	if !supported || pod == nil || err != nil || reported.GetState() != wire.State_STATE_RUNNING {
 		return false
 	}
-	merged := func(r revision.Revision) map[string]string {
-		return mycnf.Merge(r.Spec.MySQL.Config, r.Spec.MySQL.MyCnf)
+	merged := func(of revision.Revision) map[string]string {
+		return mycnf.Merge(of.Spec.MySQL.Config, of.Spec.MySQL.MyCnf)
 	}
 	return len(mycnf.RestartKeys(release.Series(), merged(from), merged(to))) == 0 &&
 		(!revision.Diff(from, to).Resources || resize.Possible(pod, from.Spec.Resources, to.Spec.Resources))
 }
 
-// applyOnline converges a running instance to a revision. It is repeated until it reports a result, and must cope with
+// ApplyOnline converges a running instance to a revision. It is repeated until it reports a result, and must cope with
 // an earlier attempt for any revision that was left unfinished.
-func (r *Reconciler) applyOnline(ctx context.Context, s *scope, instance string, from, to revision.Revision) (result rollout.OnlineResult, err error) {
+func (a Actor) ApplyOnline(ctx context.Context, instance string, from, to revision.Revision) (result rollout.OnlineResult, err error) {
 	// An unfinished change may have been replaced by another with the same resources, so from alone does not show whether
 	// the pod has them. The pod is not compared with the spec, because a mutating webhook may have changed it.
-	good, _ := revision.Stored(s.cluster, s.progress().LastGood)
+	good, _ := revision.Stored(a.State.Cluster, a.State.Progress().LastGood)
 	if revision.Diff(from, to).Resources || revision.Diff(good, to).Resources {
-		result, err = r.resizeInstance(ctx, s, instance, to, from.Spec.Resources, good.Spec.Resources)
+		result, err = a.resizeInstance(ctx, instance, to, from.Spec.Resources, good.Spec.Resources)
 	} else {
-		result, err = r.applySettings(ctx, s, instance, to, 0)
+		result, err = a.applySettings(ctx, instance, to, 0)
 	}
-	deadline := s.progress().Deadline
-	if err == nil && result.State == rollout.OnlineInProgress && !deadline.IsZero() && deadline.Sub(s.now) < onlineMargin {
+	deadline := a.State.Progress().Deadline
+	if err == nil && result.State == rollout.OnlineInProgress && !deadline.IsZero() && deadline.Sub(a.State.Now) < OnlineMargin {
 		result = rollout.OnlineResult{State: rollout.OnlineNeedsRestart, Message: "timed out: " + result.Message}
 	}
 	if result.State == rollout.OnlineNeedsRestart {
-		s.found.events = append(s.found.events, events.RestartNeeded(instance, result.Message))
+		a.record(events.RestartNeeded(instance, result.Message))
 	}
 	return result, err
 }
 
 // resizeInstance takes the next step toward the resources and the settings of a revision.
-func (r *Reconciler) resizeInstance(ctx context.Context, s *scope, instance string, to revision.Revision, earlier ...corev1.ResourceRequirements) (rollout.OnlineResult, error) {
-	pod := s.pods[instance]
+func (a Actor) resizeInstance(ctx context.Context, instance string, to revision.Revision, earlier ...corev1.ResourceRequirements) (rollout.OnlineResult, error) {
+	pod := a.State.Pods[instance]
 	target, memory := resize.UpdateTarget(pod, to.Spec.Resources, earlier...)
-	step := resize.Next(pod, target, s.now)
+	step := resize.Next(pod, target, a.State.Now)
 	switch step.Action {
 	case resize.ActionNone:
-		return r.applySettings(ctx, s, instance, to, memory)
+		return a.applySettings(ctx, instance, to, memory)
 	case resize.ActionWait:
 		return rollout.OnlineResult{Message: step.Message}, nil
 	case resize.ActionRestart:
@@ -91,30 +86,30 @@ func (r *Reconciler) resizeInstance(ctx context.Context, s *scope, instance stri
 	}
 	if step.ServerFirst {
 		// Without the dry run, the buffer pool would shrink for a resize that Kubernetes then refuses.
-		result, err := r.resizePod(ctx, pod, target, ctrlclient.DryRunAll)
+		result, err := a.resizePod(ctx, pod, target, client.DryRunAll)
 		if err != nil || result.State != rollout.OnlineInProgress {
 			return result, err
 		}
-		if result, err = r.applySettings(ctx, s, instance, to, memory); err != nil || result.State != rollout.OnlineDone {
+		if result, err = a.applySettings(ctx, instance, to, memory); err != nil || result.State != rollout.OnlineDone {
 			return result, err
 		}
 	}
 	logr.FromContextOrDiscard(ctx).Info("Resizing pod", naming.LogInstance, instance)
-	return r.resizePod(ctx, pod, target)
+	return a.resizePod(ctx, pod, target)
 }
 
 // +kubebuilder:rbac:groups="",resources=pods/resize,verbs=patch
 
 // resizePod asks Kubernetes to change the resources of a pod's mysql container.
-func (r *Reconciler) resizePod(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, options ...ctrlclient.SubResourcePatchOption) (rollout.OnlineResult, error) {
+func (a Actor) resizePod(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, options ...client.SubResourcePatchOption) (rollout.OnlineResult, error) {
 	resized := pod.DeepCopy()
 	for i := range resized.Spec.Containers {
 		if c := &resized.Spec.Containers[i]; c.Name == naming.ContainerMySQL {
 			c.Resources = target
 		}
 	}
-	options = append(options, ctrlclient.FieldOwner(naming.OwnerCluster))
-	err := r.Client.SubResource("resize").Patch(ctx, resized, ctrlclient.StrategicMergeFrom(pod), options...)
+	options = append(options, client.FieldOwner(naming.OwnerCluster))
+	err := a.Client.SubResource("resize").Patch(ctx, resized, client.StrategicMergeFrom(pod), options...)
 	switch {
 	case err == nil:
 		return rollout.OnlineResult{Message: "resizing the pod"}, nil
@@ -125,20 +120,19 @@ func (r *Reconciler) resizePod(ctx context.Context, pod *corev1.Pod, target core
 }
 
 // applySettings sends the settings of a revision to an instance. memory is the size for mysqld, or 0 to keep it.
-func (r *Reconciler) applySettings(ctx context.Context, s *scope, instance string, to revision.Revision, memory int64) (rollout.OnlineResult, error) {
-	applier, supported := r.Instances.(settingsApplier)
+func (a Actor) applySettings(ctx context.Context, instance string, to revision.Revision, memory int64) (rollout.OnlineResult, error) {
+	applier, supported := a.Instances.(settingsApplier)
 	if !supported {
 		return rollout.OnlineResult{State: rollout.OnlineNeedsRestart, Message: "settings cannot be changed online"}, nil
 	}
-	if !s.observations[instance].IsRecent(s.now) {
+	if !a.State.Observations[instance].IsRecent(a.State.Now) {
 		return rollout.OnlineResult{Message: "the instance is unreachable"}, nil // a call would delay a failover
 	}
-	text, err := resources.SettingsFile(to.Apply(s.cluster))
+	text, err := resources.SettingsFile(to.Apply(a.State.Cluster))
 	if err != nil {
 		return rollout.OnlineResult{}, err
 	}
-	key := client.Key{Namespace: s.cluster.Namespace, Cluster: s.cluster.Name, Instance: instance}
-	reply, err := applier.ApplySettings(ctx, key, &wire.SettingsRequest{Settings: string(text), MemoryBytes: memory})
+	reply, err := applier.ApplySettings(ctx, a.State.Key(instance), &wire.SettingsRequest{Settings: string(text), MemoryBytes: memory})
 	if err != nil {
 		return rollout.OnlineResult{}, fmt.Errorf("apply settings: %w", err)
 	}
