@@ -87,7 +87,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 	}
 	if err := errors.Join(addBackupControllers(mgr, reconciler, pool), addRouterController(mgr, reconciler, pool),
 		addAutopilot(mgr, reconciler, pool, auditor), addDiagnosis(mgr, reconciler, pool),
-		addAccountControllers(ctx, mgr, reconciler, pool)); err != nil {
+		addAccountControllers(ctx, mgr, reconciler, pool), addReadReplicaController(mgr, reconciler, options.concurrency)); err != nil {
 		return err
 	}
 

@@ -41,6 +41,14 @@ func (o Observation) IsLive(now time.Time) bool {
 	return o.IsRecent(now) && o.Err == nil
 }
 
+// LastContact returns when the instance last reported or, if it never has, when its stream was started.
+func (o Observation) LastContact() time.Time {
+	if o.Snapshot != nil {
+		return o.Received
+	}
+	return o.Since
+}
+
 // IsFailing reports whether an instance shows a sign that can precede a failover or block commits. One that is being
 // provisioned, or that the operator is still connecting to, does not.
 func (o Observation) IsFailing(now time.Time) bool {

@@ -72,8 +72,5 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 	if err != nil {
 		return fmt.Errorf("build controller mysqlcluster: %w", err)
 	}
-	if err := (&readReplicas{r}).setup(mgr, options); err != nil {
-		return err
-	}
 	return (&standby{r, leader.Of(mgr)}).setup(mgr, options)
 }

@@ -17,6 +17,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
 )
 
@@ -177,5 +178,15 @@ func TestOperatorUpgradeRestartsNothingUntilRequested(t *testing.T) {
 	e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending)
 	if diff := cmp.Diff(before, e.podUIDs()); diff != "" {
 		t.Errorf("the next upgrade restarted pods:\n%s", diff)
+	}
+}
+
+// Without its revision, a read replica that is updated after the members would be restarted for an online change.
+func TestRevisionOfAReadReplicaIsKept(t *testing.T) {
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{naming.AnnotationRevision: "old"}}}
+	s := &scope{cluster: &mysqlv1.MySQLCluster{}, readPods: map[string]*corev1.Pod{"c--read-0": pod}}
+	s.cluster.Status.Rollout = &mysqlv1.RolloutStatus{Revisions: []mysqlv1.RevisionStatus{{Name: "old"}, {Name: "unused"}}}
+	if got := referencedRevisions(s, rollout.Progress{}); len(got) != 2 || got[0].Name != "old" {
+		t.Errorf("revisions = %+v, want the pod's and the spec's", got)
 	}
 }

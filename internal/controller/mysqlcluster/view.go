@@ -111,11 +111,8 @@ func (s *scope) report(name string) planner.Known[planner.Report] {
 // is zero for an instance of which only a PVC is left.
 func (s *scope) lastContact(name string) time.Time {
 	reported := s.observations[name]
-	switch {
-	case reported.Snapshot != nil:
-		return reported.Received
-	case reported.Since.IsZero():
+	if reported.Snapshot == nil && reported.Since.IsZero() {
 		return s.seen[name].since // there is no stream to it
 	}
-	return reported.Since
+	return reported.LastContact()
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package readreplica
 
 import (
 	"cmp"
@@ -22,39 +22,39 @@ import (
 )
 
 // readReplicaView builds the input of internal/readreplica.
-func (r *readReplicas) readReplicaView(s *readScope) readreplica.View {
-	ha := s.ha()
+func (r *Reconciler) readReplicaView(s *scope) readreplica.View {
+	ha := s.HA()
 	view := readreplica.View{
-		Now: s.now, Desired: int(resources.ReadReplicas(s.cluster)),
-		Drain: resources.ReadReplicaDrain(s.cluster), MaxLag: clusterstate.MaxLagOf(s.cluster),
-		KeepErrant: s.cluster.Spec.Replication.ErrantPolicy == mysqlv1.ErrantManual,
+		Now: s.Now, Desired: int(resources.ReadReplicas(s.Cluster)),
+		Drain: resources.ReadReplicaDrain(s.Cluster), MaxLag: clusterstate.MaxLagOf(s.Cluster),
+		KeepErrant: s.Cluster.Spec.Replication.ErrantPolicy == mysqlv1.ErrantManual,
 		Stopped:    s.whyStopped(),
-		Open:       ha.Opened && ha.Step == "" && s.serves(ha.Primary) && s.primaryReport().GetServer().GetOpen(),
-		MemberBusy: ha.Reprovision != nil || s.operations().Has(operation.Update),
+		Open:       ha.Opened && ha.Step == "" && s.Serves(ha.Primary) && s.primaryReport().GetServer().GetOpen(),
+		MemberBusy: ha.Reprovision != nil || operation.Of(s.Cluster, s.Now).Has(operation.Update),
 		Update:     s.readReplicaUpdate(),
 		Primary:    s.asDonor(ha.Primary),
 	}
-	for _, name := range s.names() {
+	for _, name := range s.Names() {
 		s.addMember(&view, name)
 	}
 	for ordinal := range naming.MaxReadReplicas {
-		view.Replicas = append(view.Replicas, r.viewReadReplica(s, naming.ReadReplica(s.cluster.Name, ordinal)))
+		view.Replicas = append(view.Replicas, r.viewReadReplica(s, naming.ReadReplica(s.Cluster.Name, ordinal)))
 	}
 	return view
 }
 
 // addMember adds what a member needs for itself, and what it can offer as a donor.
-func (s *readScope) addMember(view *readreplica.View, name string) {
-	if pod := s.pods[name]; clusterstate.PodFailure(pod).Reason == mysqlv1.ReasonPodUnschedulable {
-		view.MemberNeedsNode = s.cluster.Spec.Placement.RequireSeparateNodes
+func (s *scope) addMember(view *readreplica.View, name string) {
+	if pod := s.Pods[name]; clusterstate.PodFailure(pod).Reason == mysqlv1.ReasonPodUnschedulable {
+		view.MemberNeedsNode = s.Cluster.Spec.Placement.RequireSeparateNodes
 		view.Unschedulable = append(view.Unschedulable, pod.CreationTimestamp.Time)
 	}
-	observed := s.observations[name]
+	observed := s.Observations[name]
 	switch state := observed.Snapshot.GetState(); {
-	case name == s.ha().Primary || !observed.IsLive(s.now):
+	case name == s.HA().Primary || !observed.IsLive(s.Now):
 	case state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING:
 		view.MemberBusy = true
-	case s.serves(name) && s.holdsPurged(name): // after an import with GTID_PURGED, only the primary's clones can replicate
+	case s.Serves(name) && s.holdsPurged(name): // after an import with GTID_PURGED, only the primary's clones can replicate
 		view.Members = append(view.Members, s.asDonor(name))
 	case s.joinsSoon(name):
 		view.Members = append(view.Members, readreplica.Member{Name: name, Version: s.asDonor(name).Version})
@@ -63,54 +63,54 @@ func (s *readScope) addMember(view *readreplica.View, name string) {
 
 // joinsSoon reports whether a member has just started or is joining the in-sync set. It is worth waiting for as a
 // donor, which one that stays out of the set is not.
-func (s *readScope) joinsSoon(name string) bool {
-	reported := s.observations[name].Snapshot
+func (s *scope) joinsSoon(name string) bool {
+	reported := s.Observations[name].Snapshot
 	started := reported.GetState() == wire.State_STATE_RUNNING && clusterstate.Milliseconds(reported.GetServer().GetUpMilliseconds()) < clusterstate.UptimeCap
-	return started || reported.GetState() == wire.State_STATE_STARTING || clusterstate.IsMember(s.ha().Joining, name, nil)
+	return started || reported.GetState() == wire.State_STATE_STARTING || clusterstate.IsMember(s.HA().Joining, name, nil)
 }
 
-func (s *readScope) primaryReport() *wire.Snapshot { return s.observations[s.ha().Primary].Snapshot }
+func (s *scope) primaryReport() *wire.Snapshot { return s.Observations[s.HA().Primary].Snapshot }
 
 // whyStopped names an operation that stops all instances, or returns "".
-func (s *readScope) whyStopped() string {
-	switch step := restoreOf(s.cluster).Step; {
+func (s *scope) whyStopped() string {
+	switch step := s.RestoreStep(); {
 	case step == mysqlv1.RestoreStopping || step == mysqlv1.RestoreLoading:
 		return "the cluster is being restored"
-	case s.scalingState().Stopped():
+	case s.ScalingState().Stopped():
 		return "the cluster is hibernating"
 	}
 	return ""
 }
 
-func (s *readScope) readReplicaUpdate() readreplica.Update {
+func (s *scope) readReplicaUpdate() readreplica.Update {
 	return readreplica.Update{
 		Target: s.target.Name,
-		TemplateReady: s.invalid == nil && s.progress().LastGood != "" && clusterstate.IsStatusCurrent(s.readSet) &&
+		TemplateReady: s.invalid == nil && s.Progress().LastGood != "" && clusterstate.IsStatusCurrent(s.readSet) &&
 			s.readSet.Spec.Template.Annotations[naming.AnnotationRevision] == s.target.Name,
-		MayBegin: s.invalid == nil && s.progress().LastGood != "" && s.state().MembersAreHealthy() &&
-			!s.operations().Ask(operation.ReadReplicaUpdate).Blocks(),
-		MayRestart: s.state().MayRestartReadReplicas(),
-		Timeout:    clusterstate.UpdateStrategy(s.cluster.Spec.UpdateStrategy, s.now).Timeout,
+		MayBegin: s.invalid == nil && s.Progress().LastGood != "" && s.MembersAreHealthy() &&
+			!operation.Of(s.Cluster, s.Now).Ask(operation.ReadReplicaUpdate).Blocks(),
+		MayRestart: s.MayRestartReadReplicas(),
+		Timeout:    clusterstate.UpdateStrategy(s.Cluster.Spec.UpdateStrategy, s.Now).Timeout,
 	}
 }
 
-func (s *readScope) asDonor(name string) readreplica.Member {
-	reported := s.observations[name].Snapshot
+func (s *scope) asDonor(name string) readreplica.Member {
+	reported := s.Observations[name].Snapshot
 	own, _ := version.ParseMySQL(reported.GetMysqlVersion()) // zero if it is unknown
 	return readreplica.Member{Name: name, Version: own, MayDonate: reported.GetReady() && !reported.GetLending() && !reported.GetStopRequested()}
 }
 
 // holdsPurged reports whether an instance has executed everything that the primary has purged from its binlogs.
-func (s *readScope) holdsPurged(name string) bool {
-	own, known := clusterstate.Executed(s.observations[name].Snapshot)
+func (s *scope) holdsPurged(name string) bool {
+	own, known := clusterstate.Executed(s.Observations[name].Snapshot)
 	purged, err := gtid.Parse(s.primaryReport().GetGtid().GetPurged())
 	return known && err == nil && own.Contains(purged)
 }
 
-func (r *readReplicas) viewReadReplica(s *readScope, name string) readreplica.Replica {
-	pod, claim, observed := s.readPods[name], s.readClaims[name], s.observations[name]
+func (r *Reconciler) viewReadReplica(s *scope, name string) readreplica.Replica {
+	pod, claim, observed := s.readPods[name], s.readClaims[name], s.Observations[name]
 	out := readreplica.Replica{
-		Name: name, Stored: storedReadReplica(s.cluster.Status.ReadReplicas, name), Blocker: s.podBlocker(name),
+		Name: name, Stored: storedReadReplica(s.Cluster.Status.ReadReplicas, name), Blocker: s.podBlocker(name),
 		PVC: claim != nil, PVCTerminating: claim != nil && claim.DeletionTimestamp != nil,
 	}
 	if pod == nil {
@@ -127,27 +127,27 @@ func (r *readReplicas) viewReadReplica(s *readScope, name string) readreplica.Re
 			out.Pod.ScheduledAt = c.LastTransitionTime.Time
 		}
 	}
-	if contact := s.lastContact(name); !contact.IsZero() {
-		out.Silence = s.now.Sub(contact)
+	if contact := observed.LastContact(); !contact.IsZero() {
+		out.Silence = s.Now.Sub(contact)
 	}
-	if observed.IsLive(s.now) && clusterstate.IsReportOf(observed.Snapshot, pod) {
+	if observed.IsLive(s.Now) && clusterstate.IsReportOf(observed.Snapshot, pod) {
 		out.Report = s.readReplicaReport(name)
 	}
 	return out
 }
 
 // podBlocker explains why the pod of a read replica may not be created yet, or returns "".
-func (s *readScope) podBlocker(name string) string {
+func (s *scope) podBlocker(name string) string {
 	// The manager of release 0.2.0 rejects the certificate of a read replica. Its pods are those that lack the annotation.
-	outdated := slices.ContainsFunc(s.names(), func(member string) bool {
-		return s.pods[member] != nil && s.pods[member].Annotations[naming.AnnotationServesBackups] == ""
+	outdated := slices.ContainsFunc(s.Names(), func(member string) bool {
+		return s.Pods[member] != nil && s.Pods[member].Annotations[naming.AnnotationServesBackups] == ""
 	})
 	switch {
 	case s.isTaken():
 		return "StatefulSet " + s.readSet.Name + " belongs to another MySQLCluster"
 	case s.invalid != nil:
 		return "the spec is invalid"
-	case !s.ha().Bootstrapped || s.progress().LastGood == "" || s.set == nil:
+	case !s.HA().Bootstrapped || s.Progress().LastGood == "" || s.Set == nil:
 		return "waiting for the primary to start"
 	case outdated:
 		return "pods created by an earlier release cannot serve read replicas; restart them with kubectl mysql restart"
@@ -159,16 +159,16 @@ func (s *readScope) podBlocker(name string) string {
 
 // isOnline reports whether a pod can reach the target revision without a restart. After an attempt that failed or was
 // for another revision, its settings are unknown.
-func (r *readReplicas) isOnline(s *readScope, pod *corev1.Pod) bool {
-	from, known := revision.Stored(s.cluster, pod.Annotations[naming.AnnotationRevision])
+func (r *Reconciler) isOnline(s *scope, pod *corev1.Pod) bool {
+	from, known := revision.Stored(s.Cluster, pod.Annotations[naming.AnnotationRevision])
 	if !known || from.Name == s.target.Name || cmp.Or(pod.Annotations[naming.AnnotationApplying], s.target.Name) != s.target.Name {
 		return false
 	}
-	return !revision.Diff(from, s.target).NeedsRestart() && r.actor(s.scope).CanApplyOnline(pod.Name, from, s.target)
+	return !revision.Diff(from, s.target).NeedsRestart() && r.actor(s).CanApplyOnline(pod.Name, from, s.target)
 }
 
-func (s *readScope) readReplicaReport(name string) *readreplica.Report {
-	ha, reported := s.ha(), s.observations[name].Snapshot
+func (s *scope) readReplicaReport(name string) *readreplica.Report {
+	ha, reported := s.HA(), s.Observations[name].Snapshot
 	marker, state, donor := reported.GetMarker(), reported.GetState(), s.asDonor(name)
 	out := &readreplica.Report{
 		Server: donor.Version, MayDonate: donor.MayDonate && s.holdsPurged(name),

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package readreplica
 
 import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -23,16 +19,6 @@ func TestReadReplicaLagCountsDisconnectedTime(t *testing.T) {
 		if got := readReplicaLag(replica, primary); got != want {
 			t.Errorf("lag behind a primary that has been up for %s = %s, want %s", uptime, got, want)
 		}
-	}
-}
-
-// Without its revision, a read replica that is updated after the members would be restarted for an online change.
-func TestRevisionOfAReadReplicaIsKept(t *testing.T) {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{naming.AnnotationRevision: "old"}}}
-	s := &scope{cluster: &mysqlv1.MySQLCluster{}, readPods: map[string]*corev1.Pod{"c--read-0": pod}}
-	s.cluster.Status.Rollout = &mysqlv1.RolloutStatus{Revisions: []mysqlv1.RevisionStatus{{Name: "old"}, {Name: "unused"}}}
-	if got := referencedRevisions(s, rollout.Progress{}); len(got) != 2 || got[0].Name != "old" {
-		t.Errorf("revisions = %+v, want the pod's and the spec's", got)
 	}
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package readreplica
 
 import (
 	"context"
@@ -28,7 +28,7 @@ import (
 const applyFailed = "failed"
 
 // labelReadReplicas sets the label that the -ro Service selects.
-func (r *readReplicas) labelReadReplicas(ctx context.Context, s *readScope, plan readreplica.Plan) error {
+func (r *Reconciler) labelReadReplicas(ctx context.Context, s *scope, plan readreplica.Plan) error {
 	var failed error
 	for _, d := range plan.Decisions {
 		pod := s.readPods[d.Name]
@@ -39,7 +39,7 @@ func (r *readReplicas) labelReadReplicas(ctx context.Context, s *readScope, plan
 		if d.Serving {
 			labels[naming.LabelTraffic] = naming.TrafficRO
 		}
-		if _, err := r.actor(s.scope).LabelPod(ctx, pod, labels); !instanceop.IsReplaced(err) {
+		if _, err := r.actor(s).LabelPod(ctx, pod, labels); !instanceop.IsReplaced(err) {
 			failed = errors.Join(failed, err)
 		}
 	}
@@ -47,14 +47,14 @@ func (r *readReplicas) labelReadReplicas(ctx context.Context, s *readScope, plan
 }
 
 // execute carries out the action of one decision.
-func (r *readReplicas) execute(ctx context.Context, s *readScope, d readreplica.Decision) error {
+func (r *Reconciler) execute(ctx context.Context, s *scope, d readreplica.Decision) error {
 	if !slices.Contains([]readreplica.Action{readreplica.ActionNone, readreplica.ActionApply}, d.Action) {
 		logr.FromContextOrDiscard(ctx).Info("Acting on a read replica", naming.LogInstance, d.Name, naming.LogKind, d.Action,
 			"from", d.From, naming.LogReason, d.Message)
 	}
 	switch d.Action {
 	case readreplica.ActionCreatePVC:
-		return r.actor(s.scope).CreatePVC(ctx, d.Name)
+		return r.actor(s).CreatePVC(ctx, d.Name)
 	case readreplica.ActionClone, readreplica.ActionFollow, readreplica.ActionUpgrade, readreplica.ActionDiscard:
 		return r.command(ctx, s, d)
 	case readreplica.ActionApply:
@@ -62,7 +62,7 @@ func (r *readReplicas) execute(ctx context.Context, s *readScope, d readreplica.
 	case readreplica.ActionDeletePod:
 		deleted, err := kube.DeleteExact(ctx, r.Client, s.readPods[d.Name])
 		if deleted && d.Revision != s.target.Name {
-			s.found.events = append(s.found.events, events.PodUpdated(d.Name, s.target.Name))
+			s.events = append(s.events, events.PodUpdated(d.Name, s.target.Name))
 		}
 		return err
 	case readreplica.ActionDeletePVC:
@@ -76,36 +76,36 @@ func (r *readReplicas) execute(ctx context.Context, s *readScope, d readreplica.
 }
 
 // command sends a command to the manager of a read replica.
-func (r *readReplicas) command(ctx context.Context, s *readScope, d readreplica.Decision) error {
-	ha, reported := s.ha(), s.observations[d.Name].Snapshot
-	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.state().Addresses()}
+func (r *Reconciler) command(ctx context.Context, s *scope, d readreplica.Decision) error {
+	ha, reported := s.HA(), s.Observations[d.Name].Snapshot
+	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.Addresses()}
 	incarnation := reported.GetMarker().GetIncarnation()
 	switch d.Action { //nolint:exhaustive // the other actions are not commands
 	case readreplica.ActionFollow:
 		order := &wire.RoleOrder{Order: header, Role: wire.Role_ROLE_REPLICA, Source: d.From}
 		if d.From != "" {
-			order.SourceHost, order.SourcePort = s.state().Host(d.From), naming.PortMySQL
+			order.SourceHost, order.SourcePort = s.Host(d.From), naming.PortMySQL
 		}
-		return r.actor(s.scope).Send(ctx, d.Name, order)
+		return r.actor(s).Send(ctx, d.Name, order)
 	case readreplica.ActionClone:
-		err := r.actor(s.scope).Send(ctx, d.Name, &wire.CloneOrder{
-			Order: header, Donor: d.From, DonorHost: s.state().Host(d.From), DonorPort: naming.PortMySQL, Reprovision: incarnation,
+		err := r.actor(s).Send(ctx, d.Name, &wire.CloneOrder{
+			Order: header, Donor: d.From, DonorHost: s.Host(d.From), DonorPort: naming.PortMySQL, Reprovision: incarnation,
 		})
 		if err == nil {
-			s.found.events = append(s.found.events, events.ReadReplicaCloning(d.Name, d.From))
+			s.events = append(s.events, events.ReadReplicaCloning(d.Name, d.From))
 		}
 		return err
 	}
-	return r.actor(s.scope).Send(ctx, d.Name, &wire.VersionOrder{
+	return r.actor(s).Send(ctx, d.Name, &wire.VersionOrder{
 		Order: header, Incarnation: incarnation, Version: reported.GetMysqlVersion(), Discard: d.Action == readreplica.ActionDiscard,
 	})
 }
 
 // applyRevision takes the next step of a change without a restart. The pod is marked first, so that a change that is
 // only partly applied is not mistaken for the previous revision.
-func (r *readReplicas) applyRevision(ctx context.Context, s *readScope, name string) error {
+func (r *Reconciler) applyRevision(ctx context.Context, s *scope, name string) error {
 	mark := func(value string) error {
-		return r.actor(s.scope).AnnotatePod(ctx, name, func(meta *metav1.ObjectMeta) {
+		return r.actor(s).AnnotatePod(ctx, name, func(meta *metav1.ObjectMeta) {
 			metav1.SetMetaDataAnnotation(meta, naming.AnnotationApplying, value)
 		})
 	}
@@ -113,34 +113,33 @@ func (r *readReplicas) applyRevision(ctx context.Context, s *readScope, name str
 	if marks[naming.AnnotationApplying] == "" {
 		return mark(s.target.Name)
 	}
-	from, _ := revision.Stored(s.cluster, marks[naming.AnnotationRevision]) // isOnline has found it
-	result, err := r.actor(s.scope).ApplyOnline(ctx, name, from, s.target)
+	from, _ := revision.Stored(s.Cluster, marks[naming.AnnotationRevision]) // isOnline has found it
+	result, err := r.actor(s).ApplyOnline(ctx, name, from, s.target)
 	switch {
 	case err != nil || result.State == rollout.OnlineInProgress:
 		return err
 	case result.State != rollout.OnlineDone:
 		return mark(applyFailed)
 	}
-	err = r.actor(s.scope).AnnotatePod(ctx, name, func(meta *metav1.ObjectMeta) {
+	err = r.actor(s).AnnotatePod(ctx, name, func(meta *metav1.ObjectMeta) {
 		meta.Annotations[naming.AnnotationRevision] = s.target.Name
 		delete(meta.Annotations, naming.AnnotationApplying)
 	})
 	if err == nil {
-		s.found.events = append(s.found.events, events.InstanceUpdated(name, s.target.Name))
+		s.events = append(s.events, events.InstanceUpdated(name, s.target.Name))
 	}
 	return err
 }
 
 // writeReadReplicaSet writes the StatefulSet and the PodDisruptionBudget, from the first read replica on.
-func (r *readReplicas) writeReadReplicaSet(ctx context.Context, s *readScope, pods int32) error {
+func (r *Reconciler) writeReadReplicaSet(ctx context.Context, s *scope, pods int32) error {
 	if s.readSet == nil && pods == 0 || s.isTaken() || s.readSet != nil && s.readSet.DeletionTimestamp != nil {
 		return nil
 	}
-	in := s.in
-	in.Cluster, in.Replicas = s.target.Apply(s.cluster), &pods
+	in := resources.Input{Cluster: s.target.Apply(s.Cluster), Platform: r.Platform, Replicas: &pods}
 	if in.Platform.AssignsUsers {
 		var err error
-		if in.Platform.AssignsUsers, err = r.Client.NamespaceAssignsUsers(ctx, s.cluster.Namespace); err != nil {
+		if in.Platform.AssignsUsers, err = r.Client.NamespaceAssignsUsers(ctx, s.Cluster.Namespace); err != nil {
 			return err
 		}
 	}
@@ -149,34 +148,34 @@ func (r *readReplicas) writeReadReplicaSet(ctx context.Context, s *readScope, po
 		return err
 	}
 	if s.readSet == nil {
-		resources.InheritInPVCTemplates(s.cluster, want)
+		resources.InheritInPVCTemplates(s.Cluster, want)
 	}
 	var existing []*corev1.PodSpec
-	for _, pod := range s.pods {
+	for _, pod := range s.Pods {
 		existing = append(existing, &pod.Spec)
 	}
 	resources.SecureAddedContainers(want.Spec.Template.Spec, existing)
-	resources.InheritInPodTemplate(s.cluster, want.Spec.Template)
-	_, _, set := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.StatefulSets(), resources.Inherit(s.cluster, want))
-	_, _, budget := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.PodDisruptionBudgets(), resources.ReadReplicaBudget(s.cluster))
+	resources.InheritInPodTemplate(s.Cluster, want.Spec.Template)
+	_, _, set := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.StatefulSets(), resources.Inherit(s.Cluster, want))
+	_, _, budget := kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.PodDisruptionBudgets(), resources.ReadReplicaBudget(s.Cluster))
 	return errors.Join(set, budget)
 }
 
 // maintainReadReplicas expands their volumes and updates spec.inheritedMetadata on their pods and PVCs.
-func (r *readReplicas) maintainReadReplicas(ctx context.Context, s *readScope) error {
+func (r *Reconciler) maintainReadReplicas(ctx context.Context, s *scope) error {
 	var failed error
 	owner := client.FieldOwner(naming.OwnerCluster)
 	// The members' condition reports a refusal. Asking again would read the StorageClass every second.
-	expandable := !hasConditionReason(s.cluster, mysqlv1.ReasonStorageGrowRefused)
+	expandable := !hasConditionReason(s.Cluster, mysqlv1.ReasonStorageGrowRefused)
 	for name, claim := range s.readClaims {
-		failed = errors.Join(failed, kube.PatchMetadata(ctx, r.Client, claim, resources.Inherited(s.cluster).SetOn, owner))
+		failed = errors.Join(failed, kube.PatchMetadata(ctx, r.Client, claim, resources.Inherited(s.Cluster).SetOn, owner))
 		if expandable && claim.DeletionTimestamp == nil {
-			_, err := r.actor(s.scope).GrowPVC(ctx, name, claim)
+			_, err := r.actor(s).GrowPVC(ctx, name, claim)
 			failed = errors.Join(failed, err)
 		}
 	}
 	for _, pod := range s.readPods {
-		failed = errors.Join(failed, kube.PatchMetadata(ctx, r.Client, pod, resources.InheritedByPods(s.cluster).SetOn, owner))
+		failed = errors.Join(failed, kube.PatchMetadata(ctx, r.Client, pod, resources.InheritedByPods(s.Cluster).SetOn, owner))
 	}
 	return failed
 }

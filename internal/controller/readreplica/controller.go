@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package readreplica
 
 import (
 	"context"
@@ -14,13 +14,17 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/events"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -37,27 +41,50 @@ const (
 	maxReadReplicaMessage = 1024
 )
 
-// readReplicas reconciles the read replicas of a cluster. It has its own queue and workers, so that a slow read replica
-// or a slow write cannot delay a failover.
-type readReplicas struct{ *Reconciler }
-
-// readScope holds the state of one reconcile. Its pods and observations include those of the read replicas.
-type readScope struct {
-	*scope
-	readSet *appsv1.StatefulSet // nil if it does not exist
-	tls     *corev1.Secret
-	target  revision.Revision
+// Instances is the operator's connection to the instances of all clusters.
+type Instances interface {
+	instanceop.Sender
+	// Observe returns the instance's latest state. Observation.Snapshot is nil if it has not reported yet.
+	Observe(key instances.Key) clusterstate.Observation
 }
 
-func (r *readReplicas) setup(mgr ctrl.Manager, options Options) error {
+// Reconciler reconciles the read replicas of a cluster. It has its own queue and workers, so that a slow read replica
+// or a slow write cannot delay a failover.
+type Reconciler struct {
+	// Client reads from the cache, and Uncached from the API server.
+	Client    *kube.Client
+	Uncached  client.Reader
+	Instances Instances
+	Platform  resources.Platform
+	Events    *events.Recorder
+	Clock     clock.PassiveClock
+}
+
+// scope holds the state of one reconcile. Its pods and observations include those of the read replicas.
+type scope struct {
+	clusterstate.State
+
+	readSet    *appsv1.StatefulSet // nil if it does not exist
+	readPods   map[string]*corev1.Pod
+	readClaims map[string]*corev1.PersistentVolumeClaim
+	tls        *corev1.Secret
+	target     revision.Revision
+	invalid    error          // validation errors of the spec
+	events     []events.Event // actions taken in this reconcile
+}
+
+func (r *Reconciler) actor(s *scope) instanceop.Actor {
+	return instanceop.Actor{Client: r.Client, Uncached: r.Uncached, Instances: r.Instances, State: &s.State, Events: &s.events}
+}
+
+// SetupWithManager registers the reconciler with the manager. concurrency is the number of clusters that are reconciled
+// at once.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, concurrency int) error {
 	b := ctrl.NewControllerManagedBy(mgr).Named("readreplicas").For(&mysqlv1.MySQLCluster{})
 	for _, kind := range []client.Object{&appsv1.StatefulSet{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{}} {
 		b = b.Watches(kind, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
 	}
-	err := leader.Complete(mgr, b, controller.Options{
-		MaxConcurrentReconciles: options.Concurrency, ReconciliationTimeout: kube.ReconcileTimeout,
-		SkipNameValidation: new(options.SkipNameValidation),
-	}, r)
+	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 	if err != nil {
 		return fmt.Errorf("build controller readreplicas: %w", err)
 	}
@@ -65,12 +92,12 @@ func (r *readReplicas) setup(mgr ctrl.Manager, options Options) error {
 }
 
 // Reconcile reconciles the read replicas of one cluster.
-func (r *readReplicas) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	cluster := &mysqlv1.MySQLCluster{}
 	if err := r.Client.Get(ctx, request.NamespacedName, cluster); err != nil {
 		return kube.From(client.IgnoreNotFound(err)).Result()
 	}
-	s := &readScope{scope: &scope{cluster: cluster, now: r.Clock.Now(), in: resources.Input{Cluster: cluster, Platform: r.Platform}}}
+	s := &scope{State: clusterstate.State{Cluster: cluster, Now: r.Clock.Now()}}
 	if err := r.observeReadReplicas(ctx, s); err != nil {
 		return kube.Retry(err).Result()
 	}
@@ -78,22 +105,22 @@ func (r *readReplicas) Reconcile(ctx context.Context, request ctrl.Request) (ctr
 		return ctrl.Result{}, nil
 	}
 	// Writes wait while the primary changes: they could make its compare-and-swap fail, or delay kube-proxy (ADR 0015).
-	if !s.changesPrimary() || s.whyStopped() != "" {
+	if !s.ChangesPrimary() || s.whyStopped() != "" {
 		// A backoff would also postpone the removal of a lagging read replica from the -ro Service.
 		if err := kube.From(r.converge(ctx, s)).Err(); err != nil {
 			ctrl.LoggerFrom(ctx).Error(err, "Failed to reconcile the read replicas")
 		}
-		r.Events.Publish(s.cluster, s.found.events)
+		r.Events.Publish(s.Cluster, s.events)
 	}
 	return kube.Wait(readReplicaInterval, "").Result()
 }
 
-func (r *readReplicas) observeReadReplicas(ctx context.Context, s *readScope) error {
+func (r *Reconciler) observeReadReplicas(ctx context.Context, s *scope) error {
 	for name, into := range map[string]**appsv1.StatefulSet{
-		naming.StatefulSet(s.cluster.Name): &s.set, naming.ReadReplicaSet(s.cluster.Name): &s.readSet,
+		naming.StatefulSet(s.Cluster.Name): &s.Set, naming.ReadReplicaSet(s.Cluster.Name): &s.readSet,
 	} {
 		set := &appsv1.StatefulSet{}
-		err := r.Client.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: name}, set)
+		err := r.Client.Get(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: name}, set)
 		if client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("get StatefulSet %s: %w", name, err)
 		}
@@ -101,33 +128,37 @@ func (r *readReplicas) observeReadReplicas(ctx context.Context, s *readScope) er
 			*into = set
 		}
 	}
-	if err := errors.Join(r.observePods(ctx, s.scope), r.observeClaims(ctx, s.scope)); err != nil {
+	var err error
+	if s.Pods, s.readPods, err = clusterstate.ListPods(ctx, r.Client, s.Cluster); err != nil {
 		return err
 	}
-	maps.Copy(s.pods, s.readPods)
-	s.observations = map[string]Observation{}
-	for name := range s.pods {
-		s.observations[name] = r.Instances.Observe(s.state().Key(name))
+	if s.Claims, s.readClaims, err = clusterstate.ListClaims(ctx, r.Client, s.Cluster); err != nil {
+		return err
+	}
+	maps.Copy(s.Pods, s.readPods)
+	s.Observations = map[string]clusterstate.Observation{}
+	for name := range s.Pods {
+		s.Observations[name] = r.Instances.Observe(s.Key(name))
 	}
 	s.tls = &corev1.Secret{}
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: naming.SecretTLS(s.cluster.Name)}, s.tls)
+	err = r.Client.Get(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: naming.SecretTLS(s.Cluster.Name)}, s.tls)
 	return client.IgnoreNotFound(err)
 }
 
 // isIdle reports whether there are no read replicas, or they must be left alone.
-func (s *readScope) isIdle() bool {
-	none := resources.ReadReplicas(s.cluster) == 0 && len(s.readPods)+len(s.readClaims)+len(s.cluster.Status.ReadReplicas) == 0
-	deleted := s.cluster.DeletionTimestamp != nil && (s.readSet == nil || s.readSet.DeletionTimestamp != nil)
-	return none || deleted || s.cluster.Annotations[naming.AnnotationPaused] == "true"
+func (s *scope) isIdle() bool {
+	none := resources.ReadReplicas(s.Cluster) == 0 && len(s.readPods)+len(s.readClaims)+len(s.Cluster.Status.ReadReplicas) == 0
+	deleted := s.Cluster.DeletionTimestamp != nil && (s.readSet == nil || s.readSet.DeletionTimestamp != nil)
+	return none || deleted || s.Cluster.Annotations[naming.AnnotationPaused] == "true"
 }
 
 // converge stores the plan and then carries it out. The labels come first, so that a read replica leaves the -ro
 // Service even if the status cannot be written.
-func (r *readReplicas) converge(ctx context.Context, s *readScope) error {
-	s.invalid = validation.Validate(s.cluster).ToAggregate()
+func (r *Reconciler) converge(ctx context.Context, s *scope) error {
+	s.invalid = validation.Validate(s.Cluster).ToAggregate()
 	var known bool
-	if s.target, known = revision.Stored(s.cluster, s.state().ReadReplicaRollout().Target()); !known {
-		s.target = revision.Of(s.cluster)
+	if s.target, known = revision.Stored(s.Cluster, s.ReadReplicaRollout().Target()); !known {
+		s.target = revision.Of(s.Cluster)
 	}
 	plan := readreplica.Next(r.readReplicaView(s))
 	failed := r.labelReadReplicas(ctx, s, plan)
@@ -147,17 +178,17 @@ func (r *readReplicas) converge(ctx context.Context, s *readScope) error {
 
 // storeReadReplicas writes status.readReplicas if the cluster has not changed since it was read. status.rollout and
 // status.scaling are written in the same way, so only one of them can begin to disrupt a pod.
-func (r *readReplicas) storeReadReplicas(ctx context.Context, s *readScope, statuses []mysqlv1.ReadReplicaStatus) error {
+func (r *Reconciler) storeReadReplicas(ctx context.Context, s *scope, statuses []mysqlv1.ReadReplicaStatus) error {
 	for i := range statuses {
 		statuses[i].Message = kube.Truncate(statuses[i].Message, maxReadReplicaMessage)
 	}
-	before := s.cluster.Status.ReadReplicas
+	before := s.Cluster.Status.ReadReplicas
 	if equality.Semantic.DeepEqual(before, statuses) {
 		return nil
 	}
-	updated := s.cluster.DeepCopy()
+	updated := s.Cluster.DeepCopy()
 	updated.Status.ReadReplicas = statuses
-	patch := client.MergeFromWithOptions(s.cluster, client.MergeFromWithOptimisticLock{})
+	patch := client.MergeFromWithOptions(s.Cluster, client.MergeFromWithOptimisticLock{})
 	if err := r.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerReadReplicas)); err != nil {
 		return fmt.Errorf("store status.readReplicas: %w", err)
 	}
@@ -165,9 +196,9 @@ func (r *readReplicas) storeReadReplicas(ctx context.Context, s *readScope, stat
 		switch {
 		case storedReadReplica(before, now.Name).State == now.State:
 		case now.State == mysqlv1.ReadReplicaDiverged:
-			s.found.events = append(s.found.events, events.ReadReplicaDiverged(now.Name, now.Message))
+			s.events = append(s.events, events.ReadReplicaDiverged(now.Name, now.Message))
 		case now.State == mysqlv1.ReadReplicaRemoving:
-			s.found.events = append(s.found.events, events.ReadReplicaRemoved(now.Name))
+			s.events = append(s.events, events.ReadReplicaRemoved(now.Name))
 		}
 	}
 	return nil
@@ -182,8 +213,8 @@ func storedReadReplica(all []mysqlv1.ReadReplicaStatus, name string) mysqlv1.Rea
 
 // isTaken reports whether the name of the read replicas' StatefulSet belongs to another cluster, which may have been
 // created before the API reserved the name.
-func (s *readScope) isTaken() bool {
-	return s.readSet != nil && s.readSet.Labels[naming.LabelCluster] != s.cluster.Name
+func (s *scope) isTaken() bool {
+	return s.readSet != nil && s.readSet.Labels[naming.LabelCluster] != s.Cluster.Name
 }
 
 func hasConditionReason(cluster *mysqlv1.MySQLCluster, reason mysqlv1.Reason) bool {
