@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/certificates"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
@@ -49,7 +50,7 @@ type Reconciler struct {
 	preflights  preflightCache
 	triage      triage
 	rightOfWay  rightOfWay
-	userSecrets userSecrets
+	userSecrets certificates.UserSecrets
 }
 
 // step is one step of a reconcile. Its name is the phase in the logs.
@@ -222,7 +223,7 @@ func (r *Reconciler) decide(ctx context.Context, s *scope) error {
 // writeChildren writes the child objects. If they must not change, it only loads the CA and renews certificates.
 func (r *Reconciler) writeChildren(ctx context.Context, s *scope) kube.Outcome {
 	if !s.mayChange() {
-		return r.loadCA(ctx, s).Merge(r.renewCertificates(ctx, s))
+		return r.loadCA(ctx, s).Merge(certificates.Renew(ctx, r.certificateInput(s), &s.certificates))
 	}
 	if s.ha().Bootstrapped {
 		return r.updateChildren(ctx, s)

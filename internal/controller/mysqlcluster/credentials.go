@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/certificates"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
@@ -36,8 +37,8 @@ type credential struct {
 // get returns the operator's certificate source for a cluster, and a version string that identifies the CA. It issues a
 // new certificate if the CA changed, or if the current one expires soon or is not valid yet. Without the last case, a
 // certificate issued while the clock was ahead would be rejected by every instance after the clock is corrected.
-func (c *credentials) get(name types.NamespacedName, a clusterCA, now time.Time) (pki.Source, string, error) {
-	sum := sha256.Sum256(append(a.ca.CertPEM(), a.bundle...))
+func (c *credentials) get(name types.NamespacedName, a certificates.ClusterCA, now time.Time) (pki.Source, string, error) {
+	sum := sha256.Sum256(append(a.Issuer.CertPEM(), a.Bundle...))
 	version := hex.EncodeToString(sum[:])
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -53,7 +54,7 @@ func (c *credentials) get(name types.NamespacedName, a clusterCA, now time.Time)
 	if have.cert != nil && !pki.NeedsRenewal(have.cert, now) {
 		return &have.store, version, nil
 	}
-	pair, err := a.ca.Issue(pki.ClientRequest(name.Namespace, name.Name, naming.IdentityOperator), now)
+	pair, err := a.Issuer.Issue(pki.ClientRequest(name.Namespace, name.Name, naming.IdentityOperator), now)
 	if err != nil {
 		return nil, "", fmt.Errorf("issue the operator's certificate: %w", err)
 	}
@@ -61,7 +62,7 @@ func (c *credentials) get(name types.NamespacedName, a clusterCA, now time.Time)
 	if err != nil {
 		return nil, "", fmt.Errorf("read the operator's certificate: %w", err)
 	}
-	if err := have.store.Set(pair, a.bundle); err != nil {
+	if err := have.store.Set(pair, a.Bundle); err != nil {
 		return nil, "", fmt.Errorf("use the operator's certificate: %w", err)
 	}
 	have.cert = cert
@@ -77,10 +78,10 @@ func (c *credentials) forget(name types.NamespacedName) {
 // track maintains the stream to an instance. It dials the pod IP, because the DNS name may still resolve to the
 // previous pod.
 func (r *Reconciler) track(s *scope, instance string, pod *corev1.Pod) error {
-	if !s.secrets.clusterCA.isKnown() {
+	if !s.certificates.CA.IsKnown() {
 		return nil
 	}
-	source, version, err := r.credentials.get(client.ObjectKeyFromObject(s.cluster), s.secrets.clusterCA, s.now)
+	source, version, err := r.credentials.get(client.ObjectKeyFromObject(s.cluster), s.certificates.CA, s.now)
 	if err != nil {
 		return err
 	}

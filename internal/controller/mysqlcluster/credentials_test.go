@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/certificates"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
@@ -29,7 +30,7 @@ func TestNewCADoesNotAffectOldStreams(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, _, err := c.get(types.NamespacedName{Namespace: "ns", Name: "c"}, clusterCA{ca: ca, bundle: ca.CertPEM()}, now)
+		s, _, err := c.get(types.NamespacedName{Namespace: "ns", Name: "c"}, certificates.ClusterCA{Issuer: ca, Bundle: ca.CertPEM()}, now)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -55,7 +56,7 @@ func TestCertificateIsReissuedAfterClockCorrection(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, at := range []time.Time{now.Add(8 * time.Hour), now} {
-		s, _, err := c.get(types.NamespacedName{Namespace: "ns", Name: "c"}, clusterCA{ca: ca, bundle: ca.CertPEM()}, at)
+		s, _, err := c.get(types.NamespacedName{Namespace: "ns", Name: "c"}, certificates.ClusterCA{Issuer: ca, Bundle: ca.CertPEM()}, at)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -44,7 +44,7 @@ func (r *Reconciler) ensureInternalSecret(ctx context.Context, s *scope) error {
 // ensureAppSecret maintains the application's Secret. A password that the user provided or changed is kept. The other
 // keys hold the connection details.
 func (r *Reconciler) ensureAppSecret(ctx context.Context, s *scope) error {
-	if !s.secrets.clusterCA.isKnown() {
+	if !s.certificates.CA.IsKnown() {
 		return nil // the certificates step reports this; continuing would remove ca.crt from the Secret
 	}
 	in, err := r.withRestoredApplication(ctx, s)
@@ -52,7 +52,7 @@ func (r *Reconciler) ensureAppSecret(ctx context.Context, s *scope) error {
 		return err
 	}
 	data, err := r.ensureSecret(ctx, s, naming.SecretApp(s.cluster.Name), []string{naming.KeyAppPassword}, func(kept map[string][]byte) *corev1ac.SecretApplyConfiguration {
-		data := resources.AppData(in, kept[naming.KeyAppPassword], slices.Concat(s.secrets.clusterCA.bundle, s.found.serverCertificate.clientCAs))
+		data := resources.AppData(in, kept[naming.KeyAppPassword], slices.Concat(s.certificates.CA.Bundle, s.certificates.Server.ClientCAs))
 		return resources.RetainedSecret(s.in, naming.SecretApp(s.cluster.Name), data)
 	})
 	if n := len(data[naming.KeyAppPassword]); n > naming.MaxPassword {

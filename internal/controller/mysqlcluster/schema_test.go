@@ -159,7 +159,7 @@ func outputsOf(t *testing.T, cluster *mysqlv1.MySQLCluster) map[string]string {
 		"NetworkPolicy":     []any{resources.WantsNetworkPolicies(cluster), built(resources.NetworkPolicy(in))},
 		"PrometheusRule":    resources.PrometheusRule(in).Object,
 		"connection Secret": resources.AppData(in, nil, nil),
-		"certificate":       certificateRequest(s, "c-0", pki.Pair{}).DNSNames,
+		"certificate":       (&Reconciler{}).certificateInput(s).Request("c-0", pki.Pair{}).DNSNames,
 		"planner input":     viewSpec(cluster),
 		"scaling input":     []any{scalingInput.Hibernate, scalingInput.Storage},
 		"update strategy":   clusterstate.UpdateStrategy(cluster.Spec.UpdateStrategy, time.Date(2026, 1, 1, 5, 0, 0, 0, time.UTC)),

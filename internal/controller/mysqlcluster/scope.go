@@ -11,7 +11,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
-	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/certificates"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -46,6 +46,7 @@ type scope struct {
 	readClaims map[string]*corev1.PersistentVolumeClaim
 
 	secrets        secrets
+	certificates   certificates.Result
 	observations   map[string]Observation
 	liveWithoutPod map[string]bool // instances that still report although their pod is deleted
 	view           planner.View
@@ -56,7 +57,6 @@ type scope struct {
 // secrets is the secret material that the steps need.
 type secrets struct {
 	replicationKey []byte
-	clusterCA      clusterCA
 }
 
 // found holds the results of the steps, for the report.
@@ -67,17 +67,14 @@ type found struct {
 	failed        []string       // one message for each step that failed
 	growing       []string       // PVCs that are being expanded
 	growRefused   string         // why the volumes cannot be expanded
-	certificates  status.Problem
-	templateError string // why the API server rejected the StatefulSet
-	deleting      string // what the deletion is waiting for
-	routeErr      error  // why the -rw Service could not be pointed at the primary
-	observed      bool   // the cluster's objects were read
-	planned       bool   // the planner ran, so decision is set
-	connecting    bool   // the reconcile returned early to wait for streams
-	fastPath      bool   // the reconcile skipped everything except HA
-	yielded       bool   // with fastPath: it stopped writing child objects because a cluster became urgent
-
-	serverCertificate serverCertificate
+	templateError string         // why the API server rejected the StatefulSet
+	deleting      string         // what the deletion is waiting for
+	routeErr      error          // why the -rw Service could not be pointed at the primary
+	observed      bool           // the cluster's objects were read
+	planned       bool           // the planner ran, so decision is set
+	connecting    bool           // the reconcile returned early to wait for streams
+	fastPath      bool           // the reconcile skipped everything except HA
+	yielded       bool           // with fastPath: it stopped writing child objects because a cluster became urgent
 
 	refusedPods map[string]string // why the API server refuses the pod, by instance
 }
@@ -97,7 +94,7 @@ func (r *Reconciler) actor(s *scope) instanceop.Actor {
 // attempt is bounded by the client's dial timeout. Without a CA no attempt is made, so there is no wait; otherwise the
 // status would never report the CA problem.
 func (s *scope) connecting() bool {
-	if !s.secrets.clusterCA.isKnown() {
+	if !s.certificates.CA.IsKnown() {
 		return false
 	}
 	for name, reported := range s.observations {

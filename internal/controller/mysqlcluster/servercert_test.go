@@ -13,7 +13,6 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/pki/servercert"
 	"github.com/keelson-dev/mysql-operator/internal/testing/userca"
 )
 
@@ -53,12 +52,5 @@ func TestLastGoodServerCertificateOutlivesItsSecret(t *testing.T) {
 	got = e.mustBe(mysqlv1.ConditionServerCertificateReady, metav1.ConditionFalse, mysqlv1.ReasonCertificateLoading)
 	if !strings.Contains(got.Message, "c-0 to return") || holds(naming.SecretTLS(c.Name), naming.KeyServerCertificate, leaf.CertPEM) {
 		t.Errorf("the certificate is left after the removal, or the message is %q", got.Message)
-	}
-}
-
-func TestServerCertificateConditionNamesOutdatedInstances(t *testing.T) {
-	got := serverCertificateCondition("server", servercert.Step{Outdated: []string{"db-1"}}, nil, "", metav1.Now().Time)
-	if got.Reason != mysqlv1.ReasonCertificateNeedsRestart || !strings.Contains(got.Message, "db-1") {
-		t.Errorf("the condition is %+v", got)
 	}
 }

@@ -46,7 +46,7 @@ func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 		Primary:            f.HA.Primary,
 		Instances:          instanceStatuses(s),
 		MySQL:              mysqlStatus(s),
-		Conditions:         s.withServerCertificate(s.cluster.Status.Conditions),
+		Conditions:         s.certificates.Server.SetCondition(s.cluster.Status.Conditions, s.cluster.Generation, s.now),
 	}
 	if !f.Planned && f.Deleting == "" && s.cluster.Status.Phase != "" {
 		out.Phase = s.cluster.Status.Phase // it summarizes conditions that were left unchanged
@@ -70,7 +70,7 @@ func gatherFacts(s *scope) status.Facts {
 		SeriesMismatch:   seriesMismatch(s),
 		Failed:           s.found.failed,
 		Invalid:          s.invalid,
-		Certificates:     s.found.certificates,
+		Certificates:     s.certificates.Problem,
 		Paused:           s.paused,
 		StatefulSetStale: !clusterstate.IsStatusCurrent(s.set),
 		Deleting:         s.found.deleting,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package certificates
 
 import (
 	"context"
@@ -23,8 +23,11 @@ const (
 	rejectedSecretInterval = 30 * time.Second
 )
 
-// userSecrets remembers the last check of each cluster's Secret, so that a reconcile costs no API request.
-type userSecrets struct{ byCluster sync.Map }
+// UserSecrets remembers the last check of each cluster's Secret, so that a reconcile costs no API request.
+type UserSecrets struct{ byCluster sync.Map }
+
+// Forget drops the last check of a deleted cluster.
+func (u *UserSecrets) Forget(cluster client.ObjectKey) { u.byCluster.Delete(cluster) }
 
 // checkedSecret is the result of one check. Either certificate or problem is set.
 type checkedSecret struct {
@@ -36,20 +39,20 @@ type checkedSecret struct {
 
 // checkUserSecret validates the named Secret. One with the cluster label is in the cache, and a change takes effect at
 // once. Any other is polled, because watching it would take a watch for each cluster, or one on all Secrets.
-func (r *Reconciler) checkUserSecret(ctx context.Context, s *scope, name string) checkedSecret {
-	cluster, key := client.ObjectKeyFromObject(s.cluster), client.ObjectKey{Namespace: s.cluster.Namespace, Name: name}
+func (p *pass) checkUserSecret(ctx context.Context, name string) checkedSecret {
+	cluster, key := client.ObjectKeyFromObject(p.Cluster), client.ObjectKey{Namespace: p.Cluster.Namespace, Name: name}
 	secret := &corev1.Secret{}
-	err := r.Client.Get(ctx, key, secret)
-	version := fmt.Sprint(s.cluster.UID, "/", s.cluster.Generation, "/", name, "/", secret.ResourceVersion)
-	stored, _ := r.userSecrets.byCluster.Load(cluster)
+	err := p.Client.Get(ctx, key, secret)
+	version := fmt.Sprint(p.Cluster.UID, "/", p.Cluster.Generation, "/", name, "/", secret.ResourceVersion)
+	stored, _ := p.UserSecrets.byCluster.Load(cluster)
 	last, _ := stored.(checkedSecret)
-	if last.version == version && s.now.Before(last.until) {
+	if last.version == version && p.Now.Before(last.until) {
 		return last
 	}
 	if err != nil {
-		err = r.Uncached.Get(ctx, key, secret)
+		err = p.Uncached.Get(ctx, key, secret)
 	}
-	out := checkedSecret{version: version, until: s.now.Add(rejectedSecretInterval)}
+	out := checkedSecret{version: version, until: p.Now.Add(rejectedSecretInterval)}
 	switch {
 	case apierrors.IsNotFound(err):
 		out.problem = fmt.Errorf("it does not exist; create it in namespace %s with the keys tls.crt and tls.key", key.Namespace)
@@ -58,15 +61,15 @@ func (r *Reconciler) checkUserSecret(ctx context.Context, s *scope, name string)
 	default:
 		out.certificate, out.problem = servercert.Validate(servercert.Input{
 			Cert: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey], CA: secret.Data[naming.KeyCACert],
-			Names: s.cluster.Spec.TLS.ExtraDNSNames, ClusterCA: s.secrets.clusterCA.bundle, Now: s.now,
+			Names: p.Cluster.Spec.TLS.ExtraDNSNames, ClusterCA: p.out.CA.Bundle, Now: p.Now,
 		})
 	}
 	if out.certificate != nil {
-		out.until = s.now.Add(userSecretInterval)
+		out.until = p.Now.Add(userSecretInterval)
 		if _, expiry := servercert.Describe(out.certificate.PEM); expiry.Add(-servercert.ExpiryMargin).Before(out.until) {
 			out.until = expiry.Add(-servercert.ExpiryMargin)
 		}
 	}
-	r.userSecrets.byCluster.Store(cluster, out)
+	p.UserSecrets.byCluster.Store(cluster, out)
 	return out
 }

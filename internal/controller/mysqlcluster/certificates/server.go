@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package mysqlcluster
+package certificates
 
 import (
 	"bytes"
@@ -26,12 +26,12 @@ import (
 // serverCertificateInterval is how often a change of certificate is checked. Reports of read replicas trigger nothing.
 const serverCertificateInterval = 5 * time.Second
 
-// serverCertificate is the result of planning the certificate from spec.tls.secretRef.
-type serverCertificate struct {
+// Server is the result of planning the certificate from spec.tls.secretRef.
+type Server struct {
 	// condition has no type if there is nothing to report.
 	condition kube.Condition
-	// clientCAs are added to ca.crt in the connection Secret.
-	clientCAs []byte
+	// ClientCAs are added to ca.crt in the connection Secret.
+	ClientCAs []byte
 	planned   bool
 	changing  bool          // the instances have yet to load something
 	recheck   time.Duration // when to read the user's Secret again; 0 for never
@@ -49,20 +49,20 @@ func storedServerState(live *corev1.Secret) servercert.State {
 
 // addServerCertificate adds the keys for spec.tls.secretRef to data, and reports whether they differ from live.
 // A cluster that is paused or has an invalid spec follows renewals in the Secret that it already uses.
-func (r *Reconciler) addServerCertificate(ctx context.Context, s *scope, live *corev1.Secret, data map[string][]byte) (bool, error) {
+func (p *pass) addServerCertificate(ctx context.Context, live *corev1.Secret, data map[string][]byte) (bool, error) {
 	state := storedServerState(live)
 	name := state.Secret
-	if s.mayChange() {
-		name = cmp.Or(s.cluster.Spec.TLS.SecretRef, &mysqlv1.ObjectReference{}).Name
+	if p.MayChange {
+		name = cmp.Or(p.Cluster.Spec.TLS.SecretRef, &mysqlv1.ObjectReference{}).Name
 	}
-	s.found.serverCertificate = serverCertificate{planned: true}
+	p.out.Server = Server{planned: true}
 	if name == "" && len(state.Trusted) == 0 {
 		return false, nil
 	}
-	next := r.planServerCertificate(ctx, s, state, name)
+	next := p.planServerCertificate(ctx, state, name)
 	// The stored CAs stay too, in case the Secret cannot be written and the instances keep the stored certificate.
 	both := servercert.State{Trusted: slices.Concat(state.Trusted, next.Trusted)}
-	s.found.serverCertificate.clientCAs = both.ClientCAs()
+	p.out.Server.ClientCAs = both.ClientCAs()
 	text, err := json.Marshal(next) //nolint:gosec // the field Secret is a name
 	if err != nil {
 		return false, fmt.Errorf("encode the state of the server certificate: %w", err)
@@ -80,39 +80,34 @@ func (r *Reconciler) addServerCertificate(ctx context.Context, s *scope, live *c
 }
 
 // planServerCertificate returns the next state, and records the condition and when to check again.
-func (r *Reconciler) planServerCertificate(ctx context.Context, s *scope, state servercert.State, name string) servercert.State {
+func (p *pass) planServerCertificate(ctx context.Context, state servercert.State, name string) servercert.State {
 	var checked checkedSecret
-	found := &s.found.serverCertificate
+	found := &p.out.Server
 	if name != "" {
-		checked = r.checkUserSecret(ctx, s, name)
-		found.recheck = max(checked.until.Sub(s.now), time.Second)
+		checked = p.checkUserSecret(ctx, name)
+		found.recheck = max(checked.until.Sub(p.Now), time.Second)
 	}
-	instances, refusal := r.certificateReports(s)
+	instances, refusal := p.certificateReports()
 	step, err := servercert.Next(state, servercert.View{
-		Secret: name, Want: checked.certificate, Paused: !s.mayChange(), Instances: instances, Now: s.now,
+		Secret: name, Want: checked.certificate, Paused: !p.MayChange, Instances: instances, Now: p.Now,
 	})
 	if err != nil {
 		step, checked.problem = servercert.Step{State: state, Done: true}, err
 	}
 	found.changing = !step.Done
 	if name != "" || len(step.State.Trusted) > 0 {
-		found.condition = serverCertificateCondition(name, step, checked.problem, refusal, s.now)
+		found.condition = serverCertificateCondition(name, step, checked.problem, refusal, p.Now)
 	}
 	return step.State
 }
 
 // certificateReports returns the reports of all started pods, and one refusal by mysqld if there is any. A pod that
 // starts later mounts the current Secret.
-func (r *Reconciler) certificateReports(s *scope) (instances []servercert.Instance, refusal string) {
-	pods := map[string]*corev1.Pod{}
-	maps.Copy(pods, s.pods)
-	maps.Copy(pods, s.readPods)
-	for _, name := range slices.Sorted(maps.Keys(pods)) {
-		if pods[name].Status.PodIP == "" {
-			continue
-		}
+func (p *pass) certificateReports() (instances []servercert.Instance, refusal string) {
+	started := p.Started()
+	for _, name := range slices.Sorted(maps.Keys(started)) {
 		instance := servercert.Instance{Name: name}
-		if seen := r.Instances.Observe(s.state().Key(name)); seen.IsLive(s.now) && seen.Snapshot.GetManagerId() != "" {
+		if seen := started[name]; seen.IsLive(p.Now) && seen.Snapshot.GetManagerId() != "" {
 			report := seen.Snapshot.GetServerCertificate()
 			instance.Reachable, instance.Outdated = true, report == nil
 			instance.Revision, instance.Fingerprint = report.GetRevision(), report.GetFingerprint()
@@ -160,7 +155,7 @@ func serverCertificateCondition(secret string, step servercert.Step, problem err
 }
 
 // outcome requests the next check.
-func (c serverCertificate) outcome() kube.Outcome {
+func (c Server) outcome() kube.Outcome {
 	switch {
 	case c.changing:
 		return kube.Wait(serverCertificateInterval, mysqlv1.ReasonCertificateLoading)
@@ -171,15 +166,15 @@ func (c serverCertificate) outcome() kube.Outcome {
 	return kube.Done()
 }
 
-// withServerCertificate sets or removes the condition. It leaves it unchanged if the certificates step did not run.
-func (s *scope) withServerCertificate(list []metav1.Condition) []metav1.Condition {
-	switch found := s.found.serverCertificate; {
-	case !found.planned:
+// SetCondition sets or removes the condition. It leaves it unchanged if the certificates were not reconciled.
+func (c Server) SetCondition(list []metav1.Condition, generation int64, now time.Time) []metav1.Condition {
+	switch {
+	case !c.planned:
 		return list
-	case found.condition.Type != "":
-		return kube.SetCondition(list, found.condition, s.cluster.Generation, s.now)
+	case c.condition.Type != "":
+		return kube.SetCondition(list, c.condition, generation, now)
 	}
-	return slices.DeleteFunc(slices.Clone(list), func(c metav1.Condition) bool {
-		return c.Type == string(mysqlv1.ConditionServerCertificateReady)
+	return slices.DeleteFunc(slices.Clone(list), func(have metav1.Condition) bool {
+		return have.Type == string(mysqlv1.ConditionServerCertificateReady)
 	})
 }
