@@ -11,18 +11,17 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
-	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
+	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/operation"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/rollout/resize"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -37,7 +36,6 @@ const (
 )
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=list;watch;patch
-// +kubebuilder:rbac:groups="",resources=pods/resize,verbs=patch
 
 // resizes reports whether the applied values include a size.
 func (s *scope) resizes() bool {
@@ -114,7 +112,7 @@ func (r *Reconciler) convergePod(ctx context.Context, s *scope, i *instance) (ru
 		step = resize.NextWithin(i.pod, target, s.now, blockedWindows*s.policy.Window)
 	}
 	if !i.running() {
-		return r.enlargeStopped(ctx, i.pod, target, step)
+		return r.enlargeStopped(ctx, s, i, target, step)
 	}
 	return r.changeRunning(ctx, s, i, target, step)
 }
@@ -132,80 +130,52 @@ func (r *Reconciler) changeRunning(ctx context.Context, s *scope, i *instance, t
 }
 
 // enlargeStopped raises the size of a pod whose mysqld is down, because too little memory may be the cause.
-func (r *Reconciler) enlargeStopped(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, step resize.Step) (rules.Progress, error) {
+func (r *Reconciler) enlargeStopped(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements, step resize.Step) (rules.Progress, error) {
 	if step.Action == resize.ActionPatch && !step.ServerFirst {
-		return r.resizePod(ctx, pod, target)
+		return r.take(ctx, s, i, target, step)
 	}
 	return rules.Progress{Pending: "mysqld is not running or is unreachable"}, nil
 }
 
-// take performs a step. The limit rises before the buffer pool, and falls after it.
+// take performs a step of a resize.
 func (r *Reconciler) take(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements, step resize.Step) (rules.Progress, error) {
-	switch step.Action {
-	case resize.ActionNone:
-		return r.applySettings(ctx, s, i, target)
-	case resize.ActionWait:
-		return rules.Progress{Pending: step.Message}, nil
-	case resize.ActionRestart:
-		return rules.Progress{Obstacle: step.Message}, nil
-	case resize.ActionPatch:
-	}
-	if step.ServerFirst {
-		// Without the dry run, the buffer pool would shrink for a resize that Kubernetes then refuses.
-		if p, err := r.resizePod(ctx, i.pod, target, client.DryRunAll); err != nil || p.Obstacle != "" {
-			return p, err
-		}
-		if p, err := r.applySettings(ctx, s, i, target); err != nil || p != (rules.Progress{}) {
-			return p, err
-		}
-	}
-	ctrl.LoggerFrom(ctx).Info("Resizing pod", naming.LogInstance, i.pod.Name)
-	return r.resizePod(ctx, i.pod, target)
-}
-
-// resizePod fails with a conflict if the pod has changed, because a rollout may have taken it over.
-func (r *Reconciler) resizePod(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, options ...client.SubResourcePatchOption) (rules.Progress, error) {
-	resized := pod.DeepCopy()
-	for n := range resized.Spec.Containers {
-		if c := &resized.Spec.Containers[n]; c.Name == naming.ContainerMySQL {
-			c.Resources = target
-		}
-	}
-	patch := client.StrategicMergeFrom(pod, client.MergeFromWithOptimisticLock{})
-	err := r.Client.SubResource("resize").Patch(ctx, resized, patch, append(options, client.FieldOwner(naming.OwnerAutopilot))...)
+	result, err := instanceop.Resize{
+		Client: r.Client, Owner: naming.OwnerAutopilot, Pod: i.pod, Target: target,
+		SizeServer: func(ctx context.Context) (rollout.OnlineResult, error) { return r.applySettings(ctx, s, i, target) },
+	}.Take(ctx, step)
 	switch {
-	case err == nil:
-		return rules.Progress{Pending: "resizing the pod"}, nil
-	case apierrors.IsInvalid(err), apierrors.IsForbidden(err), apierrors.IsNotFound(err), apierrors.IsBadRequest(err):
-		return rules.Progress{Obstacle: "Kubernetes refused to resize the pod: " + err.Error()}, nil
+	case err != nil || result.State == rollout.OnlineDone:
+		return rules.Progress{}, err
+	case result.State == rollout.OnlineInProgress:
+		return rules.Progress{Pending: result.Message}, nil
 	}
-	return rules.Progress{}, fmt.Errorf("resize pod: %w", err)
+	return rules.Progress{Obstacle: result.Message}, nil
 }
 
 // applySettings sends the settings of the pod's revision together with the applied ones, and sizes mysqld for target.
-func (r *Reconciler) applySettings(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements) (rules.Progress, error) {
+func (r *Reconciler) applySettings(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements) (rollout.OnlineResult, error) {
 	effective, config := s.goal.Apply(s.cluster), map[string]string{}
 	maps.Copy(config, appliedSettings(s.state))
 	maps.Copy(config, effective.Spec.MySQL.Config)
 	effective.Spec.MySQL.Config = config
 	text, err := resources.SettingsFile(effective)
 	if err != nil {
-		return rules.Progress{}, err
+		return rollout.OnlineResult{}, err
 	}
 	request := &wire.SettingsRequest{Settings: string(text), MemoryBytes: resize.Memory(target) - s.state.Headroom}
 	reply, err := r.Instances.ApplySettings(ctx, i.key, request)
 	if err != nil {
 		// The action's deadline must be able to pass, so this is not an error of the reconcile.
-		return rules.Progress{Pending: "the instance did not answer: " + err.Error()}, nil //nolint:nilerr // see above
+		return rollout.OnlineResult{Message: "the instance did not answer: " + err.Error()}, nil //nolint:nilerr // see above
 	}
 	switch reply.GetState() {
 	case wire.SettingsState_SETTINGS_STATE_APPLIED:
-		return rules.Progress{}, nil
+		return rollout.OnlineResult{State: rollout.OnlineDone}, nil
 	case wire.SettingsState_SETTINGS_STATE_IN_PROGRESS:
-		return rules.Progress{Pending: cmp.Or(reply.GetMessage(), "waiting for mysqld")}, nil
+		return rollout.OnlineResult{Message: cmp.Or(reply.GetMessage(), "waiting for mysqld")}, nil
 	case wire.SettingsState_SETTINGS_STATE_NEEDS_RESTART, wire.SettingsState_SETTINGS_STATE_REFUSED:
 	}
-	return rules.Progress{Obstacle: "the settings cannot be applied without a restart: " + reply.GetMessage()}, nil
+	return rollout.OnlineResult{State: rollout.OnlineNeedsRestart, Message: "the settings cannot be applied without a restart: " + reply.GetMessage()}, nil
 }
 
 // annotate sets a pod's mark, or removes it if it is empty, and updates pod.

@@ -7,10 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
@@ -74,49 +71,12 @@ func (a Actor) ApplyOnline(ctx context.Context, instance string, from, to revisi
 func (a Actor) resizeInstance(ctx context.Context, instance string, to revision.Revision, earlier ...corev1.ResourceRequirements) (rollout.OnlineResult, error) {
 	pod := a.State.Pods[instance]
 	target, memory := resize.UpdateTarget(pod, to.Spec.Resources, earlier...)
-	step := resize.Next(pod, target, a.State.Now)
-	switch step.Action {
-	case resize.ActionNone:
-		return a.applySettings(ctx, instance, to, memory)
-	case resize.ActionWait:
-		return rollout.OnlineResult{Message: step.Message}, nil
-	case resize.ActionRestart:
-		return rollout.OnlineResult{State: rollout.OnlineNeedsRestart, Message: step.Message}, nil
-	case resize.ActionPatch:
-	}
-	if step.ServerFirst {
-		// Without the dry run, the buffer pool would shrink for a resize that Kubernetes then refuses.
-		result, err := a.resizePod(ctx, pod, target, client.DryRunAll)
-		if err != nil || result.State != rollout.OnlineInProgress {
-			return result, err
-		}
-		if result, err = a.applySettings(ctx, instance, to, memory); err != nil || result.State != rollout.OnlineDone {
-			return result, err
-		}
-	}
-	logr.FromContextOrDiscard(ctx).Info("Resizing pod", naming.LogInstance, instance)
-	return a.resizePod(ctx, pod, target)
-}
-
-// +kubebuilder:rbac:groups="",resources=pods/resize,verbs=patch
-
-// resizePod asks Kubernetes to change the resources of a pod's mysql container.
-func (a Actor) resizePod(ctx context.Context, pod *corev1.Pod, target corev1.ResourceRequirements, options ...client.SubResourcePatchOption) (rollout.OnlineResult, error) {
-	resized := pod.DeepCopy()
-	for i := range resized.Spec.Containers {
-		if c := &resized.Spec.Containers[i]; c.Name == naming.ContainerMySQL {
-			c.Resources = target
-		}
-	}
-	options = append(options, client.FieldOwner(naming.OwnerCluster))
-	err := a.Client.SubResource("resize").Patch(ctx, resized, client.StrategicMergeFrom(pod), options...)
-	switch {
-	case err == nil:
-		return rollout.OnlineResult{Message: "resizing the pod"}, nil
-	case apierrors.IsInvalid(err), apierrors.IsForbidden(err), apierrors.IsNotFound(err), apierrors.IsBadRequest(err):
-		return rollout.OnlineResult{State: rollout.OnlineNeedsRestart, Message: "Kubernetes refused to resize the pod: " + err.Error()}, nil
-	}
-	return rollout.OnlineResult{}, fmt.Errorf("resize pod: %w", err)
+	return Resize{
+		Client: a.Client, Owner: naming.OwnerCluster, Pod: pod, Target: target,
+		SizeServer: func(ctx context.Context) (rollout.OnlineResult, error) {
+			return a.applySettings(ctx, instance, to, memory)
+		},
+	}.Take(ctx, resize.Next(pod, target, a.State.Now))
 }
 
 // applySettings sends the settings of a revision to an instance. memory is the size for mysqld, or 0 to keep it.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrlclient "sigs.k8s.io/controller-runtime/pkg/client"
@@ -107,6 +108,17 @@ func TestResizeShrinksTheBufferPoolFirst(t *testing.T) {
 	z.step(guaranteed("1Gi"), rollout.OnlineInProgress, 1, 1)
 	z.actAsKubelet()
 	z.step(guaranteed("1Gi"), rollout.OnlineDone, 1, 1)
+}
+
+// The autopilot may have resized the pod after the rollout read it.
+func TestResizeOfAChangedPodIsAConflict(t *testing.T) {
+	z := newResizing(t)
+	stale := z.pod.DeepCopy()
+	z.step(guaranteed("4Gi"), rollout.OnlineInProgress, 4, 0)
+	change := instanceop.Resize{Client: z.e.api, Owner: naming.OwnerCluster, Pod: stale, Target: guaranteed("3Gi")}
+	if result, err := change.Take(t.Context(), resize.Step{Action: resize.ActionPatch}); !apierrors.IsConflict(err) {
+		t.Errorf("got %+v and %v, want a conflict", result, err)
+	}
 }
 
 func TestResizeThatKubernetesRefusesBecomesARestart(t *testing.T) {
