@@ -11,6 +11,8 @@ import (
 
 	"github.com/go-logr/logr"
 	"k8s.io/utils/clock"
+
+	"github.com/keelson-dev/mysql-operator/internal/backoff"
 )
 
 const (
@@ -88,21 +90,21 @@ func (q *Queue) Run(ctx context.Context) {
 
 // drain returns when the queue is empty or ctx is canceled.
 func (q *Queue) drain(ctx context.Context) {
-	size, delay := maxBatch, firstRetry
+	size, delay := maxBatch, time.Duration(0)
 	for batch := q.head(size); len(batch) > 0 && ctx.Err() == nil; batch = q.head(size) {
 		err := q.send(ctx, batch)
 		switch {
 		case err == nil:
-			delay = firstRetry
+			delay = 0
 		case errors.Is(err, errTooLarge):
 			size = len(batch) / 2
 		case ctx.Err() == nil:
+			delay = backoff.Policy{First: firstRetry, Max: maxRetry}.Next(delay)
 			q.log.Info("Failed to send audit records; retrying", "cause", err.Error(), "after", delay.String())
 			select {
 			case <-q.clock.After(delay):
 			case <-ctx.Done():
 			}
-			delay = min(2*delay, maxRetry)
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/backoff"
 )
 
 // limits are the sizes and timeouts of an S3 store. Tests reduce them.
@@ -55,7 +57,8 @@ func (l limits) retry(ctx context.Context, attempt func() error) error {
 	}
 	budget, cancel := context.WithTimeout(ctx, l.retryFor)
 	defer cancel()
-	for delay := l.firstDelay; err != nil && !isFinal(err); delay = min(2*delay, l.maxDelay) {
+	delays := backoff.Policy{First: l.firstDelay, Max: l.maxDelay}
+	for delay := delays.First; err != nil && !isFinal(err); delay = delays.Next(delay) {
 		pause, stop := context.WithTimeout(budget, delay/2+rand.N(delay/2)) //nolint:gosec // jitter
 		<-pause.Done()
 		stop()

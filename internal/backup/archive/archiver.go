@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/keelson-dev/mysql-operator/internal/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/backup/source"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
@@ -55,7 +56,7 @@ func Run(ctx context.Context, t task.Task, repo *repository.Repository, report *
 		(&historyWatcher{repo: repo, timeline: t.Timeline, writer: t.Writer, status: a.status}).run(ctx)
 	})
 
-	for retry := (backoff{}); ctx.Err() == nil; {
+	for delay := time.Duration(0); ctx.Err() == nil; {
 		limit, began := maxStoreBackoff, time.Now()
 		err := a.setUp(ctx)
 		if err == nil {
@@ -65,9 +66,10 @@ func Run(ctx context.Context, t task.Task, repo *repository.Repository, report *
 			a.status.failed(err)
 		}
 		if time.Since(began) > stableSession {
-			retry = backoff{}
+			delay = 0
 		}
-		sleep(ctx, retry.next(limit))
+		delay = backoff.Policy{First: minBackoff, Max: limit}.Next(delay)
+		sleep(ctx, delay)
 	}
 	if a.client != nil {
 		_ = a.client.Close() // everything has been uploaded or reported
@@ -130,14 +132,6 @@ func (a *archiver) follow(ctx context.Context) (time.Duration, error) {
 	s := &session{client: a.client, primary: connection, writer: a.writer, status: a.status, spool: newSpool(a.writer.dir)}
 	// A dump that keeps failing, for example on a damaged binlog, makes the primary search its files each time.
 	return maxStoreBackoff, s.run(work, ctx.Done(), observation{Primary: primary, at: at})
-}
-
-// backoff doubles a delay. Its zero value starts at minBackoff.
-type backoff struct{ delay time.Duration }
-
-func (b *backoff) next(limit time.Duration) time.Duration {
-	b.delay = min(max(2*b.delay, minBackoff), limit)
-	return b.delay
 }
 
 // sleep reports whether the duration passed before ctx ended.

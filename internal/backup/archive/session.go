@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/backup/source"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
@@ -127,7 +128,7 @@ func (s *session) poll(ctx context.Context, out chan observation, stop, dumpEnde
 // attempt, so that the spool is kept.
 func (s *session) uploadEach(ctx context.Context, observations <-chan observation) (observation, error) {
 	var last observation
-	var retry backoff
+	var delay time.Duration
 	var notBefore time.Time
 	for last = range observations {
 		if s.status.runLost() {
@@ -142,11 +143,12 @@ func (s *session) uploadEach(ctx context.Context, observations <-chan observatio
 			return last, err
 		case err != nil:
 			s.status.failed(err)
-			notBefore = time.Now().Add(retry.next(maxStoreBackoff))
+			delay = backoff.Policy{First: minBackoff, Max: maxStoreBackoff}.Next(delay)
+			notBefore = time.Now().Add(delay)
 		case s.waitsForPurged(last.Purged):
 			return last, fmt.Errorf("the transactions %s are not in the binlogs of %s", s.purged, last.Instance.Name)
 		default:
-			retry = backoff{}
+			delay = 0
 		}
 	}
 	return last, nil

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -19,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
+	"github.com/keelson-dev/mysql-operator/internal/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -42,14 +44,15 @@ var _ manager.Runnable = (*Writer)(nil)
 // Start applies the objects now and then periodically, because the Prometheus operator may be installed later. Failures
 // are retried with backoff and do not stop the operator.
 func (w *Writer) Start(ctx context.Context) error {
-	retry := kube.IntegrationsInterval
+	var retry time.Duration
 	for {
 		pause := kube.FeatureInterval
 		if err := w.Write(ctx); err != nil && ctx.Err() == nil {
 			logr.FromContextOrDiscard(ctx).Error(err, "Failed to apply the operator's NetworkPolicies and monitoring objects")
-			pause, retry = retry, min(2*retry, kube.FeatureInterval)
+			retry = backoff.Policy{First: kube.IntegrationsInterval, Max: kube.FeatureInterval}.Next(retry)
+			pause = retry
 		} else {
-			retry = kube.IntegrationsInterval
+			retry = 0
 		}
 		timer := w.Clock.NewTimer(kube.Jitter(pause))
 		select {

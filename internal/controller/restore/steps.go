@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -136,7 +137,7 @@ func (t transition) jobFailed() {
 	cause := cmp.Or(t.Job.Status.Error, "the restore Job ended unexpectedly")
 	r.Attempts++
 	r.Source, r.Progress = "", nil
-	delay := min(firstRetry<<min(r.Attempts-1, 10), longestWait)
+	delay := backoff.Policy{First: firstRetry, Max: longestWait}.After(int(r.Attempts))
 	hopeless := t.Job.Status.Permanent || r.Attempts > maxRetries
 	switch {
 	case r.Step == mysqlv1.RestoreLoading:
