@@ -190,6 +190,3 @@ func ignoreDone(err error) error {
 func quote(text string) string {
 	return "'" + strings.NewReplacer(`\`, `\\`, `'`, `''`, "\x00", `\0`, "\n", `\n`, "\r", `\r`).Replace(text) + "'"
 }
-
-// quoteName returns an identifier.
-func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }

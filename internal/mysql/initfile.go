@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 // Accounts are the accounts on every server of a cluster, with their passwords from the Secrets.
@@ -85,7 +87,7 @@ func memberAccounts(names []string) []string {
 func (f InitialData) application() []string {
 	var out []string
 	if f.Database != "" {
-		out = append(out, fmt.Sprintf(`CREATE DATABASE IF NOT EXISTS %s`, quoteName(f.Database)))
+		out = append(out, fmt.Sprintf(`CREATE DATABASE IF NOT EXISTS %s`, identifier.Quote(f.Database)))
 	}
 	if f.Owner == "" {
 		return out
@@ -95,7 +97,7 @@ func (f InitialData) application() []string {
 	if f.Database != "" {
 		// In a GRANT, _ and % in a database name are wildcards.
 		pattern := strings.NewReplacer(`_`, `\_`, `%`, `\%`).Replace(f.Database)
-		out = append(out, fmt.Sprintf(`GRANT ALL ON %s.* TO %s`, quoteName(pattern), owner))
+		out = append(out, fmt.Sprintf(`GRANT ALL ON %s.* TO %s`, identifier.Quote(pattern), owner))
 	}
 	return out
 }

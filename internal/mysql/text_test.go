@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 func TestQuote(t *testing.T) {
@@ -17,8 +18,8 @@ func TestQuote(t *testing.T) {
 			t.Errorf("quote(%q) = %s, want %s", text, got, want)
 		}
 	}
-	if got := quoteName("a`b"); got != "`a``b`" {
-		t.Errorf("quoteName() = %s", got)
+	if got := identifier.Quote("a`b"); got != "`a``b`" {
+		t.Errorf("identifier.Quote() = %s", got)
 	}
 }
 

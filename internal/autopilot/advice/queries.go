@@ -7,13 +7,14 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 func subjectOf(q signals.Query) string {
 	if q.Schema == "" {
 		return q.Digest
 	}
-	return q.Digest + " in " + quote(q.Schema)
+	return q.Digest + " in " + identifier.Quote(q.Schema)
 }
 
 func slowerQueries(reports []signals.Report) (found []recommendation) {

@@ -9,6 +9,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 // The functions in this file take only reports that have a Schema.
@@ -16,13 +17,13 @@ import (
 func redundantIndexes(reports []signals.Report) (found []recommendation) {
 	for _, r := range reports {
 		for _, x := range r.Schema.Redundant {
-			table := quote(x.Schema, x.Table)
+			table := identifier.Quote(x.Schema, x.Table)
 			found = append(found, recommendation{
-				Job: mysqlv1.JobAdvice, Subject: quote(x.Schema, x.Table, x.Name),
+				Job: mysqlv1.JobAdvice, Subject: identifier.Quote(x.Schema, x.Table, x.Name),
 				Message: fmt.Sprintf("Index %s of %s is redundant, and slows down writes. Drop it unless an index hint names it",
-					quote(x.Name), table),
-				Evidence: fmt.Sprintf("Index %s starts with the same columns", quote(x.CoveredBy)),
-				SQL:      fmt.Sprintf("ALTER TABLE %s DROP INDEX %s;", table, quote(x.Name)),
+					identifier.Quote(x.Name), table),
+				Evidence: fmt.Sprintf("Index %s starts with the same columns", identifier.Quote(x.CoveredBy)),
+				SQL:      fmt.Sprintf("ALTER TABLE %s DROP INDEX %s;", table, identifier.Quote(x.Name)),
 			})
 		}
 	}
@@ -35,13 +36,13 @@ func unusedIndexes(reports []signals.Report) (found []recommendation) {
 		if slices.ContainsFunc(reports, func(r signals.Report) bool { return !slices.Contains(r.Schema.Unused, x) }) {
 			continue
 		}
-		table := quote(x.Schema, x.Table)
+		table := identifier.Quote(x.Schema, x.Table)
 		found = append(found, recommendation{
-			Job: mysqlv1.JobAdvice, Subject: quote(x.Schema, x.Table, x.Name),
+			Job: mysqlv1.JobAdvice, Subject: identifier.Quote(x.Schema, x.Table, x.Name),
 			Message: fmt.Sprintf("Index %s of %s is unused, and slows down writes. Make it invisible, and drop it if no query "+
-				"becomes slower", quote(x.Name), table),
+				"becomes slower", identifier.Quote(x.Name), table),
 			Evidence: "No instance has read it in 30 days of uptime",
-			SQL:      fmt.Sprintf("ALTER TABLE %s ALTER INDEX %s INVISIBLE;", table, quote(x.Name)),
+			SQL:      fmt.Sprintf("ALTER TABLE %s ALTER INDEX %s INVISIBLE;", table, identifier.Quote(x.Name)),
 		})
 	}
 	return found
@@ -57,10 +58,10 @@ func autoIncrements(reports []signals.Report) (found []recommendation) {
 }
 
 func autoIncrement(c signals.AutoIncrement) recommendation {
-	table := quote(c.Schema, c.Table)
+	table := identifier.Quote(c.Schema, c.Table)
 	r := recommendation{
-		Job: mysqlv1.JobAdvice, Subject: quote(c.Schema, c.Table, c.Column),
-		Message:  fmt.Sprintf("Column %s of %s is running out of AUTO_INCREMENT values, after which inserts fail. ", quote(c.Column), table),
+		Job: mysqlv1.JobAdvice, Subject: identifier.Quote(c.Schema, c.Table, c.Column),
+		Message:  fmt.Sprintf("Column %s of %s is running out of AUTO_INCREMENT values, after which inserts fail. ", identifier.Quote(c.Column), table),
 		Evidence: fmt.Sprintf("It has used %d%% of the range of %s", c.Percent, strings.ToUpper(c.Type)),
 	}
 	wider := "BIGINT"
@@ -73,6 +74,6 @@ func autoIncrement(c signals.AutoIncrement) recommendation {
 	}
 	r.Message += "Widen it and the columns that refer to it. The statement copies the table and blocks writes to it " +
 		"meanwhile; add any COMMENT or INVISIBLE attribute that the column has"
-	r.SQL = fmt.Sprintf("ALTER TABLE %s MODIFY %s %s NOT NULL AUTO_INCREMENT;", table, quote(c.Column), wider)
+	r.SQL = fmt.Sprintf("ALTER TABLE %s MODIFY %s %s NOT NULL AUTO_INCREMENT;", table, identifier.Quote(c.Column), wider)
 	return r
 }

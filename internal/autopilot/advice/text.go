@@ -3,7 +3,6 @@
 package advice
 
 import (
-	"strings"
 	"time"
 	"unicode"
 	"unicode/utf8"
@@ -37,15 +36,6 @@ func printable(text string, length int) string {
 		}
 	}
 	return string(runes)
-}
-
-// quote returns a qualified MySQL identifier.
-func quote(parts ...string) string {
-	quoted := make([]string, 0, len(parts))
-	for _, p := range parts {
-		quoted = append(quoted, "`"+strings.ReplaceAll(p, "`", "``")+"`")
-	}
-	return strings.Join(quoted, ".")
 }
 
 // rounded keeps about three digits of a duration.

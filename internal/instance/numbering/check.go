@@ -7,9 +7,10 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"strings"
 
 	driver "github.com/go-sql-driver/mysql"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 // checks has a row for each table that was compared. It is replicated, so a new primary knows which checks are left.
@@ -30,9 +31,7 @@ func isMissing(err error) bool {
 	return ok && (e.Number == erNoSuchTable || e.Number == erBadDatabase)
 }
 
-func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
-
-func (t table) quoted() string { return quoteName(t.Schema) + "." + quoteName(t.Name) }
+func (t table) quoted() string { return identifier.Quote(t.Schema) + "." + identifier.Quote(t.Name) }
 
 // isSettled reports whether a table is empty, had a primary key, or has been compared. It fails if the table does not
 // exist.

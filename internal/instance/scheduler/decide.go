@@ -2,6 +2,10 @@
 
 package scheduler
 
+import (
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+)
+
 // Values of information_schema.EVENTS.STATUS. The third one is SLAVESIDE_DISABLED or REPLICA_SIDE_DISABLED, depending
 // on the MySQL version.
 const (
@@ -12,7 +16,9 @@ const (
 // eventID names an event.
 type eventID struct{ schema, name string }
 
-func (id eventID) String() string { return quoteName(id.schema) + "." + quoteName(id.name) }
+func (id eventID) String() string {
+	return identifier.Quote(id.schema) + "." + identifier.Quote(id.name)
+}
 
 // event is an event on this server.
 type event struct {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -112,9 +113,9 @@ func (s session) alter(ctx context.Context, e event, action string) (err error) 
 	if at < 0 {
 		return fmt.Errorf("alter event %s: its definer %q has no host", e.eventID, e.definer)
 	}
-	statement := "ALTER DEFINER = " + quoteName(e.definer[:at]) + "@" + quoteName(e.definer[at+1:]) + " EVENT " + e.String() + " " + action
+	statement := "ALTER DEFINER = " + identifier.Quote(e.definer[:at]) + "@" + identifier.Quote(e.definer[at+1:]) + " EVENT " + e.String() + " " + action
 	var encoded []byte
-	if err := s.QueryRowContext(ctx, `SELECT CAST(CONVERT(? USING `+quoteName(e.characterSet)+`) AS BINARY)`, statement).Scan(&encoded); err != nil {
+	if err := s.QueryRowContext(ctx, `SELECT CAST(CONVERT(? USING `+identifier.Quote(e.characterSet)+`) AS BINARY)`, statement).Scan(&encoded); err != nil {
 		return fmt.Errorf("alter event %s: %w", e.eventID, err)
 	}
 	if strings.Count(string(encoded), "?") != strings.Count(statement, "?") { // the character set lacks a character of a name
@@ -142,5 +143,3 @@ func (s session) setScheduler(ctx context.Context, value string) error {
 	}
 	return nil
 }
-
-func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
