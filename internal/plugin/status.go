@@ -14,7 +14,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
-	"github.com/keelson-dev/mysql-operator/internal/operation"
+	operations "github.com/keelson-dev/mysql-operator/internal/operation"
 )
 
 func statusCommand(open opener) *cobra.Command {
@@ -66,7 +66,7 @@ func summary(c *mysqlv1.MySQLCluster) string {
 // waitingRows returns a line for each change of the spec that waits for another operation.
 func waitingRows(c *mysqlv1.MySQLCluster) [][]string {
 	var rows [][]string
-	running := operation.Of(c, time.Now())
+	running := operations.Of(c, time.Now())
 	for _, request := range running.Requested(c) {
 		if answer := running.Ask(request); answer.Blocks() {
 			rows = append(rows, []string{string(request) + ":", answer.Message})
