@@ -23,8 +23,25 @@ const (
 
 // The linters limit files and functions but not types, so Manager could otherwise absorb every new feature.
 func TestManagerSizeIsCapped(t *testing.T) {
-	structs, methods := map[string]*ast.StructType{}, map[string]int{}
-	for _, name := range files(t, ":(glob)internal/instance/*.go") {
+	structs, methods := declaredTypes(t, "internal/instance")
+	if structs["Manager"] == nil {
+		t.Fatal("internal/instance has no struct Manager")
+	}
+	const advice = "put new features in their own package; see internal/instance/component"
+	gotFields, gotMethods := typeSize("Manager", structs, methods)
+	if gotFields > maxManagerFields {
+		t.Errorf("instance.Manager has %d fields, at most %d are allowed: %s", gotFields, maxManagerFields, advice)
+	}
+	if gotMethods > maxManagerMethods {
+		t.Errorf("instance.Manager has %d methods, at most %d are allowed: %s", gotMethods, maxManagerMethods, advice)
+	}
+}
+
+// declaredTypes returns the structs of one package, and the number of methods of each type, without its tests.
+func declaredTypes(t *testing.T, dir string) (structs map[string]*ast.StructType, methods map[string]int) {
+	t.Helper()
+	structs, methods = map[string]*ast.StructType{}, map[string]int{}
+	for _, name := range files(t, ":(glob)"+dir+"/*.go") {
 		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}
@@ -42,17 +59,7 @@ func TestManagerSizeIsCapped(t *testing.T) {
 			return true
 		})
 	}
-	if structs["Manager"] == nil {
-		t.Fatal("internal/instance has no struct Manager")
-	}
-	const advice = "put new features in their own package; see internal/instance/component"
-	gotFields, gotMethods := typeSize("Manager", structs, methods)
-	if gotFields > maxManagerFields {
-		t.Errorf("instance.Manager has %d fields, at most %d are allowed: %s", gotFields, maxManagerFields, advice)
-	}
-	if gotMethods > maxManagerMethods {
-		t.Errorf("instance.Manager has %d methods, at most %d are allowed: %s", gotMethods, maxManagerMethods, advice)
-	}
+	return structs, methods
 }
 
 // typeSize counts the fields and methods of a struct, including those promoted from embedded structs of its package.
