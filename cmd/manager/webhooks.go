@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"k8s.io/utils/clock"
@@ -12,7 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/keelson-dev/mysql-operator/internal/audit"
+	"github.com/keelson-dev/mysql-operator/internal/controller/accesspolicy"
 	"github.com/keelson-dev/mysql-operator/internal/controller/webhookcerts"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 	webhookv1 "github.com/keelson-dev/mysql-operator/internal/webhook/v1"
 )
@@ -53,12 +56,21 @@ func addWebhooks(ctx context.Context, mgr ctrl.Manager, options *operatorOptions
 	if err := webhookv1.SetupBackupKinds(mgr, clock.RealClock{}); err != nil {
 		return err
 	}
-	if err := webhookv1.SetupAccountKinds(mgr); err != nil {
+	if err := errors.Join(webhookv1.SetupAccountKinds(mgr), webhookv1.SetupAccess(mgr)); err != nil {
 		return err
 	}
 	webhookv1.SetupAudit(mgr, auditor)
 	if err := mgr.AddReadyzCheck("webhooks", mgr.GetWebhookServer().StartedChecker()); err != nil {
 		return fmt.Errorf("add readiness check of webhooks: %w", err)
+	}
+
+	return nil
+}
+
+// addAccessPolicy does not depend on servesWebhooks, because the policy matters most without them.
+func addAccessPolicy(mgr ctrl.Manager, uncached client.Client) error {
+	if err := mgr.Add(leader.Of(mgr).Runnable(&accesspolicy.Writer{Client: uncached, Clock: clock.RealClock{}})); err != nil {
+		return fmt.Errorf("add the admission policy: %w", err)
 	}
 
 	return nil

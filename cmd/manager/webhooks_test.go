@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -114,6 +115,12 @@ func installOperator(t *testing.T, admin client.Client) (int, *rest.Config) {
 		t.Fatal(err)
 	}
 	if err := admin.Create(t.Context(), endpoints); err != nil {
+		t.Fatal(err)
+	}
+	// The oldest supported API server finds a webhook only through Endpoints.
+	legacy := corev1ac.Endpoints(naming.WebhookService, naming.OperatorNamespace).WithSubsets(corev1ac.EndpointSubset().
+		WithAddresses(corev1ac.EndpointAddress().WithIP(address(t))).WithPorts(corev1ac.EndpointPort().WithPort(int32(port))))
+	if err := admin.Apply(t.Context(), legacy, client.FieldOwner("test")); err != nil {
 		t.Fatal(err)
 	}
 	config := server.Config(t)

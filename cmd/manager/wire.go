@@ -50,7 +50,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 	if err != nil {
 		return err
 	}
-	if err := addMigrator(ctx, mgr, uncached); err != nil {
+	if err := errors.Join(addMigrator(ctx, mgr, uncached), addAccessPolicy(mgr, uncached)); err != nil {
 		return err
 	}
 	image, err := findOperatorImage(ctx, uncached, options)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/onsi/gomega"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -173,6 +174,10 @@ func TestOperatorConvergesWithItsGeneratedRole(t *testing.T) {
 			return admin.Get(t.Context(), client.ObjectKey{Namespace: key.Namespace, Name: name}, object)
 		}, timeout).Should(gomega.Succeed())
 	}
+
+	g.Eventually(func() error {
+		return admin.Get(t.Context(), client.ObjectKey{Name: naming.AccessPolicy}, &admissionregistrationv1.ValidatingAdmissionPolicyBinding{})
+	}, timeout).Should(gomega.Succeed(), "the operator installs the admission policy")
 
 	// Once all controllers have finished, a reconcile has nothing to write.
 	g.Eventually(func() string {

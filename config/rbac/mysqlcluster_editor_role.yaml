@@ -1,6 +1,6 @@
 # For users who may change clusters and backups; aggregated into the built-in role "edit". The operator does not use it.
-# It is equivalent to permission to create pods in the namespace: spec.podTemplate adds containers, which can read the
-# namespace's Secrets and are limited only by its Pod Security Standard. Grant it only to users who may create pods.
+# It gives control of every database in the namespace. Fields such as spec.podTemplate also require permission to create
+# Jobs, which "edit" has; see SECURITY.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -65,6 +65,17 @@ rules:
   - patch
   - watch
 - apiGroups:
+  - admissionregistration.k8s.io
+  resourceNames:
+  - access.mysql.keelson.dev
+  resources:
+  - validatingadmissionpolicies
+  - validatingadmissionpolicybindings
+  verbs:
+  - create
+  - get
+  - patch
+- apiGroups:
   - apiextensions.k8s.io
   resourceNames:
   - mysqlbackups.mysql.keelson.dev
@@ -105,6 +116,12 @@ rules:
   - list
   - patch
   - watch
+- apiGroups:
+  - authorization.k8s.io
+  resources:
+  - subjectaccessreviews
+  verbs:
+  - create
 - apiGroups:
   - autoscaling
   resources:

@@ -62,6 +62,32 @@ webhooks:
     service:
       name: webhook-service
       namespace: system
+      path: /access-mysql-keelson-dev-v1
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: access.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqlbackups
+    - mysqlbackupschedules
+    - mysqlclusters
+    - mysqlrestores
+    - mysqlusers
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: webhook-service
+      namespace: system
       path: /audit-mysql-keelson-dev-v1
   failurePolicy: Ignore
   matchPolicy: Equivalent

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/keelson-dev/mysql-operator/internal/access"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/testing/manifests"
 )
@@ -61,6 +62,11 @@ func TestWebhooksNeverBlock(t *testing.T) {
 				switch name {
 				case "default.backups." + naming.Group:
 					want = []any{"mysqlbackups", "mysqlbackupschedules", "mysqlrestores"}
+				case naming.AccessPolicy:
+					want = nil
+					for _, resource := range access.Resources() {
+						want = append(want, resource)
+					}
 				case "audit." + naming.Group:
 					want = []any{"mysqlclusters", "mysqlclusters/scale", "mysqlbackups", "mysqlbackups/scale", "mysqlbackupschedules", "mysqlrestores", "mysqldatabases", "mysqlusers"}
 				}

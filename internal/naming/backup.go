@@ -81,6 +81,9 @@ const AnnotationServesBackups = Group + "/serves-backups"
 // LabelTrigger is set on the MySQLBackups that the operator creates. Its value is one of the Trigger constants.
 const LabelTrigger = Group + "/trigger"
 
+// LabelBackupSettings identifies the timeline and the settings that an automatic backup was created for.
+const LabelBackupSettings = Group + "/backup-settings"
+
 // Values of LabelTrigger.
 const (
 	// TriggerAutomatic is the first backup of a timeline or storage path, or the backup after an archive gap.

@@ -13,5 +13,8 @@ const (
 	WebhookValidating = "mysql-operator-validating-webhook-configuration"
 )
 
+// AccessPolicy is the ValidatingAdmissionPolicy, and its binding, that the operator writes.
+const AccessPolicy = "access." + Group
+
 // ClusterCRD is the name of the MySQLCluster CRD.
 const ClusterCRD = "mysqlclusters." + Group

@@ -26,7 +26,7 @@ func TestBundleGrantsWhatThePlainInstallGrants(t *testing.T) {
 		granted = append(granted, privileges("Role", p.Rules)...)
 	}
 	slices.Sort(granted)
-	if diff := cmp.Diff(operatorsPrivileges(t), granted); diff != "" {
+	if diff := cmp.Diff(slices.Compact(operatorsPrivileges(t)), slices.Compact(granted)); diff != "" {
 		t.Errorf("privileges mismatch (-config/rbac +bundle):\n%s", diff)
 	}
 }

@@ -21,7 +21,7 @@ import (
 
 const (
 	// labelSettings identifies the timeline and the settings that an automatic backup was created for.
-	labelSettings = naming.Group + "/backup-settings"
+	labelSettings = naming.LabelBackupSettings
 	// The delay between automatic backups grows with their number within retryWindow, from one minute to maxRetryDelay.
 	retryWindow   = 24 * time.Hour
 	maxRetryDelay = 6 * time.Hour

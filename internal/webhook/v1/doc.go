@@ -5,8 +5,9 @@
 // The rules are in internal/validation; this package only translates the results. Requests for other API versions
 // arrive converted (matchPolicy Equivalent).
 //
-// One more webhook, for all kinds, only records the requests (internal/audit).
+// One more webhook, for all kinds, only records the requests (internal/audit), and one checks the permissions of their
+// authors (internal/access).
 //
 // No safety property may depend on these webhooks. While the operator is down the API server skips them (failurePolicy
-// Ignore), and only the CRD's rules apply (ADR 0017).
+// Ignore), and only the CRD's rules and the admission policy apply (ADR 0017).
 package v1
