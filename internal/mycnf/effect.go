@@ -31,7 +31,7 @@ const (
 const TimeZone = "default_time_zone"
 
 const (
-	recorded = `automatic_sp_privileges block_encryption_mode character_set_server collation_server default_time_zone
+	recorded = `automatic_sp_privileges block_encryption_mode default_time_zone
 		default_week_format div_precision_increment enable_cascade_triggers group_concat_max_len innodb_compression_level
 		innodb_default_row_format innodb_file_per_table innodb_ft_enable_stopword innodb_ft_max_token_size
 		innodb_ft_min_token_size innodb_ft_server_stopword_table innodb_ft_user_stopword_table innodb_log_checksums
@@ -45,9 +45,11 @@ const (
 	// dumpOverrides are the variables in DumpSession. sql_big_selects also lifts max_join_size.
 	dumpOverrides = `max_execution_time max_join_size show_create_table_verbosity
 		show_gipk_in_create_table_and_information_schema sql_big_selects sql_quote_show_create sql_select_limit`
+	// stated has the server's character set, which a temporary server must not change: an instance could not clone it.
 	stated = `ansi authentication_policy auto_increment_increment auto_increment_offset binlog_row_image
 		binlog_row_value_options caching_sha2_password_digest_rounds caching_sha2_password_storage_format
-		character_set_client character_set_connection character_set_database collation_connection collation_database
+		character_set_client character_set_connection character_set_database character_set_server
+		collation_connection collation_database collation_server
 		default_authentication_plugin default_collation_for_utf8mb4 default_storage_engine default_table_encryption
 		foreign_key_checks identity innodb_autoinc_lock_mode insert_id last_insert_id rand_seed1 rand_seed2 sql_mode
 		sysdate_is_now timestamp unique_checks`

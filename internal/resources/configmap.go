@@ -61,3 +61,8 @@ func FixedSettings(cluster *mysqlv1.MySQLCluster) map[string]string {
 	}
 	return fixed
 }
+
+// RecordedVariables returns the other settings of the cluster that affect stored data.
+func RecordedVariables(cluster *mysqlv1.MySQLCluster) map[string]string {
+	return mycnf.Recorded(mycnf.Merge(cluster.Spec.MySQL.Config, cluster.Spec.MySQL.MyCnf))
+}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -82,7 +83,7 @@ func (w *writer) beginRun(ctx context.Context, primary source.Primary) error {
 		w.stored.created = later(time.Now().UTC(), w.stored.created.Add(time.Microsecond))
 		w.run = plan.Run{
 			Epoch: primary.Epoch, Created: w.stored.created, Primary: primary.Instance.Name, Writer: w.id,
-			PrimarySet: primary.Executed, Start: w.end,
+			PrimarySet: primary.Executed, Start: w.end, Variables: primary.Variables,
 		}
 	}
 	segments, err := w.repo.BeginRun(ctx, w.timeline.ID, w.run, w.dir)
@@ -113,6 +114,9 @@ func (w *writer) deleteSuperseded(ctx context.Context) {
 
 // put stores the next segment.
 func (w *writer) put(ctx context.Context, primary source.Primary, header plan.SegmentHeader, file io.Reader) error {
+	if !maps.Equal(w.run.Variables, primary.Variables) {
+		w.segments = nil // a restore replays each run with the variables in its record
+	}
 	if w.segments == nil {
 		if err := w.beginRun(ctx, primary); err != nil {
 			return err

@@ -114,6 +114,15 @@ func TestWriterBeginsFewRuns(t *testing.T) {
 	primary = primaryOf(2, "A:1-3", "")
 	connect()
 	expect("after a failover that lost a transaction", 3, "A:1-3")
+
+	must(t, put("B:1"))
+	primary.Variables = map[string]string{"partial_revokes": "1"}
+	must(t, put("B:2"))
+	must(t, put("B:3"))
+	expect("after a variable has changed", 4, "A:1-3,B:1-3")
+	if runs, _ := w.repo.Runs(t.Context(), "uid"); !maps.Equal(runs[3].Variables, primary.Variables) {
+		t.Errorf("the new run records the variables %v", runs[3].Variables)
+	}
 }
 
 func TestStatusExtendsRangeOnlyAfterHistoryIsRead(t *testing.T) {

@@ -161,6 +161,12 @@ func (d donor) describe(ctx context.Context, manifest *plan.Manifest) (size int6
 		return 0, fmt.Errorf("read the settings of donor %s: %w", d.Name, err)
 	}
 	manifest.Settings = map[string]string{"lower_case_table_names": lowerCase, "innodb_page_size": pageSize}
+	if manifest.Variables, err = source.Variables(ctx, d.db); err == nil {
+		manifest.Extensions, err = listExtensions(ctx, d.db)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("donor %s: %w", d.Name, err)
+	}
 	return size, nil
 }
 
@@ -168,15 +174,3 @@ const (
 	userSchemas   = `NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`
 	dataSizeQuery = `SELECT COALESCE(SUM(DATA_LENGTH), 0) FROM information_schema.TABLES WHERE TABLE_SCHEMA ` + userSchemas
 )
-
-// settingFlags returns the recorded settings as mysqld options. Only known names are used, because the manifest comes
-// from outside the pod.
-func settingFlags(manifest plan.Manifest) []string {
-	var flags []string
-	for _, name := range []string{"lower_case_table_names", "innodb_page_size"} {
-		if value := manifest.Settings[name]; value != "" {
-			flags = append(flags, "--"+name+"="+value)
-		}
-	}
-	return flags
-}

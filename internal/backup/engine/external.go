@@ -42,7 +42,7 @@ func (r Runner) dumpExternal(ctx context.Context, upload *repository.Upload) (pl
 	}
 	r.begin(task.StageUploading, 0)
 	_, err = r.dump(ctx, upload, &manifest, as,
-		append([]string{"--set-gtid-purged=OFF", "--no-tablespaces", "--databases", "--"}, databases...))
+		dumpContent{options: append([]string{"--set-gtid-purged=OFF", "--no-tablespaces", "--databases", "--"}, databases...)})
 	return manifest, err
 }
 

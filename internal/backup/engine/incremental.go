@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // incremental stores the transactions that the primary has committed since the newest backup.
@@ -28,10 +29,23 @@ func (b clusterBackup) incremental(ctx context.Context, copies []*repository.Rep
 	}
 	manifest.Parent, manifest.MySQLVersion, manifest.Settings = parent.ID, parent.MySQLVersion, parent.Settings
 	manifest.GTIDSet, manifest.Epoch, manifest.Time = primary.Executed, primary.Epoch, time.Now()
+	manifest.Variables = primary.Variables
+	if manifest.Extensions, err = b.extensionsOf(ctx, primary.Instance); err != nil {
+		return err
+	}
 	b.begin(task.StageUploading, 0)
 	return b.uploadStream(ctx, b.upload, manifest, func(ctx context.Context, to io.Writer) error {
 		return archive.Capture(ctx, b.client, primary, parent.GTIDSet, to)
 	})
+}
+
+func (b clusterBackup) extensionsOf(ctx context.Context, instance task.Instance) ([]plan.Extension, error) {
+	db, err := b.client.DB(ctx, instance, naming.AccountBackup)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = db.Close() }() // only read
+	return listExtensions(ctx, db)
 }
 
 // parent returns the newest backup that exists in every copy.

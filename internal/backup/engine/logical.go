@@ -21,6 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -59,12 +60,16 @@ func (b clusterBackup) logical(ctx context.Context, manifest *plan.Manifest) err
 			return err
 		}
 		defer unlock()
+		preamble, err := d.prepareDump(ctx, manifest)
+		if err != nil {
+			return err
+		}
 		b.begin(task.StageUploading, size)
 		head, err = b.dump(ctx, b.upload, manifest, login{
 			password: credentials.BackupPassword,
 			options: append(tcpOptions(d.Host, d.MySQLPort, naming.AccountBackup), "--ssl-mode=VERIFY_CA",
 				"--ssl-ca="+b.donorCAFile(), "--ssl-cert="+credentials.CertFile, "--ssl-key="+credentials.KeyFile),
-		}, []string{"--set-gtid-purged=COMMENTED", "--all-databases"})
+		}, dumpContent{options: []string{"--set-gtid-purged=COMMENTED", "--all-databases"}, preamble: preamble})
 		return err
 	})
 	if err != nil {
@@ -96,14 +101,24 @@ func (d donor) blockDDL(ctx context.Context) (unlock func(), err error) {
 	}, nil
 }
 
-// dump uploads the output of mysqldump while it runs, and returns the beginning of it.
-func (r Runner) dump(ctx context.Context, upload *repository.Upload, manifest *plan.Manifest, as login, what []string) ([]byte, error) {
+// dumpContent is the options that tell mysqldump what to dump, and the statements that precede its output.
+type dumpContent struct {
+	options  []string
+	preamble string
+}
+
+// dump uploads a preamble and the output of mysqldump while it runs, and returns the beginning of that output.
+func (r Runner) dump(ctx context.Context, upload *repository.Upload, manifest *plan.Manifest, as login, what dumpContent) ([]byte, error) {
 	options := []string{
 		"--single-transaction", "--routines", "--triggers", "--events", "--hex-blob", "--column-statistics=0",
+		"--loose-init-command=" + mycnf.DumpSession, // the mysqldump of MySQL 8.0 lacks the option
 	}
 	ends := &dumpEnds{}
 	err := r.uploadStream(ctx, upload, manifest, func(ctx context.Context, to io.Writer) error {
-		cmd, output := as.command(ctx, r.Programs, "mysqldump", slices.Concat(options, what)...)
+		if _, err := io.WriteString(to, what.preamble); err != nil {
+			return err
+		}
+		cmd, output := as.command(ctx, r.Programs, "mysqldump", slices.Concat(options, what.options)...)
 		cmd.Stdout, cmd.WaitDelay = io.MultiWriter(ends, to), 0 // a slow store may delay the end of the output
 		if err := cmd.Run(); err != nil {
 			return output.Explain("mysqldump failed", err)

@@ -17,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/source"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -54,7 +55,7 @@ func (b clusterBackup) clone(ctx context.Context, directory string, manifest *pl
 		return err
 	}
 	scratch := filepath.Join(b.Task.WorkDir, "recipient")
-	flags := append(b.clusterFlags(), "--innodb-redo-log-capacity=8M")
+	flags := append(mycnf.DataFlags(b.Task.Cluster.Settings, nil), "--innodb-redo-log-capacity=8M")
 	if err := b.Programs.Initialize(ctx, scratch, flags...); err != nil {
 		return err
 	}
@@ -109,7 +110,7 @@ func (b clusterBackup) receive(ctx context.Context, recipient *tempserver.Server
 
 // checkCopy recovers the clone, removes the donor's replication settings, and shuts it down cleanly.
 func (b clusterBackup) checkCopy(ctx context.Context, directory string, manifest *plan.Manifest) error {
-	server, err := b.Programs.Start(ctx, directory, settingFlags(*manifest)...)
+	server, err := b.Programs.Start(ctx, directory, mycnf.DataFlags(manifest.Settings, manifest.Variables)...)
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ import (
 )
 
 // donorFlags let the cluster's instances clone the restored server. Offline mode keeps the restored accounts out.
-func (w restoration) donorFlags() ([]string, error) {
+func (w *restoration) donorFlags() ([]string, error) {
 	if w.Task.Kind != task.KindRestore {
 		return nil, nil
 	}
@@ -33,17 +33,17 @@ func (w restoration) donorFlags() ([]string, error) {
 	}, err
 }
 
-func (w restoration) result() (*task.RestoreResult, error) {
+func (w *restoration) result() (*task.RestoreResult, error) {
 	base := w.plan.Backups[0]
 	size, err := datadir.Size(w.directory)
 	return &task.RestoreResult{
 		Timeline: w.plan.Timeline, SnapshotID: base.ID, GTIDSet: w.plan.Set.String(), DataBytes: size,
-		Database: base.Database, Owner: base.Owner,
+		Database: base.Database, Owner: base.Owner, Warning: strings.Join(w.warnings, "; "),
 	}, err
 }
 
 // serve sets the passwords of the target cluster and offers the data until the pod is deleted.
-func (w restoration) serve(ctx context.Context, server *tempserver.Server) error {
+func (w *restoration) serve(ctx context.Context, server *tempserver.Server) error {
 	result, err := w.result()
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ const listTables = `SELECT CONCAT(sys.quote_identifier(TABLE_SCHEMA), '.', sys.q
 	FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE'`
 
 // drill checks every table of the restored data.
-func (w restoration) drill(ctx context.Context, server *tempserver.Server) error {
+func (w *restoration) drill(ctx context.Context, server *tempserver.Server) error {
 	result, err := w.result()
 	if err != nil {
 		return err
@@ -119,21 +119,4 @@ func checkTable(ctx context.Context, db *sql.DB, quotedName string) error {
 		}
 	}
 	return rows.Err()
-}
-
-func queryStrings(ctx context.Context, db *sql.DB, query string) ([]string, error) {
-	rows, err := db.QueryContext(ctx, query)
-	if err != nil {
-		return nil, fmt.Errorf("list tables: %w", err)
-	}
-	defer func() { _ = rows.Close() }() // Err reports a failure
-	var values []string
-	for rows.Next() {
-		var value string
-		if err := rows.Scan(&value); err != nil {
-			return nil, fmt.Errorf("list tables: %w", err)
-		}
-		values = append(values, value)
-	}
-	return values, rows.Err()
 }

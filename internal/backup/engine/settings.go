@@ -7,10 +7,12 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/timezone"
 )
 
@@ -18,20 +20,35 @@ import (
 // that the cluster created as InnoDB would otherwise be replayed as MyISAM, and arrive empty in the clone.
 const disabledEngines = "--disabled-storage-engines=MyISAM,MRG_MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE"
 
-// clusterFlags returns the options of a server that clones the task's cluster, or creates data for it.
-func (r Runner) clusterFlags() []string {
-	if r.Task.Cluster == nil {
-		return nil
+// dataFlags returns the options that the restored data needs. The dump of an external server takes the cluster's fixed
+// settings.
+func (w *restoration) dataFlags(variables map[string]string) []string {
+	base := w.plan.Backups[0]
+	if base.Timeline == task.ExternalTimeline && w.Task.Cluster != nil {
+		return mycnf.DataFlags(w.Task.Cluster.Settings, variables)
 	}
-	return settingFlags(plan.Manifest{Settings: r.Task.Cluster.Settings})
+	return mycnf.DataFlags(base.Settings, variables)
 }
 
-// dataFlags returns the options that the restored data needs. The dump of an external server takes the cluster's.
-func (w restoration) dataFlags() []string {
-	if base := w.plan.Backups[0]; base.Timeline != task.ExternalTimeline {
-		return settingFlags(base)
+// baseVariables returns the variables that the full backup was written with. Without a record, those of the cluster
+// are the best guess, and the ones that it will answer queries with.
+func (w *restoration) baseVariables() map[string]string {
+	if recorded := w.plan.BaseVariables(); recorded != nil || w.Task.Cluster == nil {
+		return recorded
 	}
-	return w.clusterFlags()
+	return w.Task.Cluster.Variables
+}
+
+// compareVariables warns if the target cluster would answer queries differently than the source. It does not refuse,
+// because the user may have changed the setting on purpose.
+func (w *restoration) compareVariables(source map[string]string) {
+	if w.Task.Kind != task.KindRestore {
+		return
+	}
+	if differences := mycnf.AnswerDifferences(source, w.Task.Cluster.Variables); len(differences) > 0 {
+		w.warn("the cluster's settings differ from the source's, so queries can give other answers; to get the same, " +
+			"set " + strings.Join(differences, ", ") + " in spec.mysql.config before the data is used")
+	}
 }
 
 // checkSettings refuses a backup whose data the instances of the target cluster could not open.
@@ -49,25 +66,15 @@ func (r Runner) checkSettings(backup plan.Manifest) error {
 	return nil
 }
 
-// prepareData adds what instances keep outside the binlog: the time zones, which replayed statements may name, and for
-// the dump of an external server the defaults of a new cluster.
-func (w restoration) prepareData(ctx context.Context, db *sql.DB) error {
+// prepareData adds the time zones, which instances keep outside the binlog and which replayed statements may name, and
+// then executes further statements.
+func prepareData(ctx context.Context, db *sql.DB, further ...string) error {
 	statements, err := timezone.Statements()
 	if err != nil {
 		return err
 	}
-	if w.plan.Backups[0].Timeline == task.ExternalTimeline {
-		statements = append(statements, mysql.RecordGeneration()...)
-	}
-	conn, err := db.Conn(ctx)
-	if err != nil {
+	if err := inSession(ctx, db, slices.Concat(statements, further)...); err != nil {
 		return fmt.Errorf("prepare the restored data: %w", err)
-	}
-	defer func() { _ = conn.Close() }() // back to the pool
-	for _, statement := range statements {
-		if _, err := conn.ExecContext(ctx, statement); err != nil {
-			return fmt.Errorf("prepare the restored data: %w", err)
-		}
 	}
 	return nil
 }

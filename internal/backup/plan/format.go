@@ -60,6 +60,10 @@ type Manifest struct {
 	MySQLVersion string   `json:"mysqlVersion"`
 	// Settings are server variables that the restored server must share with the source.
 	Settings map[string]string `json:"settings,omitempty"`
+	// Variables are the other variables of the source that affect stored data, and Extensions what was installed on it.
+	// Release 0.3.0 recorded neither, and the dump of an external server has neither.
+	Variables  map[string]string `json:"variables,omitempty"`
+	Extensions []Extension       `json:"extensions,omitempty"`
 	// Database and Owner are the application's database and account.
 	Database string `json:"database,omitempty"`
 	Owner    string `json:"owner,omitempty"`
@@ -85,6 +89,27 @@ func (m Manifest) Size() int64 {
 	return size
 }
 
+// ExtensionKind is the statement that installs an extension.
+type ExtensionKind string
+
+// The kinds of extensions.
+const (
+	Component         ExtensionKind = "component"
+	Plugin            ExtensionKind = "plugin"
+	Function          ExtensionKind = "function"
+	AggregateFunction ExtensionKind = "aggregate"
+)
+
+// Extension is a component, a plugin or a loadable function.
+type Extension struct {
+	Kind ExtensionKind `json:"kind"`
+	// Name is the URN of a component.
+	Name string `json:"name"`
+	// Library is the file of a plugin or a function, and Returns the type of a function.
+	Library string `json:"library,omitempty"`
+	Returns string `json:"returns,omitempty"`
+}
+
 // Part is one object of a backup.
 type Part struct {
 	// Key is relative to the timeline's directory.
@@ -107,6 +132,8 @@ type Run struct {
 	PrimarySet gtid.Set `json:"primarySet"`
 	// Start is the set that the first segment continues from.
 	Start gtid.Set `json:"start"`
+	// Variables are the primary's variables that affect stored data. A change of one begins a new run.
+	Variables map[string]string `json:"variables,omitempty"`
 }
 
 // ID returns the name of the run. Names sort by epoch, then by time.

@@ -47,6 +47,8 @@ type Restore struct {
 type Binlogs struct {
 	Timeline string
 	Segments []Segment
+	// Variables are those of the run.
+	Variables map[string]string
 }
 
 type planner struct {
@@ -54,6 +56,8 @@ type planner struct {
 	timelines   Timelines
 	request     Request
 	transaction gtid.Set
+	// unusable are the IDs of backups that must not be chosen.
+	unusable []string
 }
 
 // ForRestore decides what to restore. It returns a RefusalError if the stored data cannot reach the target.
@@ -76,6 +80,24 @@ func ForRestore(store Store, timelines Timelines, request Request) (Restore, err
 		return Restore{}, err
 	}
 	return p.reach(h, set)
+}
+
+// Fallback plans the restore of exactly the same transactions as a failed one, without the unusable backups. It
+// returns a RefusalError if the request names a backup, or if no other backup and the binlogs reach them.
+func Fallback(store Store, timelines Timelines, request Request, failed Restore, unusable []string) (Restore, error) {
+	timeline, found := timelines.Find(failed.Timeline)
+	switch {
+	case request.SnapshotID != "":
+		return Restore{}, refuse("the restore names backup %s", request.SnapshotID)
+	case !found || failed.Set.IsEmpty():
+		// The dumps of an external server all have the empty set, whatever they hold.
+		return Restore{}, refuse("no binlogs lead from an older backup to the same point")
+	}
+	h, err := store.History(timeline)
+	if err != nil {
+		return Restore{}, err
+	}
+	return planner{store: store, timelines: timelines, request: request, unusable: unusable}.reach(h, failed.Set)
 }
 
 // reach finds a base backup and the binlogs from it to the set. A timeline that has no fitting backup yet continues
@@ -108,14 +130,19 @@ func (p planner) base(h History, set gtid.Set) []Manifest {
 		if !wanted || !early || !set.Contains(backup.GTIDSet) {
 			continue
 		}
-		if chain, err := h.chain(backup); err == nil {
+		if chain, err := h.chain(backup); err == nil && !slices.ContainsFunc(chain, p.isUnusable) {
 			return chain
 		}
 	}
 	return nil
 }
 
+func (p planner) isUnusable(backup Manifest) bool { return slices.Contains(p.unusable, backup.ID) }
+
 func (p planner) noBase(h History) error {
+	if len(p.unusable) > 0 {
+		return refuse("no other full backup precedes the target")
+	}
 	backup, named := h.backup(p.request.SnapshotID)
 	if !named {
 		return h.explain(refuse("no full backup precedes the target; %s", h.describeRange()))
@@ -140,7 +167,7 @@ func (p planner) binlogs(histories []History, needed gtid.Set) ([]Binlogs, error
 			if err != nil {
 				return nil, err
 			}
-			binlogs = append(binlogs, Binlogs{Timeline: h.Timeline.ID, Segments: segments})
+			binlogs = append(binlogs, Binlogs{Timeline: h.Timeline.ID, Segments: segments, Variables: run.Variables})
 			needed = needed.Subtract(wanted)
 		}
 	}

@@ -5,6 +5,7 @@ package source
 import (
 	"context"
 	"database/sql"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -30,6 +31,8 @@ type Primary struct {
 	Executed gtid.Set
 	// Purged is the part of Executed that is no longer in the binlogs.
 	Purged gtid.Set
+	// Variables are those that affect stored data.
+	Variables map[string]string
 }
 
 // OpenPrimary returns the open primary of the highest epoch that any instance reports. It tries once, and returns
@@ -53,6 +56,8 @@ type Session struct {
 	conn     *sql.Conn
 	instance task.Instance
 	epoch    int64
+	// variables is the result of variablesExpression.
+	variables string
 }
 
 // Connect is OpenPrimary, but keeps the session for later reads.
@@ -81,6 +86,9 @@ func (s *Session) begin(ctx context.Context) (Primary, error) {
 	var err error
 	if s.conn, err = s.db.Conn(login); err != nil {
 		return Primary{}, fmt.Errorf("log in to %s: %w", s.instance.Name, err)
+	}
+	if s.variables, err = variablesExpression(login, s.conn); err != nil {
+		return Primary{}, fmt.Errorf("%s: %w", s.instance.Name, err)
 	}
 	primary, open, err := s.query(ctx)
 	if err != nil {
@@ -111,13 +119,14 @@ func (s *Session) query(ctx context.Context) (primary Primary, open bool, err er
 	defer cancel()
 	// gtid_purged is evaluated before gtid_executed, so that it is a subset.
 	const query = `SELECT NOT (@@GLOBAL.super_read_only OR @@GLOBAL.offline_mode),
-		@@GLOBAL.gtid_purged, @@GLOBAL.gtid_executed`
-	var purged, executed []byte
-	if err := s.conn.QueryRowContext(ctx, query).Scan(&open, &purged, &executed); err != nil {
+		@@GLOBAL.gtid_purged, @@GLOBAL.gtid_executed, `
+	var purged, executed, variables []byte
+	if err := s.conn.QueryRowContext(ctx, query+s.variables).Scan(&open, &purged, &executed, &variables); err != nil {
 		return Primary{}, false, fmt.Errorf("%w %s: %w", ErrSessionLost, s.instance.Name, err)
 	}
 	primary = Primary{Instance: s.instance, Epoch: s.epoch}
-	err = errors.Join(primary.Purged.UnmarshalText(purged), primary.Executed.UnmarshalText(executed))
+	err = errors.Join(primary.Purged.UnmarshalText(purged), primary.Executed.UnmarshalText(executed),
+		json.Unmarshal(variables, &primary.Variables))
 	return primary, open, err
 }
 

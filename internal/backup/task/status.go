@@ -72,6 +72,8 @@ type RestoreResult struct {
 	DataBytes  int64  `json:"dataBytes"`
 	// Tables is the number of tables that a drill checked.
 	Tables int `json:"tables,omitempty"`
+	// Warning names the backups that could not be used, and what may make the cluster answer differently than the source.
+	Warning string `json:"warning,omitempty"`
 }
 
 // ArchiveStatus is the state of the archiver.
@@ -122,7 +124,7 @@ func (s Status) shortened(limit int) Status {
 	}
 	if s.Restore != nil {
 		r := *s.Restore
-		r.GTIDSet = truncate(r.GTIDSet, limit)
+		r.GTIDSet, r.Warning = truncate(r.GTIDSet, limit), truncate(r.Warning, limit)
 		s.Restore = &r
 	}
 	return s

@@ -98,6 +98,9 @@ type Cluster struct {
 	Owner    string `json:"owner,omitempty"`
 	// Settings are lower_case_table_names and innodb_page_size, where they differ from the server's defaults.
 	Settings map[string]string `json:"settings,omitempty"`
+	// Variables are the other variables in the spec that affect stored data. A restore or a drill uses them for data
+	// that has no record of its own.
+	Variables map[string]string `json:"variables,omitempty"`
 }
 
 // Instance is the address of one instance.

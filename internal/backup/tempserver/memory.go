@@ -13,7 +13,7 @@ import (
 func LoadFlags() []string {
 	return []string{
 		"--innodb-buffer-pool-size=" + strconv.FormatInt(bufferPool(memoryLimit()), 10),
-		"--innodb-flush-log-at-trx-commit=0", "--innodb-doublewrite=OFF", "--innodb-strict-mode=OFF",
+		"--innodb-flush-log-at-trx-commit=0", "--innodb-doublewrite=OFF",
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	driver "github.com/go-sql-driver/mysql"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
@@ -57,12 +58,10 @@ func flags(datadir, runDir string) []string {
 }
 
 func serverFlags() []string {
-	return []string{
+	return append([]string{
 		"--skip-networking", "--mysqlx=OFF", "--skip-name-resolve", "--gtid-mode=ON", "--enforce-gtid-consistency=ON",
-		"--skip-replica-start", "--relay-log=relay", "--relay-log-index=relay.index", "--max-allowed-packet=1G",
-		// MySQL 8.4 cannot replay account statements for this plugin unless it is enabled. MySQL 9 does not have it.
-		"--loose-mysql-native-password=ON",
-	}
+		"--skip-replica-start", "--relay-log=relay", "--relay-log-index=relay.index",
+	}, mycnf.OverrideFlags()...)
 }
 
 func prepareRunDir(statements string) (string, error) {

@@ -173,6 +173,9 @@ func (l *layout) addCluster(c *mysqlv1.MySQLCluster) {
 	l.secrets = append(l.secrets, client)
 	l.task.Cluster = taskCluster(c)
 	l.task.Cluster.CredentialsDir = l.mountSecret("client", corev1.SecretVolumeSource{SecretName: client.Name})
+	if l.task.Kind == task.KindRestore || l.task.Kind == task.KindDrill {
+		l.task.Cluster.Variables = resources.RecordedVariables(c)
+	}
 	if l.task.Kind == task.KindRestore {
 		restore := ptr.Deref(l.task.Restore, task.Restore{})
 		restore.Port = naming.PortMySQL

@@ -172,3 +172,13 @@ func TestJobDefaultRequestsStayWithinLimits(t *testing.T) {
 		t.Errorf("requests = %v", got)
 	}
 }
+
+func TestRestoreAndDrillGetTheSettingsThatAffectData(t *testing.T) {
+	for kind, want := range map[task.Kind]int{task.KindRestore: 1, task.KindDrill: 1, task.KindBackup: 0} {
+		p := newPod(t, kind)
+		p.Cluster.Spec.MySQL.Config = map[string]string{"innodb_ft_min_token_size": "2", "max_connections": "500"}
+		if _, decoded := build(t, p); len(decoded.Cluster.Variables) != want {
+			t.Errorf("a %s gets the variables %v", kind, decoded.Cluster.Variables)
+		}
+	}
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/sqldump"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+// loadDump creates the data directory from a logical backup.
+func (w *restoration) loadDump(ctx context.Context, backup plan.Manifest, variables map[string]string) error {
+	if err := w.Programs.Initialize(ctx, w.directory, w.dataFlags(nil)...); err != nil {
+		return err
+	}
+	server, err := w.Programs.Start(ctx, w.directory, append(tempserver.LoadFlags(), w.dataFlags(variables)...)...)
+	if err != nil {
+		return err
+	}
+	defer server.Kill()
+	if _, err := server.DB.ExecContext(ctx, `SET GLOBAL gtid_purged = ?`, backup.GTIDSet.String()); err != nil {
+		return fmt.Errorf("set the GTID set of the dump: %w", err)
+	}
+	added, err := w.installExtensions(ctx, server.DB, backup.Extensions)
+	if err != nil {
+		return err
+	}
+	if backup.Timeline == task.ExternalTimeline {
+		// The dump has no mysql schema, so it gets the time zones that its events may name, and a new cluster's defaults.
+		err = prepareData(ctx, server.DB, mysql.RecordGeneration()...)
+	} else {
+		added = nil // the dump replaces the tables that list them
+	}
+	if err == nil {
+		err = w.load(ctx, server, backup)
+	}
+	if err != nil {
+		return err
+	}
+	err = errors.Join(convertToInnoDB(ctx, server.DB), w.rebuildTables(ctx, server.DB, variables),
+		redateEventRecords(ctx, server.DB), uninstallUnused(ctx, server.DB, added))
+	if err != nil {
+		return err
+	}
+	return server.Stop(ctx)
+}
+
+func (w *restoration) load(ctx context.Context, server *tempserver.Server, backup plan.Manifest) error {
+	as := login{password: server.Password, options: []string{"--socket=" + server.Socket, "--user=" + naming.AccountManager}}
+	run := func(ctx context.Context, from io.Reader) error {
+		// Binary mode disables the client's own commands, so nothing in a dump can reach a shell.
+		cmd, output := as.command(ctx, w.Programs, "mysql", "--binary-mode")
+		cmd.Stdin = from
+		err := cmd.Run()
+		if err == nil {
+			return nil
+		}
+		if err = output.Explain("load the dump", err); !refusedStatement(output.String()) {
+			return err
+		}
+		return task.Permanent(fmt.Errorf("%w; backup %s is of MySQL %s: restore it on the nearest version, or correct "+
+			"the object on the source and take another backup", err, backup.ID, backup.MySQLVersion))
+	}
+	return w.download(ctx, backup, func(ctx context.Context, from io.Reader) error {
+		return pipe(ctx, func(_ context.Context, to io.Writer) error { return sqldump.Adapt(from, to) }, run)
+	})
+}
+
+var statementError = regexp.MustCompile(`(?m)^ERROR (\d{4}) \(\w+\) at line `)
+
+// refusedStatement reports whether the output of mysql has an error that the same dump would cause again. The client's
+// own errors (2000 to 2999), a shutdown and a lack of disk space or memory are not.
+func refusedStatement(output string) bool {
+	match := statementError.FindStringSubmatch(output)
+	return match != nil && match[1][0] != '2' &&
+		!slices.Contains(strings.Fields(`1021 1030 1037 1038 1041 1053 1114 1317`), match[1])
+}
+
+// convertToInnoDB converts the tables of other storage engines. An instance receives the data by cloning, which would
+// leave them empty.
+func convertToInnoDB(ctx context.Context, db *sql.DB) error {
+	// The default mode would refuse the zero dates that the dump has loaded.
+	const mode = `SET SESSION sql_mode = 'STRICT_ALL_TABLES,ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO'`
+	tables, err := queryStrings(ctx, db, listTables+` AND ENGINE <> 'InnoDB' AND TABLE_SCHEMA `+userSchemas)
+	for _, table := range tables {
+		if err := inSession(ctx, db, mode, `ALTER TABLE `+table+` ENGINE = InnoDB, ROW_FORMAT = DEFAULT`); err != nil {
+			return task.Permanent(fmt.Errorf("table %s cannot be converted to InnoDB, the only engine of a cluster; "+
+				"convert it on the source and take another backup: %w", table, err))
+		}
+	}
+	return err
+}
+
+const (
+	withFullText = `(TABLE_SCHEMA, TABLE_NAME) IN (SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS
+		WHERE INDEX_TYPE = 'FULLTEXT')`
+	// withLocalTime matches the tables with a generated column or a functional index that depends on the time zone.
+	withLocalTime = `(TABLE_SCHEMA, TABLE_NAME) IN (SELECT TABLE_SCHEMA, TABLE_NAME FROM (
+			SELECT TABLE_SCHEMA, TABLE_NAME, GENERATION_EXPRESSION AS expression FROM information_schema.COLUMNS
+				WHERE EXTRA LIKE '% GENERATED%'
+			UNION ALL SELECT TABLE_SCHEMA, TABLE_NAME, EXPRESSION FROM information_schema.STATISTICS WHERE EXPRESSION IS NOT NULL
+		) e JOIN information_schema.COLUMNS c USING (TABLE_SCHEMA, TABLE_NAME)
+		WHERE INSTR(e.expression, 'from_unixtime(') OR c.DATA_TYPE = 'timestamp'
+			AND INSTR(CAST(e.expression AS BINARY), CAST(sys.quote_identifier(c.COLUMN_NAME) AS BINARY)))`
+)
+
+// rebuildTables rebuilds the tables whose derived data the load got wrong: a full-text index that was filled before the
+// stopword table was, and values that were generated in UTC, which is the time zone of every dump.
+func (w *restoration) rebuildTables(ctx context.Context, db *sql.DB, variables map[string]string) error {
+	var conditions []string
+	if variables["innodb_ft_server_stopword_table"]+variables["innodb_ft_user_stopword_table"] != "" {
+		conditions = append(conditions, withFullText)
+	}
+	zone := timeZone(variables)
+	if !slices.Contains([]string{"SYSTEM", "UTC", "+00:00"}, strings.ToUpper(zone)) {
+		conditions = append(conditions, withLocalTime)
+	}
+	if len(conditions) == 0 {
+		return nil
+	}
+	tables, err := queryStrings(ctx, db, listTables+` AND TABLE_SCHEMA `+userSchemas+` AND (`+strings.Join(conditions, ` OR `)+`)`)
+	session := `SET SESSION sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', foreign_key_checks = 0, time_zone = ` + mysql.Quote(zone)
+	for _, table := range tables {
+		if err := inSession(ctx, db, session, `ALTER TABLE `+table+` FORCE, ALGORITHM = COPY`); err != nil {
+			// The rows are complete, and a failed ALTER TABLE leaves them as they are.
+			w.warn(fmt.Sprintf("the full-text indexes or generated columns of %s may differ from the source's, because "+
+				"rebuilding the table failed: %v", table, err))
+		}
+	}
+	return err
+}
+
+func timeZone(variables map[string]string) string {
+	if zone := variables[mycnf.TimeZone]; zone != "" {
+		return zone
+	}
+	return "SYSTEM"
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+)
+
+// prepareDump returns the statements for the objects that mysqldump omits although tables depend on them, and notes in
+// the manifest what the dump will not reproduce.
+func (d donor) prepareDump(ctx context.Context, manifest *plan.Manifest) (preamble string, err error) {
+	tablespaces, err := d.tablespaces(ctx)
+	if err != nil {
+		return "", err
+	}
+	systems, err := d.referenceSystems(ctx)
+	if err != nil {
+		return "", err
+	}
+	if err := d.recordRowFormat(ctx, manifest); err != nil {
+		return "", err
+	}
+	rounded, err := queryStrings(ctx, d.db, `SELECT CONCAT_WS('.', TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME)
+		FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
+		WHERE DATA_TYPE = 'float' AND NUMERIC_SCALE IS NULL AND GENERATION_EXPRESSION = '' AND TABLE_TYPE = 'BASE TABLE'
+			AND TABLE_SCHEMA `+userSchemas+` ORDER BY 1 LIMIT 20`)
+	if len(rounded) > 0 {
+		manifest.Warnings = append(manifest.Warnings, "mysqldump rounds FLOAT values to six digits (change the columns "+
+			"to DOUBLE, or use the method Physical), for example in "+strings.Join(rounded, ", "))
+	}
+	return tablespaces + systems, err
+}
+
+func (d donor) tablespaces(ctx context.Context) (string, error) {
+	rows, err := queryRows(ctx, d.db, `SELECT NAME, IF(ZIP_PAGE_SIZE > 0, ZIP_PAGE_SIZE, PAGE_SIZE), AUTOEXTEND_SIZE
+		FROM information_schema.INNODB_TABLESPACES WHERE SPACE_TYPE = 'General' AND NAME <> 'mysql' ORDER BY NAME`)
+	var b strings.Builder
+	for _, row := range rows {
+		fmt.Fprintf(&b, "CREATE TABLESPACE %s FILE_BLOCK_SIZE = %s AUTOEXTEND_SIZE = %s;\n", mysql.QuoteName(row[0]), row[1], row[2])
+	}
+	return b.String(), err
+}
+
+// referenceSystems creates the spatial reference systems that users have defined. Those that MySQL ships are EPSG's and
+// have IDs below 32768. A user's system that looks like one of them is included if a column names it.
+func (d donor) referenceSystems(ctx context.Context) (string, error) {
+	statements, err := queryStrings(ctx, d.db, `SELECT CONCAT('CREATE SPATIAL REFERENCE SYSTEM IF NOT EXISTS ', SRS_ID,
+			' NAME ', QUOTE(SRS_NAME), ' DEFINITION ', QUOTE(DEFINITION),
+			IF(ORGANIZATION IS NULL, '', CONCAT(' ORGANIZATION ', QUOTE(ORGANIZATION), ' IDENTIFIED BY ', ORGANIZATION_COORDSYS_ID)),
+			IF(DESCRIPTION IS NULL, '', CONCAT(' DESCRIPTION ', QUOTE(DESCRIPTION))), ';\n')
+		FROM information_schema.ST_SPATIAL_REFERENCE_SYSTEMS
+		WHERE SRS_ID > 0 AND (SRS_ID > 32767 OR NOT ORGANIZATION <=> 'EPSG'
+			OR SRS_ID IN (SELECT SRS_ID FROM information_schema.ST_GEOMETRY_COLUMNS)) ORDER BY SRS_ID`)
+	return strings.Join(statements, ""), err
+}
+
+// recordRowFormat records DYNAMIC as the default row format if a table still has it from an earlier default. The dump
+// does not state that format, and the table's indexes may not fit another.
+func (d donor) recordRowFormat(ctx context.Context, manifest *plan.Manifest) error {
+	const variable = "innodb_default_row_format"
+	if strings.EqualFold(manifest.Variables[variable], "dynamic") {
+		return nil
+	}
+	tables, err := queryStrings(ctx, d.db, `SELECT TABLE_NAME FROM information_schema.TABLES WHERE ROW_FORMAT = 'Dynamic'
+		AND CREATE_OPTIONS NOT LIKE '%row_format=%' AND TABLE_SCHEMA `+userSchemas+` LIMIT 1`)
+	if len(tables) > 0 {
+		manifest.Variables[variable] = "dynamic"
+	}
+	return err
+}

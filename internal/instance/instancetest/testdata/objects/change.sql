@@ -1,0 +1,21 @@
+-- Changes to the objects of create.sql, which a restore replays on top of a full backup.
+USE @db;
+ALTER TABLE late_index ADD FULLTEXT (body);
+INSERT INTO article VALUES (3, 'my ox is unwanted');
+UPDATE kinds SET document = JSON_SET(document, '$.b[0]', 2), hidden = 9 WHERE id = 0;
+UPDATE keyless SET word = 'once' LIMIT 1;
+INSERT INTO keyless (n, word) VALUES (3, 'new');
+INSERT INTO derived (id, n, day, stamp, list) VALUES (2, 2, '2028-01-02', '2026-12-01 00:15:00', '[2, 3]');
+ALTER TABLE derived ADD seventh DECIMAL(30, 20) AS (n / 7) STORED;
+DELETE FROM item WHERE id = 2;
+UPDATE item SET id = 33 WHERE id = 3;
+INSERT INTO item VALUES (5, 50);
+CREATE TABLE late_space (id INT PRIMARY KEY) TABLESPACE `@db empty` KEY_BLOCK_SIZE = 2;
+ALTER TABLE by_range TRUNCATE PARTITION old;
+RENAME TABLE MixedCase TO OtherCase;
+REVOKE UPDATE (sku) ON item FROM @db_role;
+XA START '@db';
+INSERT INTO shared VALUES (1);
+XA END '@db';
+XA PREPARE '@db';
+XA COMMIT '@db';
