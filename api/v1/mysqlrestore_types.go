@@ -258,6 +258,11 @@ type RestorePoint struct {
 	// dataBytes is the size of the restored data directory.
 	// +optional
 	DataBytes int64 `json:"dataBytes,omitempty"`
+
+	// warning names a backup that was unusable, and what may make the cluster answer queries differently than the source.
+	// +kubebuilder:validation:MaxLength=2048
+	// +optional
+	Warning string `json:"warning,omitempty"`
 }
 
 // OriginStatus describes the restore that the current data of a cluster came from.

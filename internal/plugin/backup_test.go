@@ -176,6 +176,13 @@ func TestRestoreInPlaceProceedsAfterConfirmation(t *testing.T) {
 	wantSame(t, r.out, "Restored orders to the state at 2026-01-02T03:00:00.5Z.\n")
 }
 
+func TestRestorePrintsItsWarning(t *testing.T) {
+	script := statusScript{statuses: []string{`restore: {step: Done, point: {warning: backup b is unusable}}, ` + statusAvailable}}
+	if r := script.run(t, "", "restore orders --to copy --latest"); !strings.HasSuffix(r.out, "\nWarning: backup b is unusable.\n") {
+		t.Errorf("got %q and %v", r.out, r.err)
+	}
+}
+
 func TestRestoreToNewClusterCopiesSpecWithoutBackupSettings(t *testing.T) {
 	script := statusScript{statuses: []string{
 		`restore: {step: Preparing, progress: {stage: Replaying}}`, `restore: {step: Loading, message: cloning}`,

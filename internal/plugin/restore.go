@@ -137,9 +137,20 @@ func (s session) restore(ctx context.Context, c *mysqlv1.MySQLCluster, o restore
 		state: func() operationState {
 			state := phaseState(restore.Status.Phase, restore.Status.Progress, restore.Status.Conditions)
 			state.result = fmt.Sprintf("Restored %s to %s.", c.Name, o.describe())
+			if state.phase == mysqlv1.OperationCompleted && s.api.Get(ctx, client.ObjectKeyFromObject(c), c) == nil {
+				state.result += restoreWarning(c)
+			}
 			return state
 		},
 	})
+}
+
+// restoreWarning returns a further line for the result of a restore, if it has a warning.
+func restoreWarning(c *mysqlv1.MySQLCluster) string {
+	if r := c.Status.Restore; r != nil && r.Point != nil && r.Point.Warning != "" {
+		return "\nWarning: " + r.Point.Warning + "."
+	}
+	return ""
 }
 
 // checkBackup fails for a backup that can never be restored. The operator waits for one that is still running.

@@ -34,7 +34,7 @@ func (s session) restoreToNewCluster(ctx context.Context, source *mysqlv1.MySQLC
 			state := recoveryState(cluster)
 			state.result = fmt.Sprintf("%s is a copy of %s, restored to %s, and accepts writes. "+
 				"Its credentials are in the Secret %s. Set spec.backup to back it up.",
-				o.to, source.Name, o.describe(), naming.SecretApp(o.to))
+				o.to, source.Name, o.describe(), naming.SecretApp(o.to)) + restoreWarning(cluster)
 			return state
 		},
 	})

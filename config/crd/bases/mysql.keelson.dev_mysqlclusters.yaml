@@ -3864,6 +3864,11 @@ spec:
                     description: timeline that the data was restored from.
                     maxLength: 64
                     type: string
+                  warning:
+                    description: warning names a backup that was unusable, and what
+                      may make the cluster answer queries differently than the source.
+                    maxLength: 2048
+                    type: string
                 type: object
               phase:
                 description: |-
@@ -4101,6 +4106,12 @@ spec:
                       timeline:
                         description: timeline that the data was restored from.
                         maxLength: 64
+                        type: string
+                      warning:
+                        description: warning names a backup that was unusable, and
+                          what may make the cluster answer queries differently than
+                          the source.
+                        maxLength: 2048
                         type: string
                     type: object
                   progress:

@@ -84,7 +84,8 @@ func progressOf(status mysqlv1.MySQLClusterStatus) report {
 		running.message = "the data has been restored; waiting for replicas to clone it, so that the primary can open"
 		return running
 	}
-	return report{mysqlv1.OperationCompleted, mysqlv1.ReasonRestoreCompleted, "the cluster accepts writes on the restored data"}
+	message := withWarning("the cluster accepts writes on the restored data", status.Restore.Point)
+	return report{mysqlv1.OperationCompleted, mysqlv1.ReasonRestoreCompleted, message}
 }
 
 // begin stores a new restore in the cluster's status.

@@ -101,7 +101,7 @@ func Advance(before mysqlv1.MySQLClusterStatus, f Facts) mysqlv1.MySQLClusterSta
 	inPlace, loading := t.restore.Name != "", t.restore.Step == mysqlv1.RestoreLoading
 	switch {
 	case (loading || !inPlace) && status.HA != nil && status.HA.Bootstrapped:
-		t.enter(mysqlv1.RestoreDone, "the data has been restored")
+		t.enter(mysqlv1.RestoreDone, withWarning("the data has been restored", t.restore.Point))
 	case inPlace && !loading && f.whyAbort() != "":
 		t.abort(f.whyAbort())
 	case waiting(t.restore, f.Now):
@@ -111,6 +111,13 @@ func Advance(before mysqlv1.MySQLClusterStatus, f Facts) mysqlv1.MySQLClusterSta
 		t.step()
 	}
 	return *status
+}
+
+func withWarning(message string, point *mysqlv1.RestorePoint) string {
+	if point == nil || point.Warning == "" {
+		return message
+	}
+	return message + "; " + point.Warning
 }
 
 func (t transition) enter(step mysqlv1.RestoreStep, message string) {
@@ -194,7 +201,7 @@ func (t transition) prepare() {
 	result := t.Job.Status.Restore
 	r.Point = &mysqlv1.RestorePoint{
 		Timeline: result.Timeline, GTIDSet: result.GTIDSet, Database: result.Database, Owner: result.Owner,
-		DataBytes: result.DataBytes,
+		DataBytes: result.DataBytes, Warning: kube.Truncate(result.Warning, maxMessage),
 	}
 	switch {
 	case r.Name == "":

@@ -168,3 +168,18 @@ func TestMySQLRestoreThatCannotStartFails(t *testing.T) {
 		t.Errorf("got %+v; want a failure", got)
 	}
 }
+
+func TestRestoreKeepsTheWarningOfItsJob(t *testing.T) {
+	const warning = "backup b is unusable"
+	f := serving()
+	f.Job.Status.Restore.Warning = warning
+	status := Advance(mysqlv1.MySQLClusterStatus{Restore: &mysqlv1.ClusterRestoreStatus{Step: mysqlv1.RestorePreparing}}, f)
+	status.HA = &mysqlv1.HAStatus{Bootstrapped: true}
+	status = Advance(status, Facts{Now: began})
+	status.Conditions = []metav1.Condition{{Type: string(mysqlv1.ConditionAvailable), Status: metav1.ConditionTrue}}
+	for _, message := range []string{status.Restore.Message, progressOf(status).message} {
+		if status.Restore.Step != mysqlv1.RestoreDone || !strings.HasSuffix(message, warning) {
+			t.Errorf("step %s has the message %q", status.Restore.Step, message)
+		}
+	}
+}

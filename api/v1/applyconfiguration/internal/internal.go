@@ -1355,6 +1355,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: timeline
       type:
         scalar: string
+    - name: warning
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.PlacementSpec
   map:
     fields:
@@ -1537,6 +1540,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: timeline
+      type:
+        scalar: string
+    - name: warning
       type:
         scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.RestoreStep

@@ -67,6 +67,14 @@ func (b *OriginStatusApplyConfiguration) WithDataBytes(value int64) *OriginStatu
 	return b
 }
 
+// WithWarning sets the Warning field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Warning field is set to the value of the last call.
+func (b *OriginStatusApplyConfiguration) WithWarning(value string) *OriginStatusApplyConfiguration {
+	b.RestorePointApplyConfiguration.Warning = &value
+	return b
+}
+
 // WithTime sets the Time field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Time field is set to the value of the last call.

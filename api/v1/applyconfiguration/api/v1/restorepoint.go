@@ -19,6 +19,8 @@ type RestorePointApplyConfiguration struct {
 	Owner *string `json:"owner,omitempty"`
 	// dataBytes is the size of the restored data directory.
 	DataBytes *int64 `json:"dataBytes,omitempty"`
+	// warning names a backup that was unusable, and what may make the cluster answer queries differently than the source.
+	Warning *string `json:"warning,omitempty"`
 }
 
 // RestorePointApplyConfiguration constructs a declarative configuration of the RestorePoint type for use with
@@ -64,5 +66,13 @@ func (b *RestorePointApplyConfiguration) WithOwner(value string) *RestorePointAp
 // If called multiple times, the DataBytes field is set to the value of the last call.
 func (b *RestorePointApplyConfiguration) WithDataBytes(value int64) *RestorePointApplyConfiguration {
 	b.DataBytes = &value
+	return b
+}
+
+// WithWarning sets the Warning field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Warning field is set to the value of the last call.
+func (b *RestorePointApplyConfiguration) WithWarning(value string) *RestorePointApplyConfiguration {
+	b.Warning = &value
 	return b
 }
