@@ -23,18 +23,23 @@ const (
 	removedModes = `NO_AUTO_CREATE_USER NO_FIELD_OPTIONS NO_KEY_OPTIONS NO_TABLE_OPTIONS DB2 MAXDB MSSQL MYSQL323 MYSQL40
 		ORACLE POSTGRESQL`
 
+	// loadMode begins the line that sets the SQL mode for all rows.
+	loadMode = "/*!40101 SET @OLD_SQL_MODE=@@SQL_MODE, SQL_MODE='"
+
 	quotedName = "`(?:[^`]|``)+`"
 )
 
 var (
 	setMode          = regexp.MustCompile(`^(/\*!50003 SET sql_mode += ')([A-Z0-9_,]*)(' \*/ ;;?\n)$`)
+	setCharacterSet  = regexp.MustCompile(`^/\*!\d+ SET character_set_client = `)
 	createTablespace = regexp.MustCompile(`^CREATE TABLESPACE (` + quotedName + `)`)
 	inTablespace     = regexp.MustCompile(`^\) /\*!50100 TABLESPACE (` + quotedName + `) .*?ENGINE=InnoDB`)
 	compressed       = regexp.MustCompile(`^[^']* KEY_BLOCK_SIZE=(\d+)`)
 )
 
-// Adapt copies a dump with two changes. It drops the SQL modes that no longer exist from the settings of routines,
-// triggers and events. And it creates a general tablespace before the first table in it, which mysqldump omits.
+// Adapt copies a dump with three changes. It allows invalid dates, which the load would turn into zeros. It drops the
+// SQL modes that no longer exist from the settings of routines, triggers and events. And it creates a general
+// tablespace before the first table in it, which mysqldump omits.
 func Adapt(from io.Reader, to io.Writer) error {
 	in := bufio.NewReaderSize(from, lineBuffer)
 	a := adapter{out: bufio.NewWriterSize(to, lineBuffer), tablespaces: map[string]bool{
@@ -68,16 +73,20 @@ type adapter struct {
 	// modeFollows and tableFollows are true after the line that mysqldump writes before these statements. Without them,
 	// a line in the body of a routine could be taken for one.
 	modeFollows, tableFollows bool
+	modeSet                   bool
 }
 
 // line examines a line, or the first piece of a long one, and returns what to write for it.
 func (a *adapter) line(line []byte) []byte {
 	modeFollows, tableFollows := a.modeFollows, a.tableFollows
-	a.tableFollows = bytes.HasPrefix(line, []byte("/*!")) && bytes.Contains(line, []byte(" SET character_set_client = "))
+	a.tableFollows = setCharacterSet.Match(line)
 	a.modeFollows = bytes.HasPrefix(line, []byte("/*!50003 SET @saved_sql_mode "))
 	switch {
 	case modeFollows:
 		return withoutRemovedModes(line)
+	case !a.modeSet && bytes.HasPrefix(line, []byte(loadMode)):
+		a.modeSet = true
+		return slices.Concat([]byte(loadMode+"ALLOW_INVALID_DATES,"), line[len(loadMode):])
 	case a.held != nil && !bytes.HasPrefix(line, []byte("  ")):
 		a.ensureTablespace(line)
 		a.release()

@@ -30,6 +30,9 @@ func TestAdaptChangesOnlyWhatMysqldumpWrote(t *testing.T) {
 		},
 		"event of 5.7":       {mode("ANSI_QUOTES,ORACLE,NO_KEY_OPTIONS,NO_AUTO_CREATE_USER", ";;"), mode("ANSI_QUOTES", ";;")},
 		"only removed modes": {mode("NO_AUTO_CREATE_USER", ";"), mode("", ";")},
+		"invalid dates": {
+			loadMode + "NO_AUTO_VALUE_ON_ZERO' */;\n", loadMode + "ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO' */;\n",
+		},
 		"tablespace": {
 			before + shared + before + shared, before + "CREATE TABLESPACE `a ``b`;\n" + shared + before + shared,
 		},

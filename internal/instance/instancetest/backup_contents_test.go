@@ -40,6 +40,7 @@ type inspector struct {
 var (
 	// impliedCharacterSet is printed only for a column whose definition named the collation, as a dump's does.
 	impliedCharacterSet = regexp.MustCompile(` CHARACTER SET \w+ COLLATE `)
+	autoIncrement       = regexp.MustCompile(`AUTO_INCREMENT=\d+`)
 	eventStatus         = regexp.MustCompile(` (ENABLE|DISABLE( ON \w+)?) DO `)
 )
 
@@ -96,7 +97,7 @@ func (in inspector) server() {
 }
 
 func (in inspector) accounts() {
-	for _, row := range in.list(`SELECT User, Host FROM mysql.user WHERE User NOT LIKE '` + naming.AccountPrefix + `%'`) {
+	for _, row := range in.list(`SELECT User, Host FROM mysql.user WHERE User NOT LIKE '` + naming.AccountManager + `%'`) {
 		account := mysql.Quote(row[0]) + "@" + mysql.Quote(row[1])
 		in.askUnordered("SHOW GRANTS FOR " + account)
 		if row[0] != owner { // a restore gives it the password in the Secret
@@ -127,11 +128,17 @@ func (in inspector) schema(name string) {
 				// collation, which mysqldump does not keep for an event.
 				in.found[statement] = eventStatus.ReplaceAllString(text[:strings.LastIndexByte(text, '\t')], " DO ")
 			case "TABLE", "VIEW":
-				in.found[statement] = impliedCharacterSet.ReplaceAllString(text, " COLLATE ")
+				in.found[statement] = autoIncrement.ReplaceAllStringFunc(impliedCharacterSet.ReplaceAllString(text, " COLLATE "), in.nextID)
 				in.table(name, object[1], quoted)
 			}
 		}
 	}
+}
+
+// nextID returns the value that a counter leads to. An applier advances it by one, and a client by the increment.
+func (in inspector) nextID(counter string) string {
+	return "next ID " + in.query("SELECT 1 + CEIL(("+strings.TrimPrefix(counter, "AUTO_INCREMENT=")+
+		" - 1) / @@auto_increment_increment) * @@auto_increment_increment")
 }
 
 // table reads all columns, including the invisible ones.
