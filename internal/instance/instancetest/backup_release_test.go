@@ -160,6 +160,8 @@ func (w *world) restoreReleased(dir string, record storeRecord, want recordedRes
 			t.Errorf("got %+v; want a permanent error with %q", got, refusal)
 		}
 	}
+	// The pin is all that a restore may write.
+	w.must(os.RemoveAll(filepath.Join(copied, storeDir, record.Namespace, record.Cluster, "pins")))
 	expectUnchanged(t, copied)
 }
 
