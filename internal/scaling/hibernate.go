@@ -28,7 +28,7 @@ const (
 func (v View) beginHibernation() Step {
 	why := v.whyNoHibernation()
 	switch {
-	case why != "" && v.State.Phase != Idle:
+	case why != "" && (v.State.Phase != Idle || v.enter(Idle, "").Replicas != v.State.Replicas):
 		return store(v.enter(Idle, ""))
 	case why != "":
 		return wait(ReasonHibernationBlocked, why)

@@ -189,6 +189,17 @@ func TestScaleInDoesNotMoveThePrimaryToAnotherVersion(t *testing.T) {
 	}
 }
 
+// Without the count, the PVCs of the surplus instances would be left behind.
+func TestCountOutlivesTheCutoverOfARestore(t *testing.T) {
+	v := cluster(3, 3)
+	v.Waits.Cutover = true
+	settle(t, &v)
+	v.Existing, v.Cluster.Spec.Replicas = 0, 1
+	if got := v.count(); got != 3 {
+		t.Errorf("the count is %d, want 3 until a scale-in has removed the instances", got)
+	}
+}
+
 func TestWakingReleasesPlannerIfPrimaryDoesNotReturn(t *testing.T) {
 	v := cluster(3, 3)
 	v.State.Phase, v.State.Replicas = Hibernated, 3

@@ -81,7 +81,7 @@ func (v View) enter(phase Phase, instance string) State {
 		next.Since = v.Cluster.Now
 	}
 	// The StatefulSet does not record the count while it is scaled to zero or missing.
-	if count := v.count(); count > v.target() || next.Hibernates() || phase == Waking {
+	if count := v.count(); count > v.target() || next.Hibernates() || phase == Waking || v.Waits.Cutover {
 		next.Replicas = count
 	}
 	return next

@@ -42,6 +42,8 @@ type View struct {
 // Waits holds the answers of package operation. An empty message lets the step begin.
 type Waits struct {
 	ScaleIn, Replacement, Reclone, Hibernation string
+	// Cutover is true while a restore stops the pods and resets the in-sync set.
+	Cutover bool
 }
 
 // Volume is the PVC of an instance. The zero value means that there is none.

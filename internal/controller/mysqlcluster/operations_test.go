@@ -76,7 +76,7 @@ func TestManualUpgradeWaitsForARestore(t *testing.T) {
 	}
 }
 
-func TestUpgradeIsRolledBackIfANewInstanceHasNoDonor(t *testing.T) {
+func TestUpgradeIsRolledBackIfAnEmptyInstanceHasNoDonor(t *testing.T) {
 	t.Parallel()
 	e := clusterOf84(t, 2)
 	e.sim.grow(3)

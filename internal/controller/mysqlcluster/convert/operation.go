@@ -13,6 +13,7 @@ func ScalingWaits(running operation.Set) scaling.Waits {
 	return scaling.Waits{
 		ScaleIn: running.Ask(operation.ScaleIn).Message, Replacement: running.Ask(operation.VolumeReplacement).Message,
 		Reclone: running.Ask(operation.Reclone).Message, Hibernation: running.Ask(operation.Hibernation).Message,
+		Cutover: running.Has(operation.Cutover),
 	}
 }
 
