@@ -107,30 +107,34 @@ func upgrade(c *mysqlv1.MySQLCluster) Running {
 		Remedy: "finish the update or revert it",
 	}
 	begun := r.Phase != mysqlv1.RolloutPending || r.WaitingFor == mysqlv1.WaitingForRestart
-	// Another edit of the spec makes the update Pending again, although replicas may have been upgraded.
-	upgraded := len(r.PendingInstances) > 0 && hasNewerReplica(c)
+	upgraded := upgradedReplicas(c)
+	stays := slices.ContainsFunc(upgraded, func(name string) bool { return !slices.Contains(r.PendingInstances, name) })
+	// Replicas show an upgrade that the progress does not: after another edit of the spec, and after the primary role
+	// has returned to the old version.
 	switch wanted := revision.ChangesImage(c); {
-	case wanted && (upgraded || begun && r.Revision == revision.Of(c).Name):
+	case stays, wanted && (len(upgraded) > 0 || begun && r.Revision == revision.Of(c).Name):
 		changing.Kind = Upgrade
 		return changing
 	case wanted:
 		return changing
-	case upgraded:
+	case len(upgraded) > 0:
 		return Running{Kind: Rollback, Fact: "upgraded replicas of " + c.Name + " are being rolled back"}
 	}
 	return Running{}
 }
 
-// hasNewerReplica reports whether an instance runs a version whose data that of the primary cannot use.
-func hasNewerReplica(c *mysqlv1.MySQLCluster) bool {
-	if c.Status.MySQL == nil {
-		return false
+// upgradedReplicas returns the instances whose data the version of the primary cannot use, during a rolling update.
+func upgradedReplicas(c *mysqlv1.MySQLCluster) (names []string) {
+	if c.Status.MySQL == nil || len(c.Status.Rollout.PendingInstances) == 0 {
+		return nil
 	}
-	primary, err := version.ParseMySQL(c.Status.MySQL.Version)
-	return err == nil && slices.ContainsFunc(c.Status.Instances, func(i mysqlv1.InstanceStatus) bool {
-		own, err := version.ParseMySQL(i.Version)
-		return err == nil && own.Compare(primary) > 0 && !primary.Opens(own)
-	})
+	primary, unknown := version.ParseMySQL(c.Status.MySQL.Version)
+	for _, i := range c.Status.Instances {
+		if own, err := version.ParseMySQL(i.Version); unknown == nil && err == nil && own.Compare(primary) > 0 && !primary.Opens(own) {
+			names = append(names, i.Name)
+		}
+	}
+	return names
 }
 
 func update(c *mysqlv1.MySQLCluster) Running {

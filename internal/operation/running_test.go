@@ -84,6 +84,7 @@ func TestRunningOperationsAreFoundInTheStatus(t *testing.T) {
 		"another edit during it": {[]change{newVersion, rolling("Pending", "", ""), upgradedReplica}, []Kind{Upgrade}},
 		"its rollback":           {[]change{newVersion, rolling("RollingBack", "", ""), failed, upgradedReplica}, []Kind{Rollback}},
 		"its revert":             {[]change{rolling("Pending", "", ""), upgradedReplica}, []Kind{Rollback}},
+		"an older primary again": {[]change{upgradedReplica, func(c *mysqlv1.MySQLCluster) { c.Status.Rollout.PendingInstances[0] = "db-0" }}, []Kind{Upgrade}},
 		"a step of an update":    {[]change{rolling("Updating", "Pod", "db-1")}, []Kind{Update}},
 		"a stalled step":         {[]change{rolling("Updating", "Pod", "db-1"), stalled}, nil},
 		"a read replica":         {[]change{readReplica(time.Second)}, []Kind{ReadReplicaUpdate}},
