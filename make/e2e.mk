@@ -71,6 +71,14 @@ soak: export OVERLAY = production
 soak: ## Disrupt random instances under load until KILLS=200 were killed, and check for lost writes. Ctrl-C stops it.
 	$(call on_cluster,KILLS=$(KILLS) go test -tags e2e -count=1 -timeout 0 -v -run "^TestSoak$$" ./test/e2e)
 
+# SOAK_TIME is how long `make soak-lifecycle` starts new operations, and SOAK_SEED repeats an earlier run's choices.
+SOAK_TIME ?= 45m
+SOAK_SEED ?=
+
+.PHONY: soak-lifecycle
+soak-lifecycle: ## Run random overlapping operations under load for SOAK_TIME=45m, and check the writes and three restores.
+	$(call on_cluster,SOAK_TIME=$(SOAK_TIME) SOAK_SEED=$(SOAK_SEED) go test -tags e2e -count=1 -timeout 0 -v -run "^TestLifecycleSoak$$" ./test/e2e)
+
 .PHONY: bench-bootstrap
 bench-bootstrap: ## Measure the time from apply to Ready, against a plain StatefulSet (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 120m -v -run "^TestBootstrap$$" ./test/bench)

@@ -91,6 +91,10 @@ SEED ?= 0
 simulate: ## Run SEEDS=100000 simulated fault scenarios against the planner.
 	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/planner/plannertest -seeds $(SEEDS) -seed $(SEED)
 
+.PHONY: simulate-lifecycle
+simulate-lifecycle: ## Run SEEDS=100000 simulated scenarios of overlapping operations.
+	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/operation/lifecycletest -seeds $(SEEDS) -seed $(SEED)
+
 # In the planner files that decide elections and the in-sync set, a test must detect every mutated condition. A mutation
 # that changes nothing means that the condition is redundant.
 MUTATED := election failover switchover members acklist primary detection adopt repair cooldown

@@ -83,8 +83,8 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 		Proceed: {Backup, Restore, Soak, PendingHibernation, Deletion},
 		Same:    {ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback},
 	},
-	// During an Upgrade, a scale-in would remove the copies that a rollback needs. It comes before a replacement, so that
-	// no volume is replaced only to be removed.
+	// During an Upgrade, a scale-in would remove the copies that a rollback needs. It comes before a replacement, so
+	// that no volume is replaced only to be removed.
 	ScaleIn: {
 		Wait:      {Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, Hibernation, Waking},
 		Interrupt: {VolumeReplacement},

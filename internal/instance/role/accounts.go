@@ -97,7 +97,8 @@ func (p *pass) watchLogins(over <-chan struct{}, abort context.CancelCauseFunc, 
 	}
 }
 
-// loginBlocker returns the statement that blocks all logins while commits are stalled. It returns none if a query fails.
+// loginBlocker returns the statement that blocks all logins while commits are stalled. It returns none if a query
+// fails.
 func (p *pass) loginBlocker(stalled func(mysql.Status) bool) (none mysql.AccountStatement) {
 	st, err := p.DB.Status(p.ctx)
 	if err != nil || st.WaitSessions == 0 || !stalled(st) {
