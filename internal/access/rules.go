@@ -45,7 +45,7 @@ const operatorBackupName = `-(auto|final|upgrade|[0-9]{8}-[0-9]{4})-[0-9a-f]{8}$
 func Rules() []Rule {
 	const (
 		clusters, backups, schedules = "mysqlclusters", "mysqlbackups", "mysqlbackupschedules"
-		credentials                  = " s3SecretRef encryptionSecretRef serviceAccountName"
+		credentials                  = " s3SecretRef encryptionSecretRef serviceAccountName" //nolint:gosec // names of fields
 		annotations, labels          = "metadata.annotations", "metadata.labels"
 	)
 	return slices.Concat(
