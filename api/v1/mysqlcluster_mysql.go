@@ -25,4 +25,13 @@ type MySQLSpec struct {
 	// +kubebuilder:validation:MaxLength=32768
 	// +optional
 	MyCnf string `json:"myCnf,omitempty"`
+
+	// components are installed on every instance before it accepts connections. component_classic_hashing provides MD5()
+	// and SHA1() on MySQL 9.7; earlier series have them built in and ignore it. A change restarts the instances. Removing
+	// a name does not uninstall the component.
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:Enum=component_classic_hashing
+	// +optional
+	Components []string `json:"components,omitempty"`
 }

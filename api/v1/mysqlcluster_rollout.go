@@ -27,6 +27,11 @@ type RolloutStatus struct {
 	// +optional
 	Failure string `json:"failure,omitempty"`
 
+	// warning is what the checks of revision found that does not hold the update, but may break applications.
+	// +kubebuilder:validation:MaxLength=2048
+	// +optional
+	Warning string `json:"warning,omitempty"`
+
 	// adoptedRevision is the revision that pods of release 0.2.0 are assumed to run, so that an operator upgrade does
 	// not restart them.
 	// +kubebuilder:validation:MaxLength=64
@@ -139,7 +144,7 @@ const (
 type RolloutWait string
 
 const (
-	// WaitingForPreflight means that the revision is being checked, or has failed a check.
+	// WaitingForPreflight means that the revision or an upgraded replica is being checked, or that a check has failed.
 	WaitingForPreflight RolloutWait = "Preflight"
 	// WaitingForRestart means that the mode is Manual.
 	WaitingForRestart RolloutWait = "Restart"

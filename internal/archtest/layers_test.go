@@ -61,7 +61,7 @@ var layers = []row{
 	{path: "internal/planner/plannertest", layer: layerDecisions, may: []string{"internal/gtid", "internal/planner", "internal/scaling"}, ban: outside, why: "simulates what the decisions control"},
 	{path: "internal/readreplica", layer: layerDecisions, may: []string{"api", "internal/rollout", "internal/version"}, ban: clients, why: "decides on read replicas, never acts"},
 	{path: "internal/rollout/resize", layer: layerDecisions, may: []string{"internal/naming"}, ban: clients, why: "decides how a pod is resized, never acts"},
-	{path: "internal/rollout/upgrade", layer: layerDecisions, may: []string{"internal/version"}, ban: outside, why: "decides on version changes, never acts"},
+	{path: "internal/rollout/upgrade", layer: layerDecisions, may: []string{"internal/mycnf", "internal/version"}, ban: outside, why: "decides on version changes, never acts"},
 	{path: "internal/operation", layer: layerDecisions, may: []string{"api", "internal/readreplica", "internal/rollout/revision", "internal/version"}, ban: clients, why: "decides which operations may run together"},
 	{path: "internal/mycnf", layer: layerDecisions, may: []string{"internal/gtid", "internal/version"}, ban: outside, why: "settings in, text out"},
 	{path: "internal/autopilot/advice", layer: layerDecisions, may: []string{"api", "internal/autopilot/signals", "internal/mysql/identifier"}, ban: clients, why: "turns findings into recommendations"},

@@ -6,8 +6,9 @@ import mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 
 // Reasons of the events about a change of the MySQL version.
 const (
-	ReasonDataUpgrading mysqlv1.Reason = "DataUpgrading"
-	ReasonDataDiscarded mysqlv1.Reason = "DataDiscarded"
+	ReasonDataUpgrading    mysqlv1.Reason = "DataUpgrading"
+	ReasonDataDiscarded    mysqlv1.Reason = "DataDiscarded"
+	ReasonPreflightWarning mysqlv1.Reason = "PreflightWarning"
 )
 
 // DataUpgrading is recorded when an instance was ordered to convert its data to the next MySQL series.
@@ -19,4 +20,10 @@ func DataUpgrading(instance, from, to string) Event {
 func DataDiscarded(instance, from, to string) Event {
 	return normal(ReasonDataDiscarded, "Upgrade", "Re-cloning %s: its data belongs to MySQL %s, which %s cannot open",
 		instance, from, to)
+}
+
+// PreflightWarning is recorded when a check of a change finds something that may break applications, but does not hold
+// the update.
+func PreflightWarning(finding string) Event {
+	return warning(ReasonPreflightWarning, "Update", "Check your applications: %s", finding)
 }

@@ -93,7 +93,7 @@ func TestSlowLoginsCountOnlyWhenTheyPersist(t *testing.T) {
 	slow, blocked := &stall{logins: mysql.LoginsSlow, hangs: hangLoginsSlow}, &stall{logins: mysql.LoginsBlocked, hangs: hangLoginsBlocked}
 	w := &commitWait{since: began}
 	for _, step := range []struct {
-		second      time.Duration
+		second      int
 		found       *stall
 		hang, kills string
 	}{
@@ -107,7 +107,7 @@ func TestSlowLoginsCountOnlyWhenTheyPersist(t *testing.T) {
 		{123, slow, hangLoginsSlow, ""},
 		{124, slow, hangLoginsSlow, hangLoginsSlow},
 	} {
-		now := began.Add(step.second * time.Second)
+		now := began.Add(time.Duration(step.second) * time.Second)
 		w.observeLogins(step.found, now)
 		if hang, kills := w.hangs(step.found, now), w.loginDeadlock(step.found, time.Minute, now); hang != step.hang || kills != step.kills {
 			t.Errorf("second %d: hang %q and kill %q, want %q and %q", step.second, hang, kills, step.hang, step.kills)

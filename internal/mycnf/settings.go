@@ -25,6 +25,8 @@ type Settings struct {
 	Version string `json:"version"`
 	// Config is the result of Merge.
 	Config map[string]string `json:"config,omitempty"`
+	// Components is spec.mysql.components.
+	Components []string `json:"components,omitempty"`
 	// TopQueries is spec.monitoring.topQueries.
 	TopQueries *int32 `json:"topQueries,omitempty"`
 	// Memory is the size in bytes to which the pod was resized in place, or 0. Only the instance sets it.

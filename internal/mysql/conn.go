@@ -54,7 +54,7 @@ type Server struct {
 func Open(c Config) (*Server, error) {
 	password := &atomic.Pointer[string]{}
 	password.Store(&c.Password)
-	connector, err := newConnector(c.Socket, c.User, func() (string, error) { return *password.Load(), nil })
+	connector, err := newConnector(c.Socket, c.User, func() (string, error) { return *password.Load(), nil }, session())
 	if err != nil {
 		return nil, err
 	}

@@ -35,7 +35,9 @@ func settings(cluster *mysqlv1.MySQLCluster) ([]byte, error) {
 	if monitoring.SlowQueryTime != nil {
 		config = mycnf.WithSlowLog(config, monitoring.SlowQueryTime.Duration)
 	}
-	text, err := json.Marshal(mycnf.Settings{Version: cluster.Spec.Version, Config: config, TopQueries: monitoring.TopQueries})
+	text, err := json.Marshal(mycnf.Settings{
+		Version: cluster.Spec.Version, Config: config, Components: cluster.Spec.MySQL.Components, TopQueries: monitoring.TopQueries,
+	})
 	if err != nil {
 		return nil, fmt.Errorf("write MySQL settings: %w", err)
 	}

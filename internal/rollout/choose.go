@@ -14,7 +14,7 @@ func choose(v View, p Progress) Progress {
 	if len(todo) == 0 && (p.isProven() || v.isManual(p) && len(v.matching(isHealthy)) == len(v.Instances)) {
 		return finish(p)
 	}
-	p = reopen(p)
+	p = noteWarning(reopen(p), v.Update.Checks)
 	if held, is := hold(v, p); is {
 		return held
 	}
@@ -51,6 +51,14 @@ func reopen(p Progress) Progress {
 	return p
 }
 
+// noteWarning stores the warning of the checks. It stays when they are no longer made.
+func noteWarning(p Progress, checks Checks) Progress {
+	if checks.Warning != nil {
+		p.Warning = *checks.Warning
+	}
+	return p
+}
+
 // hold applies the waits that concern the revision as a whole: its preflight and the mode Manual.
 func hold(v View, p Progress) (Progress, bool) {
 	checks := v.Update.Checks
@@ -76,15 +84,11 @@ func (v View) isManual(p Progress) bool {
 	return v.Update.Strategy.Manual && !p.Requested && p.Failed == ""
 }
 
-// candidate returns the next instance: a broken one, then a canary that needs only to be verified, then the replicas
-// from the highest ordinal down, and the primary last.
+// candidate returns the next instance: a broken one, then one that needs only to be verified, then the replicas from
+// the highest ordinal down, and the primary last.
 func candidate(v View, p Progress, todo []Instance) (Instance, bool) {
 	order := v.matching(func(i Instance) bool { return needsRepair(v, p, i) })
-	if p.Phase == PhaseCanary || !p.isProven() {
-		order = append(order, v.matching(func(i Instance) bool {
-			return i.Pod.Exists && !i.Pod.Terminating && !p.needsUpdate(i)
-		})...)
-	}
+	order = append(order, v.matching(func(i Instance) bool { return needsVerification(v, p, i) })...)
 	for _, i := range slices.Backward(todo) {
 		if i.Name != v.Primary {
 			order = append(order, i)
@@ -94,6 +98,12 @@ func candidate(v View, p Progress, todo []Instance) (Instance, bool) {
 		return Instance{}, false
 	}
 	return order[0], true
+}
+
+// needsVerification reports whether an instance has the goal but has yet to prove it: as the canary, or in its check.
+func needsVerification(v View, p Progress, i Instance) bool {
+	unproven := p.Phase == PhaseCanary || !p.isProven() || i.Name == v.Update.Checks.Replica.Instance
+	return unproven && i.Pod.Exists && !i.Pod.Terminating && !p.needsUpdate(i)
 }
 
 // begin starts the step of an instance.

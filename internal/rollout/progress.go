@@ -48,7 +48,7 @@ const (
 // Progress is the stored state of an update. The API type RolloutStatus documents the fields.
 type Progress struct {
 	Revision, LastGood, Failed, Adopted string
-	Failure                             string
+	Failure, Warning                    string
 	Phase                               Phase
 	RestartRequest                      string
 	Requested                           bool
@@ -77,7 +77,7 @@ func (p Progress) Goal() string {
 // Equal reports whether two states are the same.
 func (p Progress) Equal(o Progress) bool {
 	names := func(p Progress) []string {
-		return []string{p.Revision, p.LastGood, p.Failed, p.Adopted, p.Failure, string(p.Phase), p.RestartRequest}
+		return []string{p.Revision, p.LastGood, p.Failed, p.Adopted, p.Failure, p.Warning, string(p.Phase), p.RestartRequest}
 	}
 	return slices.Equal(names(p), names(o)) && p.Requested == o.Requested && p.inUTC() == o.inUTC() &&
 		slices.Equal(p.RestartPods, o.RestartPods) && slices.Equal(p.Pending, o.Pending)

@@ -76,20 +76,44 @@ func verify(v View, p Progress, i Instance) Progress {
 		return p.failing(i.Name + ": " + cause)
 	case !isHealthy(i):
 		return awaitHealth(v, p, i)
+	case i.Name == v.Update.Checks.Replica.Instance:
+		return awaitCheck(v, p, v.Update.Checks.Replica)
+	}
+	return soak(v, p, i)
+}
+
+// awaitCheck waits for the check of a healthy replica. The check has a timeout of its own, because the first start of
+// a new version may have used up most of the instance's.
+func awaitCheck(v View, p Progress, check ReplicaCheck) Progress {
+	switch timeout := v.Update.Strategy.Timeout; {
+	case check.Failed != "":
+		return p.failing(check.Failed)
+	case p.WaitingFor != WaitPreflight:
+		p.Deadline = v.after(timeout)
+	case v.isOverdue(p):
+		return p.failing(fmt.Sprintf("the check of %s did not finish within %s: %s", check.Instance, timeout, check.Pending))
+	}
+	return p.at(WaitPreflight, check.Pending)
+}
+
+// soak ends the step of a healthy instance, or for a canary waits until it has stayed healthy.
+func soak(v View, p Progress, i Instance) Progress {
+	switch {
 	case p.Phase == PhaseCanary:
 		strategy := v.Update.Strategy
 		if p.SoakEnd.IsZero() { // only once, so that a canary that keeps dropping out times out
 			p.Deadline = v.after(strategy.Soak + strategy.Timeout)
 		}
 		p.Phase, p.SoakEnd = PhaseSoaking, v.after(strategy.Soak)
-		return p.at(WaitSoak, i.Name+" is updated and must stay healthy until "+p.SoakEnd.UTC().Format(time.RFC3339))
 	case p.Phase != PhaseSoaking:
 		return p.released()
-	case v.Update.Now.Before(p.SoakEnd):
-		return p
+	case !v.Update.Now.Before(p.SoakEnd):
+		p.Phase = PhaseUpdating
+		return p.released()
+	case p.WaitingFor == WaitPreflight: // the check replaced the deadline, which must outlast the soak
+		p.Deadline = p.SoakEnd.Add(v.Update.Strategy.Timeout)
 	}
-	p.Phase = PhaseUpdating
-	return p.released()
+	return p.at(WaitSoak, i.Name+" is updated and must stay healthy until "+p.SoakEnd.UTC().Format(time.RFC3339))
 }
 
 // awaitHealth waits for an updated instance that has not failed. It does not time out while it is being cloned, or

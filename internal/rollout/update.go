@@ -53,6 +53,17 @@ type Checks struct {
 	Committed bool
 	// Superseded is the revision of the primary if that cannot be rolled back, although the spec has changed since.
 	Superseded string
+	// Warning describes what may break applications but does not hold the update. It is nil if that was not checked.
+	Warning *string
+	// Replica is the first updated replica that has not passed its check, or the zero value.
+	Replica ReplicaCheck
+}
+
+// ReplicaCheck is the state of a check that an updated replica must pass before the update goes on.
+type ReplicaCheck struct {
+	Instance string
+	// Pending describes a check that has not finished, and Failed one that requires a rollback.
+	Pending, Failed string
 }
 
 // TemplateRevision returns the revision that new pods must get. The StatefulSet has one template for all pods, so an

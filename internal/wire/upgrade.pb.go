@@ -220,6 +220,578 @@ func (*ChangeVersionReply) Descriptor() ([]byte, []int) {
 	return file_upgrade_proto_rawDescGZIP(), []int{3}
 }
 
+type LoginsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	InitConnect   string                 `protobuf:"bytes,1,opt,name=init_connect,json=initConnect,proto3" json:"init_connect,omitempty"` // is prepared, but not executed
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LoginsRequest) Reset() {
+	*x = LoginsRequest{}
+	mi := &file_upgrade_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LoginsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LoginsRequest) ProtoMessage() {}
+
+func (x *LoginsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_upgrade_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LoginsRequest.ProtoReflect.Descriptor instead.
+func (*LoginsRequest) Descriptor() ([]byte, []int) {
+	return file_upgrade_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *LoginsRequest) GetInitConnect() string {
+	if x != nil {
+		return x.InitConnect
+	}
+	return ""
+}
+
+type LoginsReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// accounts are the accounts that can log in, and the roles in use. The operator's own are omitted.
+	Accounts         []*LoginAccount `protobuf:"bytes,1,rep,name=accounts,proto3" json:"accounts,omitempty"`
+	InitConnectError string          `protobuf:"bytes,2,opt,name=init_connect_error,json=initConnectError,proto3" json:"init_connect_error,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *LoginsReply) Reset() {
+	*x = LoginsReply{}
+	mi := &file_upgrade_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LoginsReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LoginsReply) ProtoMessage() {}
+
+func (x *LoginsReply) ProtoReflect() protoreflect.Message {
+	mi := &file_upgrade_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LoginsReply.ProtoReflect.Descriptor instead.
+func (*LoginsReply) Descriptor() ([]byte, []int) {
+	return file_upgrade_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *LoginsReply) GetAccounts() []*LoginAccount {
+	if x != nil {
+		return x.Accounts
+	}
+	return nil
+}
+
+func (x *LoginsReply) GetInitConnectError() string {
+	if x != nil {
+		return x.InitConnectError
+	}
+	return ""
+}
+
+type LoginAccount struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Name   string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`      // as 'user'@'host'
+	Plugin string                 `protobuf:"bytes,2,opt,name=plugin,proto3" json:"plugin,omitempty"`  // of the first authentication factor
+	Locked bool                   `protobuf:"varint,3,opt,name=locked,proto3" json:"locked,omitempty"` // true only for a role
+	// password_age_seconds is set only if default_password_lifetime applies to the account.
+	PasswordAgeSeconds int64  `protobuf:"varint,4,opt,name=password_age_seconds,json=passwordAgeSeconds,proto3" json:"password_age_seconds,omitempty"`
+	Cipher             string `protobuf:"bytes,5,opt,name=cipher,proto3" json:"cipher,omitempty"`                                  // of REQUIRE CIPHER
+	PatternGrant       bool   `protobuf:"varint,6,opt,name=pattern_grant,json=patternGrant,proto3" json:"pattern_grant,omitempty"` // a grant names databases with % or an escape
+	Proxy              bool   `protobuf:"varint,7,opt,name=proxy,proto3" json:"proxy,omitempty"`                                   // it has the PROXY privilege for a named account
+	OnlyRoles          bool   `protobuf:"varint,8,opt,name=only_roles,json=onlyRoles,proto3" json:"only_roles,omitempty"`          // it has roles, but no default role and no grant on a database
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *LoginAccount) Reset() {
+	*x = LoginAccount{}
+	mi := &file_upgrade_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LoginAccount) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LoginAccount) ProtoMessage() {}
+
+func (x *LoginAccount) ProtoReflect() protoreflect.Message {
+	mi := &file_upgrade_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LoginAccount.ProtoReflect.Descriptor instead.
+func (*LoginAccount) Descriptor() ([]byte, []int) {
+	return file_upgrade_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *LoginAccount) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *LoginAccount) GetPlugin() string {
+	if x != nil {
+		return x.Plugin
+	}
+	return ""
+}
+
+func (x *LoginAccount) GetLocked() bool {
+	if x != nil {
+		return x.Locked
+	}
+	return false
+}
+
+func (x *LoginAccount) GetPasswordAgeSeconds() int64 {
+	if x != nil {
+		return x.PasswordAgeSeconds
+	}
+	return 0
+}
+
+func (x *LoginAccount) GetCipher() string {
+	if x != nil {
+		return x.Cipher
+	}
+	return ""
+}
+
+func (x *LoginAccount) GetPatternGrant() bool {
+	if x != nil {
+		return x.PatternGrant
+	}
+	return false
+}
+
+func (x *LoginAccount) GetProxy() bool {
+	if x != nil {
+		return x.Proxy
+	}
+	return false
+}
+
+func (x *LoginAccount) GetOnlyRoles() bool {
+	if x != nil {
+		return x.OnlyRoles
+	}
+	return false
+}
+
+type CallsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Functions     []string               `protobuf:"bytes,1,rep,name=functions,proto3" json:"functions,omitempty"` // in lower case
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CallsRequest) Reset() {
+	*x = CallsRequest{}
+	mi := &file_upgrade_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CallsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CallsRequest) ProtoMessage() {}
+
+func (x *CallsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_upgrade_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CallsRequest.ProtoReflect.Descriptor instead.
+func (*CallsRequest) Descriptor() ([]byte, []int) {
+	return file_upgrade_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *CallsRequest) GetFunctions() []string {
+	if x != nil {
+		return x.Functions
+	}
+	return nil
+}
+
+type CallsReply struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Pending bool                   `protobuf:"varint,1,opt,name=pending,proto3" json:"pending,omitempty"` // there is no result yet
+	// calls has at most a fixed number of each kind.
+	Calls         []*Call `protobuf:"bytes,2,rep,name=calls,proto3" json:"calls,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CallsReply) Reset() {
+	*x = CallsReply{}
+	mi := &file_upgrade_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CallsReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CallsReply) ProtoMessage() {}
+
+func (x *CallsReply) ProtoReflect() protoreflect.Message {
+	mi := &file_upgrade_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CallsReply.ProtoReflect.Descriptor instead.
+func (*CallsReply) Descriptor() ([]byte, []int) {
+	return file_upgrade_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *CallsReply) GetPending() bool {
+	if x != nil {
+		return x.Pending
+	}
+	return false
+}
+
+func (x *CallsReply) GetCalls() []*Call {
+	if x != nil {
+		return x.Calls
+	}
+	return nil
+}
+
+// Call is an object or a query that calls one of the functions.
+type Call struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"` // table, view, procedure, function, trigger, event or query
+	Schema        string                 `protobuf:"bytes,2,opt,name=schema,proto3" json:"schema,omitempty"`
+	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"` // for a query, the start of its text without values
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Call) Reset() {
+	*x = Call{}
+	mi := &file_upgrade_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Call) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Call) ProtoMessage() {}
+
+func (x *Call) ProtoReflect() protoreflect.Message {
+	mi := &file_upgrade_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Call.ProtoReflect.Descriptor instead.
+func (*Call) Descriptor() ([]byte, []int) {
+	return file_upgrade_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *Call) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *Call) GetSchema() string {
+	if x != nil {
+		return x.Schema
+	}
+	return ""
+}
+
+func (x *Call) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+type OpenRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Tables        []*TableName           `protobuf:"bytes,1,rep,name=tables,proto3" json:"tables,omitempty"` // empty for all, apart from those of the system schemas
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OpenRequest) Reset() {
+	*x = OpenRequest{}
+	mi := &file_upgrade_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OpenRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OpenRequest) ProtoMessage() {}
+
+func (x *OpenRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_upgrade_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OpenRequest.ProtoReflect.Descriptor instead.
+func (*OpenRequest) Descriptor() ([]byte, []int) {
+	return file_upgrade_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *OpenRequest) GetTables() []*TableName {
+	if x != nil {
+		return x.Tables
+	}
+	return nil
+}
+
+type OpenReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Pending       bool                   `protobuf:"varint,1,opt,name=pending,proto3" json:"pending,omitempty"` // there is no result yet
+	Failures      []*OpenFailure         `protobuf:"bytes,2,rep,name=failures,proto3" json:"failures,omitempty"`
+	Truncated     bool                   `protobuf:"varint,3,opt,name=truncated,proto3" json:"truncated,omitempty"`  // more have failed than are listed
+	Components    []string               `protobuf:"bytes,4,rep,name=components,proto3" json:"components,omitempty"` // the installed ones, such as component_classic_hashing
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OpenReply) Reset() {
+	*x = OpenReply{}
+	mi := &file_upgrade_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OpenReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OpenReply) ProtoMessage() {}
+
+func (x *OpenReply) ProtoReflect() protoreflect.Message {
+	mi := &file_upgrade_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OpenReply.ProtoReflect.Descriptor instead.
+func (*OpenReply) Descriptor() ([]byte, []int) {
+	return file_upgrade_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *OpenReply) GetPending() bool {
+	if x != nil {
+		return x.Pending
+	}
+	return false
+}
+
+func (x *OpenReply) GetFailures() []*OpenFailure {
+	if x != nil {
+		return x.Failures
+	}
+	return nil
+}
+
+func (x *OpenReply) GetTruncated() bool {
+	if x != nil {
+		return x.Truncated
+	}
+	return false
+}
+
+func (x *OpenReply) GetComponents() []string {
+	if x != nil {
+		return x.Components
+	}
+	return nil
+}
+
+type TableName struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Schema        string                 `protobuf:"bytes,1,opt,name=schema,proto3" json:"schema,omitempty"`
+	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TableName) Reset() {
+	*x = TableName{}
+	mi := &file_upgrade_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TableName) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TableName) ProtoMessage() {}
+
+func (x *TableName) ProtoReflect() protoreflect.Message {
+	mi := &file_upgrade_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TableName.ProtoReflect.Descriptor instead.
+func (*TableName) Descriptor() ([]byte, []int) {
+	return file_upgrade_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *TableName) GetSchema() string {
+	if x != nil {
+		return x.Schema
+	}
+	return ""
+}
+
+func (x *TableName) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+type OpenFailure struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Table         *TableName             `protobuf:"bytes,1,opt,name=table,proto3" json:"table,omitempty"`
+	Error         string                 `protobuf:"bytes,2,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OpenFailure) Reset() {
+	*x = OpenFailure{}
+	mi := &file_upgrade_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OpenFailure) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OpenFailure) ProtoMessage() {}
+
+func (x *OpenFailure) ProtoReflect() protoreflect.Message {
+	mi := &file_upgrade_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OpenFailure.ProtoReflect.Descriptor instead.
+func (*OpenFailure) Descriptor() ([]byte, []int) {
+	return file_upgrade_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *OpenFailure) GetTable() *TableName {
+	if x != nil {
+		return x.Table
+	}
+	return nil
+}
+
+func (x *OpenFailure) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 var File_upgrade_proto protoreflect.FileDescriptor
 
 const file_upgrade_proto_rawDesc = "" +
@@ -236,10 +808,54 @@ const file_upgrade_proto_rawDesc = "" +
 	"\vincarnation\x18\x02 \x01(\tR\vincarnation\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\tR\aversion\x12\x18\n" +
 	"\adiscard\x18\x04 \x01(\bR\adiscard\"\x14\n" +
-	"\x12ChangeVersionReply2\xaf\x01\n" +
+	"\x12ChangeVersionReply\"2\n" +
+	"\rLoginsRequest\x12!\n" +
+	"\finit_connect\x18\x01 \x01(\tR\vinitConnect\"v\n" +
+	"\vLoginsReply\x129\n" +
+	"\baccounts\x18\x01 \x03(\v2\x1d.keelson.wire.v1.LoginAccountR\baccounts\x12,\n" +
+	"\x12init_connect_error\x18\x02 \x01(\tR\x10initConnectError\"\xf6\x01\n" +
+	"\fLoginAccount\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
+	"\x06plugin\x18\x02 \x01(\tR\x06plugin\x12\x16\n" +
+	"\x06locked\x18\x03 \x01(\bR\x06locked\x120\n" +
+	"\x14password_age_seconds\x18\x04 \x01(\x03R\x12passwordAgeSeconds\x12\x16\n" +
+	"\x06cipher\x18\x05 \x01(\tR\x06cipher\x12#\n" +
+	"\rpattern_grant\x18\x06 \x01(\bR\fpatternGrant\x12\x14\n" +
+	"\x05proxy\x18\a \x01(\bR\x05proxy\x12\x1d\n" +
+	"\n" +
+	"only_roles\x18\b \x01(\bR\tonlyRoles\",\n" +
+	"\fCallsRequest\x12\x1c\n" +
+	"\tfunctions\x18\x01 \x03(\tR\tfunctions\"S\n" +
+	"\n" +
+	"CallsReply\x12\x18\n" +
+	"\apending\x18\x01 \x01(\bR\apending\x12+\n" +
+	"\x05calls\x18\x02 \x03(\v2\x15.keelson.wire.v1.CallR\x05calls\"F\n" +
+	"\x04Call\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
+	"\x06schema\x18\x02 \x01(\tR\x06schema\x12\x12\n" +
+	"\x04name\x18\x03 \x01(\tR\x04name\"A\n" +
+	"\vOpenRequest\x122\n" +
+	"\x06tables\x18\x01 \x03(\v2\x1a.keelson.wire.v1.TableNameR\x06tables\"\x9d\x01\n" +
+	"\tOpenReply\x12\x18\n" +
+	"\apending\x18\x01 \x01(\bR\apending\x128\n" +
+	"\bfailures\x18\x02 \x03(\v2\x1c.keelson.wire.v1.OpenFailureR\bfailures\x12\x1c\n" +
+	"\ttruncated\x18\x03 \x01(\bR\ttruncated\x12\x1e\n" +
+	"\n" +
+	"components\x18\x04 \x03(\tR\n" +
+	"components\"7\n" +
+	"\tTableName\x12\x16\n" +
+	"\x06schema\x18\x01 \x01(\tR\x06schema\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"U\n" +
+	"\vOpenFailure\x120\n" +
+	"\x05table\x18\x01 \x01(\v2\x1a.keelson.wire.v1.TableNameR\x05table\x12\x14\n" +
+	"\x05error\x18\x02 \x01(\tR\x05error2\x8d\x03\n" +
 	"\aUpgrade\x12O\n" +
 	"\tPreflight\x12!.keelson.wire.v1.PreflightRequest\x1a\x1f.keelson.wire.v1.PreflightReply\x12S\n" +
-	"\rChangeVersion\x12\x1d.keelson.wire.v1.VersionOrder\x1a#.keelson.wire.v1.ChangeVersionReplyB:Z8github.com/keelson-dev/mysql-operator/internal/wire;wireb\x06proto3"
+	"\rChangeVersion\x12\x1d.keelson.wire.v1.VersionOrder\x1a#.keelson.wire.v1.ChangeVersionReply\x12K\n" +
+	"\vCheckLogins\x12\x1e.keelson.wire.v1.LoginsRequest\x1a\x1c.keelson.wire.v1.LoginsReply\x12G\n" +
+	"\tFindCalls\x12\x1d.keelson.wire.v1.CallsRequest\x1a\x1b.keelson.wire.v1.CallsReply\x12F\n" +
+	"\n" +
+	"OpenTables\x12\x1c.keelson.wire.v1.OpenRequest\x1a\x1a.keelson.wire.v1.OpenReplyB:Z8github.com/keelson-dev/mysql-operator/internal/wire;wireb\x06proto3"
 
 var (
 	file_upgrade_proto_rawDescOnce sync.Once
@@ -253,25 +869,46 @@ func file_upgrade_proto_rawDescGZIP() []byte {
 	return file_upgrade_proto_rawDescData
 }
 
-var file_upgrade_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_upgrade_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_upgrade_proto_goTypes = []any{
 	(*PreflightRequest)(nil),   // 0: keelson.wire.v1.PreflightRequest
 	(*PreflightReply)(nil),     // 1: keelson.wire.v1.PreflightReply
 	(*VersionOrder)(nil),       // 2: keelson.wire.v1.VersionOrder
 	(*ChangeVersionReply)(nil), // 3: keelson.wire.v1.ChangeVersionReply
-	(*Order)(nil),              // 4: keelson.wire.v1.Order
+	(*LoginsRequest)(nil),      // 4: keelson.wire.v1.LoginsRequest
+	(*LoginsReply)(nil),        // 5: keelson.wire.v1.LoginsReply
+	(*LoginAccount)(nil),       // 6: keelson.wire.v1.LoginAccount
+	(*CallsRequest)(nil),       // 7: keelson.wire.v1.CallsRequest
+	(*CallsReply)(nil),         // 8: keelson.wire.v1.CallsReply
+	(*Call)(nil),               // 9: keelson.wire.v1.Call
+	(*OpenRequest)(nil),        // 10: keelson.wire.v1.OpenRequest
+	(*OpenReply)(nil),          // 11: keelson.wire.v1.OpenReply
+	(*TableName)(nil),          // 12: keelson.wire.v1.TableName
+	(*OpenFailure)(nil),        // 13: keelson.wire.v1.OpenFailure
+	(*Order)(nil),              // 14: keelson.wire.v1.Order
 }
 var file_upgrade_proto_depIdxs = []int32{
-	4, // 0: keelson.wire.v1.VersionOrder.order:type_name -> keelson.wire.v1.Order
-	0, // 1: keelson.wire.v1.Upgrade.Preflight:input_type -> keelson.wire.v1.PreflightRequest
-	2, // 2: keelson.wire.v1.Upgrade.ChangeVersion:input_type -> keelson.wire.v1.VersionOrder
-	1, // 3: keelson.wire.v1.Upgrade.Preflight:output_type -> keelson.wire.v1.PreflightReply
-	3, // 4: keelson.wire.v1.Upgrade.ChangeVersion:output_type -> keelson.wire.v1.ChangeVersionReply
-	3, // [3:5] is the sub-list for method output_type
-	1, // [1:3] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	14, // 0: keelson.wire.v1.VersionOrder.order:type_name -> keelson.wire.v1.Order
+	6,  // 1: keelson.wire.v1.LoginsReply.accounts:type_name -> keelson.wire.v1.LoginAccount
+	9,  // 2: keelson.wire.v1.CallsReply.calls:type_name -> keelson.wire.v1.Call
+	12, // 3: keelson.wire.v1.OpenRequest.tables:type_name -> keelson.wire.v1.TableName
+	13, // 4: keelson.wire.v1.OpenReply.failures:type_name -> keelson.wire.v1.OpenFailure
+	12, // 5: keelson.wire.v1.OpenFailure.table:type_name -> keelson.wire.v1.TableName
+	0,  // 6: keelson.wire.v1.Upgrade.Preflight:input_type -> keelson.wire.v1.PreflightRequest
+	2,  // 7: keelson.wire.v1.Upgrade.ChangeVersion:input_type -> keelson.wire.v1.VersionOrder
+	4,  // 8: keelson.wire.v1.Upgrade.CheckLogins:input_type -> keelson.wire.v1.LoginsRequest
+	7,  // 9: keelson.wire.v1.Upgrade.FindCalls:input_type -> keelson.wire.v1.CallsRequest
+	10, // 10: keelson.wire.v1.Upgrade.OpenTables:input_type -> keelson.wire.v1.OpenRequest
+	1,  // 11: keelson.wire.v1.Upgrade.Preflight:output_type -> keelson.wire.v1.PreflightReply
+	3,  // 12: keelson.wire.v1.Upgrade.ChangeVersion:output_type -> keelson.wire.v1.ChangeVersionReply
+	5,  // 13: keelson.wire.v1.Upgrade.CheckLogins:output_type -> keelson.wire.v1.LoginsReply
+	8,  // 14: keelson.wire.v1.Upgrade.FindCalls:output_type -> keelson.wire.v1.CallsReply
+	11, // 15: keelson.wire.v1.Upgrade.OpenTables:output_type -> keelson.wire.v1.OpenReply
+	11, // [11:16] is the sub-list for method output_type
+	6,  // [6:11] is the sub-list for method input_type
+	6,  // [6:6] is the sub-list for extension type_name
+	6,  // [6:6] is the sub-list for extension extendee
+	0,  // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_upgrade_proto_init() }
@@ -286,7 +923,7 @@ func file_upgrade_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_upgrade_proto_rawDesc), len(file_upgrade_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

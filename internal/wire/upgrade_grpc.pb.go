@@ -25,6 +25,9 @@ const _ = grpc.SupportPackageIsVersion9
 const (
 	Upgrade_Preflight_FullMethodName     = "/keelson.wire.v1.Upgrade/Preflight"
 	Upgrade_ChangeVersion_FullMethodName = "/keelson.wire.v1.Upgrade/ChangeVersion"
+	Upgrade_CheckLogins_FullMethodName   = "/keelson.wire.v1.Upgrade/CheckLogins"
+	Upgrade_FindCalls_FullMethodName     = "/keelson.wire.v1.Upgrade/FindCalls"
+	Upgrade_OpenTables_FullMethodName    = "/keelson.wire.v1.Upgrade/OpenTables"
 )
 
 // UpgradeClient is the client API for Upgrade service.
@@ -38,6 +41,13 @@ type UpgradeClient interface {
 	// ChangeVersion releases an instance that is QUARANTINED because its mysqld does not match its data. It returns once
 	// the order is stored. Caller: operator.
 	ChangeVersion(ctx context.Context, in *VersionOrder, opts ...grpc.CallOption) (*ChangeVersionReply, error)
+	// CheckLogins reports how the accounts depend on settings. Caller: operator.
+	CheckLogins(ctx context.Context, in *LoginsRequest, opts ...grpc.CallOption) (*LoginsReply, error)
+	// FindCalls searches the schema and the recent queries for calls of functions. It starts the search in the background
+	// and returns the latest result, so the caller repeats it. Caller: operator.
+	FindCalls(ctx context.Context, in *CallsRequest, opts ...grpc.CallOption) (*CallsReply, error)
+	// OpenTables opens tables and views without reading rows. It works in the background like FindCalls. Caller: operator.
+	OpenTables(ctx context.Context, in *OpenRequest, opts ...grpc.CallOption) (*OpenReply, error)
 }
 
 type upgradeClient struct {
@@ -68,6 +78,36 @@ func (c *upgradeClient) ChangeVersion(ctx context.Context, in *VersionOrder, opt
 	return out, nil
 }
 
+func (c *upgradeClient) CheckLogins(ctx context.Context, in *LoginsRequest, opts ...grpc.CallOption) (*LoginsReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(LoginsReply)
+	err := c.cc.Invoke(ctx, Upgrade_CheckLogins_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *upgradeClient) FindCalls(ctx context.Context, in *CallsRequest, opts ...grpc.CallOption) (*CallsReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CallsReply)
+	err := c.cc.Invoke(ctx, Upgrade_FindCalls_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *upgradeClient) OpenTables(ctx context.Context, in *OpenRequest, opts ...grpc.CallOption) (*OpenReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(OpenReply)
+	err := c.cc.Invoke(ctx, Upgrade_OpenTables_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // UpgradeServer is the server API for Upgrade service.
 // All implementations must embed UnimplementedUpgradeServer
 // for forward compatibility.
@@ -79,6 +119,13 @@ type UpgradeServer interface {
 	// ChangeVersion releases an instance that is QUARANTINED because its mysqld does not match its data. It returns once
 	// the order is stored. Caller: operator.
 	ChangeVersion(context.Context, *VersionOrder) (*ChangeVersionReply, error)
+	// CheckLogins reports how the accounts depend on settings. Caller: operator.
+	CheckLogins(context.Context, *LoginsRequest) (*LoginsReply, error)
+	// FindCalls searches the schema and the recent queries for calls of functions. It starts the search in the background
+	// and returns the latest result, so the caller repeats it. Caller: operator.
+	FindCalls(context.Context, *CallsRequest) (*CallsReply, error)
+	// OpenTables opens tables and views without reading rows. It works in the background like FindCalls. Caller: operator.
+	OpenTables(context.Context, *OpenRequest) (*OpenReply, error)
 	mustEmbedUnimplementedUpgradeServer()
 }
 
@@ -94,6 +141,15 @@ func (UnimplementedUpgradeServer) Preflight(context.Context, *PreflightRequest) 
 }
 func (UnimplementedUpgradeServer) ChangeVersion(context.Context, *VersionOrder) (*ChangeVersionReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method ChangeVersion not implemented")
+}
+func (UnimplementedUpgradeServer) CheckLogins(context.Context, *LoginsRequest) (*LoginsReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method CheckLogins not implemented")
+}
+func (UnimplementedUpgradeServer) FindCalls(context.Context, *CallsRequest) (*CallsReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method FindCalls not implemented")
+}
+func (UnimplementedUpgradeServer) OpenTables(context.Context, *OpenRequest) (*OpenReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method OpenTables not implemented")
 }
 func (UnimplementedUpgradeServer) mustEmbedUnimplementedUpgradeServer() {}
 func (UnimplementedUpgradeServer) testEmbeddedByValue()                 {}
@@ -152,6 +208,60 @@ func _Upgrade_ChangeVersion_Handler(srv interface{}, ctx context.Context, dec fu
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Upgrade_CheckLogins_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(LoginsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(UpgradeServer).CheckLogins(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Upgrade_CheckLogins_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(UpgradeServer).CheckLogins(ctx, req.(*LoginsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Upgrade_FindCalls_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CallsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(UpgradeServer).FindCalls(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Upgrade_FindCalls_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(UpgradeServer).FindCalls(ctx, req.(*CallsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Upgrade_OpenTables_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(OpenRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(UpgradeServer).OpenTables(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Upgrade_OpenTables_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(UpgradeServer).OpenTables(ctx, req.(*OpenRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Upgrade_ServiceDesc is the grpc.ServiceDesc for Upgrade service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -166,6 +276,18 @@ var Upgrade_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ChangeVersion",
 			Handler:    _Upgrade_ChangeVersion_Handler,
+		},
+		{
+			MethodName: "CheckLogins",
+			Handler:    _Upgrade_CheckLogins_Handler,
+		},
+		{
+			MethodName: "FindCalls",
+			Handler:    _Upgrade_FindCalls_Handler,
+		},
+		{
+			MethodName: "OpenTables",
+			Handler:    _Upgrade_OpenTables_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -5,6 +5,7 @@ package instanceop
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -43,6 +44,7 @@ func (a Actor) CanApplyOnline(instance string, from, to revision.Revision) bool 
 		return mycnf.Merge(of.Spec.MySQL.Config, of.Spec.MySQL.MyCnf)
 	}
 	return len(mycnf.RestartKeys(release.Series(), merged(from), merged(to))) == 0 &&
+		slices.Equal(from.Spec.MySQL.Components, to.Spec.MySQL.Components) &&
 		(!revision.Diff(from, to).Resources || resize.Possible(pod, from.Spec.Resources, to.Spec.Resources))
 }
 

@@ -16,6 +16,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/certificates"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/inspect"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
@@ -47,7 +48,7 @@ type Reconciler struct {
 	haCache     haCache
 	firstSeen   firstSeen
 	drift       recordedDrift
-	preflights  preflightCache
+	preflights  inspect.Cache
 	triage      triage
 	rightOfWay  rightOfWay
 	userSecrets certificates.UserSecrets

@@ -79,11 +79,14 @@ func referencedRevisions(s *scope, p rollout.Progress) []mysqlv1.RevisionStatus 
 }
 
 // progressEvents returns the events for a stored change that no condition records.
-func progressEvents(before, after rollout.Progress) []events.Event {
+func progressEvents(before, after rollout.Progress) (found []events.Event) {
 	if after.RestartRequest != before.RestartRequest {
-		return []events.Event{events.RestartAccepted(after.RestartRequest)}
+		found = append(found, events.RestartAccepted(after.RestartRequest))
 	}
-	return nil
+	if after.Warning != "" && kube.Truncate(after.Warning, convert.MaxRolloutText) != before.Warning {
+		found = append(found, events.PreflightWarning(after.Warning))
+	}
+	return found
 }
 
 // revisionsOf returns the revision of an instance's pod and the goal of the update. If the former is not recorded, the

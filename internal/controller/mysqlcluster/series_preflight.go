@@ -4,25 +4,18 @@ package mysqlcluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
-	"strings"
-	"sync"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	grpcstatus "google.golang.org/grpc/status"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/inspect"
 	"github.com/keelson-dev/mysql-operator/internal/events"
-	instanceclient "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
@@ -30,94 +23,125 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/rollout/upgrade"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 	"github.com/keelson-dev/mysql-operator/internal/version"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-const (
-	// preflightTimeout is short, because a failover would wait for the call.
-	preflightTimeout = time.Second
-	// preflightMaxAge is how long an answer is reused. A cluster under load is reconciled many times a second.
-	preflightMaxAge = 5 * time.Second
-	// ownBackupMaxAge is how old the user's backup of a single instance may be when its upgrade begins.
-	ownBackupMaxAge = 24 * time.Hour
-)
+// ownBackupMaxAge is how old the user's backup of a single instance may be when its upgrade begins.
+const ownBackupMaxAge = 24 * time.Hour
 
-// preflighter asks an instance what would block an upgrade. Pool implements it.
-type preflighter interface {
-	Preflight(ctx context.Context, key instanceclient.Key) (*wire.PreflightReply, error)
-}
+// inspectorSource is implemented by Instances that can check a change.
+type inspectorSource interface{ Inspector() inspect.Client }
 
-// Preflight implements preflighter.
-func (p *Pool) Preflight(ctx context.Context, key instanceclient.Key) (*wire.PreflightReply, error) {
-	return p.pool.Preflight(ctx, key) //nolint:wrapcheck // the caller branches on the gRPC code
-}
+// Inspector implements inspectorSource.
+func (p *Pool) Inspector() inspect.Client { return p.pool } //nolint:ireturn // tests replace it
 
-// preflightCache holds the latest answer for each cluster.
-type preflightCache struct {
-	mu      sync.Mutex
-	answers map[types.UID]preflightAnswer
-}
-
-type preflightAnswer struct {
-	reply *wire.PreflightReply
-	at    time.Time
-}
-
-// get returns a recent answer or nil. It drops the expired answers of all clusters, including deleted ones.
-func (c *preflightCache) get(cluster types.UID, now time.Time) *wire.PreflightReply {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	maps.DeleteFunc(c.answers, func(_ types.UID, a preflightAnswer) bool { return now.Sub(a.at) >= preflightMaxAge })
-	return c.answers[cluster].reply
-}
-
-func (c *preflightCache) put(cluster types.UID, reply *wire.PreflightReply, now time.Time) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.answers == nil {
-		c.answers = map[types.UID]preflightAnswer{}
+// inspected returns the members that can be asked about a revision.
+func (r *Reconciler) inspected(s *scope, to string) inspect.Cluster {
+	c, primary := inspect.Cluster{Cache: &r.preflights, Now: s.now, Revision: to}, s.ha().Primary
+	c.RollsBack = len(s.names()) > 1 && !isManual(s)
+	if source, can := r.Instances.(inspectorSource); can {
+		c.Client, c.Settled = source.Inspector(), s.serves(primary) && !s.changesPrimary()
 	}
-	c.answers[cluster] = preflightAnswer{reply: reply, at: now}
+	replicas := slices.DeleteFunc(slices.Clone(s.names()), func(name string) bool { return name == primary })
+	for _, name := range slices.Concat([]string{primary}, replicas) {
+		if s.serves(name) {
+			reported := s.observations[name].Snapshot
+			server, _ := version.ParseMySQL(reported.GetMysqlVersion()) // zero if it is unknown
+			c.Members = append(c.Members, inspect.Member{
+				Key: s.state().Key(name), Version: server, Process: reported.GetServer().GetStartId(),
+				Updated: server != (version.MySQL{}) && s.podRevision(name) == to,
+			})
+		}
+	}
+	return c
 }
 
-// errNoPreflight means that no running instance has the service.
-var errNoPreflight = errors.New("the pods were created by an earlier release and cannot check the upgrade: " +
-	"revert the version, restart the cluster with kubectl mysql restart, and try again")
-
-// inspectVersion checks a change of the MySQL version, and detects its point of no return.
-func (r *Reconciler) inspectVersion(ctx context.Context, s *scope, from, to revision.Revision) rollout.Checks {
-	was, wasKnown := validation.RequestedVersion(&from.Apply(s.cluster).Spec)
+// inspectChange checks the change from the last good revision to that of the spec: the running instances before it
+// begins, and then each upgraded replica until the point of no return.
+func (r *Reconciler) inspectChange(ctx context.Context, s *scope, from, to revision.Revision) rollout.Checks {
+	was, _ := validation.RequestedVersion(&from.Apply(s.cluster).Spec) // zero if it is unknown
 	target, known := validation.RequestedVersion(&to.Apply(s.cluster).Spec)
-	data, p := s.versionView().Floor(), s.progress()
-	switch {
-	case !known || data == (version.MySQL{}):
-		return rollout.Checks{} // the instances protect their data
-	case target.Opens(data) && wasKnown:
-		return r.inspectCompatible(ctx, s, was, target, to.Name)
-	case target.Opens(data), !awaitsPreflight(p):
+	data, cluster := s.versionView().Floor(), r.inspected(s, to.Name)
+	known = known && data != (version.MySQL{}) // otherwise the instances protect their data
+	var checks rollout.Checks
+	if awaitsPreflight(s.progress()) {
+		found := preflight(ctx, s, cluster, from, to)
+		if checks = found.Checks(); found.Passed() && known && isIrreversible(s, was, target) {
+			backup := r.backupFirst(ctx, s, target)
+			backup.Warning = checks.Warning
+			checks = backup
+		}
+	} else {
+		checks = checkReplicas(ctx, s, cluster, to)
+	}
+	if known && outgrew(data, was, target) {
+		passed := pointOfNoReturn(s.cluster, s.podRevision(s.ha().Primary), to.Name, data)
+		checks.Committed, checks.Superseded = passed.Committed, passed.Superseded
+	}
+	return checks
+}
+
+// outgrew reports whether the target can open the data, and the last good version, which may be unknown, no longer can.
+func outgrew(data, was, target version.MySQL) bool {
+	return was != (version.MySQL{}) && target.Opens(data) && !was.Opens(data)
+}
+
+// isIrreversible reports whether a change of version needs a backup first. The patch releases of MySQL 8.0 can use the
+// data as it is, but a single instance cannot return from them. was is zero if it is unknown.
+func isIrreversible(s *scope, was, target version.MySQL) bool {
+	data := s.versionView().Floor()
+	return !target.Opens(data) || was != (version.MySQL{}) && was.Opens(data) && !was.Opens(target) && len(s.names()) == 1
+}
+
+// preflight checks the settings of a revision and, for an upgrade to the next series, the data.
+func preflight(ctx context.Context, s *scope, cluster inspect.Cluster, from, to revision.Revision) *inspect.Findings {
+	ctx, cancel := context.WithTimeout(ctx, inspect.Timeout)
+	defer cancel()
+	found, data := &inspect.Findings{}, s.versionView().Floor()
+	change := upgrade.SettingsChange{
+		Series: data.Series(),
+		From:   mycnf.Merge(from.Spec.MySQL.Config, from.Spec.MySQL.MyCnf), To: mycnf.Merge(to.Spec.MySQL.Config, to.Spec.MySQL.MyCnf),
+	}
+	if target, known := validation.RequestedVersion(&to.Apply(s.cluster).Spec); known && data != (version.MySQL{}) && !target.Opens(data) {
+		if refusal := upgradeRefusal(s, from, data, target); refusal != "" {
+			return &inspect.Findings{Blockers: []string{refusal}}
+		}
+		change.Series = ""
+		facts := upgrade.Facts{To: target, Config: change.To, Removed: mycnf.Removed, Components: to.Spec.MySQL.Components}
+		cluster.Upgrade(ctx, facts, found)
+	}
+	cluster.Settings(ctx, change, found)
+	return found
+}
+
+// upgradeRefusal returns why the spec alone rules out an upgrade, or "".
+func upgradeRefusal(s *scope, from revision.Revision, data, target version.MySQL) string {
+	if err := version.CheckChange(data, target); err != nil {
+		return err.Error()
+	}
+	if _, known := validation.RequestedVersion(&from.Apply(s.cluster).Spec); !known {
+		return fmt.Sprintf("the previous image does not identify its MySQL version: "+
+			"revert the image, set spec.version to %s, and upgrade when that has been applied", data)
+	}
+	return ""
+}
+
+// checkReplicas checks the upgraded replicas. While the user restarts the instances nothing is rolled back, so a defect
+// is a warning.
+func checkReplicas(ctx context.Context, s *scope, cluster inspect.Cluster, to revision.Revision) rollout.Checks {
+	data := s.versionView().Floor()
+	if data == (version.MySQL{}) || s.progress().Failed != "" {
 		return rollout.Checks{}
 	}
-	if err := version.CheckChange(data, target); err != nil {
-		return rollout.Checks{PreflightFailed: err.Error()}
+	ctx, cancel := context.WithTimeout(ctx, inspect.Timeout)
+	defer cancel()
+	checks := rollout.Checks{Replica: cluster.Replicas(ctx, data, to.Spec.MySQL.Components)}
+	if checks.Replica.Failed != "" && isManual(s) && !s.progress().Requested {
+		checks.Warning = new("do not restart the primary, but revert the version: " + checks.Replica.Failed)
 	}
-	if !wasKnown {
-		return rollout.Checks{PreflightFailed: fmt.Sprintf("the previous image does not identify its MySQL version: "+
-			"revert the image, set spec.version to %s, and upgrade when that has been applied", data)}
-	}
-	return r.preflight(ctx, s, to, target)
+	return checks
 }
 
-// inspectCompatible checks a change to a version that can use the data as it is now. It may still be irreversible, as
-// the patch releases of MySQL 8.0 are.
-func (r *Reconciler) inspectCompatible(ctx context.Context, s *scope, was, target version.MySQL, to string) rollout.Checks {
-	if floor := s.versionView().Floor(); !was.Opens(floor) {
-		return pointOfNoReturn(s.cluster, s.podRevision(s.ha().Primary), to, floor)
-	}
-	if !was.Opens(target) && len(s.names()) == 1 && awaitsPreflight(s.progress()) {
-		return r.backupFirst(ctx, s, target)
-	}
-	return rollout.Checks{}
-}
+func isManual(s *scope) bool { return s.cluster.Spec.UpdateStrategy.Mode == mysqlv1.UpdateManual }
 
 // pointOfNoReturn names the revision that takes the place of a last good one which cannot open the data any more.
 func pointOfNoReturn(cluster *mysqlv1.MySQLCluster, primary, desired string, data version.MySQL) rollout.Checks {
@@ -150,61 +174,16 @@ func (s *scope) upgradeApproved(name string, server version.MySQL) bool {
 		p.Goal() == p.Revision && p.Goal() != p.LastGood && validation.Series(&s.cluster.Spec) == server.Series()
 }
 
-// preflight checks an upgrade to the next series, and then requires a backup.
-func (r *Reconciler) preflight(ctx context.Context, s *scope, to revision.Revision, target version.MySQL) rollout.Checks {
-	reply, err := r.askPreflight(ctx, s)
-	if errors.Is(err, errNoPreflight) {
-		return rollout.Checks{PreflightFailed: err.Error()}
-	}
-	if err != nil {
-		return rollout.Checks{PreflightPending: "the upgrade cannot be checked yet: " + err.Error()}
-	}
-	blockers := upgrade.Blockers(upgrade.Facts{
-		To: target, Config: mycnf.Merge(to.Spec.MySQL.Config, to.Spec.MySQL.MyCnf), Removed: mycnf.Removed,
-		NativeAccounts: reply.GetNativeAccounts(), PreparedXA: reply.GetPreparedXa(),
-	})
-	if len(blockers) > 0 {
-		return rollout.Checks{PreflightFailed: strings.Join(blockers, "; ")}
-	}
-	return r.backupFirst(ctx, s, target)
-}
-
 // backupFirst holds the update until the backup that it requires exists.
 func (r *Reconciler) backupFirst(ctx context.Context, s *scope, target version.MySQL) rollout.Checks {
 	checks, err := r.requireBackup(ctx, s, target)
 	if err != nil {
 		checks.Gate = err.Error()
 	}
-	if s.cluster.Spec.UpdateStrategy.Mode == mysqlv1.UpdateManual {
+	if isManual(s) {
 		checks.PreflightPending = checks.Gate // no gate holds back the user's restarts
 	}
 	return checks
-}
-
-// askPreflight asks the primary or, if its manager is of release 0.2.0, an in-sync replica.
-func (r *Reconciler) askPreflight(ctx context.Context, s *scope) (*wire.PreflightReply, error) {
-	if reply := r.preflights.get(s.cluster.UID, s.now); reply != nil {
-		return reply, nil
-	}
-	asker, can := r.Instances.(preflighter)
-	if !can || !s.serves(s.ha().Primary) || s.changesPrimary() {
-		return nil, errors.New("the primary is not running")
-	}
-	ctx, cancel := context.WithTimeout(ctx, preflightTimeout)
-	defer cancel()
-	for _, name := range slices.Concat([]string{s.ha().Primary}, s.names()) {
-		if !s.serves(name) {
-			continue
-		}
-		switch reply, err := asker.Preflight(ctx, s.state().Key(name)); {
-		case err == nil:
-			r.preflights.put(s.cluster.UID, reply, s.now)
-			return reply, nil
-		case grpcstatus.Code(err) != codes.Unimplemented:
-			return nil, fmt.Errorf("%s: %s", name, grpcstatus.Convert(err).Message())
-		}
-	}
-	return nil, errNoPreflight
 }
 
 // requireBackup takes a backup as the last step before the upgrade, if the cluster has backup settings.
@@ -218,7 +197,7 @@ func (r *Reconciler) requireBackup(ctx context.Context, s *scope, target version
 	backup := spec.NewBackup(s.cluster.Namespace, naming.WithSuffix(s.cluster.Name, "upgrade-"+hash), s.cluster.Name, naming.TriggerAutomatic)
 	backup.Spec.RetentionDays = settings.RetentionDays
 	err := r.Client.Get(ctx, client.ObjectKeyFromObject(backup), backup)
-	due := s.progress().WaitingFor == rollout.WaitPrerequisite || s.cluster.Spec.UpdateStrategy.Mode == mysqlv1.UpdateManual
+	due := s.progress().WaitingFor == rollout.WaitPrerequisite || isManual(s)
 	if apierrors.IsNotFound(err) && due {
 		if err = r.Client.Create(ctx, backup, client.FieldOwner(naming.OwnerCluster)); err == nil {
 			s.found.events = append(s.found.events, events.BackupCreated(backup.Name, "the upgrade to MySQL "+target.Series()+" waits for it"))
@@ -247,7 +226,7 @@ func (r *Reconciler) requireOwnBackup(ctx context.Context, s *scope) (rollout.Ch
 		return rollout.Checks{}, nil
 	}
 	// The cache blocks until its informer has synced, which must not delay a restart of the primary.
-	ctx, cancel := context.WithTimeout(ctx, preflightTimeout)
+	ctx, cancel := context.WithTimeout(ctx, inspect.Timeout)
 	defer cancel()
 	var list mysqlv1.MySQLBackupList
 	if err := r.Client.List(ctx, &list, client.InNamespace(s.cluster.Namespace)); err != nil {

@@ -11,7 +11,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/inspect"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -82,6 +85,23 @@ func (s *simInstances) changeVersion(name string, order *wire.VersionOrder) {
 
 func (s *simInstances) Preflight(context.Context, client.Key) (*wire.PreflightReply, error) {
 	return s.blockers, nil
+}
+
+func (s *simInstances) Inspector() inspect.Client { return s } //nolint:ireturn // implements inspectorSource
+
+func (s *simInstances) CheckLogins(context.Context, client.Key, *wire.LoginsRequest) (*wire.LoginsReply, error) {
+	return s.logins, nil
+}
+
+func (s *simInstances) FindCalls(context.Context, client.Key, *wire.CallsRequest) (*wire.CallsReply, error) {
+	return &wire.CallsReply{Calls: s.calls}, nil
+}
+
+func (s *simInstances) OpenTables(_ context.Context, key client.Key, _ *wire.OpenRequest) (*wire.OpenReply, error) {
+	if s.versions[key.Instance] != "9.7.4" {
+		return &wire.OpenReply{}, nil
+	}
+	return &wire.OpenReply{Failures: s.unopened, Components: []string{mycnf.ClassicHashing}}, nil
 }
 
 func clusterOf84(t *testing.T, n int32) *env {
@@ -155,4 +175,60 @@ func TestSingleInstanceIsNotUpgradedWithoutABackup(t *testing.T) {
 	if got := e.get().Status.Rollout.Message; !strings.Contains(got, "requires a backup") {
 		t.Errorf("the message is %q", got)
 	}
+}
+
+// mustHold checks that the preflight holds a change before any instance has got it.
+func (e *env) mustHold(want string) {
+	e.t.Helper()
+	e.mustUpdate(mysqlv1.RolloutPreflightFailed)
+	e.mustSettle()
+	if c := e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonPreflightFailed); !strings.Contains(c.Message, want) {
+		e.t.Errorf("the message is %q, want %q in it", c.Message, want)
+	}
+	if status := e.get().Status; len(status.Rollout.PendingInstances) != len(status.Instances) {
+		e.t.Errorf("only %q lack the change", status.Rollout.PendingInstances)
+	}
+}
+
+func TestUpgradeWithRemovedFunctionNeedsTheComponentAndEveryTable(t *testing.T) {
+	t.Parallel()
+	e := clusterOf84(t, 3)
+	epoch := e.get().Status.HA.Epoch
+	e.sim.calls = []*wire.Call{{Kind: "view", Schema: "app", Name: "digests"}, {Kind: "trigger", Schema: "app", Name: "stamp"}}
+	e.edit(setVersion("9.7.4"))
+	e.mustHold("view app.digests")
+	if got := e.get().Status.Rollout.Warning; !strings.Contains(got, "trigger app.stamp") {
+		t.Errorf("the warning is %q", got)
+	}
+	e.sim.unopened = []*wire.OpenFailure{{Table: &wire.TableName{Schema: "app", Name: "page"}, Error: "Error 3763"}}
+	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.MySQL.Components = []string{mycnf.ClassicHashing} })
+	e.mustUpdate(mysqlv1.RolloutRolledBack, "c-2", "c-2")
+	if got := e.get().Status; !strings.Contains(got.Rollout.Failure, "c-2 cannot open app.page") || got.HA.Epoch != epoch {
+		t.Errorf("epoch %d after %d, with the failure %q", got.HA.Epoch, epoch, got.Rollout.Failure)
+	}
+	e.sim.unopened = nil
+	e.edit(staticSetting)
+	e.mustUpdate(mysqlv1.RolloutComplete, "c-2", "c-1", "c-0")
+	e.mustRun("9.7.4", epoch+1)
+	if got := e.pod("c-0").Annotations[naming.AnnotationSettings]; !strings.Contains(got, mycnf.ClassicHashing) {
+		t.Errorf("the settings of c-0 are %s", got)
+	}
+}
+
+func TestSettingsThatLockOutAccountsAreHeld(t *testing.T) {
+	t.Parallel()
+	e := clusterOf84(t, 1)
+	set := func(config map[string]string) {
+		e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.MySQL.Config = config })
+	}
+	set(map[string]string{"mysql_native_password": "ON"})
+	e.mustUpdate(mysqlv1.RolloutComplete, "c-0")
+	e.sim.logins = &wire.LoginsReply{Accounts: []*wire.LoginAccount{{Name: "'app'@'%'", PasswordAgeSeconds: 100 * 24 * 3600}}}
+	set(map[string]string{"mysql_native_password": "ON", "default_password_lifetime": "90"}) // a dynamic variable
+	e.mustHold("passwords of 'app'@'%'")
+	e.sim.blockers = &wire.PreflightReply{NativeAccounts: []string{"'legacy'@'%'"}}
+	set(nil)
+	e.mustHold("'legacy'@'%' could not log in: change each with ALTER USER")
+	e.sim.blockers = &wire.PreflightReply{}
+	e.mustUpdate(mysqlv1.RolloutComplete, "c-0")
 }

@@ -36,6 +36,10 @@ type simInstances struct {
 	data map[string]string
 	// blockers is the answer to a preflight.
 	blockers *wire.PreflightReply
+	// logins and calls are the answers to the other checks, and unopened is what MySQL 9.7 cannot open.
+	logins   *wire.LoginsReply
+	calls    []*wire.Call
+	unopened []*wire.OpenFailure
 	// lag is how far replicas are behind with applying.
 	lag map[string]time.Duration
 	// volumes is the file system usage that each instance reports.

@@ -44,7 +44,7 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 	view.Update.Busy = cmp.Or(view.Update.Busy, readReplicasFirst(s))
 	if good, found := revision.Stored(s.cluster, p.LastGood); found && p.Revision == desired.Name && p.Revision != p.LastGood {
 		if view.Update.Checks.PreflightPending = convert.UpgradeWait(running); view.Update.Checks.PreflightPending == "" {
-			view.Update.Checks = r.inspectVersion(ctx, s, good, desired)
+			view.Update.Checks = r.inspectChange(ctx, s, good, desired)
 		}
 		view.Update.Checks.Impossible = s.versionView().LacksDonor()
 	}

@@ -118,6 +118,8 @@ func (l *Launcher) prepare(c layout.Credentials, id Identity) error {
 	if l.Version.Series() == version.Series80 {
 		statements = mysql.InitFile80(Accounts(c)) + statements
 	}
+	// Last, because the server skips everything after a component that the image lacks.
+	statements += mysql.InstallComponents(mycnf.Components(l.Version, settings.Components))
 	if err := os.WriteFile(l.Paths.InitFile(), []byte(mysql.InitFile(Accounts(c))+statements), fileMode); err != nil {
 		return fmt.Errorf("write init file: %w", err)
 	}

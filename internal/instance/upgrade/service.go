@@ -4,6 +4,8 @@ package upgrade
 
 import (
 	"context"
+	"database/sql"
+	"fmt"
 
 	"github.com/go-logr/logr"
 	"google.golang.org/grpc/codes"
@@ -23,7 +25,9 @@ func NewService(paths layout.Paths, store *marker.Store, hub *server.Hub, log lo
 	operator := []string{naming.IdentityOperator}
 	return server.Service{
 		Desc: &wire.Upgrade_ServiceDesc, Impl: &service{paths: paths, store: store, hub: hub, log: log},
-		Callers: map[string][]string{"Preflight": operator, "ChangeVersion": operator},
+		Callers: map[string][]string{
+			"Preflight": operator, "ChangeVersion": operator, "CheckLogins": operator, "FindCalls": operator, "OpenTables": operator,
+		},
 	}
 }
 
@@ -33,6 +37,8 @@ type service struct {
 	store *marker.Store
 	hub   *server.Hub
 	log   logr.Logger
+	calls task[*wire.CallsReply]
+	opens task[*wire.OpenReply]
 }
 
 // Preflight implements wire.UpgradeServer. It uses a connection of its own, so that it cannot delay the manager's loop.
@@ -54,6 +60,43 @@ func (s *service) Preflight(ctx context.Context, _ *wire.PreflightRequest) (*wir
 		return nil, status.Error(codes.Unavailable, err.Error())
 	}
 	return reply, nil
+}
+
+// CheckLogins implements wire.UpgradeServer.
+func (s *service) CheckLogins(ctx context.Context, request *wire.LoginsRequest) (*wire.LoginsReply, error) {
+	return inSession(ctx, s.paths, naming.AccountManager, func(conn *sql.Conn) (*wire.LoginsReply, error) {
+		return checkLogins(ctx, conn, request.GetInitConnect())
+	})
+}
+
+// FindCalls implements wire.UpgradeServer.
+func (s *service) FindCalls(ctx context.Context, request *wire.CallsRequest) (*wire.CallsReply, error) {
+	functions := request.GetFunctions()
+	return s.calls.poll(ctx, s.taskKey(functions), &wire.CallsReply{Pending: true}, func(ctx context.Context) (*wire.CallsReply, error) {
+		return inSession(ctx, s.paths, naming.AccountManager, func(conn *sql.Conn) (*wire.CallsReply, error) {
+			return findCalls(ctx, conn, functions)
+		})
+	})
+}
+
+// OpenTables implements wire.UpgradeServer. Opening a view can run a user's stored function with the privileges of the
+// session, so it uses the account that may only read.
+func (s *service) OpenTables(ctx context.Context, request *wire.OpenRequest) (*wire.OpenReply, error) {
+	var tables []table
+	for _, t := range request.GetTables() {
+		tables = append(tables, table{t.GetSchema(), t.GetName()})
+	}
+	return s.opens.poll(ctx, s.taskKey(tables), &wire.OpenReply{Pending: true}, func(ctx context.Context) (*wire.OpenReply, error) {
+		return inSession(ctx, s.paths, naming.AccountShellReader, func(conn *sql.Conn) (*wire.OpenReply, error) {
+			return openTables(ctx, conn, tables)
+		})
+	})
+}
+
+// taskKey identifies a request to this mysqld process. An earlier process may have had other data.
+func (s *service) taskKey(request any) string {
+	snapshot, _ := s.hub.Latest()
+	return fmt.Sprintf("%s %q", snapshot.GetServer().GetStartId(), request)
 }
 
 // ChangeVersion implements wire.UpgradeServer. The manager's loop sees the result at its next version check.

@@ -3,17 +3,20 @@
 package upgrade
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-// maxListed keeps the message within the limit of a condition.
-const maxListed = 5
+// maxListed and maxListBytes keep a message, and the remedy at its end, within the limit of the status.
+const (
+	maxListed    = 5
+	maxListBytes = 300
+)
 
 // nativePlugin is also the option with which MySQL 8.4 enables that plugin.
 const nativePlugin = "mysql_native_password"
@@ -27,6 +30,9 @@ type Facts struct {
 	// NativeAccounts are the accounts that use mysql_native_password.
 	NativeAccounts []string
 	PreparedXA     bool
+	// Calls are the uses of RemovedFunctions, and Components is spec.mysql.components.
+	Calls      []Call
+	Components []string
 }
 
 // Blockers returns everything that would make the upgrade fail or lock clients out, each with its remedy.
@@ -44,7 +50,7 @@ func Blockers(f Facts) []string {
 		out = append(out, "MySQL does not upgrade data with prepared XA transactions: list them with XA RECOVER, "+
 			"and end each with XA COMMIT or XA ROLLBACK")
 	}
-	return out
+	return append(out, f.callBlockers()...)
 }
 
 func (f Facts) canKeepNativePlugin() bool {
@@ -52,9 +58,12 @@ func (f Facts) canKeepNativePlugin() bool {
 }
 
 func (f Facts) keepsNativePlugin() bool {
-	enabled := []string{"ON", "1", "TRUE", "FORCE", "FORCE_PLUS_PERMANENT"}
-	value := cmp.Or(f.Config[nativePlugin], f.Config["loose_"+nativePlugin])
-	return f.canKeepNativePlugin() && slices.Contains(enabled, strings.ToUpper(value))
+	return f.canKeepNativePlugin() && enablesNativePlugin(f.Config)
+}
+
+func enablesNativePlugin(config map[string]string) bool {
+	value, _ := mycnf.Value(config, nativePlugin)
+	return slices.Contains([]string{"ON", "1", "TRUE", "FORCE", "FORCE_PLUS_PERMANENT"}, strings.ToUpper(value))
 }
 
 func (f Facts) nativeAccountsMessage() string {
@@ -66,9 +75,20 @@ func (f Facts) nativeAccountsMessage() string {
 	return message
 }
 
+// list returns the first few names on one line. They are users' text, and may contain control characters.
 func list(names []string) string {
-	if len(names) > maxListed {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), len(names)-maxListed)
+	shown := min(len(names), maxListed)
+	for shown > 1 && len(strings.Join(names[:shown], ", ")) > maxListBytes {
+		shown--
 	}
-	return strings.Join(names, ", ")
+	text := strings.Map(func(r rune) rune {
+		if r < ' ' || r >= 0x7f && r < 0xa0 {
+			return '?'
+		}
+		return r
+	}, strings.Join(names[:shown], ", "))
+	if shown < len(names) {
+		return fmt.Sprintf("%s and %d more", text, len(names)-shown)
+	}
+	return text
 }

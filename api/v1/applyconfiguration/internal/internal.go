@@ -1200,6 +1200,12 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLSpec
   map:
     fields:
+    - name: components
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
     - name: config
       type:
         map:
@@ -1624,6 +1630,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: waitingFor
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.RolloutWait
+    - name: warning
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.RolloutWait
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.RouterSpec

@@ -20,7 +20,7 @@ func Progress(s *mysqlv1.RolloutStatus) rollout.Progress {
 	}
 	return rollout.Progress{
 		Revision: s.Revision, LastGood: s.LastGoodRevision, Failed: s.FailedRevision, Adopted: s.AdoptedRevision,
-		Failure: s.Failure, Phase: rollout.Phase(s.Phase), Pending: s.PendingInstances,
+		Failure: s.Failure, Warning: s.Warning, Phase: rollout.Phase(s.Phase), Pending: s.PendingInstances,
 		RestartRequest: s.RestartRequest, Requested: s.Requested, RestartPods: s.RestartPods,
 		Current: rollout.Current{
 			WaitingFor: rollout.Wait(s.WaitingFor), Message: s.Message, Stalled: s.Stalled,
@@ -35,6 +35,7 @@ func RolloutStatus(p rollout.Progress) *mysqlv1.RolloutStatus {
 		Revision: p.Revision, LastGoodRevision: p.LastGood, FailedRevision: p.Failed, AdoptedRevision: p.Adopted,
 		Failure: kube.Truncate(p.Failure, MaxRolloutText), Phase: mysqlv1.RolloutPhase(p.Phase), PendingInstances: p.Pending,
 		RestartRequest: p.RestartRequest, Requested: p.Requested, RestartPods: p.RestartPods,
+		Warning:    kube.Truncate(p.Warning, MaxRolloutText),
 		WaitingFor: mysqlv1.RolloutWait(p.WaitingFor), Message: kube.Truncate(p.Message, MaxRolloutText), Stalled: p.Stalled,
 		Instance: p.Instance, PodUID: p.PodUID, Deadline: metav1.NewTime(p.Deadline), SoakEnd: metav1.NewTime(p.SoakEnd),
 	}

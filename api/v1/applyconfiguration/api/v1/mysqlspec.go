@@ -17,6 +17,10 @@ type MySQLSpecApplyConfiguration struct {
 	// myCnf is the text of a MySQL option file. The options in its groups [mysqld] and [server] are added to config, and
 	// follow the same rules. A variable that is set twice, here or in config, is rejected.
 	MyCnf *string `json:"myCnf,omitempty"`
+	// components are installed on every instance before it accepts connections. component_classic_hashing provides MD5()
+	// and SHA1() on MySQL 9.7; earlier series have them built in and ignore it. A change restarts the instances. Removing
+	// a name does not uninstall the component.
+	Components []string `json:"components,omitempty"`
 }
 
 // MySQLSpecApplyConfiguration constructs a declarative configuration of the MySQLSpec type for use with
@@ -44,5 +48,15 @@ func (b *MySQLSpecApplyConfiguration) WithConfig(entries map[string]string) *MyS
 // If called multiple times, the MyCnf field is set to the value of the last call.
 func (b *MySQLSpecApplyConfiguration) WithMyCnf(value string) *MySQLSpecApplyConfiguration {
 	b.MyCnf = &value
+	return b
+}
+
+// WithComponents adds the given value to the Components field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Components field.
+func (b *MySQLSpecApplyConfiguration) WithComponents(values ...string) *MySQLSpecApplyConfiguration {
+	for i := range values {
+		b.Components = append(b.Components, values[i])
+	}
 	return b
 }

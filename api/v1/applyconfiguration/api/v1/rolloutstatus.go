@@ -23,6 +23,8 @@ type RolloutStatusApplyConfiguration struct {
 	FailedRevision *string `json:"failedRevision,omitempty"`
 	// failure is the cause of the rollback.
 	Failure *string `json:"failure,omitempty"`
+	// warning is what the checks of revision found that does not hold the update, but may break applications.
+	Warning *string `json:"warning,omitempty"`
 	// adoptedRevision is the revision that pods of release 0.2.0 are assumed to run, so that an operator upgrade does
 	// not restart them.
 	AdoptedRevision *string `json:"adoptedRevision,omitempty"`
@@ -89,6 +91,14 @@ func (b *RolloutStatusApplyConfiguration) WithFailedRevision(value string) *Roll
 // If called multiple times, the Failure field is set to the value of the last call.
 func (b *RolloutStatusApplyConfiguration) WithFailure(value string) *RolloutStatusApplyConfiguration {
 	b.Failure = &value
+	return b
+}
+
+// WithWarning sets the Warning field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Warning field is set to the value of the last call.
+func (b *RolloutStatusApplyConfiguration) WithWarning(value string) *RolloutStatusApplyConfiguration {
+	b.Warning = &value
 	return b
 }
 

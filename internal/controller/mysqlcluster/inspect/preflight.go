@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package inspect
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/rollout/upgrade"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// Findings is the result of the checks that precede an update.
+type Findings struct {
+	Blockers, Pending, Warnings []string
+}
+
+// Passed reports whether nothing holds the update.
+func (f *Findings) Passed() bool { return len(f.Blockers)+len(f.Pending) == 0 }
+
+// Checks returns the findings for package rollout.
+func (f *Findings) Checks() rollout.Checks {
+	checks := rollout.Checks{PreflightFailed: strings.Join(f.Blockers, "; "), PreflightPending: strings.Join(slices.Compact(f.Pending), "; ")}
+	if len(f.Pending) == 0 {
+		checks.Warning = new(strings.Join(f.Warnings, "; "))
+	}
+	return checks
+}
+
+// Settings adds the accounts that a change of settings would lock out. It asks nothing if the change cannot do that.
+func (c Cluster) Settings(ctx context.Context, change upgrade.SettingsChange, into *Findings) {
+	var errs [2]error
+	if change.DisablesNativePlugin() {
+		var reply *wire.PreflightReply
+		if reply, errs[0] = c.preflight(ctx); len(reply.GetNativeAccounts()) > 0 {
+			into.Blockers = append(into.Blockers, upgrade.NativeLockout(reply.GetNativeAccounts()))
+		}
+	}
+	if change.AffectsLogins() {
+		var reply *wire.LoginsReply
+		reply, errs[1] = askAny(c, "logins", func(key client.Key) (*wire.LoginsReply, error) {
+			return c.Client.CheckLogins(ctx, key, &wire.LoginsRequest{InitConnect: change.InitConnect()})
+		})
+		into.Blockers = append(into.Blockers, change.Lockouts(logins(reply))...)
+	}
+	for _, err := range errs {
+		if errors.Is(err, errTooOld) {
+			into.Warnings = append(into.Warnings, "the settings may lock out accounts, which was not checked because "+err.Error())
+		} else if err != nil {
+			into.Pending = append(into.Pending, "the settings may lock out accounts, which cannot be checked yet: "+err.Error()+
+				"; to apply other changes first, revert the settings that concern logins")
+		}
+	}
+}
+
+func logins(reply *wire.LoginsReply) upgrade.Logins {
+	out := upgrade.Logins{InitConnectError: reply.GetInitConnectError()}
+	for _, a := range reply.GetAccounts() {
+		out.Accounts = append(out.Accounts, upgrade.Account{
+			Name: a.GetName(), Plugin: a.GetPlugin(), Cipher: a.GetCipher(), PasswordAge: time.Duration(a.GetPasswordAgeSeconds()) * time.Second,
+			Locked: a.GetLocked(), PatternGrant: a.GetPatternGrant(), Proxy: a.GetProxy(), OnlyRoles: a.GetOnlyRoles(),
+		})
+	}
+	return out
+}
+
+func (c Cluster) preflight(ctx context.Context) (*wire.PreflightReply, error) {
+	return askAny(c, "preflight", func(key client.Key) (*wire.PreflightReply, error) { return c.Client.Preflight(ctx, key) })
+}
+
+// Upgrade adds what blocks an upgrade to the next series. facts holds what the spec says.
+func (c Cluster) Upgrade(ctx context.Context, facts upgrade.Facts, into *Findings) {
+	reply, err := c.preflight(ctx)
+	if err == nil {
+		facts.NativeAccounts, facts.PreparedXA = reply.GetNativeAccounts(), reply.GetPreparedXa()
+		if facts.Calls, err = c.calls(ctx, upgrade.RemovedFunctions(facts.To)); errors.Is(err, errTooOld) && c.RollsBack {
+			into.Warnings = append(into.Warnings, "routines and queries were not searched for removed functions, because "+err.Error())
+			err = nil
+		}
+	}
+	into.Blockers = append(into.Blockers, upgrade.Blockers(facts)...)
+	if warning := upgrade.Warning(facts); warning != "" {
+		into.Warnings = append(into.Warnings, warning)
+	}
+	if errors.Is(err, errTooOld) {
+		into.Blockers = append(into.Blockers, err.Error()+" and cannot check the upgrade: "+
+			"revert the version, restart the cluster with kubectl mysql restart, and try again")
+	} else if err != nil {
+		into.Pending = append(into.Pending, "the upgrade cannot be checked yet: "+err.Error())
+	}
+}
+
+var errSearching = errors.New("the schema is being searched for removed functions")
+
+// calls asks every member, because each has served other queries. With an error, it returns what it has found.
+func (c Cluster) calls(ctx context.Context, functions []string) (calls []upgrade.Call, err error) {
+	if len(functions) == 0 {
+		return nil, nil
+	}
+	tooOld := 0
+	for _, m := range c.Members {
+		reply, failure := ask(c, m, "calls", func() (*wire.CallsReply, error) {
+			return c.Client.FindCalls(ctx, m.Key, &wire.CallsRequest{Functions: functions})
+		})
+		switch {
+		case errors.Is(failure, errTooOld):
+			tooOld++
+		case failure != nil:
+			err = failure
+		case reply.GetPending():
+			err = errSearching
+		}
+		for _, call := range reply.GetCalls() {
+			calls = append(calls, upgrade.Call{Kind: call.GetKind(), Schema: call.GetSchema(), Name: call.GetName()})
+		}
+	}
+	if tooOld == len(c.Members) {
+		return nil, errTooOld
+	}
+	return calls, err
+}
