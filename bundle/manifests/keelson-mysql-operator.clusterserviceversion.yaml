@@ -309,8 +309,8 @@ spec:
         path: size
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
-      - description: conditions are Complete, and Expired once retention has deleted
-          the data.
+      - description: conditions are Complete, and Expired once the data is no longer
+          stored.
         displayName: Conditions
         path: conditions
         x-descriptors:
@@ -1312,6 +1312,17 @@ spec:
           - patch
           - watch
         - apiGroups:
+          - admissionregistration.k8s.io
+          resourceNames:
+          - access.mysql.keelson.dev
+          resources:
+          - validatingadmissionpolicies
+          - validatingadmissionpolicybindings
+          verbs:
+          - create
+          - get
+          - patch
+        - apiGroups:
           - apiextensions.k8s.io
           resourceNames:
           - mysqlbackups.mysql.keelson.dev
@@ -1352,6 +1363,12 @@ spec:
           - list
           - patch
           - watch
+        - apiGroups:
+          - authorization.k8s.io
+          resources:
+          - subjectaccessreviews
+          verbs:
+          - create
         - apiGroups:
           - autoscaling
           resources:
@@ -1675,6 +1692,32 @@ spec:
     name: haproxy
   version: 0.4.0
   webhookdefinitions:
+  - admissionReviewVersions:
+    - v1
+    containerPort: 443
+    deploymentName: mysql-operator-controller-manager
+    failurePolicy: Ignore
+    generateName: access.mysql.keelson.dev
+    matchPolicy: Equivalent
+    rules:
+    - apiGroups:
+      - mysql.keelson.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - mysqlbackups
+      - mysqlbackupschedules
+      - mysqlclusters
+      - mysqlrestores
+      - mysqlusers
+    sideEffects: None
+    targetPort: 9443
+    timeoutSeconds: 3
+    type: ValidatingAdmissionWebhook
+    webhookPath: /access-mysql-keelson-dev-v1
   - admissionReviewVersions:
     - v1
     containerPort: 443

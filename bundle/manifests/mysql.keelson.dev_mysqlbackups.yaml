@@ -264,8 +264,8 @@ spec:
                 format: date-time
                 type: string
               conditions:
-                description: conditions are Complete, and Expired once retention has
-                  deleted the data.
+                description: conditions are Complete, and Expired once the data is
+                  no longer stored.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -402,8 +402,9 @@ spec:
                 format: date-time
                 type: string
               timeline:
-                description: timeline identifies the history that the backup belongs
-                  to. It is status.ha.clusterUID of the cluster.
+                description: |-
+                  timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster when
+                  the backup was requested. The backup fails if that data is replaced first.
                 maxLength: 64
                 type: string
             type: object

@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:ddc1456ed92f5a24b497949e610410b6e72274cc03b3a06a157f81a7513215a1
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:7b58ae688989114de345843d2b0d7e597c134dd04c4eb30499d1adcb710edc93
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -2282,8 +2282,8 @@ properties:
           path: size
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:text
-        - description: conditions are Complete, and Expired once retention has deleted
-            the data.
+        - description: conditions are Complete, and Expired once the data is no longer
+            stored.
           displayName: Conditions
           path: conditions
           x-descriptors:
@@ -3254,7 +3254,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:ddc1456ed92f5a24b497949e610410b6e72274cc03b3a06a157f81a7513215a1
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:7b58ae688989114de345843d2b0d7e597c134dd04c4eb30499d1adcb710edc93
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

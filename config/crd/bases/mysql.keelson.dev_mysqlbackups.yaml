@@ -401,8 +401,9 @@ spec:
                 format: date-time
                 type: string
               timeline:
-                description: timeline identifies the history that the backup belongs
-                  to. It is status.ha.clusterUID of the cluster.
+                description: |-
+                  timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster when
+                  the backup was requested. The backup fails if that data is replaced first.
                 maxLength: 64
                 type: string
             type: object

@@ -700,6 +700,18 @@ spec:
               mysql:
                 description: mysql configures the MySQL server.
                 properties:
+                  components:
+                    description: |-
+                      components are installed on every instance before it accepts connections. component_classic_hashing provides MD5()
+                      and SHA1() on MySQL 9.7; earlier series have them built in and ignore it. A change restarts the instances. Removing
+                      a name does not uninstall the component.
+                    items:
+                      enum:
+                      - component_classic_hashing
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: set
                   config:
                     additionalProperties:
                       type: string
@@ -3878,6 +3890,11 @@ spec:
                     description: timeline that the data was restored from.
                     maxLength: 64
                     type: string
+                  warning:
+                    description: warning names a backup that was unusable, and what
+                      may make the cluster answer queries differently than the source.
+                    maxLength: 2048
+                    type: string
                 type: object
               phase:
                 description: |-
@@ -4116,6 +4133,12 @@ spec:
                         description: timeline that the data was restored from.
                         maxLength: 64
                         type: string
+                      warning:
+                        description: warning names a backup that was unusable, and
+                          what may make the cluster answer queries differently than
+                          the source.
+                        maxLength: 2048
+                        type: string
                     type: object
                   progress:
                     description: progress of the step.
@@ -4270,6 +4293,11 @@ spec:
                     description: waitingFor is what the current step waits for; see
                       docs/updates.md.
                     maxLength: 32
+                    type: string
+                  warning:
+                    description: warning is what the checks of revision found that
+                      does not hold the update, but may break applications.
+                    maxLength: 2048
                     type: string
                 type: object
               scaling:

@@ -62,6 +62,26 @@ spec:
         summary: "A backup of {{`{{ $labels.namespace }}`}}/{{`{{ $labels.schedule }}`}} is overdue."
         description: "It has not started or finished in time. kubectl get mysqlbackups -o wide shows what it is waiting for."
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackupoverdue
+    - alert: MySQLBackupMissing
+      expr: |-
+        max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BackedUp",reason="BackupMissing"}, "namespace", "$1", "exported_namespace", "(.+)"))
+      for: 0m
+      labels:
+        severity: warning
+      annotations:
+        summary: "The newest backup of {{`{{ $labels.namespace }}`}}/{{`{{ $labels.schedule }}`}} has disappeared from the storage path."
+        description: "It cannot be restored. Find out what deleted it, such as a lifecycle rule of the bucket."
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackupmissing
+    - alert: MySQLBackupPathShared
+      expr: |-
+        max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="StoragePathExclusive",status="False"}, "namespace", "$1", "exported_namespace", "(.+)"))
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: "Another cluster of the same name writes to the storage path of {{`{{ $labels.namespace }}`}}/{{`{{ $labels.schedule }}`}}."
+        description: "A restore cannot tell which data is meant. Give each cluster its own storagePath."
+        runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackuppathshared
     - alert: MySQLBackupRestartRequired
       expr: |-
         max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BackedUp",reason="RestartRequired"}, "namespace", "$1", "exported_namespace", "(.+)"))

@@ -64,6 +64,17 @@ rules:
   - patch
   - watch
 - apiGroups:
+  - admissionregistration.k8s.io
+  resourceNames:
+  - access.mysql.keelson.dev
+  resources:
+  - validatingadmissionpolicies
+  - validatingadmissionpolicybindings
+  verbs:
+  - create
+  - get
+  - patch
+- apiGroups:
   - apiextensions.k8s.io
   resourceNames:
   - mysqlbackups.mysql.keelson.dev
@@ -104,6 +115,12 @@ rules:
   - list
   - patch
   - watch
+- apiGroups:
+  - authorization.k8s.io
+  resources:
+  - subjectaccessreviews
+  verbs:
+  - create
 - apiGroups:
   - autoscaling
   resources:

@@ -9,6 +9,32 @@ webhooks:
     service:
       name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
       namespace: {{ .Release.Namespace }}
+      path: /access-mysql-keelson-dev-v1
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: access.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - mysqlbackups
+    - mysqlbackupschedules
+    - mysqlclusters
+    - mysqlrestores
+    - mysqlusers
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
+      namespace: {{ .Release.Namespace }}
       path: /audit-mysql-keelson-dev-v1
   failurePolicy: Ignore
   matchPolicy: Equivalent

@@ -34,7 +34,8 @@ type MySQLBackupStatusApplyConfiguration struct {
 	Access *StorageAccessApplyConfiguration `json:"access,omitempty"`
 	// snapshotID identifies the backup within its timeline.
 	SnapshotID *string `json:"snapshotID,omitempty"`
-	// timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster.
+	// timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster when
+	// the backup was requested. The backup fails if that data is replaced first.
 	Timeline *string `json:"timeline,omitempty"`
 	// completedReplicas is the number of complete copies.
 	CompletedReplicas *int32 `json:"completedReplicas,omitempty"`
