@@ -66,7 +66,8 @@ func summary(c *mysqlv1.MySQLCluster) string {
 // waitingRows returns a line for each change of the spec that waits for another operation.
 func waitingRows(c *mysqlv1.MySQLCluster) [][]string {
 	var rows [][]string
-	running := operations.Of(c, time.Now())
+	// Without a time, the update of a read replica counts for as long as the status shows it.
+	running := operations.Of(c, time.Time{})
 	for _, request := range running.Requested(c) {
 		if answer := running.Ask(request); answer.Blocks() {
 			rows = append(rows, []string{string(request) + ":", answer.Message})

@@ -117,12 +117,16 @@ func track(v View) Progress {
 	case v.Request.All && v.Request.ID != p.RestartRequest && restartAllRefusal(v) == "":
 		p = acceptRestartAll(v, p)
 	}
-	if slices.ContainsFunc(v.Instances, func(i Instance) bool { return i.Pod.Exists && i.Pod.Revision == "" }) {
-		p.Adopted = cmp.Or(p.Adopted, p.LastGood, p.Revision)
-	} else {
-		p.Adopted = ""
-	}
+	p.Adopted = adopted(v, p)
 	return p
+}
+
+// adopted returns the revision of the pods that have none, or "" if there are no such pods.
+func adopted(v View, p Progress) string {
+	if slices.ContainsFunc(v.Instances, func(i Instance) bool { return i.Pod.Exists && i.Pod.Revision == "" }) {
+		return cmp.Or(p.Adopted, p.LastGood, p.Revision)
+	}
+	return ""
 }
 
 // recordFirst records the primary's revision as the last good one. If the status that described it was lost, the spec

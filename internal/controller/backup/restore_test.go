@@ -88,7 +88,7 @@ func TestBackupFailsIfItsDataIsReplacedFirst(t *testing.T) {
 	e.newBackup("unseen", mysqlv1.MySQLBackupSpec{}) // as if the operator were down
 	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
 		s.Restore.Step, s.HA.ClusterUID = mysqlv1.RestoreDone, "t2"
-		s.Origin = &mysqlv1.OriginStatus{ReplacedClusterUID: "t1", Time: metav1.NewTime(time.Now().Add(time.Minute))}
+		s.Origin = &mysqlv1.OriginStatus{ReplacedClusterUID: "t1", Time: metav1.NewTime(e.backup("unseen").CreationTimestamp.Add(time.Minute))}
 	})
 	e.round()
 	for _, name := range []string{"seen", "unseen"} {

@@ -35,6 +35,7 @@ func TestMain(m *testing.M) { server.Main(m) }
 type unreachable struct{}
 
 func (unreachable) Observe(instances.Key) clusterstate.Observation { return clusterstate.Observation{} }
+
 func (unreachable) Send(context.Context, instances.Key, any) error { return errors.New("unreachable") }
 
 func must(t *testing.T, err error) {

@@ -18,18 +18,18 @@ import (
 )
 
 // observeObstacle lists the backups without the cache, which could lack one that was created with the restore.
-func (r *Reconciler) observeObstacle(ctx context.Context, cluster *mysqlv1.MySQLCluster, verified bool) (Obstacle, error) {
+func (r *Reconciler) observeObstacle(ctx context.Context, cluster *mysqlv1.MySQLCluster, f Facts) (Obstacle, error) {
 	members, err := r.observeMembers(ctx, cluster)
 	if err != nil {
 		return Obstacle{}, err
 	}
 	var list mysqlv1.MySQLBackupList
-	if verified && cluster.Status.Restore.Step == mysqlv1.RestorePreparing {
+	if f.verified() && cluster.Status.Restore.Step == mysqlv1.RestorePreparing {
 		if err := r.Tasks.Uncached.List(ctx, &list, client.InNamespace(cluster.Namespace)); err != nil {
 			return Obstacle{}, fmt.Errorf("list MySQLBackups: %w", err)
 		}
 	}
-	return CutoverObstacle(cluster, members, spec.BackupsOf(&list, cluster.Name), r.Clock.Now()), nil
+	return CutoverObstacle(cluster, members, spec.BackupsOf(&list, cluster.Name), f.Now), nil
 }
 
 func (r *Reconciler) observeMembers(ctx context.Context, cluster *mysqlv1.MySQLCluster) ([]Member, error) {

@@ -74,7 +74,7 @@ func (r *Reconciler) observe(ctx context.Context, s *state) (f Facts, err error)
 
 // observeInstances adds the facts that an in-place restore needs until it has replaced the data.
 func (r *Reconciler) observeInstances(ctx context.Context, cluster *mysqlv1.MySQLCluster, f *Facts) (err error) {
-	if f.Obstacle, err = r.observeObstacle(ctx, cluster, f.verified()); err != nil {
+	if f.Obstacle, err = r.observeObstacle(ctx, cluster, *f); err != nil {
 		return err
 	}
 	if f.VolumeBytes, err = r.smallestVolume(ctx, cluster); err != nil {

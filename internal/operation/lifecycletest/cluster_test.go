@@ -168,7 +168,7 @@ func (w *world) reconcileVersions() {
 	case upgrade.Upgrade:
 		w.notef("%s upgrades its data", i.name)
 		if i == w.primary() {
-			w.checkApproval(i.pod.server, false)
+			w.checkApproval(i.pod.server)
 		}
 		i.volume.data.version = i.pod.server
 	case upgrade.Discard:

@@ -164,15 +164,16 @@ func (w *world) choosePrimary(view planner.View) {
 	failed := !w.runs(old) && w.now.Sub(w.primaryDownSince) >= view.Spec.FailoverDelay
 	switch w.promote = ""; {
 	case promote >= 0 && w.serving():
-		w.setPrimary(candidates[promote], true)
+		w.approved = w.approved || w.lastResort(candidates[promote])
+		w.setPrimary(candidates[promote])
 	case len(candidates) > 0 && (failed || leaves || updates && w.serving()):
-		w.setPrimary(candidates[0], false)
+		w.setPrimary(candidates[0])
 	}
 }
 
-func (w *world) setPrimary(i *instance, promoted bool) {
+func (w *world) setPrimary(i *instance) {
 	w.notef("%s becomes the primary", i.name)
-	w.checkApproval(i.volume.data.version, promoted)
+	w.checkApproval(i.volume.data.version)
 	ha := w.ha()
 	ha.Primary, ha.Opened, w.primaryDownSince = i.name, false, time.Time{}
 	ha.Epoch++

@@ -98,7 +98,7 @@ func (w *world) checkRange(s *site) {
 }
 
 // checkApproval runs when the primary's data gets a version.
-func (w *world) checkApproval(to version.MySQL, promoted bool) {
+func (w *world) checkApproval(to version.MySQL) {
 	strategy := w.cluster.Spec.UpdateStrategy
 	required := strategy.Primary == mysqlv1.PrimarySupervised || strategy.Mode == mysqlv1.UpdateManual
 	// A request to restart all instances approves the update, except that of a supervised primary with replicas.
@@ -106,7 +106,7 @@ func (w *world) checkApproval(to version.MySQL, promoted bool) {
 	if !to.Upgrades(parseVersion(w.cluster.Status.MySQL.Version)) {
 		return
 	}
-	if required && !promoted && !requested && !w.approved {
+	if required && !requested && !w.approved {
 		w.failf("L4: the primary gets MySQL %s without approval", to)
 	}
 	w.approved = true
@@ -124,7 +124,8 @@ func (w *world) disturb(i *instance, by string) {
 	for _, other := range w.all() {
 		// An instance that has failed with its new pod is no longer down voluntarily.
 		failed := other.unschedulable || w.state(other) == planner.StateDown || other.ordinal >= w.count()
-		if other != i && other.disturbed && !failed && !(w.ready(other) && (w.inSync(other) || other == w.reader)) {
+		back := w.ready(other) && (w.inSync(other) || other == w.reader)
+		if other != i && other.disturbed && !failed && !back {
 			w.failf("L5: %s disturbs %s while %s is not back", by, i.name, other.name)
 		}
 	}

@@ -20,7 +20,18 @@ func WhileLoading(v planner.View, restore mysqlv1.ClusterRestoreStatus) planner.
 	if restore.Step != mysqlv1.RestoreLoading || restore.Name == "" || v.HA.Bootstrapped {
 		return v
 	}
-	var ready, silent []planner.Instance
+	ready, silent := loadCandidates(v)
+	if len(ready) == 0 || v.Now.Sub(restore.StepTime.Time) < startGrace {
+		ready = append(ready, silent...)
+	}
+	if len(ready) > 0 {
+		v.Instances = slices.SortedFunc(slices.Values(ready), func(a, b planner.Instance) int { return a.Ordinal - b.Ordinal })
+	}
+	return v
+}
+
+// loadCandidates returns the instances that can take the data, and those that have not reported whether they can.
+func loadCandidates(v planner.View) (ready, silent []planner.Instance) {
 	for _, i := range v.Instances {
 		r, reported := i.Report.Get()
 		switch live := reported && i.Silence <= planner.FailureThreshold; {
@@ -30,11 +41,5 @@ func WhileLoading(v planner.View, restore mysqlv1.ClusterRestoreStatus) planner.
 			silent = append(silent, i)
 		}
 	}
-	if len(ready) == 0 || v.Now.Sub(restore.StepTime.Time) < startGrace {
-		ready = append(ready, silent...)
-	}
-	if len(ready) > 0 {
-		v.Instances = slices.SortedFunc(slices.Values(ready), func(a, b planner.Instance) int { return a.Ordinal - b.Ordinal })
-	}
-	return v
+	return ready, silent
 }
