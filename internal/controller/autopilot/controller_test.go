@@ -48,7 +48,8 @@ func TestMemoryGrowsInPlaceAndReturnsInTheSafeOrder(t *testing.T) {
 	e.setStatus(func(s *mysqlv1.MySQLClusterStatus) { s.Rollout = &mysqlv1.RolloutStatus{Instance: primary} })
 	e.expectSteps()
 	e.setStatus(func(s *mysqlv1.MySQLClusterStatus) {
-		s.Rollout, s.ReadReplicas = nil, []mysqlv1.ReadReplicaStatus{{Name: "db--read-0", State: mysqlv1.ReadReplicaUpdating}}
+		deadline := metav1.NewTime(e.clock.Now().Add(time.Hour))
+		s.Rollout, s.ReadReplicas = nil, []mysqlv1.ReadReplicaStatus{{Name: "db--read-0", State: mysqlv1.ReadReplicaUpdating, Deadline: &deadline}}
 	})
 	e.expectSteps()
 	e.setStatus(func(s *mysqlv1.MySQLClusterStatus) { s.ReadReplicas = nil })
