@@ -70,7 +70,7 @@ func changedOutputs() map[string]map[string]string {
 			"version": "9.7.5", "image": "example.com/mysql:9.7.4", "imagePullSecrets": "[{name: pull}]",
 			"resources.limits": "{memory: 2Gi}", "resources.requests": "{cpu: 2}", "resources.claims": "[{name: device}]",
 			"mysql.config": `{back_log: "77"}`, "mysql.myCnf": `"[mysqld]\nback_log=77"`,
-			"monitoring.topQueries": "5", "monitoring.slowQueryTime": "500ms",
+			"mysql.components": "[component_classic_hashing]", "monitoring.topQueries": "5", "monitoring.slowQueryTime": "500ms",
 			"podTemplate.labels": "{team: shop}", "podTemplate.annotations": "{team: shop}", "podTemplate.spec": "{priorityClassName: high}",
 			"placement.nodeSelector": "{disk: ssd}", "placement.requireSeparateNodes": "true",
 			"placement.tolerations":    "[{key: database, operator: Exists}]",
