@@ -52,7 +52,8 @@ const (
 	Reclone Kind = "Reclone"
 	// Restart is the user's request to restart one instance or all.
 	Restart Kind = "Restart"
-	// SupervisedRestart is a Restart of the primary alone, if only a promotion may approve its update.
+	// SupervisedRestart is a Restart of the primary alone, during a Rollback or if only a promotion may approve
+	// its update.
 	SupervisedRestart Kind = "SupervisedRestart"
 	// Tuning is a new action of the autopilot.
 	Tuning Kind = "Tuning"

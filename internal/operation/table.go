@@ -118,10 +118,10 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	// The primary role would move to an upgraded replica, which is the point of no return.
 	SupervisedRestart: {
 		Refuse: {
-			Restore, Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, ScaleIn, VolumeReplacement, Hibernation, Waking,
-			Deletion,
+			Restore, Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, Rollback, ScaleIn, VolumeReplacement, Hibernation,
+			Waking, Deletion,
 		},
-		Proceed: {Backup, PendingUpgrade, Rollback, PendingHibernation},
+		Proceed: {Backup, PendingUpgrade, PendingHibernation},
 	},
 	// The load during another operation is not typical.
 	Tuning: {

@@ -144,6 +144,7 @@ func Adjust(v View) planner.View {
 func (v View) withRemovals(out planner.View) planner.View {
 	stop := v.toStop()
 	_, enough := v.others(v.below(v.target()), "")
+	enough = enough && v.Waits.ScaleIn == "" // the operation that the scale-in waits for may need every instance
 	out.Instances = slices.Clone(out.Instances)
 	for n, i := range out.Instances {
 		r, _ := live(i)

@@ -66,6 +66,19 @@ func TestSimulation(t *testing.T) {
 	}
 }
 
+// These seeds are too rare for the default range. They must be found again if the scenarios change.
+func TestSimulationPassesSeedsThatHaveFailed(t *testing.T) {
+	for n, fault := range map[uint64]string{
+		13618: "a restart of the primary completes an upgrade that was reverted",
+		24480: "an upgrade and a scale-in wait for each other over an empty instance",
+	} {
+		w := newWorld(n, "")
+		if play(w, func(overlap) {}); w.err != nil {
+			t.Errorf("seed %d, in which %s: %v", n, fault, w.err)
+		}
+	}
+}
+
 func TestSimulationFindsPlantedBugs(t *testing.T) {
 	for planted, invariant := range map[bug]string{
 		retentionPrunesItsParent: "L2", retentionNeedsABackup: "L6", backupsIgnoreRestores: "L1",

@@ -26,7 +26,7 @@ func AddUpdateWaits(v *rollout.View, running operation.Set) {
 		u.Busy = answer.Message
 	}
 	restart := operation.Restart
-	if v.Request.Instance == v.Primary && u.Strategy.Supervised && !u.Strategy.Manual {
+	if v.Request.Instance == v.Primary && (u.Strategy.Supervised && !u.Strategy.Manual || running.Has(operation.Rollback)) {
 		restart = operation.SupervisedRestart
 	}
 	u.Refusal = running.Ask(restart).Message
