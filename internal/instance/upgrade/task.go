@@ -36,8 +36,8 @@ type outcome[R any] struct {
 }
 
 // poll returns the latest result for a request, or pending, and starts the check if it is due. A result stays valid
-// while it is being renewed; otherwise the status would alternate between failed and pending. One that nobody has
-// asked to renew expires, so that a later upgrade does not pass on old evidence.
+// while it is being renewed; otherwise the status would alternate between failed and pending. One that is no longer
+// polled expires, so that a later upgrade does not pass on old evidence.
 func (t *task[R]) poll(ctx context.Context, key string, pending R, check func(context.Context) (R, error)) (R, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
