@@ -21,6 +21,8 @@ type Update struct {
 	Progress      Progress
 	Strategy      Strategy
 	Checks        Checks
+	// Superseding is the revision of the primary if new pods could not use its data with the last good revision.
+	Superseding string
 	// Healthy is true if the planner has nothing to do.
 	Healthy bool
 	// Busy names another voluntary disruption that is in progress. No restart begins meanwhile.
@@ -49,10 +51,6 @@ type Checks struct {
 	Gate string
 	// Impossible describes why the update cannot go on, and must be rolled back.
 	Impossible string
-	// Committed is true once the change cannot be rolled back.
-	Committed bool
-	// Superseded is the revision of the primary if that cannot be rolled back, although the spec has changed since.
-	Superseded string
 	// Warning describes what may break applications but does not hold the update. It is nil if that was not checked.
 	Warning *string
 	// Replica is the first updated replica that has not passed its check, or the zero value.
@@ -110,10 +108,10 @@ func track(v View) Progress {
 		p = retarget(v, p)
 	case p.LastGood == "" && primary.Pod.Ready:
 		p = recordFirst(v, p, primary.Pod)
-	case v.Update.Checks.Committed && p.Revision != p.LastGood:
+	case v.Update.Superseding == p.Revision && p.Revision != p.LastGood:
 		p = commit(p)
-	case v.Update.Checks.Superseded != "":
-		p.LastGood = v.Update.Checks.Superseded // new pods could not open the data with the earlier one
+	case v.Update.Superseding != "" && v.Update.Superseding != p.LastGood:
+		p.LastGood = v.Update.Superseding
 	case v.Request.All && v.Request.ID != p.RestartRequest && restartAllRefusal(v) == "":
 		p = acceptRestartAll(v, p)
 	}

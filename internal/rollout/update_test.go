@@ -151,7 +151,7 @@ func TestCommittedUpdateOnlyGoesForward(t *testing.T) {
 	w := changed(t, "b")
 	w.crashes = func(instance, revision string) bool { return instance == "c-0" && revision == "b" }
 	w.runUntil(PhaseUpdating)
-	w.v.Update.Checks.Committed = true
+	w.v.Update.Superseding = "b"
 	w.expect(PhaseUpdating, WaitInstance, "c-2=b", "c-1=b", "switchover", "c-0=b")
 }
 
@@ -160,7 +160,7 @@ func TestFailoverToAnUpgradedReplicaEndsTheRollback(t *testing.T) {
 	w.crashes = func(instance, revision string) bool { return instance == "c-1" && revision == "b" }
 	w.runUntil(PhaseRollingBack)
 	w.crashes = func(string, string) bool { return false }
-	w.v.Primary, w.v.Update.Checks.Committed = "c-2", true
+	w.v.Primary, w.v.Update.Superseding = "c-2", "b"
 	w.expect(PhaseComplete, "", "c-2=b", "c-1=b", "c-0=b")
 }
 

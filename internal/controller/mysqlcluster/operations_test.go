@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
 )
 
 func (e *env) editStatus(change func(*mysqlv1.MySQLClusterStatus)) {
@@ -105,6 +106,79 @@ func TestFailoverCommitsAnUpgradeWhoseSpecHasChangedSince(t *testing.T) {
 	e.mustSettle()
 	if got := e.get().Status; got.HA.Primary == "c-0" || got.Rollout.LastGoodRevision != upgraded {
 		t.Errorf("the primary is %s with %+v, want an upgraded one and the last good revision %s", got.HA.Primary, got.Rollout, upgraded)
+	}
+}
+
+func TestPromotionOfAnOldReplicaTakesAnUpgradeBack(t *testing.T) {
+	t.Parallel()
+	e := clusterOf84(t, 2)
+	old := e.get().Status.Rollout.LastGoodRevision
+	e.edit(func(c *mysqlv1.MySQLCluster) {
+		c.Spec.Version, c.Spec.UpdateStrategy.Mode = "9.7.4", mysqlv1.UpdateManual
+	})
+	e.updateUntil(func(r *mysqlv1.RolloutStatus) bool { return r.WaitingFor == mysqlv1.WaitingForRestart })
+	e.mustSettle()
+	e.deletePod("c-1")
+	e.mustSettle()
+	e.request(mysqlv1.PromoteRequest{ID: "forward", Object: string(e.get().UID), Instance: "c-1"})
+	if got := e.get().Status.Rollout.LastGoodRevision; got == old {
+		t.Fatalf("the upgraded primary has not replaced the last good revision %s", got)
+	}
+	e.request(mysqlv1.PromoteRequest{ID: "back", Object: string(e.get().UID), Instance: "c-0"})
+	if got := e.get().Status.Rollout.LastGoodRevision; got != old {
+		t.Errorf("the last good revision is %s, which cannot use the data of the primary; want %s", got, old)
+	}
+}
+
+// roundsToFailOver kills the primary, and returns how many reconciles pass until another one has opened.
+func (e *env) roundsToFailOver() (rounds int) {
+	e.t.Helper()
+	old := e.rememberPrimary()
+	e.sim.kill(old)
+	for ha := e.get().Status.HA; ha.Primary == old || !ha.Opened; ha = e.get().Status.HA {
+		_, err := e.round()
+		e.must(err)
+		if rounds++; rounds > 100 {
+			e.t.Fatalf("there is no failover: %+v", ha)
+		}
+	}
+	return rounds
+}
+
+func TestFailoverWaitsForNoOperation(t *testing.T) {
+	t.Parallel()
+	supervisedUpgrade := func(c *mysqlv1.MySQLCluster) {
+		c.Spec.Version, c.Spec.UpdateStrategy.Primary = "9.7.4", mysqlv1.PrimarySupervised
+	}
+	restore := func(e *env) {
+		e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
+			s.Restore = &mysqlv1.ClusterRestoreStatus{Name: "undo", Step: mysqlv1.RestorePreparing}
+		})
+	}
+	idle := clusterOf84(t, 3).roundsToFailOver()
+	for kind, begin := range map[operation.Kind]func(*env){
+		operation.Restore: restore,
+		operation.Upgrade: func(e *env) { e.edit(supervisedUpgrade) },
+		operation.Soak: func(e *env) {
+			e.edit(func(c *mysqlv1.MySQLCluster) { staticSetting(c); c.Spec.UpdateStrategy.Soak.Duration = time.Hour })
+		},
+		operation.PendingHibernation: func(e *env) {
+			restore(e)
+			e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Hibernate = true })
+		},
+	} {
+		t.Run(string(kind), func(t *testing.T) {
+			t.Parallel()
+			e := clusterOf84(t, 3)
+			begin(e)
+			e.mustSettle()
+			if running := operation.Of(e.get(), e.clock.Now()); !running.Has(kind) {
+				t.Fatalf("the running operations are %+v", running)
+			}
+			if got := e.roundsToFailOver(); got > idle {
+				t.Errorf("the failover took %d reconciles, and %d without an operation", got, idle)
+			}
+		})
 	}
 }
 

@@ -62,27 +62,17 @@ func (r *Reconciler) inspectChange(ctx context.Context, s *scope, from, to revis
 	target, known := validation.RequestedVersion(&to.Apply(s.cluster).Spec)
 	data, cluster := s.versionView().Floor(), r.inspected(s, to.Name)
 	known = known && data != (version.MySQL{}) // otherwise the instances protect their data
-	var checks rollout.Checks
-	if awaitsPreflight(s.progress()) {
-		found := preflight(ctx, s, cluster, from, to)
-		if checks = found.Checks(); found.Passed() && known && isIrreversible(s, was, target) {
-			backup := r.backupFirst(ctx, s, target)
-			backup.Warning = checks.Warning
-			checks = backup
-		}
-	} else {
-		checks = checkReplicas(ctx, s, cluster, to)
+	if !awaitsPreflight(s.progress()) {
+		return checkReplicas(ctx, s, cluster, to)
 	}
-	if known && outgrew(data, was, target) {
-		passed := pointOfNoReturn(s.cluster, s.podRevision(s.ha().Primary), to.Name, data)
-		checks.Committed, checks.Superseded = passed.Committed, passed.Superseded
+	found := preflight(ctx, s, cluster, from, to)
+	checks := found.Checks()
+	if found.Passed() && known && isIrreversible(s, was, target) {
+		backup := r.backupFirst(ctx, s, target)
+		backup.Warning = checks.Warning
+		return backup
 	}
 	return checks
-}
-
-// outgrew reports whether the target can open the data, and the last good version, which may be unknown, no longer can.
-func outgrew(data, was, target version.MySQL) bool {
-	return was != (version.MySQL{}) && target.Opens(data) && !was.Opens(data)
 }
 
 // isIrreversible reports whether a change of version needs a backup first. The patch releases of MySQL 8.0 can use the
@@ -143,13 +133,22 @@ func checkReplicas(ctx context.Context, s *scope, cluster inspect.Cluster, to re
 
 func isManual(s *scope) bool { return s.cluster.Spec.UpdateStrategy.Mode == mysqlv1.UpdateManual }
 
-// pointOfNoReturn names the revision that takes the place of a last good one which cannot open the data any more.
-func pointOfNoReturn(cluster *mysqlv1.MySQLCluster, primary, desired string, data version.MySQL) rollout.Checks {
-	stored, found := revision.Stored(cluster, primary)
-	if own, known := validation.RequestedVersion(&stored.Apply(cluster).Spec); found && known && own.Opens(data) && primary != desired {
-		return rollout.Checks{Superseded: primary}
+// supersedingRevision returns the revision of the primary if it must take the place of the last good one, or "".
+func supersedingRevision(s *scope) string {
+	own, good := s.podRevision(s.ha().Primary), s.progress().LastGood
+	if own == good {
+		return ""
 	}
-	return rollout.Checks{Committed: primary == desired}
+	versionOf := func(name string) (v version.MySQL) {
+		if stored, found := revision.Stored(s.cluster, name); found {
+			v, _ = validation.RequestedVersion(&stored.Apply(s.cluster).Spec) // zero if it is unknown
+		}
+		return v
+	}
+	if !s.versionView().Supersedes(versionOf(own), versionOf(good)) {
+		return ""
+	}
+	return own
 }
 
 // awaitsPreflight reports whether the first instance has yet to be released. In the mode Manual that happens once:

@@ -34,6 +34,7 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 		Now: s.now.Truncate(time.Second), Desired: desired.Name, Progress: p,
 		Strategy:      clusterstate.UpdateStrategy(s.cluster.Spec.UpdateStrategy, s.now),
 		TemplateError: s.found.templateError,
+		Superseding:   supersedingRevision(s),
 		Healthy:       s.found.planned && s.found.decision.Reason == planner.ReasonHealthy,
 	}
 	if clusterstate.IsStatusCurrent(s.set) {

@@ -236,6 +236,10 @@ func (w *world) rolloutView() rollout.View {
 			view.Instances[n].Crash = "its data cannot be used"
 		}
 	}
+	versionOf := func(revision string) version.MySQL { return parseVersion(w.revisions[revision].Spec.Version) }
+	if own := w.primary().pod; own != nil && versions.Supersedes(own.server, versionOf(view.Update.Progress.LastGood)) {
+		view.Update.Superseding = own.revision
+	}
 	convert.AddUpdateWaits(&view, running)
 	if view.Update.Busy == "" && w.readerRollout().Precedes() && w.membersAreHealthy() {
 		view.Update.Busy = "updating the read replicas"
@@ -249,18 +253,10 @@ func (w *world) rolloutView() rollout.View {
 	return view
 }
 
-// inspectVersion finds the point of no return of an upgrade, and requires a backup before it begins.
+// inspectVersion requires a backup before an upgrade begins.
 func (w *world) inspectVersion(p rollout.Progress, floor version.MySQL) rollout.Checks {
-	was, target := parseVersion(w.revisions[p.LastGood].Spec.Version), parseVersion(w.desired.Spec.Version)
 	waits := p.Phase == rollout.PhasePending || p.Phase == rollout.PhasePreflightFailed
-	switch primary := w.primary(); {
-	case target.Opens(floor) && (was.Opens(floor) || primary.pod == nil || !primary.pod.server.Opens(floor)):
-		return rollout.Checks{}
-	case target.Opens(floor) && primary.pod.revision != w.desired.Name:
-		return rollout.Checks{Superseded: primary.pod.revision}
-	case target.Opens(floor):
-		return rollout.Checks{Committed: true}
-	case !waits || p.Failed != "" || p.WaitingFor == rollout.WaitRestart:
+	if parseVersion(w.desired.Spec.Version).Opens(floor) || !waits || p.Failed != "" || p.WaitingFor == rollout.WaitRestart {
 		return rollout.Checks{}
 	}
 	manual := w.cluster.Spec.UpdateStrategy.Mode == mysqlv1.UpdateManual

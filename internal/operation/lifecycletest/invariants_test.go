@@ -125,7 +125,9 @@ func (w *world) disturb(i *instance, by string) {
 		// An instance that has failed with its new pod is no longer down voluntarily.
 		failed := other.unschedulable || w.state(other) == planner.StateDown || other.ordinal >= w.count()
 		back := w.ready(other) && (w.inSync(other) || other == w.reader)
-		if other != i && other.disturbed && !failed && !back {
+		// A scale-in does not wait for an instance that it removes next.
+		surplus := min(i.ordinal, other.ordinal) >= int(*w.cluster.Spec.Replicas)
+		if other != i && other.disturbed && !failed && !back && !surplus {
 			w.failf("L5: %s disturbs %s while %s is not back", by, i.name, other.name)
 		}
 	}

@@ -71,6 +71,9 @@ func TestSimulationPassesSeedsThatHaveFailed(t *testing.T) {
 	for n, fault := range map[uint64]string{
 		13618: "a restart of the primary completes an upgrade that was reverted",
 		24480: "an upgrade and a scale-in wait for each other over an empty instance",
+		29139: "a failover to an old replica leaves an upgraded instance without a donor",
+		29219: "a promotion of an old replica lets a scale-in remove the last upgraded instance",
+		34204: "hibernation begins before the point of no return is recorded",
 	} {
 		w := newWorld(n, "")
 		if play(w, func(overlap) {}); w.err != nil {

@@ -291,7 +291,8 @@ func (w *world) newVolume() *volume {
 // runInstances finishes clones, tracks readiness and commits one transaction.
 func (w *world) runInstances() {
 	for _, i := range w.all() {
-		i.disturbed = i.disturbed && w.set.replicas > 0 // a restore and hibernation stop every instance
+		// A scale-in removes an instance, and a restore and hibernation stop all. The read replica has ordinal 0.
+		i.disturbed = i.disturbed && i.ordinal < w.set.replicas
 		if v := i.volume; v != nil && v.incoming != nil {
 			switch {
 			case v.donor != nil && !w.runs(v.donor), w.state(i) != planner.StateCloning:

@@ -127,3 +127,11 @@ func (v View) Floor() version.MySQL {
 	}
 	return v.Data
 }
+
+// Supersedes reports whether the data can be used with the version of the primary's revision, but not with that of the
+// last good revision. That is the case at the point of no return, and again if the primary role then returns to a
+// replica that has not been upgraded. A version is zero if it is unknown.
+func (v View) Supersedes(primary, lastGood version.MySQL) bool {
+	data, unknown := v.Floor(), version.MySQL{}
+	return data != unknown && lastGood != unknown && primary.Opens(data) && !lastGood.Opens(data)
+}
