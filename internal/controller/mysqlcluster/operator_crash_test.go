@@ -5,6 +5,7 @@ package mysqlcluster
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
@@ -26,6 +27,8 @@ type scenario struct {
 	begin func(t *testing.T, before *env) *env
 	// ask starts the operation for the k-th time.
 	ask func(e *env, k int)
+	// done is set if the operation has quiet periods, or needs its deleted volumes to be released.
+	done func(*mysqlv1.MySQLCluster) bool
 	// end returns the state that must be the same wherever the operator was killed.
 	end func(e *env) any
 	// least is the minimum number of writes. Fewer means that the test is not exercising the operation.
@@ -106,6 +109,48 @@ func scenarios() map[string]scenario {
 	}
 }
 
+// operationScenarios are those of the long operations. A restore is covered from the point where the instances return.
+func operationScenarios() map[string]scenario {
+	two := func(t *testing.T, _ *env) *env {
+		t.Helper()
+		return readyCluster(t, 2)
+	}
+	members := func(e *env) any {
+		e.checkTraffic(e.get().Status.HA.Primary)
+		return []any{len(e.get().Status.HA.InSync), len(e.podUIDs()), len(e.dataPVCs()), e.get().Status.ScalingStep()}
+	}
+	hibernate := func(wanted bool) func(*env, int) {
+		return func(e *env, _ int) { e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Hibernate = wanted }) }
+	}
+	return map[string]scenario{
+		"a rolling update": {begin: two, ask: func(e *env, _ int) { e.edit(staticSetting) }, done: matchesSpec, end: members, least: 20},
+		"a scale-in":       {begin: two, ask: func(e *env, _ int) { e.must(e.scaleTo(1)) }, done: matchesSpec, end: members, least: 8},
+		"hibernation": {
+			begin: two, ask: hibernate(true), done: isHibernated, least: 4,
+			end: func(e *env) any { return []any{len(e.podUIDs()), len(e.dataPVCs()), e.get().Status.HA.InSync != nil} },
+		},
+		"waking": {
+			begin: func(t *testing.T, _ *env) *env {
+				t.Helper()
+				e := readyCluster(t, 2)
+				hibernate(true)(e, 0)
+				e.runUntil("hibernated", isHibernated)
+				return e
+			},
+			ask: hibernate(false), done: matchesSpec, end: members, least: 4,
+		},
+		"the loading of a restore": {
+			begin: func(t *testing.T, _ *env) *env {
+				t.Helper()
+				e := readyCluster(t, 2)
+				e.beginLoading()
+				return e
+			},
+			ask: func(*env, int) {}, end: members, least: 8,
+		},
+	}
+}
+
 // threeOnce returns a cluster of three, and reuses it across runs.
 func threeOnce(t *testing.T, before *env) *env {
 	t.Helper()
@@ -139,12 +184,27 @@ func deletion(policy mysqlv1.DeletionPolicy) scenario {
 // The operator is killed after each write of an operation in turn, and a new one finishes it.
 func TestOperatorConvergesAfterCrashAtAnyWrite(t *testing.T) {
 	t.Parallel()
-	for name, s := range scenarios() {
+	all := scenarios()
+	maps.Copy(all, operationScenarios())
+	for name, s := range all {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s.run(t)
 		})
 	}
+}
+
+// finish runs the operation to its end, or until the operator is killed.
+func (s scenario) finish(e *env) error {
+	for rounds := 0; s.done != nil && !s.done(e.get()); rounds++ {
+		if _, err := e.round(); errors.Is(err, errKilled) {
+			return err
+		}
+		if e.releaseVolumes(); rounds > 300 {
+			e.t.Fatalf("the operation does not end: %+v", e.get().Status)
+		}
+	}
+	return e.settle()
 }
 
 func (s scenario) run(t *testing.T) {
@@ -155,13 +215,13 @@ func (s scenario) run(t *testing.T) {
 		e = s.begin(t, e)
 		e.restart(k)
 		s.ask(e, k)
-		err := e.settle()
+		err := s.finish(e)
 		if err != nil && !errors.Is(err, errKilled) {
 			t.Fatalf("killed after write %d: %v", k, err)
 		}
 		if err != nil {
 			e.restart(0)
-			e.mustSettle()
+			e.must(s.finish(e))
 		}
 		ends = append(ends, s.end(e))
 		if err != nil {
