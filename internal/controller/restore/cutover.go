@@ -76,6 +76,21 @@ func CutoverObstacle(c *mysqlv1.MySQLCluster, members []Member, backups spec.Bac
 	return Obstacle{Message: whyMembersFail(c, members)}
 }
 
+// requestedTogether is how long before a restore a backup may have failed and still be meant to precede it.
+const requestedTogether = 5 * time.Minute
+
+// FailedBackupObstacle holds a restore back if the backup that the user requested with it has failed, because the data
+// would be replaced without a copy.
+func FailedBackupObstacle(backups spec.Backups, requested time.Time) Obstacle {
+	last := backups.TriggeredBy("").Where(func(b *mysqlv1.MySQLBackup) bool { return b.DeletionTimestamp == nil }).LastFinished()
+	if last == nil || last.Status.Phase != mysqlv1.OperationFailed ||
+		spec.TimeOf(last.Status.CompletionTime).Before(requested.Add(-requestedTogether)) {
+		return Obstacle{}
+	}
+	return Obstacle{Message: fmt.Sprintf("MySQLBackup %s has failed (%s); take another backup, or delete it to restore without it",
+		last.Name, spec.Complete(last).Message)}
+}
+
 // awaitedBackup returns an unfinished backup that must save the current data first, or nil. One that makes progress is
 // preferred. Backups that the operator created are not waited for while they cannot start, because the restore may be
 // the remedy.

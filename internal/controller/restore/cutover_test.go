@@ -5,6 +5,7 @@ package restore
 import (
 	"strings"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -65,6 +66,30 @@ func TestCutoverWaitsForBackupsThatCanSaveTheData(t *testing.T) {
 		got := CutoverObstacle(preparingCluster(metav1.ConditionTrue), members, test.backups, began)
 		if !strings.Contains(got.Message, test.want) || (got.Message == "") != (test.want == "") || got.Advancing != test.advancing {
 			t.Errorf("%s: got %+v, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestCutoverIsHeldByAFailedBackupOfTheUser(t *testing.T) {
+	ended := func(trigger string, phase mysqlv1.OperationPhase, after time.Duration) *mysqlv1.MySQLBackup {
+		b := spec.NewBackup("", "copy", "db", trigger)
+		b.Status.Phase, b.Status.CompletionTime = phase, new(metav1.NewTime(began.Add(after)))
+		return b
+	}
+	const failed, completed = mysqlv1.OperationFailed, mysqlv1.OperationCompleted
+	for name, test := range map[string]struct {
+		backups spec.Backups
+		held    bool
+	}{
+		"while the restore waited": {spec.Backups{ended("", failed, time.Hour)}, true},
+		"just before the request":  {spec.Backups{ended("", completed, -time.Hour), ended("", failed, -time.Second)}, true},
+		"long before the request":  {spec.Backups{ended("", failed, -time.Hour)}, false},
+		"followed by a good one":   {spec.Backups{ended("", failed, time.Second), ended("", completed, time.Minute)}, false},
+		"one of a schedule":        {spec.Backups{ended(naming.TriggerSchedule, failed, time.Second)}, false},
+	} {
+		got := FailedBackupObstacle(test.backups, began)
+		if strings.Contains(got.Message, "MySQLBackup copy has failed") != test.held || got.Advancing {
+			t.Errorf("%s: got %+v", name, got)
 		}
 	}
 }

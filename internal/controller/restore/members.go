@@ -3,6 +3,7 @@
 package restore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -29,7 +30,8 @@ func (r *Reconciler) observeObstacle(ctx context.Context, cluster *mysqlv1.MySQL
 			return Obstacle{}, fmt.Errorf("list MySQLBackups: %w", err)
 		}
 	}
-	return CutoverObstacle(cluster, members, spec.BackupsOf(&list, cluster.Name), f.Now), nil
+	backups := spec.BackupsOf(&list, cluster.Name)
+	return cmp.Or(CutoverObstacle(cluster, members, backups, f.Now), FailedBackupObstacle(backups, f.Requested)), nil
 }
 
 func (r *Reconciler) observeMembers(ctx context.Context, cluster *mysqlv1.MySQLCluster) ([]Member, error) {

@@ -53,10 +53,9 @@ func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*sta
 func (r *Reconciler) observe(ctx context.Context, s *state) (f Facts, err error) {
 	cluster := s.cluster
 	restore := cluster.Status.Restore
-	f = Facts{
-		Now:         r.Clock.Now(),
-		Canceled:    !slices.ContainsFunc(s.restores, func(one *mysqlv1.MySQLRestore) bool { return string(one.UID) == restore.ID }),
-		PrimaryLost: lacksPrimary(cluster),
+	f = Facts{Now: r.Clock.Now(), Canceled: true, PrimaryLost: lacksPrimary(cluster)}
+	if at := slices.IndexFunc(s.restores, func(one *mysqlv1.MySQLRestore) bool { return string(one.UID) == restore.ID }); at >= 0 {
+		f.Requested, f.Canceled = s.restores[at].CreationTimestamp.Time, false
 	}
 	if cluster.DeletionTimestamp != nil && restore.Name != "" && restore.Step != mysqlv1.RestoreLoading {
 		f.Obstacle = CutoverObstacle(cluster, nil, nil, f.Now) // it aborts the restore, so no Job is created

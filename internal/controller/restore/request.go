@@ -28,9 +28,8 @@ func fromBackup(backup *mysqlv1.MySQLBackup, access mysqlv1.StorageAccess) (*mys
 		return nil, fmt.Errorf("MySQLBackup %s %w", backup.Name, errBackupUnfinished)
 	case backup.Status.Phase == mysqlv1.OperationFailed:
 		return nil, fmt.Errorf("MySQLBackup %s has failed; choose a completed one", backup.Name)
-	case spec.Missing(backup) != nil:
-		return nil, fmt.Errorf("the data of MySQLBackup %s is missing from its storage path; choose another", backup.Name)
-	case spec.Expired(backup):
+	// Missing objects may have been copied back since. The Job checks them before any data is changed.
+	case spec.Expired(backup) && spec.Missing(backup) == nil:
 		return nil, fmt.Errorf("retention has deleted the data of MySQLBackup %s; choose a newer one", backup.Name)
 	}
 	return &mysqlv1.RecoverySpec{

@@ -44,9 +44,10 @@ const (
 // Facts are what a step is decided from.
 type Facts struct {
 	Now time.Time
-	// Canceled is true if the MySQLRestore no longer exists.
-	Canceled bool
-	Job      taskpod.Observation
+	// Requested is when the MySQLRestore was created, and Canceled is true if it no longer exists.
+	Requested time.Time
+	Canceled  bool
+	Job       taskpod.Observation
 	// PrimaryLost is true if the cluster does not accept writes for a reason other than this restore.
 	PrimaryLost bool
 	// Archive is nil if binlog archiving is disabled.
