@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/archive"
@@ -48,24 +47,20 @@ func (b clusterBackup) extensionsOf(ctx context.Context, instance task.Instance)
 	return listExtensions(ctx, db)
 }
 
-// parent returns the newest backup that exists in every copy.
-func (b clusterBackup) parent(ctx context.Context, copies []*repository.Repository) (plan.Manifest, error) {
-	var common []plan.Manifest
-	for i, repo := range copies {
-		backups, err := repo.Backups(ctx, b.Task.Timeline.ID)
+// parent returns the newest backup that can be restored from every copy.
+func (b clusterBackup) parent(ctx context.Context, copies []*repository.Repository) (parent plan.Manifest, err error) {
+	var histories []plan.History
+	for _, repo := range copies {
+		h, err := repo.Inspect(ctx, b.Task.Timeline)
 		if err != nil {
 			return plan.Manifest{}, err
 		}
-		if i == 0 {
-			common = backups
-		}
-		common = slices.DeleteFunc(slices.Clone(common), func(m plan.Manifest) bool {
-			return !slices.ContainsFunc(backups, func(other plan.Manifest) bool { return other.ID == m.ID })
-		})
-		if len(common) == 0 {
+		histories = append(histories, h)
+		var found bool
+		if parent, found = plan.Parent(histories); !found {
 			return plan.Manifest{}, task.Permanent(fmt.Errorf("%s has no backup of the cluster's current data for an "+
 				"incremental backup to build on; take a full backup to the same paths first", repo))
 		}
 	}
-	return common[len(common)-1], nil
+	return parent, nil
 }

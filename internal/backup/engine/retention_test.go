@@ -95,10 +95,10 @@ func (s site) run(kind task.Kind, id string) task.Status {
 
 func (s site) want(ids ...string) {
 	s.t.Helper()
-	backups, err := s.repo.Backups(s.t.Context(), s.task.Timeline.ID)
+	h, err := s.repo.History(s.t.Context(), s.task.Timeline)
 	must(s.t, err)
 	var got []string
-	for _, backup := range backups {
+	for _, backup := range h.Backups {
 		got = append(got, backup.ID)
 	}
 	if !slices.Equal(got, ids) {

@@ -39,6 +39,18 @@ func (h History) intact(backup Manifest) bool {
 	return err == nil && !slices.ContainsFunc(chain, func(b Manifest) bool { return h.Incomplete[b.ID] })
 }
 
+// Parent returns the newest backup that is intact in every copy of a timeline, for an incremental backup to build on.
+func Parent(copies []History) (Manifest, bool) {
+	for _, backup := range slices.Backward(copies[0].Backups) {
+		if !slices.ContainsFunc(copies, func(h History) bool {
+			return !slices.ContainsFunc(h.Backups, func(other Manifest) bool { return other.ID == backup.ID && h.intact(other) })
+		}) {
+			return backup, true
+		}
+	}
+	return Manifest{}, false
+}
+
 // usable reports whether a backup can be the base of a restore to the latest point.
 func (h History) usable(backup Manifest) bool { return h.intact(backup) && h.survives(backup) }
 

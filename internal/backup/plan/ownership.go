@@ -7,8 +7,14 @@ import (
 	"time"
 )
 
-// activeFor is how long another writer counts as active after its last write.
-const activeFor = 24 * time.Hour
+const (
+	// activeFor is how long another writer counts as active after its last write.
+	activeFor = 24 * time.Hour
+	// unnamed is the writer of what release 0.3.0 has stored.
+	unnamed = ""
+	// unnamedOverlap is how long a Job of release 0.3.0 may go on after the operator has been upgraded.
+	unnamedOverlap = time.Hour
+)
 
 // Writer is the MySQLCluster, or the MySQLBackupSchedule of an external server, that writes to a timeline. The timeline
 // does not identify it: a cluster that adopts the PVCs of another, or snapshots of them, continues that one's timeline.
@@ -103,12 +109,29 @@ func (h History) lastWrite() (last time.Time) {
 	return last
 }
 
-// otherWriters returns the writers other than self that have written after a time. What release 0.3.0 wrote names no
-// writer, and is taken for the cluster's own.
+// firstWrite returns the time of the oldest stored backup or run of a writer.
+func (h History) firstWrite(writer string) (first time.Time, found bool) {
+	note := func(by string, at time.Time) {
+		if by == writer && (!found || at.Before(first)) {
+			first, found = at, true
+		}
+	}
+	for _, backup := range h.Backups {
+		note(backup.Writer, backup.Time)
+	}
+	for _, run := range h.Runs {
+		note(run.Writer, run.Created)
+	}
+	return first, found
+}
+
+// otherWriters returns the writers other than self that have written after a time. The unnamed writer is the cluster
+// itself before the operator was upgraded, unless it has gone on writing since.
 func (h History) otherWriters(self Writer, after time.Time) []string {
 	var others []string
+	own, named := h.firstWrite(self.ID)
 	for id, at := range h.lastWrites() {
-		if id != "" && id != self.ID && at.After(after) {
+		if id != self.ID && at.After(after) && (id != unnamed || named && at.After(own.Add(unnamedOverlap))) {
 			others = append(others, id)
 		}
 	}
@@ -116,15 +139,23 @@ func (h History) otherWriters(self Writer, after time.Time) []string {
 }
 
 // Shared reports whether another writer may still use the timeline. One that wrote only before self was created counts
-// too, because a copy cannot tell an idle original from a deleted one at first.
+// too, because a copy cannot tell an idle original from a deleted one at first. So does an unnamed writer that began
+// before self was created.
 func (h History) Shared(self Writer, now time.Time) bool {
-	return len(h.otherWriters(self, now.Add(-activeFor))) > 0
+	since := now.Add(-activeFor)
+	first, found := h.firstWrite(unnamed)
+	return len(h.otherWriters(self, since)) > 0 || found && first.Before(self.Created) && h.lastWrites()[unnamed].After(since)
+}
+
+// beside returns the writers that have written to a timeline since this one was created.
+func (p Retention) beside(h History) []string {
+	return h.otherWriters(p.Writer, p.Writer.Created.Add(overlapTolerance))
 }
 
 // keepOfOtherWriters keeps the backups of each writer that ran beside this one, and while the timeline is shared, all
 // that this one has not written.
 func (p Retention) keepOfOtherWriters(h History, keep map[string]bool) {
-	shared, beside := h.Shared(p.Writer, p.Now), h.otherWriters(p.Writer, p.Writer.Created.Add(overlapTolerance))
+	shared, beside := h.Shared(p.Writer, p.Now), p.beside(h)
 	for _, backup := range h.Backups {
 		if shared && backup.Writer != p.Writer.ID || slices.Contains(beside, backup.Writer) {
 			keep[backup.ID] = true

@@ -116,16 +116,70 @@ func TestRetentionKeepsTheBaseOfATimelineWithoutABackup(t *testing.T) {
 	b.expect(t, plan.Request{Current: "b"}, b.executed)
 }
 
+// sign names the writer of the backups that have none.
+func (c *cluster) sign(writer string) {
+	for i := range c.history.Backups {
+		if c.history.Backups[i].Writer == "" {
+			c.history.Backups[i].Writer = writer
+		}
+	}
+}
+
+// backupBy takes a backup that expires at once.
+func (c *cluster) backupBy(writer plan.Writer) {
+	c.backup(plan.Physical, time.Hour)
+	c.history.Backups[len(c.history.Backups)-1].Writer = writer.ID
+}
+
+func TestRetentionLeavesAnOriginalWithTheEarlierReleaseAlone(t *testing.T) {
+	c := withOldData()
+	twin := plan.Writer{ID: "twin", Created: c.now}
+	c.backupBy(twin)
+	policy := plan.Retention{Now: c.now.Add(2 * time.Hour), Writer: twin, Window: time.Hour}
+	if got := c.prune(t, policy); count(got) > 0 {
+		t.Errorf("a new copy deleted %+v", got)
+	}
+	c.now = c.now.Add(2 * time.Hour)
+	c.backup(plan.Physical, time.Hour)
+	c.backupBy(twin)
+	if got := c.inventory(twin, c.now).SecondWriters; !slices.Equal(got, []string{"a"}) {
+		t.Errorf("second writers = %v", got)
+	}
+	policy.Writer, policy.Now = twin, c.now.Add(week)
+	if got := c.prune(t, policy)["a"]; len(got.Backups) != 1 {
+		t.Errorf("a week later: the copy deleted %v, want only its own first backup", got.Backups)
+	}
+}
+
+func TestRetentionPrunesWhatTheClusterWroteWithTheEarlierRelease(t *testing.T) {
+	c := withOldData()
+	self := plan.Writer{ID: "self", Created: c.history.Timeline.Created}
+	c.backupBy(self)
+	if got := c.prune(t, plan.Retention{Now: c.now.Add(2 * time.Hour), Writer: self, Window: time.Hour})["a"]; len(got.Backups) != 3 {
+		t.Errorf("deleted %v, want the three old backups", got.Backups)
+	}
+}
+
+func TestRetentionKeepsTheBackupsOfATwinOnAReplacedTimeline(t *testing.T) {
+	a := withOldData()
+	self := plan.Writer{ID: "self", Created: a.history.Timeline.Created}
+	a.sign("hibernated")
+	b := a.restoreInPlace("b")
+	b.backup(plan.Physical, week)
+	policy := plan.Retention{Now: b.now.Add(week), Writer: self, Window: day}
+	if got := b.prune(t, policy)["a"]; len(got.Backups) > 0 {
+		t.Errorf("deleted %v of the other writer", got.Backups)
+	}
+	policy.HandedOver = []string{"a"}
+	if got := b.prune(t, policy)["a"]; len(got.Backups) != 3 {
+		t.Errorf("after the handover: deleted %v, want three backups", got.Backups)
+	}
+}
+
 // A cluster on snapshots of another one's PVCs has the same timeline, and so have two schedules of an external server.
 func TestRetentionLeavesAnotherWriterOfItsTimelineAlone(t *testing.T) {
 	c := withOldData()
-	sign := func(writer string) {
-		for i := range c.history.Backups {
-			if c.history.Backups[i].Writer == "" {
-				c.history.Backups[i].Writer = writer
-			}
-		}
-	}
+	sign := c.sign
 	sign("original")
 	twin := plan.Writer{ID: "twin", Created: c.now}
 	c.backup(plan.Physical, time.Hour)

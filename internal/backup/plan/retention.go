@@ -97,11 +97,12 @@ func (p Retention) forTimeline(store Store, h History) (Expired, error) {
 }
 
 // forReplaced follows the normal rules until the current timeline covers the whole window. After that, only unexpired
-// backups remain of the replaced one.
+// backups remain of the replaced one, unless another cluster, which may only be hibernated, has written to it too.
 func (p Retention) forReplaced(store Store, h, current History) (Expired, error) {
 	start := p.Now.Add(-p.Window)
 	covered := p.Window > 0 && countUpTo(current.usableFullBackups(), start) > 0 && !h.lastActivity().After(start)
-	if !covered || len(p.Pins.on(h.Timeline.ID, p.Now)) > 0 {
+	contested := len(p.beside(h)) > 0 && !slices.Contains(p.HandedOver, h.Timeline.ID)
+	if !covered || contested || len(p.Pins.on(h.Timeline.ID, p.Now)) > 0 {
 		return p.forTimeline(store, h)
 	}
 	// Backups of the current timeline count towards the limit.
@@ -137,7 +138,7 @@ func CheckDeletable(h History, id string, pins Pins, now time.Time) error {
 // unexpired counts only complete backups of this writer and its predecessors, so that others cannot displace them.
 func (p Retention) unexpired(h History) map[string]bool {
 	keep, counted := map[string]bool{}, 0
-	beside := h.otherWriters(p.Writer, p.Writer.Created.Add(overlapTolerance))
+	beside := p.beside(h)
 	for _, backup := range slices.Backward(h.Backups) {
 		if p.Keep == 0 || backup.Schedule != p.Schedule {
 			ended := !backup.Expires.IsZero() && (!backup.Expires.After(p.Now) || slices.Contains(p.Shortened, backup.ID))

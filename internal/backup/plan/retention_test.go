@@ -139,6 +139,18 @@ func TestRetentionKeepsTheParentOfTheNextIncrementalBackup(t *testing.T) {
 	}
 }
 
+func TestIncrementalBackupBuildsOnAnIntactChain(t *testing.T) {
+	c := newStore().cluster("a", "", gtid.Set{})
+	full, first, second := c.backup(plan.Physical, week), c.backup(plan.Incremental, week), c.backup(plan.Incremental, week)
+	for lost, want := range map[string]string{"": second.ID, second.ID: first.ID, first.ID: full.ID, full.ID: ""} {
+		damaged := *c.history
+		damaged.Incomplete = map[string]bool{lost: true}
+		if got, _ := plan.Parent([]plan.History{*c.history, damaged}); got.ID != want {
+			t.Errorf("without a part of %q in the second copy: the parent is %q, want %q", lost, got.ID, want)
+		}
+	}
+}
+
 func TestRetentionAppliesAShortenedPeriod(t *testing.T) {
 	c := newStore().cluster("a", "", gtid.Set{})
 	shortened, _ := c.backup(plan.Physical, 52*week), c.backup(plan.Physical, 52*week)

@@ -85,13 +85,6 @@ func (r *Repository) BackupKeys(ctx context.Context, timeline string) ([]objects
 	return r.store.List(ctx, r.key(timeline, dirBackups))
 }
 
-// Backups returns the manifests of a timeline, oldest first. Corrupt ones are left out, so that they do not block the
-// others; History reports them.
-func (r *Repository) Backups(ctx context.Context, timeline string) ([]plan.Manifest, error) {
-	h, err := r.manifests(ctx, timeline)
-	return h.Backups, err
-}
-
 func (r *Repository) manifests(ctx context.Context, timeline string) (h plan.History, err error) {
 	h.Backups, err = readAll[plan.Manifest](ctx, r, r.key(timeline, dirBackups))
 	if errors.Is(err, plan.ErrDamaged) {

@@ -65,6 +65,18 @@ func TestDeletedBackupIsReportedAndReplaced(t *testing.T) {
 	}
 }
 
+func TestUnreportedDeletionByRetentionIsNoLoss(t *testing.T) {
+	t.Parallel()
+	e := backedUp(t, mysqlv1.BackupSpec{RetentionDays: 1, Schedule: "@daily"})
+	first := e.allBackups()[0]
+	e.after(25 * time.Hour)
+	e.list(holding(e.succeed().Backup.ID), plan.Range{})
+	e.wantCluster(mysqlv1.ConditionBackedUp, mysqlv1.ReasonBackupCompleted, "")
+	if e.exists(first.Name, &mysqlv1.MySQLBackup{}) {
+		t.Errorf("the expired MySQLBackup is left with %+v", e.backup(first.Name).Status.Conditions)
+	}
+}
+
 func TestRangeOfABackupDoesNotOutliveTheArchive(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t)

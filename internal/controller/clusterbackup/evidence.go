@@ -53,15 +53,26 @@ func (s *state) applyEvidence() {
 		case stored && spec.Missing(b) != nil:
 			meta.RemoveStatusCondition(&b.Status.Conditions, string(mysqlv1.ConditionExpired))
 		case !stored && !spec.Expired(b) && !mayBePruned:
-			b.Status.Conditions = kube.SetCondition(b.Status.Conditions, kube.Condition{
-				Type: mysqlv1.ConditionExpired, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonBackupMissing,
-				Message: fmt.Sprintf("backup %s is missing from %s, in whole or in part", id, b.Status.BackupPath),
-			}, b.Generation, s.now)
+			b.Status.Conditions = kube.SetCondition(b.Status.Conditions, s.whyGone(b), b.Generation, s.now)
 		default:
 			continue
 		}
 		s.changedBackups = append(s.changedBackups, b)
 	}
+}
+
+// whyGone explains a backup that the storage path lacks. A Job reports only some of the backups that its retention has
+// deleted if they are many, and none if its pod is lost.
+func (s *state) whyGone(b *mysqlv1.MySQLBackup) kube.Condition {
+	c := kube.Condition{
+		Type: mysqlv1.ConditionExpired, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonBackupMissing,
+		Message: fmt.Sprintf("backup %s is missing from %s, in whole or in part", b.Status.SnapshotID, b.Status.BackupPath),
+	}
+	full := s.completedFull().LastFinished()
+	if full != nil && full.Status.SnapshotID > b.Status.SnapshotID && s.backups.Outlived(b, s.settings, s.now) {
+		c.Reason, c.Message = mysqlv1.ReasonRetentionEnded, "the backup has expired and is no longer in "+string(b.Status.BackupPath)
+	}
+	return c
 }
 
 // hasEvidenceOf is false for a backup with an S3 Secret of its own, because the same path may be on another server.
@@ -71,7 +82,7 @@ func (s *state) hasEvidenceOf(b *mysqlv1.MySQLBackup) bool {
 		s.evidence.Covers(b.Status.SnapshotID)
 }
 
-// reconcileMissing stores what applyEvidence has changed, and deletes the MySQLBackups that retention never will.
+// reconcileMissing stores what applyEvidence has changed, and deletes the operator's MySQLBackups that have no data.
 func (r *Reconciler) reconcileMissing(ctx context.Context, s *state) (err error) {
 	for _, b := range s.changedBackups {
 		if failure := r.Client.Status().Update(ctx, b, client.FieldOwner(naming.OwnerBackup)); failure != nil {
@@ -82,7 +93,8 @@ func (r *Reconciler) reconcileMissing(ctx context.Context, s *state) (err error)
 	}
 	for _, b := range s.backups {
 		c := spec.Missing(b)
-		if c != nil && b.Labels[naming.LabelTrigger] != "" && s.now.Sub(c.LastTransitionTime.Time) > missingKept {
+		due := spec.Expired(b) && (c == nil || s.now.Sub(c.LastTransitionTime.Time) > missingKept)
+		if due && b.Labels[naming.LabelTrigger] != "" && b.DeletionTimestamp == nil {
 			_, failure := kube.DeleteExact(ctx, r.Client, b)
 			err = errors.Join(err, failure)
 		}
