@@ -97,8 +97,8 @@ func (s *simInstances) FindCalls(context.Context, client.Key, *wire.CallsRequest
 	return &wire.CallsReply{Calls: s.calls}, nil
 }
 
-func (s *simInstances) OpenTables(_ context.Context, key client.Key, _ *wire.OpenRequest) (*wire.OpenReply, error) {
-	if s.versions[key.Instance] != "9.7.4" {
+func (s *simInstances) OpenTables(_ context.Context, key client.Key, request *wire.OpenRequest) (*wire.OpenReply, error) {
+	if s.versions[key.Instance] != "9.7.4" || s.repaired && len(request.GetTables()) > 0 {
 		return &wire.OpenReply{}, nil
 	}
 	return &wire.OpenReply{Failures: s.unopened, Components: []string{mycnf.ClassicHashing}}, nil
@@ -206,7 +206,7 @@ func TestUpgradeWithRemovedFunctionNeedsTheComponentAndEveryTable(t *testing.T) 
 	if got := e.get().Status; !strings.Contains(got.Rollout.Failure, "c-2 cannot open app.page") || got.HA.Epoch != epoch {
 		t.Errorf("epoch %d after %d, with the failure %q", got.HA.Epoch, epoch, got.Rollout.Failure)
 	}
-	e.sim.unopened = nil
+	e.sim.repaired = true
 	e.edit(staticSetting)
 	e.mustUpdate(mysqlv1.RolloutComplete, "c-2", "c-1", "c-0")
 	e.mustRun("9.7.4", epoch+1)

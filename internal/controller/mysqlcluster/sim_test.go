@@ -40,6 +40,8 @@ type simInstances struct {
 	logins   *wire.LoginsReply
 	calls    []*wire.Call
 	unopened []*wire.OpenFailure
+	// repaired makes them fail only in a check of all tables, as during a schema change.
+	repaired bool
 	// lag is how far replicas are behind with applying.
 	lag map[string]time.Duration
 	// volumes is the file system usage that each instance reports.

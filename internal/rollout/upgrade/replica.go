@@ -54,7 +54,7 @@ func (r Replica) Defect() string {
 	switch {
 	case len(broken) > 0 && r.BrokenBefore == nil:
 		return fmt.Sprintf("%s cannot open %s on MySQL %s, and the primary's instance manager is too old to tell whether the "+
-			"upgrade is the cause: repair or drop each, %s", r.Name, list(broken), r.Version, retry)
+			"upgrade is the cause: revert the version, run kubectl mysql restart, and upgrade again", r.Name, list(broken), r.Version)
 	case len(broken) > 0:
 		return fmt.Sprintf("%s cannot open %s on MySQL %s: change each on the primary, %s", r.Name, list(broken), r.Version, retry)
 	case r.Truncated && len(r.Failures) > 0:

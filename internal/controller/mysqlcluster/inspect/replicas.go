@@ -47,10 +47,9 @@ func (c Cluster) replica(ctx context.Context, m Member, components []string) (st
 	}
 	again := &wire.OpenRequest{}
 	for _, f := range reply.GetFailures() {
-		r.Failures = append(r.Failures, upgrade.OpenFailure{Table: tableOf(f), Error: f.GetError()})
 		again.Tables = append(again.Tables, f.GetTable())
 	}
-	if len(r.Failures) == 0 {
+	if len(again.GetTables()) == 0 {
 		return r.Defect(), nil
 	}
 	switch before, err := c.open(ctx, c.Members[0], again); {
@@ -61,6 +60,13 @@ func (c Cluster) replica(ctx context.Context, m Member, components []string) (st
 		}
 	case !errors.Is(err, errTooOld):
 		return "", err
+	}
+	// A schema change may have broken a view only until the primary was asked.
+	if reply, err = c.open(ctx, m, again); err != nil {
+		return "", err
+	}
+	for _, f := range reply.GetFailures() {
+		r.Failures = append(r.Failures, upgrade.OpenFailure{Table: tableOf(f), Error: f.GetError()})
 	}
 	return r.Defect(), nil
 }
