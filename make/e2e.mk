@@ -24,8 +24,9 @@ quickstart: ## Create a replicated MySQL cluster from scratch (INSTALL=olm; KUBE
 e2e-core: $(TOOL_gotestsum) ## Run the core end-to-end tests.
 	$(call on_cluster,$(call gotest,e2e-core,.,-tags e2e -count=1 -timeout 30m -run "^TestCore" ./test/e2e))
 
-# hack/on-cluster loads the other MySQL versions only for these targets.
+# hack/on-cluster loads the other MySQL versions and the previous release only for these targets.
 e2e e2e-upgrade: export LOAD_MYSQL_VERSIONS = 1
+e2e e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
 
 # The router's image, and metrics-server for its autoscaler, are also needed only by some targets.
 e2e e2e-router bench-router: export LOAD_ROUTER = 1
@@ -36,7 +37,7 @@ e2e-router: $(TOOL_gotestsum) ## Run the end-to-end tests of the router.
 	$(call on_cluster,$(call gotest,e2e-router,.,-tags e2e -count=1 -timeout 40m -run "^TestRouter" ./test/e2e))
 
 .PHONY: e2e-upgrade
-e2e-upgrade: $(TOOL_gotestsum) ## Run the end-to-end tests that change the MySQL version; needs micromamba.
+e2e-upgrade: $(TOOL_gotestsum) ## Run the end-to-end tests that change the version of MySQL or of the operator; needs micromamba.
 	@[ '$(E2E_KUBECONFIG)' ] || command -v micromamba >/dev/null || \
 		{ echo "NOT RUN: MySQL 8.0 and 8.4 come from conda-forge; install micromamba (https://mamba.readthedocs.io)" >&2; exit 1; }
 	$(call on_cluster,$(call gotest,e2e-upgrade,.,-tags e2e -count=1 -timeout 60m -run "^TestUpgrade" ./test/e2e))

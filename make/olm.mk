@@ -89,6 +89,15 @@ $(IMAGE_DIR)/mysql-operator-%.tar:
 	hack/at-commit '$(patsubst $*=%,%,$(filter $*=%,$(RELEASED)))' $(MAKE) --no-print-directory images-operator VERSION='$*' IMAGE_DIR='$(IMAGE_DIR)/released' PLATFORMS='$(PLATFORMS)'
 	@mv '$(IMAGE_DIR)/released/mysql-operator.tar' '$@' && rmdir '$(IMAGE_DIR)/released'
 
+PREVIOUS := $(firstword $(subst =, ,$(lastword $(RELEASED))))
+
+# Prints the image name.
+.PHONY: cluster-load-previous
+cluster-load-previous: ## Load the operator image of the previous release into the cluster's registry.
+	@$(MAKE) --no-print-directory '$(IMAGE_DIR)/mysql-operator-$(PREVIOUS).tar' "PLATFORMS=linux/$$(go env GOARCH)" >&2
+	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$(IMAGE_DIR)/mysql-operator-$(PREVIOUS).tar' >&2
+	@echo '$(OPERATOR_IMAGE):v$(PREVIOUS)'
+
 CATALOG_TEMPLATE := catalog/templates/basic.yaml
 DEVCATALOG = go run -C test/devcluster ./cmd/catalog
 # render_catalog renders a catalog of the released versions, and with --bundle also of the next release.

@@ -73,6 +73,7 @@ func TestLifecycleSoak(t *testing.T) {
 	c.Spec.Storage.StorageClassName, c.Spec.UpdateStrategy.Soak = &env.StorageClass, &metav1.Duration{Duration: 5 * time.Second}
 	s := &lifecycleSoak{c: backedUp(t, c), random: rand.New(rand.NewPCG(seed, 0)), final: map[string]string{}}
 	s.app, s.shop = application(t, c), givenAUser(t, c)
+	mergePatch(t, s.shop.user.DeepCopy(), `{"spec":{"passwordGracePeriod":"10s"}}`)
 	s.changePassword(t)
 
 	began := time.Now()

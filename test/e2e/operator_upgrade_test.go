@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/test/framework"
+)
+
+// operatorImages are the images of the previous release and of the operator under test.
+type operatorImages struct{ previous, current string }
+
+// The previous release begins an operation, and this one finishes it. The previous release runs with the current CRDs
+// and RBAC rules, as it does while an installer replaces it.
+func TestUpgradeOfTheOperatorDuringAnOperation(t *testing.T) {
+	images := operatorImages{previous: os.Getenv("E2E_PREVIOUS_IMAGE")}
+	if images.previous == "" {
+		t.Skip("not run: E2E_PREVIOUS_IMAGE does not name the image of the previous release; run make e2e-upgrade")
+	}
+	d, err := operator(t.Context())
+	must(t, err)
+	images.current = d.Spec.Template.Spec.Containers[0].Image
+	t.Run("a rolling update", images.duringARollingUpdate)
+	for _, step := range []mysqlv1.RestoreStep{mysqlv1.RestorePreparing, mysqlv1.RestoreStopping, mysqlv1.RestoreLoading} {
+		t.Run("a restore in the step "+string(step), func(t *testing.T) { images.duringARestore(t, step) })
+	}
+}
+
+func (images operatorImages) duringARollingUpdate(t *testing.T) {
+	images.installPrevious(t)
+	c := rolloutCluster(t, "three_instances", 5*time.Second)
+	verifyLoad(t, application(t, c).load(t, "-pause", thinkTime), func(*framework.Load) {
+		changeSpec(t, c, withVariable("back_log", "77"))
+		images.upgradeWhile(t, c, func(s mysqlv1.MySQLClusterStatus) bool { return s.Rollout.Phase == mysqlv1.RolloutUpdating })
+		eventually(t, upgradeTimeout, func() error {
+			now := read(t, c)
+			if now.Status.Rollout.Phase != mysqlv1.RolloutComplete {
+				return fmt.Errorf("the update has not ended: %+v", now.Status.Rollout)
+			}
+			return framework.Healthy(now)
+		})
+	})
+	expectVariable(t, c, "back_log", "77")
+	equalSets(t, read(t, c))
+}
+
+func (images operatorImages) duringARestore(t *testing.T, step mysqlv1.RestoreStep) {
+	images.installPrevious(t)
+	c := manifest(t, namespace(t), "two_instances")
+	c.Spec.Backup = &mysqlv1.BackupSpec{VolumeSize: resourceQuantity(t, "2Gi")}
+	backedUp(t, c)
+	a := application(t, c)
+	a.write(t, "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)")
+	moment := serverTime(t, a)
+	a.write(t, "INSERT INTO t VALUES (2)")
+
+	restore := beginRestore(t, c, &mysqlv1.RecoveryTarget{Time: moment})
+	images.upgradeWhile(t, c, func(s mysqlv1.MySQLClusterStatus) bool {
+		return s.Restore != nil && s.Restore.Step == step && s.Restore.Message != "starting the restore Job"
+	})
+	finishes(t, restore, mysqlv1.OperationCompleted, "")
+	a.isServed(t)
+	a.expect(t, "SELECT GROUP_CONCAT(id) FROM t", "1")
+	equalSets(t, ready(t, c, backupTimeout))
+	becomes(t, c, backupTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
+}
+
+// installPrevious runs the previous release. The operator under test runs again when the test ends.
+func (images operatorImages) installPrevious(t *testing.T) {
+	t.Helper()
+	t.Cleanup(func() { must(t, runOperator(context.WithoutCancel(t.Context()), images.current, 1)) })
+	must(t, runOperator(t.Context(), images.previous, 1))
+}
+
+// upgradeWhile stops the previous release when the cluster is in a state, and starts the operator under test.
+func (images operatorImages) upgradeWhile(t *testing.T, c *mysqlv1.MySQLCluster, inState func(mysqlv1.MySQLClusterStatus) bool) {
+	t.Helper()
+	eventually(t, backupTimeout, func() error {
+		if status := read(t, c).Status; !inState(status) {
+			return fmt.Errorf("the update is %+v, and the restore %+v", status.Rollout, status.Restore)
+		}
+		return nil
+	})
+	must(t, runOperator(t.Context(), images.previous, 0))
+	status := read(t, c).Status
+	if !inState(status) {
+		t.Fatalf("the previous release went on before it was stopped: the update is %+v, and the restore %+v", status.Rollout, status.Restore)
+	}
+	must(t, runOperator(t.Context(), images.current, 1))
+}
+
+// runOperator changes the operator's Deployment, and waits until only the requested pods exist and are ready.
+func runOperator(ctx context.Context, image string, replicas int32) error {
+	before, err := operator(ctx)
+	if err != nil {
+		return err
+	}
+	d := before.DeepCopy()
+	d.Spec.Template.Spec.Containers[0].Image, d.Spec.Replicas = image, &replicas
+	if err := env.Patch(ctx, d, client.StrategicMergeFrom(before)); err != nil {
+		return err
+	}
+	return framework.Poll(ctx, 3*time.Minute, func() error {
+		list := &corev1.PodList{}
+		if err := env.List(ctx, list, client.InNamespace(d.Namespace), client.MatchingLabels(d.Spec.Selector.MatchLabels)); err != nil {
+			return err
+		}
+		if len(list.Items) != int(replicas) || slices.ContainsFunc(list.Items, func(p corev1.Pod) bool {
+			return !isReady(&p) || p.Spec.Containers[0].Image != image
+		}) {
+			return errors.New("the operator's pods are being replaced")
+		}
+		return nil
+	})
+}
