@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
@@ -41,6 +42,9 @@ func (w *restoration) buildFromAnyBase(ctx context.Context, request plan.Request
 	for {
 		server, err := w.checkAndBuild(ctx)
 		if err == nil {
+			if base := w.plan.Backups[0]; len(base.Warnings) > 0 {
+				w.warn("backup " + base.ID + " was used: " + strings.Join(base.Warnings, "; "))
+			}
 			if first != nil {
 				w.warn(fmt.Sprintf("the same point was restored from the older backup %s, because backup %s is unusable: %v",
 					w.plan.Backups[len(w.plan.Backups)-1].ID, unusable[0], first))

@@ -37,7 +37,7 @@ func TestFallbackReachesTheSameTransactionsOrRefuses(t *testing.T) {
 	c.gap()
 	older := c.backup(plan.Physical, week)
 	c.write(1)
-	newer := c.backup(plan.Logical, week)
+	newer := c.backup(plan.Physical, week)
 	c.write(1)
 	incremental := c.backup(plan.Incremental, week)
 	target := c.write(2)[0]
@@ -77,5 +77,28 @@ func TestStagesEndWhereTheVariablesChange(t *testing.T) {
 	}
 	if stages := (plan.Restore{Backups: []plan.Manifest{{}}}).Stages(three); len(stages) != 1 || stages[0].Variables["size"] != "3" {
 		t.Errorf("a restore without binlogs has the stages %+v", stages)
+	}
+}
+
+func TestPhysicalBackupIsPreferredIfItReachesTheSamePoint(t *testing.T) {
+	for name, test := range map[string]struct {
+		between  func(*cluster)
+		physical bool
+	}{
+		"with binlogs":      {func(c *cluster) { c.write(1) }, true},
+		"with a gap":        {func(c *cluster) { c.gap() }, false},
+		"before an upgrade": {func(c *cluster) { c.history.Backups[0].MySQLVersion = "8.4.2" }, false},
+	} {
+		c := newStore().cluster("a", "", gtid.Set{})
+		c.write(1)
+		physical := c.backup(plan.Physical, week)
+		test.between(c)
+		logical := c.backup(plan.Logical, week)
+		c.write(1)
+		got, err := plan.ForRestore(c.store, c.timelines, plan.Request{})
+		if err != nil || (got.Backups[0].ID == physical.ID) != test.physical {
+			t.Errorf("%s: got %+v, %v", name, got.Backups, err)
+		}
+		c.expectFallback(t, plan.Request{}, logical.ID, physical.ID)
 	}
 }

@@ -4,6 +4,7 @@ package plan
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
@@ -75,6 +76,11 @@ type Manifest struct {
 	Parts []Part `json:"parts"`
 	// Warnings name what the backup does not contain.
 	Warnings []string `json:"warnings,omitempty"`
+}
+
+// series returns the MySQL version without its patch number.
+func (m Manifest) series() string {
+	return m.MySQLVersion[:max(0, strings.LastIndexByte(m.MySQLVersion, '.'))]
 }
 
 // Full reports whether the backup can be restored without another one.

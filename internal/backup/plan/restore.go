@@ -4,6 +4,7 @@ package plan
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -58,6 +59,8 @@ type planner struct {
 	transaction gtid.Set
 	// unusable are the IDs of backups that must not be chosen.
 	unusable []string
+	// physicalOf limits the choice to the physical backups of a MySQL series, unless it is nil.
+	physicalOf *string
 }
 
 // ForRestore decides what to restore. It returns a RefusalError if the stored data cannot reach the target.
@@ -100,9 +103,23 @@ func Fallback(store Store, timelines Timelines, request Request, failed Restore,
 	return planner{store: store, timelines: timelines, request: request, unusable: unusable}.reach(h, failed.Set)
 }
 
-// reach finds a base backup and the binlogs from it to the set. A timeline that has no fitting backup yet continues
-// from a backup of an ancestor.
+// reach finds a base backup and the binlogs from it to the set. An older physical backup is preferred to a logical one,
+// whose dump does not preserve every value.
 func (p planner) reach(h History, set gtid.Set) (Restore, error) {
+	newest, err := p.reachFromNewest(h, set)
+	if err != nil || newest.Backups[0].Method != Logical || p.request.SnapshotID != "" {
+		return newest, err
+	}
+	p.physicalOf = new(newest.Backups[0].series())
+	exact, err := p.reachFromNewest(h, set)
+	if _, refused := errors.AsType[RefusalError](err); refused || errors.Is(err, ErrDamaged) {
+		return newest, nil
+	}
+	return exact, err
+}
+
+// reachFromNewest continues from a backup of an ancestor if the timeline has no fitting backup yet.
+func (p planner) reachFromNewest(h History, set gtid.Set) (Restore, error) {
 	var histories []History
 	for i, timeline := range p.timelines.lineage(h.Timeline) {
 		current := h
@@ -137,7 +154,10 @@ func (p planner) base(h History, set gtid.Set) []Manifest {
 	return nil
 }
 
-func (p planner) isUnusable(backup Manifest) bool { return slices.Contains(p.unusable, backup.ID) }
+func (p planner) isUnusable(backup Manifest) bool {
+	excluded := p.physicalOf != nil && (backup.Method == Logical || backup.series() != *p.physicalOf)
+	return excluded || slices.Contains(p.unusable, backup.ID)
+}
 
 func (p planner) noBase(h History) error {
 	if len(p.unusable) > 0 {

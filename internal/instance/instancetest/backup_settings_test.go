@@ -148,6 +148,10 @@ func TestRestoreFallsBackToAnOlderBackup(t *testing.T) {
 		}
 	}
 
+	if got := k.run(k.drill(task.Restore{SnapshotID: "rounded", GTIDSet: &all})); !strings.Contains(got.Error, "1032") {
+		t.Errorf("binlogs after the rounded dump end with %+v; want the missing row reported", got)
+	}
+
 	got := k.restoreInPlace(task.Restore{})
 	if got.SnapshotID != "physical" || !set(got.GTIDSet).Equal(set(all)) || !strings.Contains(got.Warning, "backup other-key is unusable") {
 		t.Errorf("restored %+v; want %s from the backup physical, with a warning", got, all)
