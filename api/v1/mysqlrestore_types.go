@@ -169,7 +169,7 @@ const (
 	RestoreClosing RestoreStep = "Closing"
 	// RestoreStopping means that every instance is being fenced and its pod deleted.
 	RestoreStopping RestoreStep = "Stopping"
-	// RestoreLoading means that the first instance is cloning the restored data. This step cannot be canceled.
+	// RestoreLoading means that the instances return, and one clones the restored data. It cannot be canceled.
 	RestoreLoading RestoreStep = "Loading"
 	// RestoreDone means that the cluster holds the restored data.
 	RestoreDone RestoreStep = "Done"

@@ -80,6 +80,9 @@ func progressOf(status mysqlv1.MySQLClusterStatus) report {
 		return failure("%s", status.Restore.Message)
 	case status.Restore.Step != mysqlv1.RestoreDone:
 		return running
+	case status.ScalingStep().Hibernates():
+		message := withWarning("the data has been restored, and the cluster is hibernated", status.Restore.Point)
+		return report{mysqlv1.OperationCompleted, mysqlv1.ReasonRestoreCompleted, message}
 	case !meta.IsStatusConditionTrue(status.Conditions, string(mysqlv1.ConditionAvailable)):
 		running.message = "the data has been restored; waiting for replicas to clone it, so that the primary can open"
 		return running

@@ -183,3 +183,11 @@ func TestRestoreKeepsTheWarningOfItsJob(t *testing.T) {
 		}
 	}
 }
+
+func TestRestoreCompletesIfTheClusterHibernatesBeforeItOpens(t *testing.T) {
+	status := inPlace(mysqlv1.RestoreDone)
+	status.Scaling = &mysqlv1.ScalingStatus{Step: mysqlv1.ScalingHibernated}
+	if got := progressOf(status); got.phase != mysqlv1.OperationCompleted {
+		t.Errorf("got %+v", got)
+	}
+}
