@@ -64,9 +64,18 @@ func (s session) backup(ctx context.Context, c *mysqlv1.MySQLCluster, o backupOp
 		state: func() operationState {
 			state := phaseState(backup.Status.Phase, backup.Status.Progress, backup.Status.Conditions)
 			state.result = fmt.Sprintf("Backup %s is complete: %s in %s.", backup.Name, backup.Status.Size, backup.Status.BackupPath)
+			if warning := backupWarning(backup); warning != "" {
+				state.result += "\nWarning: " + warning + "."
+			}
 			return state
 		},
 	})
+}
+
+// backupWarning returns what the message of a completed backup says after its path, or "".
+func backupWarning(b *mysqlv1.MySQLBackup) string {
+	_, warning, _ := strings.Cut(spec.Complete(b).Message, string(b.Status.BackupPath)+"; ")
+	return warning
 }
 
 func (o backupOptions) spec(c *mysqlv1.MySQLCluster) mysqlv1.MySQLBackupSpec {

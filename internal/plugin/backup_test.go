@@ -216,3 +216,13 @@ func TestBackupsAndStatusShowRecoverableRange(t *testing.T) {
 	}
 	golden.Compare(t, "testdata/backups/list.golden.txt", []byte(transcript.String()))
 }
+
+func TestCompletedBackupShowsItsWarning(t *testing.T) {
+	b := mysqlv1.MySQLBackup{Status: mysqlv1.MySQLBackupStatus{Phase: mysqlv1.OperationCompleted, BackupPath: "s3://b/a; b"}}
+	for message, want := range map[string]string{"": "", "; FLOAT is rounded; so on": "FLOAT is rounded; so on"} {
+		b.Status.Conditions = []metav1.Condition{{Type: string(mysqlv1.ConditionComplete), Message: "backup 1 is stored in s3://b/a; b" + message}}
+		if got := backupWarning(&b); got != want {
+			t.Errorf("the warning is %q, want %q", got, want)
+		}
+	}
+}

@@ -75,7 +75,7 @@ func backupsTable(backups []mysqlv1.MySQLBackup) string {
 	})
 	rows := [][]string{{"NAME", "CLUSTER", "TYPE", "PHASE", "SIZE", "FINISHED", "PATH", "MESSAGE"}}
 	for _, b := range backups {
-		phase, message := cmp.Or(b.Status.Phase, mysqlv1.OperationPending), ""
+		phase, message := cmp.Or(b.Status.Phase, mysqlv1.OperationPending), backupWarning(&b)
 		if phase != mysqlv1.OperationCompleted {
 			message = phaseState(b.Status.Phase, b.Status.Progress, b.Status.Conditions).message
 		}

@@ -177,7 +177,7 @@ func consequence(c *mysqlv1.MySQLCluster, instance string) string {
 	enough := len(others) >= requiredCopies(c)
 	switch primary := haStatus(c).Primary == instance; {
 	case primary && enough:
-		return instance + " is the primary. One of " + strings.Join(others, ", ") +
+		return instance + " is the primary. " + strings.Join(others, " or ") +
 			" takes over; clients are disconnected and can write again shortly."
 	case primary:
 		return instance + " is the primary, and too few other instances are in sync for a switchover: writes block until enough are back."

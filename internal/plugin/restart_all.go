@@ -134,9 +134,11 @@ func rolloutRows(c *mysqlv1.MySQLCluster) [][]string {
 	if r.FailedRevision != "" {
 		goal = r.LastGoodRevision
 	}
-	text := fmt.Sprintf("%s, %d of %d instances done, to revision %s", r.Phase, max(0, total-len(r.PendingInstances)), total, goal)
-	if len(r.PendingInstances) > 0 {
-		text += "; remaining: " + strings.Join(r.PendingInstances, ", ")
+	// Only instances with a pod are pending, so an empty list does not show that all are done.
+	text := fmt.Sprintf("%s, to revision %s", r.Phase, goal)
+	if pending := r.PendingInstances; len(pending) > 0 {
+		text = fmt.Sprintf("%s, %d of %d instances done, to revision %s; remaining: %s",
+			r.Phase, max(0, total-len(pending)), total, goal, strings.Join(pending, ", "))
 	}
 	rows := [][]string{{"Update:", text}}
 	if data := c.Status.MySQL; data != nil && c.Spec.Version != "" && data.Version != c.Spec.Version {

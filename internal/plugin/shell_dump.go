@@ -148,7 +148,7 @@ func remedyFor(number string, t shellTarget) string {
 			return privilegeRemedy
 		}
 		return "the shell cannot change the system schemas. Create a dump with --databases instead of --all-databases, " +
-			"and create accounts with CREATE USER"
+			"and create accounts with CREATE USER. With partial_revokes=ON it cannot change any schema; log in as a MySQLUser instead"
 	}
 	return ""
 }
