@@ -32,7 +32,7 @@ const (
 const (
 	// Soak observes an updated canary.
 	Soak Kind = "Soak"
-	// PendingUpgrade is a change of the version or the image that has not begun.
+	// PendingUpgrade is a change of the version or the image that has not begun, and has not failed its preflight.
 	PendingUpgrade Kind = "PendingUpgrade"
 	// Rollback lasts while an instance has data that the version of the primary cannot use, and no upgrade is wanted.
 	Rollback Kind = "Rollback"

@@ -50,7 +50,7 @@ func (r removal) remedy() string {
 	if r.component == "" {
 		return "use " + r.successor
 	}
-	return fmt.Sprintf("use %s, or add %s to spec.mysql.components", r.successor, r.component)
+	return fmt.Sprintf("use %s, or pass only strings and add %s to spec.mysql.components", r.successor, r.component)
 }
 
 // callBlockers returns the tables and views that the new series could not open. A component does not help a table,
@@ -72,14 +72,15 @@ func (f Facts) callBlockers() (out []string) {
 // block the upgrade, because they lose no data and may not be in use any more.
 func Warning(f Facts) string {
 	r := removalIn(f.To)
+	loaded := slices.Contains(f.Components, r.component) // otherwise a view is a blocker
 	found := slices.DeleteFunc([]string{
-		list(f.callers(func(kind string) bool { return !slices.Contains([]string{kindTable, kindView, kindQuery}, kind) })),
+		list(f.callers(func(kind string) bool { return kind != kindTable && kind != kindQuery && (kind != kindView || loaded) })),
 		list(f.callers(func(kind string) bool { return kind == kindQuery })),
 	}, func(text string) bool { return text == "" })
 	switch callers := strings.Join(found, "; "); {
 	case callers == "":
 		return ""
-	case slices.Contains(f.Components, r.component):
+	case loaded:
 		return fmt.Sprintf("with %s, a call of %s fails unless its argument is a string: pass other types through CONCAT() in %s",
 			r.component, r.names, callers)
 	default:

@@ -25,8 +25,8 @@ func TestRemovedFunctionBlocksOrWarnsByKind(t *testing.T) {
 	}{
 		{"table", nil, "even with a component (table a.b): use SHA2()", ""},
 		{"table", hashing, "(table a.b)", ""},
-		{"view", nil, "(view a.b): use SHA2(), or add component_classic_hashing to spec.mysql.components", ""},
-		{"view", hashing, "", ""},
+		{"view", nil, "(view a.b): use SHA2(), or pass only strings and add component_classic_hashing to spec.mysql.components", ""},
+		{"view", hashing, "", "through CONCAT() in view a.b"},
 		{"trigger", nil, "", "spec.mysql.components; it is called by trigger a.b"},
 		{"query", nil, "", `called by query "b"`},
 		{"procedure", hashing, "", "through CONCAT() in procedure a.b"},
