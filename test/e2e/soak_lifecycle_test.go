@@ -33,7 +33,23 @@ const (
 	stuckAfter = 12 * time.Minute
 	// batchesPerLedger is the number of batches between two in-place restores.
 	batchesPerLedger = 4
+	// createCatalog adds about 150 MiB, so that clones and backups last long enough to meet other operations.
+	createCatalog = `CREATE TABLE product (id INT PRIMARY KEY, title VARCHAR(40), code VARCHAR(40) AS (UPPER(title)) STORED,
+			added TIMESTAMP DEFAULT '2020-06-01 12:00:00', picture BLOB, FULLTEXT (title));
+		SET cte_max_recursion_depth = 50000;
+		INSERT INTO product (id, title, picture) WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 50000)
+			SELECT i, CONCAT(IF(i % 10, 'radio ', 'tv '), i), REPEAT(RANDOM_BYTES(1000), 3) FROM n`
+	digestCatalog = `SELECT COUNT(*), BIT_XOR(CRC32(CONCAT(id, code, UNIX_TIMESTAMP(added), picture))),
+		(SELECT COUNT(*) FROM product WHERE MATCH (title) AGAINST ('tv' IN BOOLEAN MODE)) FROM product`
 )
+
+// applicationSettings differ from the defaults in ways that affect stored data.
+func applicationSettings() map[string]string {
+	return map[string]string{
+		"lower_case_table_names": "1", "innodb_ft_min_token_size": "2", "default_time_zone": "Europe/Berlin",
+		"sql_mode": "ANSI_QUOTES,STRICT_ALL_TABLES", "transaction_isolation": "READ-COMMITTED",
+	}
+}
 
 // lifecycleSoak holds the state of TestLifecycleSoak.
 type lifecycleSoak struct {
@@ -71,10 +87,13 @@ func TestLifecycleSoak(t *testing.T) {
 	c := manifest(t, namespaceWithS3(t, startS3(t)), "three_instances")
 	c.Spec.Backup = &mysqlv1.BackupSpec{StoragePath: storagePath, Schedule: "*/10 * * * *"}
 	c.Spec.Storage.StorageClassName, c.Spec.UpdateStrategy.Soak = &env.StorageClass, &metav1.Duration{Duration: 5 * time.Second}
+	c.Spec.MySQL.Config, c.Spec.Storage.Size = applicationSettings(), *resourceQuantity(t, "2Gi")
 	s := &lifecycleSoak{c: backedUp(t, c), random: rand.New(rand.NewPCG(seed, 0)), final: map[string]string{}}
 	s.app, s.shop = application(t, c), givenAUser(t, c)
 	mergePatch(t, s.shop.user.DeepCopy(), `{"spec":{"passwordGracePeriod":"10s"}}`)
 	s.changePassword(t)
+	s.app.write(t, createCatalog)
+	catalog := s.app.write(t, digestCatalog)
 
 	began := time.Now()
 	for n := 0; time.Since(began) < duration; n++ {
@@ -84,13 +103,27 @@ func TestLifecycleSoak(t *testing.T) {
 	for table, digest := range s.final {
 		s.app.expect(t, digestOf(table), digest)
 	}
+	s.app.expect(t, digestCatalog, catalog)
 	equalSets(t, ready(t, c, time.Minute))
 	archivePast(t, c, s.app, s.points[len(s.points)-1].moment)
 	for n, at := range s.random.Perm(len(s.points))[:3] {
 		point := s.points[at]
-		from := mysqlv1.RecoverySpec{StoragePath: storagePath, SourceCluster: c.Name, Target: &mysqlv1.RecoveryTarget{Time: point.moment}}
-		recovered(t, c.Namespace, "point-"+strconv.Itoa(n), from).expect(t, digestOf(point.table), point.digest)
+		copied := s.copyOf(t, "point-"+strconv.Itoa(n), point.moment)
+		copied.expect(t, digestOf(point.table), point.digest)
+		copied.expect(t, digestCatalog, catalog)
 	}
+}
+
+// copyOf restores a moment into a new cluster.
+func (s *lifecycleSoak) copyOf(t *testing.T, name, moment string) app {
+	t.Helper()
+	c := manifest(t, s.c.Namespace, "one_instance")
+	c.Name, c.Spec.MySQL.Config, c.Spec.Storage.Size = name, applicationSettings(), *resourceQuantity(t, "2Gi")
+	c.Spec.Bootstrap = &mysqlv1.BootstrapSpec{Recovery: &mysqlv1.RecoverySpec{
+		StoragePath: storagePath, SourceCluster: s.c.Name, Target: &mysqlv1.RecoveryTarget{Time: moment},
+	}}
+	must(t, env.Create(t.Context(), c))
+	return application(t, ready(t, c, backupTimeout))
 }
 
 // round runs batches while a ledger is written, verifies the ledger, and then restores one of its moments in place.
@@ -147,7 +180,7 @@ func (s *lifecycleSoak) choices() []lifecycleOperation {
 			changeSpec(t, s.c, func(spec *mysqlv1.MySQLClusterSpec) { spec.Replicas = new(2 + (*spec.Replicas-1+s.random.Int32N(2))%3) })
 		}},
 		// A lower size replaces the volumes.
-		{"volume size", patch(`{"storage":{"size":"%dMi"}}`, func() any { return 1024 + 128*s.random.IntN(4) })},
+		{"volume size", patch(`{"storage":{"size":"%dMi"}}`, func() any { return 2048 + 128*s.random.IntN(4) })},
 		{"backup", func(t *testing.T) {
 			backup := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: s.c.Namespace, GenerateName: "requested-"}}
 			backup.Spec.MySQLClusterRef.Name = s.c.Name
