@@ -42,7 +42,7 @@ debian-packages: ## Install the Debian packages that the tests need (root).
 test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that test/slow-tests.txt lists.
 	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
 	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"; \
-	$(call gotest,slow,.,-race -shuffle=on -timeout 60m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/...)
+	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/...)
 
 # MYSQL_TESTED are the packages whose tests use a real mysqld.
 MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/...

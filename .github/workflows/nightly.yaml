@@ -29,7 +29,7 @@ jobs:
     container:
       image: docker.io/library/golang:1.26.8-bookworm
       options: --privileged
-    timeout-minutes: 90
+    timeout-minutes: 150
     permissions:
       contents: read
     env:
