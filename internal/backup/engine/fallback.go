@@ -42,13 +42,7 @@ func (w *restoration) buildFromAnyBase(ctx context.Context, request plan.Request
 	for {
 		server, err := w.checkAndBuild(ctx)
 		if err == nil {
-			if base := w.plan.Backups[0]; len(base.Warnings) > 0 {
-				w.warn("backup " + base.ID + " was used: " + strings.Join(base.Warnings, "; "))
-			}
-			if first != nil {
-				w.warn(fmt.Sprintf("the same point was restored from the older backup %s, because backup %s is unusable: %v",
-					w.plan.Backups[len(w.plan.Backups)-1].ID, unusable[0], first))
-			}
+			w.warnAboutBase(unusable, first)
 			return server, nil
 		}
 		failure, blamed := errors.AsType[unusableError](err)
@@ -62,6 +56,17 @@ func (w *restoration) buildFromAnyBase(ctx context.Context, request plan.Request
 		if refusal := w.fallBack(ctx, request, unusable); refusal != nil {
 			return nil, joinFailures(first, refusal)
 		}
+	}
+}
+
+// warnAboutBase repeats the warnings of the backup that was used, and says why the first choice, if any, was not.
+func (w *restoration) warnAboutBase(unusable []string, first error) {
+	if base := w.plan.Backups[0]; len(base.Warnings) > 0 {
+		w.warn("backup " + base.ID + " was used: " + strings.Join(base.Warnings, "; "))
+	}
+	if first != nil {
+		w.warn(fmt.Sprintf("the same point was restored from backup %s, because backup %s is unusable: %v",
+			w.plan.Backups[len(w.plan.Backups)-1].ID, unusable[0], first))
 	}
 }
 
