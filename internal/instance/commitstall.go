@@ -3,6 +3,7 @@
 package instance
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 	"time"
@@ -37,20 +38,28 @@ type commitWait struct {
 	stall poll.Async[stall]
 	// slowLoginsSince is since when every login has timed out for no visible cause, or zero.
 	slowLoginsSince time.Time
+	// receivedSince is since when every member is known to hold first, or zero.
+	receivedSince time.Time
 }
 
 // slowLoginsHangAfter is how long every login must time out before that is reported as a hang. The operator would
 // replace a primary whose node is merely busy if one login counted.
 const slowLoginsHangAfter = 10 * time.Second
 
-// observeLogins records the latest diagnosis, which may be nil.
-func (w *commitWait) observeLogins(found *stall, now time.Time) {
-	switch {
-	case found == nil || found.logins != mysql.LoginsSlow:
-		w.slowLoginsSince = time.Time{}
-	case w.slowLoginsSince.IsZero():
-		w.slowLoginsSince = now
+// maxReceiveAllowance limits the time that a member gets to sync a large transaction before it acknowledges it.
+const maxReceiveAllowance = 30 * time.Second
+
+// observeDiagnosis records the latest diagnosis, which may be nil.
+func (w *commitWait) observeDiagnosis(found *stall, now time.Time) {
+	track := func(since *time.Time, holds bool) {
+		if !holds {
+			*since = time.Time{}
+		} else if since.IsZero() {
+			*since = now
+		}
 	}
+	track(&w.slowLoginsSince, found != nil && found.logins == mysql.LoginsSlow)
+	track(&w.receivedSince, found != nil && found.hangs == hangUnacknowledged)
 }
 
 // loginsSlowFor reports whether every login has timed out for at least that long.
@@ -58,12 +67,18 @@ func (w *commitWait) loginsSlowFor(limit time.Duration, now time.Time) bool {
 	return !w.slowLoginsSince.IsZero() && now.Sub(w.slowLoginsSince) >= limit
 }
 
-// hangs returns why the commits will never finish according to a diagnosis, which may be nil, or "" if they may.
-func (w *commitWait) hangs(found *stall, now time.Time) string {
-	if found == nil || found.hangs == hangLoginsSlow && !w.loginsSlowFor(slowLoginsHangAfter, now) {
-		return ""
+// hangs returns why the commits will never finish according to a diagnosis, which may be nil, and for how long that has
+// been so. The reason is "" if they may finish. The time in which the members received a large transaction is no hang,
+// and they get as long again to sync it.
+func (w *commitWait) hangs(found *stall, now time.Time) (why string, lasts time.Duration) {
+	switch {
+	case found == nil || found.hangs == hangLoginsSlow && !w.loginsSlowFor(slowLoginsHangAfter, now):
+		return "", 0
+	case found.hangs == hangUnacknowledged:
+		received := cmp.Or(w.receivedSince, now)
+		return found.hangs, max(0, now.Sub(received)-min(received.Sub(w.since), maxReceiveAllowance))
 	}
-	return found.hangs
+	return found.hangs, now.Sub(w.since)
 }
 
 // loginDeadlock returns why the commits can be released only by killing mysqld, or "". Without an account-management
@@ -127,7 +142,7 @@ func (m *Manager) releaseStalledCommits(ctx context.Context, rec marker.Record) 
 	found := m.commits.stall.Poll(&m.tasks, func() stall {
 		return m.askAll(ctx, rec.Order.Members).diagnose(rec, st, first, func() mysql.LoginState { return server.DB.ProbeLogins(ctx) })
 	})
-	m.commits.observeLogins(found, time.Now())
+	m.commits.observeDiagnosis(found, time.Now())
 	if st.Clients < st.WaitFor {
 		m.unblockLogins(found, waited)
 		return

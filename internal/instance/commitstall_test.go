@@ -108,9 +108,31 @@ func TestSlowLoginsCountOnlyWhenTheyPersist(t *testing.T) {
 		{124, slow, hangLoginsSlow, hangLoginsSlow},
 	} {
 		now := began.Add(time.Duration(step.second) * time.Second)
-		w.observeLogins(step.found, now)
-		if hang, kills := w.hangs(step.found, now), w.loginDeadlock(step.found, time.Minute, now); hang != step.hang || kills != step.kills {
+		w.observeDiagnosis(step.found, now)
+		hang, _ := w.hangs(step.found, now)
+		if kills := w.loginDeadlock(step.found, time.Minute, now); hang != step.hang || kills != step.kills {
 			t.Errorf("second %d: hang %q and kill %q, want %q and %q", step.second, hang, kills, step.hang, step.kills)
+		}
+	}
+}
+
+// The members hold a large transaction a moment before they acknowledge it. If the whole wait then counted as a hang,
+// every transaction that takes longer than the failure threshold to send could cause a failover.
+func TestSendingALargeTransactionIsNoHang(t *testing.T) {
+	began, received := time.Unix(1000, 0), &stall{hangs: hangUnacknowledged}
+	for name, c := range map[string]struct{ sending, waiting, want time.Duration }{
+		"just received":               {10 * time.Second, 0, 0},
+		"being synced":                {10 * time.Second, 10 * time.Second, 0},
+		"never acknowledged":          {10 * time.Second, 13 * time.Second, 3 * time.Second},
+		"a small transaction":         {stuckAfter, 3*time.Second + stuckAfter, 3 * time.Second},
+		"after a replica's long stop": {time.Hour, maxReceiveAllowance + 3*time.Second, 3 * time.Second},
+	} {
+		w, now := &commitWait{since: began}, began.Add(c.sending+c.waiting)
+		w.observeDiagnosis(&stall{lacking: []string{"c-1"}}, began)
+		w.observeDiagnosis(received, began.Add(c.sending))
+		w.observeDiagnosis(received, now)
+		if _, lasts := w.hangs(received, now); lasts != c.want {
+			t.Errorf("%s: the hang lasts %s, want %s", name, lasts, c.want)
 		}
 	}
 }

@@ -42,7 +42,7 @@ func (m *Manager) hang() *wire.Hang {
 }
 
 func (m *Manager) commitHang() *wire.Hang {
-	why, lasts := m.commits.hangs(m.commits.stall.Last(), time.Now()), time.Since(m.commits.since)
+	why, lasts := m.commits.hangs(m.commits.stall.Last(), time.Now())
 	// While connections are blocked, a member is being removed, which releases the commits.
 	if !m.commitsWait() || why == "" || lasts < commitHangThreshold || m.memory.ConnectionsBlocked() {
 		return nil
