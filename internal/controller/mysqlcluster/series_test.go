@@ -166,6 +166,22 @@ func TestRevertedUpgradeReclonesTheReplicas(t *testing.T) {
 	e.mustRun("8.4.2", epoch)
 }
 
+// The pod of an upgraded primary is recreated with the old version. The replica that takes over needs it to open.
+func TestPrimaryThatCannotOpenGetsTheUpgradedInstanceRecloned(t *testing.T) {
+	t.Parallel()
+	e := clusterOf84(t, 2)
+	ha := e.get().Status.HA
+	for _, m := range ha.InSync {
+		if m.Name == ha.Primary {
+			e.sim.data[m.Incarnation] = "9.7.4"
+		}
+	}
+	e.mustSettle()
+	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionFalse, "PrimaryClosed")
+	e.updateUntil(func(*mysqlv1.RolloutStatus) bool { return e.get().Status.HA.Opened })
+	e.mustRun("8.4.2", ha.Epoch+2)
+}
+
 func TestSingleInstanceIsNotUpgradedWithoutABackup(t *testing.T) {
 	t.Parallel()
 	e := clusterOf84(t, 1)

@@ -146,7 +146,7 @@ func (w *world) versionView() upgrade.View {
 	ha, p := w.ha(), w.progress()
 	view := upgrade.View{Data: parseVersion(w.cluster.Status.MySQL.Version), Primary: ha.Primary, Opened: ha.Opened}
 	if primary := w.primary(); w.runs(primary) {
-		view.Data = primary.volume.data.version
+		view.Data, view.LacksReplicas = primary.volume.data.version, !ha.Opened
 	}
 	for _, i := range w.existing() {
 		out := upgrade.Instance{Name: i.name}

@@ -69,6 +69,7 @@ func TestSimulation(t *testing.T) {
 // These seeds are too rare for the default range. They must be found again if the scenarios change.
 func TestSimulationPassesSeedsThatHaveFailed(t *testing.T) {
 	for n, fault := range map[uint64]string{
+		11308: "a failover to an old replica needs the upgraded instance to open",
 		13618: "a restart of the primary completes an upgrade that was reverted",
 		24480: "an upgrade and a scale-in wait for each other over an empty instance",
 		29139: "a failover to an old replica leaves an upgraded instance without a donor",

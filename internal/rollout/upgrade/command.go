@@ -14,8 +14,10 @@ type View struct {
 	Data    version.MySQL
 	Primary string
 	// Opened is true if the primary of record has opened, and so holds every acknowledged write.
-	Opened    bool
-	Instances []Instance
+	Opened bool
+	// LacksReplicas is true if it was elected and has applied every acknowledged write, but too few replicas can follow it.
+	LacksReplicas bool
+	Instances     []Instance
 }
 
 // Instance is the state of one instance. Only Name is set if it is unreachable.
@@ -85,10 +87,11 @@ func (v View) mayUpgrade(i Instance) bool {
 	return !slices.ContainsFunc(v.Instances, func(other Instance) bool { return !other.Mismatched() && !other.Provisioning })
 }
 
-// mayDiscard requires a primary that has all the data and can send it at once.
+// mayDiscard requires a primary that has all the data and can send it at once. One that needs this instance to open
+// would otherwise stay closed forever.
 func (v View) mayDiscard(i Instance) bool {
 	p := v.primary()
-	if !v.Opened || !p.Running || p.Server.CloneGroup() != i.Server.CloneGroup() {
+	if !v.Opened && !v.LacksReplicas || !p.Running || p.Server.CloneGroup() != i.Server.CloneGroup() {
 		return false
 	}
 	return !slices.ContainsFunc(v.Instances, func(other Instance) bool {

@@ -25,6 +25,7 @@ func TestNextUpgradesAndDiscardsOnlyWhenSafe(t *testing.T) {
 		data      version.MySQL
 		instances []Instance // the first is the primary
 		closed    bool
+		alone     bool // the closed primary lacks replicas
 		want      Command
 	}{
 		"the canary":                        {data: v8032, instances: []Instance{running(v8032), canary}, want: Upgrade},
@@ -39,6 +40,7 @@ func TestNextUpgradesAndDiscardsOnlyWhenSafe(t *testing.T) {
 		"an instance two series behind":     {data: v97, instances: []Instance{running(v97), {Server: v97, Data: v8032}}, want: Discard},
 		"a rollback without a primary":      {data: v8032, instances: []Instance{{}, reverted}},
 		"a rollback during a failover":      {data: v8032, instances: []Instance{running(v8032), reverted}, closed: true},
+		"a primary that cannot open":        {data: v8032, instances: []Instance{running(v8032), reverted}, closed: true, alone: true, want: Discard},
 		"a rollback of the primary":         {data: v8032, instances: []Instance{reverted, running(v8032)}},
 		"a rollback after the switchover":   {data: v84, instances: []Instance{running(v84), reverted}},
 		"a rollback of protected data":      {data: v8032, instances: []Instance{running(v8032), {Server: v8032, Data: v84, Protected: true}}},
@@ -47,7 +49,7 @@ func TestNextUpgradesAndDiscardsOnlyWhenSafe(t *testing.T) {
 		for i := range c.instances {
 			c.instances[i].Name = string(rune('a' + i))
 		}
-		if got, _ := (View{Data: c.data, Primary: "a", Opened: !c.closed, Instances: c.instances}).Next(); got != c.want {
+		if got, _ := (View{Data: c.data, Primary: "a", Opened: !c.closed, LacksReplicas: c.alone, Instances: c.instances}).Next(); got != c.want {
 			t.Errorf("%s: Next() = %d, want %d", name, got, c.want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // HAToPlanner converts status.ha to the planner's type.
@@ -108,4 +109,12 @@ func timeFromPlanner(t time.Time) *metav1.MicroTime {
 	}
 	out := metav1.NewMicroTime(t)
 	return &out
+}
+
+// StaysClosed reports whether an elected primary has applied everything that it holds, and has not opened in time.
+func StaysClosed(ha mysqlv1.HAStatus, primary *wire.Snapshot, now time.Time) bool {
+	const stepPromote = "Promote"
+	overdue := ha.Step == stepPromote && ha.StepDeadline != nil && now.After(ha.StepDeadline.Time)
+	return overdue && primary.GetMarker().GetRole() == wire.Role_ROLE_PRIMARY &&
+		primary.GetAppliedEpoch() == ha.Epoch && primary.GetAppliedRevision() == ha.Revision
 }
