@@ -69,7 +69,8 @@ func (s *state) whyGone(b *mysqlv1.MySQLBackup) kube.Condition {
 		Message: fmt.Sprintf("backup %s is missing from %s, in whole or in part", b.Status.SnapshotID, b.Status.BackupPath),
 	}
 	full := s.completedFull().LastFinished()
-	if full != nil && full.Status.SnapshotID > b.Status.SnapshotID && s.backups.Outlived(b, s.settings, s.now) {
+	replaced := full != nil && spec.TimeOf(full.Status.CompletionTime).After(spec.TimeOf(b.Status.CompletionTime))
+	if replaced && s.backups.Outlived(b, s.settings, s.now) {
 		c.Reason, c.Message = mysqlv1.ReasonRetentionEnded, "the backup has expired and is no longer in "+string(b.Status.BackupPath)
 	}
 	return c
