@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -94,8 +95,22 @@ func approve(t *testing.T, name string) {
 			}
 			return env.Patch(t.Context(), &plan, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"approved":true}}`)))
 		}
-		return fmt.Errorf("none of %d plans installs %s", len(plans.Items), name)
+		return errors.Join(fmt.Errorf("none of %d plans installs %s", len(plans.Items), name), retryResolution(t.Context()))
 	})
+}
+
+// retryResolution applies the manual's remedy if OLM has looked for the next release while the replaced one still
+// existed. OLM would try again only after 15 minutes (operator-lifecycle-manager issue 2635).
+func retryResolution(ctx context.Context) error {
+	s := olmObject("Subscription", "mysql-operator")
+	if err := env.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
+		return err
+	}
+	if !strings.Contains(fmt.Sprint(s.Object["status"]), "is not referenced by a subscription") {
+		return nil
+	}
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"retry":%q}}}`, time.Now().Truncate(10*time.Second).Format(time.RFC3339))
+	return env.Patch(ctx, s, client.RawPatch("application/merge-patch+json", patch))
 }
 
 // succeeds waits until a release is the only installed one and has succeeded, and OLM will not replace its pods again.
