@@ -15,7 +15,8 @@ type View struct {
 	Primary string
 	// Opened is true if the primary of record has opened, and so holds every acknowledged write.
 	Opened bool
-	// LacksReplicas is true if it was elected and has applied every acknowledged write, but too few replicas can follow it.
+	// LacksReplicas is true if it was elected and has applied every acknowledged write, but too few replicas can
+	// follow it.
 	LacksReplicas bool
 	Instances     []Instance
 }
