@@ -226,10 +226,19 @@ func (f fixture) sampleMeasuresTheWork(t *testing.T) {
 		return s.store.history.samples
 	}
 	pass("a")
+	conn, err := connect(t.Context(), f.manager, time.Minute)
+	must(t, err)
+	defer func() { _ = conn.Close() }()
+	var before, after signals.Sample
+	must(t, readStatus(t.Context(), conn, &before))
 	for range 5 {
 		_, err := c.ExecContext(t.Context(), "UPDATE small SET v = v + 1 WHERE id = 4")
 		must(t, err)
 	}
+	eventually(t, "a background thread of InnoDB has published the redo log position", func() bool {
+		must(t, readStatus(t.Context(), conn, &after))
+		return after.RedoBytes > before.RedoBytes
+	})
 	f.client(t, "other", "BEGIN", "SELECT * FROM small")
 	got := pass("a")[0]
 	if !got.Primary || got.Statements < 5 || got.Statements > 15 || got.Commits != 5 || got.PoolBytes != 64<<20 ||
