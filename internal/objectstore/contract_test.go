@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -95,6 +96,15 @@ func wantContent(t *testing.T, store Store, key string, want []byte) {
 	}
 }
 
+func wantContentFrom(t *testing.T, store Store, key string, offset int, want []byte) {
+	t.Helper()
+	body, err := store.GetFrom(t.Context(), key, int64(offset))
+	must(t, err)
+	got, err := io.ReadAll(body)
+	must(t, errors.Join(err, body.Close()))
+	wantEqual(t, got, want)
+}
+
 func wantListing(t *testing.T, store Store, dir string, objects []Object, directories ...string) {
 	t.Helper()
 	gotObjects, err := store.List(t.Context(), dir)
@@ -139,6 +149,40 @@ var contract = map[string]func(*testing.T, Store){
 		wantListing(t, store, "", append(below, Object{"ab/c", 4}, Object{"top", 3}), "a", "ab")
 		wantListing(t, store, "missing", nil)
 		wantListing(t, store, "top", nil)
+	},
+	"lists after a key, up to a limit": func(t *testing.T, store Store) {
+		t.Helper()
+		all := []Object{{"a/b-c/d", 0}, {"a/b.e", 0}, {"a/b/c", 0}, {"a/b/d/e", 0}, {"a/b0", 0}, {"a/z", 0}}
+		for _, object := range append([]Object{{"0", 0}, {"ab/c", 0}}, all...) {
+			must(t, put(t.Context(), store, object.Key, nil))
+		}
+		for after, skipped := range map[string]int{
+			"": 0, "0": 0, "a/b": 0, "a/b-c/d": 1, "a/b.e": 2, "a/b/": 2, "a/b/c": 3, "a/b/cc": 3, "a/b0": 5, "a/z": 6, "b": 6,
+		} {
+			for _, limit := range []int{0, 1, 2, 100} {
+				want := all[skipped:]
+				if limit > 0 {
+					want = want[:min(limit, len(want))]
+				}
+				got, err := store.ListAfter(t.Context(), "a", after, limit)
+				must(t, err)
+				if !slices.Equal(got, want) {
+					t.Errorf("after %q, limit %d: got %v, want %v", after, limit, got, want)
+				}
+			}
+		}
+	},
+	"reads from an offset": func(t *testing.T, store Store) {
+		t.Helper()
+		content := randomBytes(1000)
+		must(t, put(t.Context(), store, "a", content))
+		for _, offset := range []int{0, 1, 999, 1000, 1001} {
+			wantContentFrom(t, store, "a", offset, content[min(offset, len(content)):])
+		}
+		_, err := store.GetFrom(t.Context(), "missing", 1)
+		wantError(t, err, ErrNotFound, "missing")
+		_, err = store.GetFrom(t.Context(), "a", -1)
+		wantError(t, err, nil, "invalid offset")
 	},
 	"reports missing objects": func(t *testing.T, store Store) {
 		t.Helper()

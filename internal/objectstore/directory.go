@@ -69,22 +69,22 @@ func isAbsent(err error) bool {
 }
 
 func (d *directory) Get(ctx context.Context, key string) (io.ReadCloser, error) {
-	if err := checkKey(key); err != nil {
+	return d.GetFrom(ctx, key, 0)
+}
+
+func (d *directory) GetFrom(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
+	if err := checkRead(key, offset); err != nil {
 		return nil, err
 	}
-	var file io.ReadCloser
-	err := d.within(ctx, "read "+key, func(root *os.Root) error {
-		name := path.Join(d.base, key)
-		info, err := root.Stat(name)
-		if err == nil && info.Mode().IsRegular() {
-			file, err = root.Open(name)
-		} else if err == nil {
-			return ErrNotFound
+	var file *os.File
+	err := d.within(ctx, "read "+key, func(root *os.Root) (err error) {
+		if file, err = openObject(root, path.Join(d.base, key)); err != nil {
+			return err
 		}
-		if isAbsent(err) {
-			return ErrNotFound
+		if _, err := file.Seek(offset, io.SeekStart); err != nil {
+			return errors.Join(err, file.Close())
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return nil, err
@@ -92,41 +92,17 @@ func (d *directory) Get(ctx context.Context, key string) (io.ReadCloser, error) 
 	return file, nil
 }
 
-func (d *directory) List(ctx context.Context, dir string) ([]Object, error) {
-	if err := checkDirectory(dir); err != nil {
-		return nil, err
+func openObject(root *os.Root, name string) (file *os.File, err error) {
+	info, err := root.Stat(name)
+	if err == nil && info.Mode().IsRegular() {
+		file, err = root.Open(name)
+	} else if err == nil {
+		return nil, ErrNotFound
 	}
-	var objects []Object
-	err := d.within(ctx, "list "+dir+"/", func(root *os.Root) (err error) {
-		objects, err = d.appendObjects(ctx, nil, root, dir)
-		return err
-	})
-	slices.SortFunc(objects, compareKeys)
-	return objects, err
-}
-
-func (d *directory) appendObjects(ctx context.Context, objects []Object, root *os.Root, dir string) ([]Object, error) {
-	entries, err := d.entries(root, dir)
-	if err = errors.Join(err, ctx.Err()); err != nil {
-		return nil, err
+	if isAbsent(err) {
+		return nil, ErrNotFound
 	}
-	for _, entry := range entries {
-		key := path.Join(dir, entry.Name())
-		if entry.IsDir() {
-			if objects, err = d.appendObjects(ctx, objects, root, key); err != nil {
-				return nil, err
-			}
-			continue
-		}
-		info, err := entry.Info()
-		if err != nil && !isAbsent(err) {
-			return nil, err
-		}
-		if err == nil && info.Mode().IsRegular() {
-			objects = append(objects, Object{Key: key, Size: info.Size()})
-		}
-	}
-	return objects, nil
+	return file, err
 }
 
 // entries returns the sorted entries of a directory, without temporary files and the file system's lost+found.
@@ -137,8 +113,12 @@ func (d *directory) entries(root *os.Root, dir string) ([]fs.DirEntry, error) {
 		return nil, nil
 	}
 	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool {
-		return strings.HasPrefix(e.Name(), temporaryPrefix) || name == "." && e.Name() == "lost+found"
+		return isHidden(name, e.Name())
 	}), err
+}
+
+func isHidden(dir, name string) bool {
+	return strings.HasPrefix(name, temporaryPrefix) || dir == "." && name == "lost+found"
 }
 
 func (d *directory) Directories(ctx context.Context, dir string) ([]string, error) {

@@ -17,6 +17,9 @@ import (
 // parallelDeletes is the number of concurrent DELETE requests. Not every S3 implementation has the batch request.
 const parallelDeletes = 16
 
+// pageSize is the most entries that S3 returns for one listing request.
+const pageSize = 1000
+
 // bucket stores objects in S3.
 type bucket struct {
 	path, name string
@@ -54,13 +57,24 @@ func (b *bucket) do(ctx context.Context, action string, request func(*minio.Core
 }
 
 func (b *bucket) List(ctx context.Context, dir string) ([]Object, error) {
-	objects, err := b.list(ctx, dir, minio.ListObjectsOptions{Recursive: true})
-	// Consoles create empty objects whose keys end with a slash to represent directories.
-	return slices.DeleteFunc(objects, func(o Object) bool { return o.Key == "" || strings.HasSuffix(o.Key, "/") }), err
+	return b.ListAfter(ctx, dir, "", 0)
+}
+
+func (b *bucket) ListAfter(ctx context.Context, dir, after string, limit int) ([]Object, error) {
+	options := minio.ListObjectsOptions{Recursive: true, MaxKeys: min(limit, pageSize)}
+	if after != "" {
+		options.StartAfter = b.prefix + after
+	}
+	return b.list(ctx, dir, options, selection{limit: limit, wants: func(key string) bool {
+		// Consoles create empty objects whose keys end with a slash to represent directories.
+		return key > after && !strings.HasSuffix(key, "/")
+	}})
 }
 
 func (b *bucket) Directories(ctx context.Context, dir string) ([]string, error) {
-	objects, err := b.list(ctx, dir, minio.ListObjectsOptions{})
+	objects, err := b.list(ctx, dir, minio.ListObjectsOptions{}, selection{wants: func(key string) bool {
+		return strings.HasSuffix(key, "/")
+	}})
 	var names []string
 	for _, object := range objects {
 		if name, ok := strings.CutSuffix(object.Key, "/"); ok && name != strings.TrimSuffix(dir, "/") {
@@ -71,7 +85,13 @@ func (b *bucket) Directories(ctx context.Context, dir string) ([]string, error) 
 	return slices.Compact(names), err
 }
 
-func (b *bucket) list(ctx context.Context, dir string, options minio.ListObjectsOptions) ([]Object, error) {
+// selection chooses the entries of a listing. A limit of 0 means all.
+type selection struct {
+	wants func(key string) bool
+	limit int
+}
+
+func (b *bucket) list(ctx context.Context, dir string, options minio.ListObjectsOptions, s selection) ([]Object, error) {
 	if err := checkDirectory(dir); err != nil {
 		return nil, err
 	}
@@ -86,7 +106,12 @@ func (b *bucket) list(ctx context.Context, dir string, options minio.ListObjects
 			if info.Err != nil {
 				return info.Err
 			}
-			objects = append(objects, Object{Key: strings.TrimPrefix(info.Key, b.prefix), Size: info.Size})
+			if key := strings.TrimPrefix(info.Key, b.prefix); s.wants(key) {
+				objects = append(objects, Object{Key: key, Size: info.Size})
+			}
+			if s.limit > 0 && len(objects) == s.limit {
+				break
+			}
 		}
 		// The iterator stops without an error when the context is canceled, which would look like a complete listing.
 		return ctx.Err()

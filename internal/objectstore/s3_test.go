@@ -154,6 +154,7 @@ func TestS3GetResumesAfterBrokenConnection(t *testing.T) {
 	must(t, put(t.Context(), direct, "a", content))
 	store := behindProxy(t, server, breakAfter(300, reset))
 	wantContent(t, store, "a", content)
+	wantContentFrom(t, store, "a", 50, content[50:])
 
 	t.Run("but not into a replaced object", func(t *testing.T) {
 		body, err := store.Get(t.Context(), "a")

@@ -30,8 +30,14 @@ type Store interface {
 	Put(ctx context.Context, key string, content io.ReaderAt, size int64) error
 	// Get opens an object. It returns ErrNotFound if there is none.
 	Get(ctx context.Context, key string) (io.ReadCloser, error)
+	// GetFrom is like Get, but skips offset bytes. At or beyond the end of the object, the body is empty. The bodies of
+	// both continue by themselves after a broken connection or a stall, for as long as they make progress.
+	GetFrom(ctx context.Context, key string, offset int64) (io.ReadCloser, error)
 	// List returns all objects below a directory, at any depth, sorted by key.
 	List(ctx context.Context, directory string) ([]Object, error)
+	// ListAfter is like List, but returns only keys that are greater than the full key after ("" for the beginning),
+	// and at most limit of them (0 for all).
+	ListAfter(ctx context.Context, directory, after string, limit int) ([]Object, error)
 	// Directories returns the sorted names of the directories directly below a directory ("" for the root).
 	Directories(ctx context.Context, directory string) ([]string, error)
 	// Delete removes objects. A missing object is not an error.

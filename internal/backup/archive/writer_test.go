@@ -36,17 +36,25 @@ func (m *memoryStore) Put(_ context.Context, key string, content io.ReaderAt, si
 	return err
 }
 
-func (m *memoryStore) Get(_ context.Context, key string) (io.ReadCloser, error) {
+func (m *memoryStore) Get(ctx context.Context, key string) (io.ReadCloser, error) {
+	return m.GetFrom(ctx, key, 0)
+}
+
+func (m *memoryStore) GetFrom(_ context.Context, key string, offset int64) (io.ReadCloser, error) {
 	content, ok := m.objects[key]
 	if !ok {
 		return nil, objectstore.ErrNotFound
 	}
-	return io.NopCloser(bytes.NewReader(content)), nil
+	return io.NopCloser(bytes.NewReader(content[min(offset, int64(len(content))):])), nil
 }
 
-func (m *memoryStore) List(_ context.Context, directory string) (found []objectstore.Object, _ error) {
+func (m *memoryStore) List(ctx context.Context, directory string) ([]objectstore.Object, error) {
+	return m.ListAfter(ctx, directory, "", 0)
+}
+
+func (m *memoryStore) ListAfter(_ context.Context, dir, after string, limit int) (found []objectstore.Object, _ error) {
 	for _, key := range slices.Sorted(maps.Keys(m.objects)) {
-		if strings.HasPrefix(key, directory+"/") {
+		if strings.HasPrefix(key, dir+"/") && key > after && (limit == 0 || len(found) < limit) {
 			found = append(found, objectstore.Object{Key: key})
 		}
 	}
