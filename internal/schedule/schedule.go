@@ -5,6 +5,8 @@ package schedule
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 	_ "time/tzdata" // Time zones must not depend on the files of an image.
@@ -51,7 +53,7 @@ func parseCron(cron string) (*cronlib.SpecSchedule, error) {
 	if strings.Contains(cron, "TZ=") {
 		return nil, errors.New("TZ= and CRON_TZ= are not supported; set timeZone")
 	}
-	parsed, err := cronlib.ParseStandard(cron)
+	parsed, err := cronlib.ParseStandard(withSundayAsZero(cron))
 	if err != nil {
 		return nil, fmt.Errorf(`%w; write minute, hour, day of month, month and day of week, such as "0 2 * * *"`, err)
 	}
@@ -65,6 +67,45 @@ func parseCron(cron string) (*cronlib.SpecSchedule, error) {
 		return nil, errors.New("it never fires; check the day of month and the month")
 	}
 	return fields, nil
+}
+
+// withSundayAsZero rewrites the days of the week that end with Sunday as 7 or SUN, as crontab allows. The library knows
+// Sunday only as the first day.
+func withSundayAsZero(cron string) string {
+	const weekdayField = 4
+	fields := strings.Fields(cron)
+	if len(fields) != weekdayField+1 {
+		return cron
+	}
+	items := strings.Split(fields[weekdayField], ",")
+	for i, item := range items {
+		items[i] = expandToSunday(item)
+	}
+	fields[weekdayField] = strings.Join(items, ",")
+	return strings.Join(fields, " ")
+}
+
+// expandToSunday lists the days of an item such as 7, 5-7 or MON-SUN/2. It returns any other item unchanged.
+func expandToSunday(item string) string {
+	const sunday = 7
+	days, stepText, stepped := strings.Cut(strings.ToLower(item), "/")
+	from, to, isRange := strings.Cut(days, "-")
+	if !isRange {
+		to = from
+	}
+	first := max(slices.Index(strings.Fields("0 1 2 3 4 5 6 7"), from), slices.Index(strings.Fields("sun mon tue wed thu fri sat"), from))
+	step := 1
+	if stepped {
+		step, _ = strconv.Atoi(stepText) // the library reports an invalid step
+	}
+	if endsWeek := to == "7" || to == "sun" && first > 0; !endsWeek || first < 0 || step < 1 {
+		return item
+	}
+	var list []string
+	for day := first; day <= sunday; day += min(step, sunday+1) {
+		list = append(list, strconv.Itoa(day%sunday))
+	}
+	return strings.Join(list, ",")
 }
 
 // Next returns the first scheduled time after the given time, in UTC.

@@ -15,6 +15,8 @@ func TestParseRefusesInvalidInput(t *testing.T) {
 		{"61 2 * * *", "", "above maximum"},
 		{"0 2 30 2 *", "", "never fires"},
 		{", 2 * * *", "", "never fires"},
+		{"0 2 * * 8", "", "above maximum"},
+		{"0 2 * * 5-7/0", "", "above maximum"},
 		{"@every 1h", "", "@every is not supported"},
 		{"TZ=UTC", "", "set timeZone"},
 		{"CRON_TZ=UTC 0 2 * * *", "", "set timeZone"},
@@ -92,6 +94,18 @@ func TestScheduleLatestReturnsTheLastMissedRun(t *testing.T) {
 	} {
 		if got := schedule.Latest(at(after), now); !got.Equal(at(want)) {
 			t.Errorf("Latest(%q) = %s; want %q", after, got, want)
+		}
+	}
+}
+
+func TestParseAcceptsSundayAsTheLastDay(t *testing.T) {
+	for days, same := range map[string]string{
+		"7": "0", "1,7": "0,1", "5-7": "0,5,6", "0-7": "0-6", "1-7/2": "0,1,3,5", "2-7/2": "2,4,6", "7-7": "0",
+		"SAT-SUN": "0,6", "fri-7": "0,5,6", "sun-sun": "0", "*/7": "0",
+	} {
+		got, want := mustSchedule(t, "7 7 * 7 "+days, ""), mustSchedule(t, "7 7 * jul "+same, "")
+		if got.wallClock != want.wallClock {
+			t.Errorf("the days %s are not %s", days, same)
 		}
 	}
 }
