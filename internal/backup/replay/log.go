@@ -34,7 +34,6 @@ var errLogClosed = errors.New("the relay log is closed")
 type Log struct {
 	datadir       string
 	wanted, added *binlog.GTIDs
-	remaining     int64 // wanted transactions that have not been added
 	clock         renumbering
 	event         []byte
 
@@ -51,7 +50,7 @@ type Log struct {
 // NewLog begins an empty log for the wanted transactions, and deletes the files of an earlier attempt.
 func NewLog(datadir string, wanted gtid.Set) (*Log, error) {
 	l := &Log{
-		datadir: datadir, wanted: binlog.NewGTIDs(wanted), added: &binlog.GTIDs{}, remaining: wanted.Count(),
+		datadir: datadir, wanted: binlog.NewGTIDs(wanted), added: &binlog.GTIDs{},
 		out: bufio.NewWriterSize(nil, writeBuffer), maxFileSize: maxFileSize,
 	}
 	if err := l.removeFiles(); err != nil {
@@ -79,10 +78,7 @@ func (l *Log) addTransaction(stream *binlog.Stream, tx *binlog.Transaction) erro
 	if !l.wanted.Contains(tx.GTID) || l.added.Contains(tx.GTID) {
 		return nil
 	}
-	// MySQL scans the last relay log as for crash recovery, and silently truncates it at a repeated XID. XIDs do repeat
-	// across primaries and restarts, so the last transaction gets a file of its own.
-	l.remaining--
-	if l.file == nil || l.remaining == 0 || l.fileSize >= l.maxFileSize || !l.format.Compatible(stream.Format()) {
+	if l.file == nil || l.fileSize >= l.maxFileSize || !l.format.Compatible(stream.Format()) {
 		if err := l.beginFile(stream.Format()); err != nil {
 			return err
 		}
@@ -107,6 +103,9 @@ func (l *Log) Close() error {
 	if errors.Is(l.err, errLogClosed) {
 		return nil
 	}
+	if l.err == nil && l.files > 0 {
+		l.err = l.addClosingFile()
+	}
 	if l.err = errors.Join(l.err, l.endFile()); l.err == nil && l.files > 0 {
 		l.err = l.writeIndex()
 	}
@@ -115,6 +114,17 @@ func (l *Log) Close() error {
 	}
 	l.err = errLogClosed
 	return nil
+}
+
+// addClosingFile ends the log with a file that holds only a Rotate event. MySQL scans the relay logs backwards, as for
+// crash recovery, until it finds such an event or the end of a transaction, and silently truncates the rest. Without
+// this file it would drop a final FLUSH, ANALYZE TABLE or XA PREPARE, and everything after a repeated XID.
+func (l *Log) addClosingFile() error {
+	if err := l.beginFile(l.format); err != nil {
+		return err
+	}
+	_, err := l.out.Write(l.format.RotateEvent("archive.000001"))
+	return err
 }
 
 func fileName(number int) string { return fmt.Sprintf("%s.%06d", filePrefix, number) }

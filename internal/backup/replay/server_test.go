@@ -243,3 +243,38 @@ func TestReplayAppliesTransactionsWithRepeatedXIDs(t *testing.T) {
 		t.Errorf("%s rows; want 200", got)
 	}
 }
+
+func TestReplayAppliesAFinalTransactionWithoutACommitEvent(t *testing.T) {
+	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket has at most 107 characters
+	must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	sourceDir, targetDir := filepath.Join(dir, "source"), filepath.Join(dir, "target")
+	mysqld.Initialize(t, "--no-defaults", "--initialize-insecure", "--datadir="+sourceDir, "--skip-log-bin")
+	must(t, os.CopyFS(targetDir, os.DirFS(sourceDir)))
+	source, _ := start(t, sourceDir, "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=0")
+	var ends []gtid.Set
+	for _, statements := range []string{
+		`CREATE DATABASE d; CREATE TABLE d.t (id INT PRIMARY KEY); FLUSH PRIVILEGES`,
+		`INSERT INTO d.t VALUES (1); ANALYZE TABLE d.t`,
+		`FLUSH OPTIMIZER_COSTS`,
+		`XA START 'a'; INSERT INTO d.t VALUES (2); XA END 'a'; XA PREPARE 'a'`,
+	} {
+		source.Query(t, statements)
+		ends = append(ends, gtid.MustParse(source.Query(t, `SELECT @@gtid_executed`)))
+	}
+	files := readBinlogs(t, sourceDir)
+	source.Kill(t)
+
+	target, db := start(t, targetDir, append(ServerFlags(), "--skip-log-bin")...)
+	defer func() { must(t, db.Close()); target.Kill(t) }()
+	var applied gtid.Set
+	for _, end := range ends {
+		must(t, writeLog(t, targetDir, end.Subtract(applied), files).Apply(t.Context(), db, nil))
+		if applied = gtid.MustParse(target.Query(t, `SELECT @@gtid_executed`)); !applied.Equal(end) {
+			t.Fatalf("the target has %s; want %s", applied, end)
+		}
+	}
+	if got := target.Query(t, `XA COMMIT 'a'; SELECT COUNT(*) FROM d.t`); got != "2" {
+		t.Errorf("%s rows after the prepared transaction was committed; want 2", got)
+	}
+}

@@ -59,6 +59,13 @@ func (f Format) RelayLogHeader() []byte {
 	return append(f.FileHeader(), f.seal(event)...)
 }
 
+// RotateEvent returns an event that announces the start of a source's binlog file.
+func (f Format) RotateEvent(file string) []byte {
+	event := binary.LittleEndian.AppendUint64(bytes.Clone(f[:headerSize]), uint64(len(Magic)))
+	event[typeOffset], event[flagsOffset] = eventRotate, 0
+	return f.seal(append(event, file...))
+}
+
 // seal sets the size of an event and appends the checksum if the format has one.
 func (f Format) seal(event []byte) []byte {
 	if !f.hasChecksums() {
