@@ -29,6 +29,7 @@ func commands() []command {
 		{name: "instance", summary: "run one MySQL instance, as PID 1 of its container", run: runInstance},
 		{name: "install", summary: "copy this binary and the settings into an instance pod, as its init container", run: runInstall},
 		{name: "task", summary: "run a backup, a restore, a restore drill or the binlog archiver", run: runTask},
+		{name: "history", summary: "search the binlog archive in the archiver's pod, for kubectl mysql history", run: runHistory},
 		{name: "top", summary: "print the queries and lock waits of the pod's mysqld, for kubectl mysql top", run: runTop},
 	}
 }
