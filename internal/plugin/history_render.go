@@ -23,7 +23,7 @@ func renderHistory(found listing.Listing) string {
 		}
 		rows = append(rows, []string{c.Time.UTC().Format(time.RFC3339), c.GTID, change, terminalText(changedObjects(c))})
 	}
-	return columns(rows)
+	return strings.TrimSuffix(columns(rows), "\n")
 }
 
 var plainName = regexp.MustCompile(`^[\pL\pN_$]+$`)
