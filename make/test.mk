@@ -129,3 +129,8 @@ fuzz: ## Run every fuzz target for FUZZTIME.
 		echo "== $$package $$name"; \
 		go test -run '^$$' -fuzz "^$$name\$$" -fuzztime $(FUZZTIME) "$$package" </dev/null; \
 	done
+
+.PHONY: test-large-store
+test-large-store: ## Count requests and memory on a generated store of 30 days and 2 TB backups; test-unit uses a hundredth.
+	go test -p 1 -count=1 -timeout 60m -v -run '^Test(LargeStore|CompactionLeavesFewObjects)' \
+		./internal/backup/archive ./internal/backup/engine ./internal/backup/repository -args -full-size

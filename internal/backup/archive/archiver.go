@@ -17,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/backup/source"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 )
 
 const (
@@ -29,6 +30,8 @@ const (
 	maxStoreBackoff   = 8 * time.Second
 	// stableSession is how long a connection must have lasted for its end to reset the backoff.
 	stableSession = 5 * time.Second
+
+	compactInterval = 2 * time.Minute
 )
 
 type archiver struct {
@@ -52,6 +55,7 @@ func Run(ctx context.Context, t task.Task, repo *repository.Repository, report *
 	var group sync.WaitGroup
 	defer group.Wait()
 	group.Go(func() { a.status.refreshLag(ctx) })
+	group.Go(func() { a.compact(ctx) })
 	group.Go(func() {
 		(&historyWatcher{repo: repo, timeline: t.Timeline, writer: t.Writer, status: a.status}).run(ctx)
 	})
@@ -96,15 +100,38 @@ func (a *archiver) setUp(ctx context.Context) (err error) {
 	if err != nil {
 		return fmt.Errorf("record the timeline: %w", err)
 	}
-	runs, err := a.repo.Runs(ctx, timeline.ID)
+	stored, err := readPosition(ctx, a.repo, timeline.ID)
 	if err != nil {
 		return fmt.Errorf("read the archive: %w", err)
 	}
 	a.writer = &writer{
-		repo: a.repo, timeline: timeline, id: a.task.Writer.ID, dir: dir, status: a.status, log: a.log, stored: positionOf(runs),
+		repo: a.repo, timeline: timeline, id: a.task.Writer.ID, dir: dir, status: a.status, log: a.log, stored: stored,
 	}
 	a.status.loaded(a.writer.stored.archived)
 	return nil
+}
+
+// readPosition needs only the newest run, because each run starts from everything that was archived before it.
+func readPosition(ctx context.Context, repo *repository.Repository, timeline string) (position, error) {
+	run, err := repo.NewestRun(ctx, timeline)
+	if errors.Is(err, objectstore.ErrNotFound) {
+		return position{}, nil
+	}
+	return position{exists: true, archived: run.End, epoch: run.Epoch, created: run.Created}, err
+}
+
+// compact merges small segments, once this process has begun a run. The format of that run's record keeps earlier
+// releases from reading the timeline: they would ignore merged segments, and restore too little.
+func (a *archiver) compact(ctx context.Context) {
+	compactor := &repository.Compactor{Repo: a.repo, Timeline: a.task.Timeline.ID, WorkDir: a.task.WorkDir}
+	for sleep(ctx, compactInterval) {
+		if a.status.written().run == "" {
+			continue
+		}
+		if err := compactor.Compact(ctx, time.Now()); err != nil && ctx.Err() == nil {
+			a.log.Error(err, "Failed to compact the archive; the segments stay as they are")
+		}
+	}
 }
 
 // follow archives from the current primary for as long as possible. It returns the limit of the next backoff.
@@ -129,7 +156,10 @@ func (a *archiver) follow(ctx context.Context) (time.Duration, error) {
 			cancel(fmt.Errorf("the last upload did not finish within %s", flushTimeout))
 		}
 	})()
-	s := &session{client: a.client, primary: connection, writer: a.writer, status: a.status, spool: newSpool(a.writer.dir)}
+	s := &session{
+		client: a.client, primary: connection, writer: a.writer, status: a.status, spool: newSpool(a.writer.dir),
+		interval: a.task.ArchiveInterval,
+	}
 	// A dump that keeps failing, for example on a damaged binlog, makes the primary search its files each time.
 	return maxStoreBackoff, s.run(work, ctx.Done(), observation{Primary: primary, at: at})
 }

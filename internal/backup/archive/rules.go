@@ -17,18 +17,9 @@ type position struct {
 	// exists is false if no run is stored.
 	exists   bool
 	archived gtid.Set
-	// epoch and created are the highest of any run.
+	// epoch and created are those of the newest run.
 	epoch   int64
 	created time.Time
-}
-
-func positionOf(runs []plan.ArchivedRun) position {
-	var p position
-	p.archived, p.exists = plan.History{Runs: runs}.Archived()
-	for _, run := range runs {
-		p.epoch, p.created = max(p.epoch, run.Epoch), later(p.created, run.Created)
-	}
-	return p
 }
 
 func later(a, b time.Time) time.Time {

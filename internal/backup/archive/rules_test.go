@@ -54,16 +54,6 @@ func TestStartFromContinuesCommittedArchive(t *testing.T) {
 	}
 }
 
-func TestPositionOmitsDiscardedTransactions(t *testing.T) {
-	got := positionOf([]plan.ArchivedRun{
-		{Run: plan.Run{Epoch: 1}, End: set("A:1-10")},
-		{Run: plan.Run{Epoch: 3, PrimarySet: set("A:1-8")}, End: set("A:1-8,B:1")},
-	})
-	if !got.exists || got.epoch != 3 || !got.archived.Equal(set("A:1-8,B:1")) {
-		t.Errorf("positionOf() = epoch %d, set %s", got.epoch, got.archived)
-	}
-}
-
 func TestCommittedPrefixStopsAtFirstUncommitted(t *testing.T) {
 	var entries []entry
 	for i, second := range []int64{20, 10, 30} {

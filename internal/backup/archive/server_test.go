@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/replay"
 	"github.com/keelson-dev/mysql-operator/internal/backup/source"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
@@ -93,7 +94,8 @@ func checkFile(t *testing.T, file []byte) gtid.Set {
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string][]byte{"binlog": file})
 	must(t, mysqld.Binlog(t, filepath.Join(dir, "binlog"), io.Discard))
-	found, err := replay.Scan(bytes.NewReader(file))
+	var found []plan.Transaction
+	err := replay.Scan(bytes.NewReader(file), func(tx plan.Transaction) { found = append(found, tx) })
 	must(t, err)
 	var ids []string
 	for _, tx := range found {

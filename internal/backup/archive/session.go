@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// pollInterval is the time between reads of gtid_executed, and so between uploads.
+	// pollInterval is the time between reads of gtid_executed, and so the shortest between uploads.
 	pollInterval = time.Second
 	// receiveWait is how long an upload waits for committed transactions that have not arrived.
 	receiveWait = 500 * time.Millisecond
@@ -41,6 +41,9 @@ type session struct {
 	writer  *writer
 	status  *status
 	spool   *spool
+	// interval is the time between uploads, and uploaded the time of the last observation that was archived.
+	interval time.Duration
+	uploaded time.Time
 
 	// purged is the purged transactions that the archive has lacked for purgedFor polls.
 	purged    gtid.Set
@@ -134,7 +137,7 @@ func (s *session) uploadEach(ctx context.Context, observations <-chan observatio
 		if s.status.runLost() {
 			return last, errReload
 		}
-		if time.Now().Before(notBefore) {
+		if time.Now().Before(notBefore) || s.defers(last) {
 			continue
 		}
 		err := s.upload(ctx, last)
@@ -154,6 +157,13 @@ func (s *session) uploadEach(ctx context.Context, observations <-chan observatio
 	return last, nil
 }
 
+// defers reports whether the transactions of an observation wait for the end of the interval. A full spool file does
+// not wait, or the spool would limit the rate of archiving.
+func (s *session) defers(seen observation) bool {
+	early := seen.at.Sub(s.uploaded) < s.interval-pollInterval/2
+	return early && s.interval > pollInterval && !s.writer.end.Contains(seen.Executed) && !s.spool.hasFullFile()
+}
+
 // upload stores the transactions of an observation, as far as they have been received.
 func (s *session) upload(ctx context.Context, seen observation) error {
 	if err := s.writer.recordStart(ctx, seen.Primary); err != nil {
@@ -171,7 +181,9 @@ func (s *session) upload(ctx context.Context, seen observation) error {
 		}
 		s.spool.release(b)
 	}
+	s.uploaded = seen.at
 	s.status.caughtUp(seen.at)
+	s.writer.checkpoint(ctx, seen)
 	return nil
 }
 

@@ -136,6 +136,12 @@ func (s *spool) await(ctx context.Context, set gtid.Set, limit time.Duration) {
 	}
 }
 
+func (s *spool) hasFullFile() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.files) > 1
+}
+
 // errSpool marks a failure of the work directory. The spool cannot be used afterwards.
 var errSpool = errors.New("write to the archiver's work directory")
 

@@ -17,6 +17,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
+const (
+	checkpointInterval = time.Minute
+	checkpointTimeout  = 2 * time.Second
+)
+
 // writer appends segments to the archive and begins runs as needed. It outlives the connections to a primary.
 type writer struct {
 	repo     *repository.Repository
@@ -40,6 +45,8 @@ type writer struct {
 	segments *repository.SegmentWriter
 	// superseded is a run without segments that run replaces.
 	superseded *plan.Run
+	// evidence is the time of the last segment or checkpoint.
+	evidence time.Time
 }
 
 // resume prepares for the transactions of a primary. The current run continues if they follow it directly.
@@ -128,7 +135,22 @@ func (w *writer) put(ctx context.Context, primary source.Primary, header plan.Se
 		return fmt.Errorf("upload binlogs: %w", err)
 	}
 	w.end = header.After()
-	w.stored.archived = w.end
+	w.stored.archived, w.evidence = w.end, time.Now()
 	w.status.uploaded(header)
 	return nil
+}
+
+// checkpoint records that the archive holds an observation, if no segment has shown that recently. A failure only
+// shortens the times that can be restored, so it must not delay the next segment.
+func (w *writer) checkpoint(ctx context.Context, seen observation) {
+	if seen.at.Sub(w.evidence) < checkpointInterval {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
+	defer cancel()
+	w.evidence = seen.at
+	err := w.repo.PutCheckpoint(ctx, w.timeline.ID, plan.Checkpoint{Time: seen.at.UTC(), GTIDSet: seen.Executed, Epoch: seen.Epoch})
+	if err != nil {
+		w.log.Error(err, "Failed to record that the archive is complete")
+	}
 }

@@ -36,25 +36,21 @@ func (m *memoryStore) Put(_ context.Context, key string, content io.ReaderAt, si
 	return err
 }
 
-func (m *memoryStore) Get(ctx context.Context, key string) (io.ReadCloser, error) {
-	return m.GetFrom(ctx, key, 0)
-}
-
-func (m *memoryStore) GetFrom(_ context.Context, key string, offset int64) (io.ReadCloser, error) {
+func (m *memoryStore) Get(_ context.Context, key string) (io.ReadCloser, error) {
 	content, ok := m.objects[key]
 	if !ok {
 		return nil, objectstore.ErrNotFound
 	}
-	return io.NopCloser(bytes.NewReader(content[min(offset, int64(len(content))):])), nil
+	return io.NopCloser(bytes.NewReader(content)), nil
 }
 
 func (m *memoryStore) List(ctx context.Context, directory string) ([]objectstore.Object, error) {
 	return m.ListAfter(ctx, directory, "", 0)
 }
 
-func (m *memoryStore) ListAfter(_ context.Context, dir, after string, limit int) (found []objectstore.Object, _ error) {
+func (m *memoryStore) ListAfter(_ context.Context, directory, after string, _ int) (found []objectstore.Object, _ error) {
 	for _, key := range slices.Sorted(maps.Keys(m.objects)) {
-		if strings.HasPrefix(key, dir+"/") && key > after && (limit == 0 || len(found) < limit) {
+		if strings.HasPrefix(key, directory+"/") && key > after {
 			found = append(found, objectstore.Object{Key: key})
 		}
 	}
@@ -94,7 +90,9 @@ func TestWriterBeginsFewRuns(t *testing.T) {
 		t.Helper()
 		runs, err := w.repo.Runs(t.Context(), "uid")
 		must(t, err)
-		if got := positionOf(runs); len(runs) != count || !got.archived.Equal(set(archived)) {
+		got, err := readPosition(t.Context(), w.repo, "uid")
+		must(t, err)
+		if len(runs) != count || !got.archived.Equal(set(archived)) {
 			t.Fatalf("%s: %d runs end with %s, want %d and %s", when, len(runs), got.archived, count, archived)
 		}
 	}
@@ -160,5 +158,40 @@ func TestStatusExtendsRangeOnlyAfterHistoryIsRead(t *testing.T) {
 	s.historyRead(s.written(), plan.History{}, plan.Inventory{})
 	if !s.runLost() {
 		t.Error("a deleted run was not noticed")
+	}
+}
+
+func TestWriterRecordsIdleTimeOnceAMinute(t *testing.T) {
+	w := &writer{
+		repo:     repository.New(&memoryStore{objects: map[string][]byte{}}, "shop", "db", repository.Keys{}),
+		timeline: plan.Timeline{ID: "uid"}, log: logr.Discard(),
+	}
+	for _, c := range []struct{ seen, recorded int64 }{{100, 100}, {159, 100}, {160, 160}} {
+		w.checkpoint(t.Context(), observation{Primary: primaryOf(2, "A:1-9", ""), at: time.Unix(c.seen, 0)})
+		h, err := w.repo.History(t.Context(), w.timeline)
+		if got := h.Checkpoint; err != nil || got.Time.Unix() != c.recorded || got.Epoch != 2 || !got.GTIDSet.Equal(set("A:1-9")) {
+			t.Errorf("at %d, the checkpoint is %+v, %v; want that of %d", c.seen, got, err, c.recorded)
+		}
+	}
+}
+
+func TestSessionDefersUploadsUntilTheIntervalEnds(t *testing.T) {
+	for name, c := range map[string]struct {
+		interval, elapsed time.Duration
+		executed          string
+		files             int
+		want              bool
+	}{
+		"the default":     {0, 0, "A:1-2", 1, false},
+		"one second":      {time.Second, time.Millisecond, "A:1-2", 1, false},
+		"early":           {10 * time.Second, 9 * time.Second, "A:1-2", 1, true},
+		"nearly due":      {10 * time.Second, 9900 * time.Millisecond, "A:1-2", 1, false},
+		"nothing to send": {10 * time.Second, time.Second, "A:1", 1, false},
+		"a full file":     {10 * time.Second, time.Second, "A:1-2", 2, false},
+	} {
+		s := &session{interval: c.interval, writer: &writer{end: set("A:1")}, spool: &spool{files: make([]*spoolFile, c.files)}}
+		if got := s.defers(observation{Primary: primaryOf(1, c.executed, ""), at: s.uploaded.Add(c.elapsed)}); got != c.want {
+			t.Errorf("%s: defers() = %t", name, got)
+		}
 	}
 }

@@ -29,13 +29,8 @@ func (s repositoryStore) Header(timeline string, segment plan.Segment) (plan.Seg
 	return s.repo.ReadSegment(s.ctx, timeline, segment, nil)
 }
 
-func (s repositoryStore) Transactions(timeline string, segment plan.Segment) (plan.SegmentHeader, []plan.Transaction, error) {
-	var transactions []plan.Transaction
-	header, err := s.repo.ReadSegment(s.ctx, timeline, segment, func(binlog io.Reader) (err error) {
-		transactions, err = replay.Scan(binlog)
-		return err
-	})
-	return header, transactions, err
+func (s repositoryStore) Transactions(timeline string, segment plan.Segment, visit func(plan.Transaction)) (plan.SegmentHeader, error) {
+	return s.repo.ReadSegment(s.ctx, timeline, segment, func(binlog io.Reader) error { return replay.Scan(binlog, visit) })
 }
 
 // inspectingStore also finds incomplete backups, so that retention does not take one for the last good copy.

@@ -28,8 +28,8 @@ func (h History) Archived() (set gtid.Set, ok bool) {
 	return set, len(h.Runs) > 0
 }
 
-// survives reports whether a backup contains no transaction that a later epoch has discarded.
-func (h History) survives(backup Manifest) bool {
+// Survives reports whether a backup contains no transaction that a later epoch has discarded.
+func (h History) Survives(backup Manifest) bool {
 	return h.Committed(backup.GTIDSet, backup.Epoch).Equal(backup.GTIDSet)
 }
 
@@ -52,7 +52,7 @@ func Parent(copies []History) (Manifest, bool) {
 }
 
 // usable reports whether a backup can be the base of a restore to the latest point.
-func (h History) usable(backup Manifest) bool { return h.intact(backup) && h.survives(backup) }
+func (h History) usable(backup Manifest) bool { return h.intact(backup) && h.Survives(backup) }
 
 // stored returns the transactions that are known to be in stored segments. In a run with missing segments, only those
 // after the last hole count.
@@ -111,6 +111,17 @@ func (h History) Range() Range {
 	return Range{From: newest.Time, To: newest.Time, Gap: true}
 }
 
+// restorableUntil returns the end of the recoverable range, extended by the time for which the cluster is known to have
+// been idle. The range itself is not extended, or the status of an idle cluster would change every minute.
+func (h History) restorableUntil() time.Time {
+	r := h.Range()
+	end, _ := h.Archived()
+	if r.To.IsZero() || r.Gap || !end.Contains(h.Committed(h.Checkpoint.GTIDSet, h.Checkpoint.Epoch)) {
+		return r.To
+	}
+	return later(r.To, h.Checkpoint.Time)
+}
+
 // chain returns the full backup that a backup builds on, followed by the incremental backups up to it.
 func (h History) chain(backup Manifest) ([]Manifest, error) {
 	chain := []Manifest{backup}
@@ -149,7 +160,7 @@ func (h History) describeRange() string {
 	if r.From.IsZero() {
 		return "timeline " + h.Timeline.ID + " has no usable full backup"
 	}
-	return "the recoverable range of timeline " + h.Timeline.ID + " is " + stamp(r.From) + " to " + stamp(r.To)
+	return "the recoverable range of timeline " + h.Timeline.ID + " is " + stamp(r.From) + " to " + stamp(h.restorableUntil())
 }
 
 // explain adds to a refusal why a manifest or a part of the archive could not be read, which is the likely cause.

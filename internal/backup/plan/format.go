@@ -11,7 +11,7 @@ import (
 )
 
 // FormatVersion is the version of the stored format. Every record carries it, and a reader refuses a higher one.
-const FormatVersion = 1
+const FormatVersion = 2
 
 // Timeline is one history of a cluster. Each creation and each restore starts a new one.
 type Timeline struct {
@@ -72,8 +72,9 @@ type Manifest struct {
 	Recipient string `json:"recipient,omitempty"`
 	// DataSize is the length of the stream before compression.
 	DataSize int64 `json:"dataSize"`
-	// Parts, decrypted, decompressed and concatenated in order, are the stream.
+	// Parts, decrypted, decompressed and concatenated in order, are the stream. A large backup has Pages instead.
 	Parts []Part `json:"parts"`
+	Pages []Page `json:"pages,omitempty"`
 	// Warnings name what the backup does not contain.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -91,6 +92,9 @@ func (m Manifest) Size() int64 {
 	var size int64
 	for _, part := range m.Parts {
 		size += part.Size
+	}
+	for _, page := range m.Pages {
+		size += page.Bytes
 	}
 	return size
 }
@@ -125,6 +129,16 @@ type Part struct {
 	SHA256 string `json:"sha256"`
 }
 
+// Page is an object that lists consecutive parts. A page without a key stands for the parts in a large manifest of
+// format 1, which are too many to keep in memory.
+type Page struct {
+	Part
+
+	// Parts is the number of parts in the page, and Bytes the sum of their sizes.
+	Parts int   `json:"parts"`
+	Bytes int64 `json:"bytes"`
+}
+
 // Run is an unbroken sequence of archive segments that one archiver process read from one primary.
 type Run struct {
 	Format  int       `json:"format"`
@@ -151,10 +165,21 @@ type Segment struct {
 	Key string
 	// Sequence numbers the segments of a run from 1, without holes.
 	Sequence int64
+	// Through is zero, unless the segment was merged from those with the numbers Sequence to Through.
+	Through int64
 	// Last is the latest commit time in the segment.
 	Last time.Time
 	Size int64
 }
+
+// End returns the last sequence number that the segment covers.
+func (s Segment) End() int64 { return max(s.Sequence, s.Through) }
+
+// Merged reports whether compaction wrote the segment.
+func (s Segment) Merged() bool { return s.Through != 0 }
+
+// Follows reports whether no segment is missing between an earlier one and this one.
+func (s Segment) Follows(earlier Segment) bool { return s.Sequence <= earlier.End()+1 }
 
 // SegmentHeader is stored at the start of a segment.
 type SegmentHeader struct {
@@ -193,11 +218,23 @@ type ArchivedRun struct {
 	Unreadable error
 }
 
+// Checkpoint records that the archive was complete at a time. Without it, nothing shows that a cluster was idle after
+// its last archived transaction.
+type Checkpoint struct {
+	Format int       `json:"format"`
+	Time   time.Time `json:"time"`
+	// GTIDSet is what the open primary of Epoch had committed after Time.
+	GTIDSet gtid.Set `json:"gtidSet"`
+	Epoch   int64    `json:"epoch"`
+}
+
 // History is everything that is stored for one timeline. Backups are sorted by time and runs by ID.
 type History struct {
 	Timeline Timeline
 	Backups  []Manifest
 	Runs     []ArchivedRun
+	// Checkpoint is zero if none is stored.
+	Checkpoint Checkpoint
 	// Damaged is the error of a corrupt manifest, which is left out of Backups. It is nil if there is none.
 	Damaged error
 	// Incomplete has the IDs of the backups of which a part is missing or has the wrong size.

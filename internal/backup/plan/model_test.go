@@ -3,6 +3,7 @@
 package plan_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"testing"
@@ -27,6 +28,7 @@ type segment struct {
 	header       plan.SegmentHeader
 	transactions []plan.Transaction
 	damaged      bool
+	mergedInto   *plan.Segment
 }
 
 func newStore() *store {
@@ -38,16 +40,21 @@ func (s *store) History(timeline plan.Timeline) (plan.History, error) {
 }
 
 func (s *store) Header(timeline string, key plan.Segment) (plan.SegmentHeader, error) {
-	header, _, err := s.Transactions(timeline, key)
-	return header, err
+	return s.Transactions(timeline, key, func(plan.Transaction) {})
 }
 
-func (s *store) Transactions(_ string, key plan.Segment) (plan.SegmentHeader, []plan.Transaction, error) {
+func (s *store) Transactions(_ string, key plan.Segment, visit func(plan.Transaction)) (plan.SegmentHeader, error) {
 	found, ok := s.segments[key.Key]
 	if !ok || found.damaged {
-		return plan.SegmentHeader{}, nil, fmt.Errorf("%w: %s", plan.ErrDamaged, key.Key)
+		return plan.SegmentHeader{}, fmt.Errorf("%w: %s", plan.ErrDamaged, key.Key)
 	}
-	return found.header, found.transactions, nil
+	if found.mergedInto != nil {
+		return plan.SegmentHeader{}, plan.MergedError{Into: *found.mergedInto}
+	}
+	for _, transaction := range found.transactions {
+		visit(transaction)
+	}
+	return found.header, nil
 }
 
 func (s *store) tick() time.Time {
@@ -204,7 +211,7 @@ func (s *store) restore(request plan.Request) (gtid.Set, error) {
 	set := chosen.Backups[len(chosen.Backups)-1].GTIDSet
 	for _, binlogs := range chosen.Binlogs {
 		for _, key := range binlogs.Segments {
-			header, err := s.Header(binlogs.Timeline, key)
+			header, err := s.Header(binlogs.Timeline, *cmp.Or(s.segments[key.Key].mergedInto, &key))
 			if err != nil {
 				return set, err
 			}

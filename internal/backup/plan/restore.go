@@ -14,9 +14,10 @@ import (
 // Store reads what a decision needs. An archive can have hundreds of thousands of segments, so they are read on demand.
 type Store interface {
 	History(timeline Timeline) (History, error)
-	// Header and Transactions return an error that wraps ErrDamaged for a missing or corrupt segment.
+	// Header and Transactions return an error that wraps ErrDamaged for a missing or corrupt segment, and a
+	// MergedError for one that compaction has replaced since the history was read.
 	Header(timeline string, segment Segment) (SegmentHeader, error)
-	Transactions(timeline string, segment Segment) (SegmentHeader, []Transaction, error)
+	Transactions(timeline string, segment Segment, visit func(Transaction)) (SegmentHeader, error)
 }
 
 // Request describes the point to restore. At most one of Time, GTID, BeforeGTID and Set is given. With none, the point

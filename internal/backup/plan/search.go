@@ -29,7 +29,10 @@ func (s *search) first(satisfies func(after gtid.Set) bool) (int, SegmentHeader,
 	for low < high {
 		middle := (low + high) / 2
 		header, err := s.store.Header(s.timeline, s.run.Segments[middle])
-		switch {
+		switch merged, replaced := errors.AsType[MergedError](err); {
+		case replaced:
+			s.run.Segments = Visible(append(slices.Clone(s.run.Segments), merged.Into))
+			low, high = 0, len(s.run.Segments)
 		case errors.Is(err, ErrDamaged):
 			s.damage, s.run.Segments = err, slices.Concat(s.run.Segments[:middle], s.run.Segments[middle+1:])
 			high--
@@ -74,6 +77,10 @@ func (s *search) hole() error {
 }
 
 func consecutive(segments []Segment) bool {
-	n := len(segments)
-	return n == 0 || segments[n-1].Sequence-segments[0].Sequence == int64(n-1)
+	for i := 1; i < len(segments); i++ {
+		if !segments[i].Follows(segments[i-1]) {
+			return false
+		}
+	}
+	return true
 }

@@ -3,6 +3,8 @@
 package plan
 
 import (
+	"cmp"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -38,7 +40,7 @@ func (h History) latest() (gtid.Set, error) {
 	}
 	for _, backup := range slices.Backward(h.Backups) {
 		// Only the newest counts: without an archive, nothing else says whether an older one was discarded since.
-		if h.survives(backup) {
+		if h.Survives(backup) {
 			set = set.Union(backup.GTIDSet)
 			break
 		}
@@ -67,7 +69,7 @@ func (p planner) setAt(h History, at time.Time) (gtid.Set, error) {
 	case !archived:
 		return gtid.Set{}, refuse("a target time needs the binlog archive, and timeline %s has none; "+
 			"restore a backup without a target", h.Timeline.ID)
-	case at.After(h.Range().To) || !set.Contains(latest):
+	case at.After(h.restorableUntil()) || !set.Contains(latest):
 		return gtid.Set{}, refuse("%s is after the last archived transaction; %s; omit the target to restore the "+
 			"latest point", stamp(at), h.describeRange())
 	}
@@ -101,17 +103,37 @@ func (p planner) setUpTo(h History) (gtid.Set, error) {
 
 // prefix returns the committed history before the first transaction of a segment that matches.
 func (p planner) prefix(h History, run ArchivedRun, segment Segment, stop func(Transaction) bool) (gtid.Set, error) {
-	header, transactions, err := p.store.Transactions(h.Timeline.ID, segment)
-	if err != nil {
+	var before transactionSet
+	stopped := false
+	header, err := p.store.Transactions(h.Timeline.ID, segment, func(t Transaction) {
+		if stopped = stopped || stop(t); !stopped {
+			before.add(t)
+		}
+	})
+	if merged, ok := errors.AsType[MergedError](err); ok {
+		return p.prefix(h, run, merged.Into, stop)
+	} else if err != nil {
 		return gtid.Set{}, err
 	}
-	if i := slices.IndexFunc(transactions, stop); i >= 0 {
-		transactions = transactions[:i]
+	before.flush()
+	return h.Committed(header.Before.Union(before.set), run.Epoch), before.err
+}
+
+// transactionSet collects transactions in batches, because a merged segment can have millions.
+type transactionSet struct {
+	batch []string
+	set   gtid.Set
+	err   error
+}
+
+func (s *transactionSet) add(t Transaction) {
+	const batchSize = 4096
+	if s.batch = append(s.batch, t.GTID); len(s.batch) == batchSize {
+		s.flush()
 	}
-	ids := make([]string, len(transactions))
-	for i, transaction := range transactions {
-		ids[i] = transaction.GTID
-	}
-	set, err := gtid.Parse(strings.Join(ids, ","))
-	return h.Committed(header.Before.Union(set), run.Epoch), err
+}
+
+func (s *transactionSet) flush() {
+	set, err := gtid.Parse(strings.Join(s.batch, ","))
+	s.batch, s.set, s.err = s.batch[:0], s.set.Union(set), cmp.Or(s.err, err)
 }

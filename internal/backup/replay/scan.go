@@ -11,18 +11,17 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 )
 
-// Scan returns the transactions of a binlog file in order. It fails if an event has a wrong checksum or the file ends
-// inside a transaction.
-func Scan(file io.Reader) ([]plan.Transaction, error) {
-	var found []plan.Transaction
+// Scan passes the transactions of a binlog file to visit in order. It fails if an event has a wrong checksum or the
+// file ends inside a transaction.
+func Scan(file io.Reader, visit func(plan.Transaction)) error {
 	err := forEach(file, func(_ *binlog.Stream, tx *binlog.Transaction) error {
-		found = append(found, plan.Transaction{GTID: tx.GTID.String(), Committed: tx.Committed})
+		visit(plan.Transaction{GTID: tx.GTID.String(), Committed: tx.Committed})
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("scan binlog: %w", err)
+		return fmt.Errorf("scan binlog: %w", err)
 	}
-	return found, nil
+	return nil
 }
 
 func forEach(file io.Reader, visit func(*binlog.Stream, *binlog.Transaction) error) error {

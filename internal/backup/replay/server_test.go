@@ -18,6 +18,7 @@ import (
 
 	_ "github.com/go-sql-driver/mysql"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
@@ -136,7 +137,8 @@ func TestReplayReproducesSource(t *testing.T) {
 	t.Run("Scan lists every transaction", func(t *testing.T) {
 		var ids []string
 		for _, file := range files {
-			found, err := Scan(bytes.NewReader(file))
+			var found []plan.Transaction
+			err := Scan(bytes.NewReader(file), func(tx plan.Transaction) { found = append(found, tx) })
 			must(t, err)
 			for _, tx := range found {
 				ids = append(ids, tx.GTID)
@@ -159,7 +161,7 @@ func TestReplayReproducesSource(t *testing.T) {
 			must(t, mysqld.Binlog(t, path, io.Discard))
 			file, err := os.ReadFile(path)
 			must(t, err)
-			_, err = Scan(bytes.NewReader(file))
+			err = Scan(bytes.NewReader(file), func(plan.Transaction) {})
 			must(t, err)
 		}
 	})
@@ -207,7 +209,7 @@ func checkDamage(t *testing.T, file []byte, all gtid.Set) {
 		"partial event":      file[:len(file)-1],
 		"missing commit":     file[:len(file)-xidEvent],
 	} {
-		if _, err := Scan(bytes.NewReader(damaged)); !errors.Is(err, binlog.ErrDamaged) {
+		if err := Scan(bytes.NewReader(damaged), func(plan.Transaction) {}); !errors.Is(err, binlog.ErrDamaged) {
 			t.Errorf("%s: Scan() = %v, want ErrDamaged", name, err)
 		}
 		log, err := NewLog(t.TempDir(), all)

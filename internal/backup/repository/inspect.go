@@ -13,21 +13,48 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 )
 
-// Inspect reads the history of a timeline, and lists the parts of each backup to find those that are incomplete.
+// Inspect reads the history of a timeline, and lists the parts of its backups to find those that are incomplete.
+//
+// A terabyte takes 131 requests to list. So of the large backups, it checks only those that the recoverable range and
+// retention depend on: from the newest until one is complete, and from the oldest until two are. A restore checks the
+// backup that it has chosen.
 func (r *Repository) Inspect(ctx context.Context, timeline plan.Timeline) (plan.History, error) {
+	const oldest, newest = 2, 1
 	h, err := r.History(ctx, timeline)
 	if err != nil {
 		return h, err
 	}
 	h.Incomplete = map[string]bool{}
+	var small, large []plan.Manifest
 	for _, backup := range h.Backups {
-		if err := r.checkParts(ctx, backup); errors.Is(err, plan.ErrDamaged) {
-			h.Incomplete[backup.ID] = true
-		} else if err != nil {
-			return h, err
+		if backup.DataSize > pageParts*PartSize && backup.Full() {
+			large = append(large, backup)
+		} else {
+			small = append(small, backup)
 		}
 	}
-	return h, nil
+	if _, err = r.checkUntil(ctx, h, small, len(small)); err == nil {
+		large, err = r.checkUntil(ctx, h, large, oldest)
+	}
+	if slices.Reverse(large); err == nil {
+		_, err = r.checkUntil(ctx, h, large, newest)
+	}
+	return h, err
+}
+
+// checkUntil adds backups to h.Incomplete until it has found a number of usable ones. It returns those that remain.
+func (r *Repository) checkUntil(ctx context.Context, h plan.History, backups []plan.Manifest, usable int) ([]plan.Manifest, error) {
+	for ; usable > 0 && len(backups) > 0; backups = backups[1:] {
+		switch _, err := r.checkParts(ctx, backups[0]); {
+		case errors.Is(err, plan.ErrDamaged):
+			h.Incomplete[backups[0].ID] = true
+		case err != nil:
+			return nil, err
+		case h.Survives(backups[0]):
+			usable--
+		}
+	}
+	return backups, nil
 }
 
 // Inventory describes the directory from the result of Inspect and the last writes to the other timelines.
@@ -54,9 +81,8 @@ func (r *Repository) Inventory(ctx context.Context, current plan.History, self p
 }
 
 func (r *Repository) addNewestBackup(ctx context.Context, h *plan.History) error {
-	manifest, err := readLast[plan.Manifest](ctx, r, r.key(h.Timeline.ID, dirBackups))
+	manifest, err := readLast(ctx, r, r.key(h.Timeline.ID, dirBackups), readManifest)
 	if err == nil {
-		manifest.Parts = nil
 		h.Backups = []plan.Manifest{manifest}
 	}
 	return err
@@ -64,25 +90,23 @@ func (r *Repository) addNewestBackup(ctx context.Context, h *plan.History) error
 
 // addNewestRun reads no segment, because another cluster may use another key.
 func (r *Repository) addNewestRun(ctx context.Context, h *plan.History) error {
-	run, err := readLast[plan.Run](ctx, r, r.key(h.Timeline.ID, dirRuns))
+	run, err := r.newestRun(ctx, h.Timeline.ID)
+	h.Runs = []plan.ArchivedRun{run}
 	if err != nil {
-		return err
+		h.Runs = nil
 	}
-	all, err := r.listSegments(ctx, h.Timeline.ID, run.ID())
-	segments := all[run.ID()]
-	h.Runs = []plan.ArchivedRun{{Run: run, Segments: slices.Clone(segments[max(0, len(segments)-1):])}}
 	return err
 }
 
 // readLast reads the record with the highest key in a directory, or returns objectstore.ErrNotFound.
-func readLast[T any](ctx context.Context, r *Repository, directory string) (record T, err error) {
+func readLast[T any](ctx context.Context, r *Repository, directory string, read recordReader[T]) (record T, err error) {
 	objects, err := r.store.List(ctx, directory)
 	if err != nil {
 		return record, err
 	}
 	for _, object := range slices.Backward(objects) {
 		if path.Ext(object.Key) == ".json" {
-			return read[T](ctx, r, object.Key)
+			return read(ctx, r, object.Key)
 		}
 	}
 	return record, objectstore.ErrNotFound

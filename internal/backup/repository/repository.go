@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"path"
 	"slices"
 	"strings"
@@ -31,6 +32,9 @@ const (
 	dirRuns      = "runs"
 	dirBinlogs   = "binlogs"
 )
+
+// checkpointFile is in the directory of a timeline.
+const checkpointFile = "checkpoint.json"
 
 // parallelReads bounds concurrent requests for records.
 const parallelReads = 8
@@ -85,15 +89,6 @@ func (r *Repository) BackupKeys(ctx context.Context, timeline string) ([]objects
 	return r.store.List(ctx, r.key(timeline, dirBackups))
 }
 
-func (r *Repository) manifests(ctx context.Context, timeline string) (h plan.History, err error) {
-	h.Backups, err = readAll[plan.Manifest](ctx, r, r.key(timeline, dirBackups))
-	if errors.Is(err, plan.ErrDamaged) {
-		h.Damaged, err = err, nil
-	}
-	slices.SortStableFunc(h.Backups, func(a, b plan.Manifest) int { return a.Time.Compare(b.Time) })
-	return h, err
-}
-
 // History reads everything that is stored for a timeline.
 func (r *Repository) History(ctx context.Context, timeline plan.Timeline) (plan.History, error) {
 	h, err := r.manifests(ctx, timeline.ID)
@@ -101,8 +96,43 @@ func (r *Repository) History(ctx context.Context, timeline plan.Timeline) (plan.
 		return plan.History{}, err
 	}
 	h.Timeline = timeline
+	// The checkpoint is read first, so that the listing has the segments that it counts on. It only extends the times
+	// that can be restored, so a corrupt one is ignored.
+	h.Checkpoint, err = read[plan.Checkpoint](ctx, r, r.key(timeline.ID, checkpointFile))
+	if err != nil && !errors.Is(err, objectstore.ErrNotFound) && !errors.Is(err, plan.ErrDamaged) {
+		return plan.History{}, err
+	}
 	h.Runs, err = r.Runs(ctx, timeline.ID)
 	return h, err
+}
+
+// PutCheckpoint replaces the checkpoint of a timeline.
+func (r *Repository) PutCheckpoint(ctx context.Context, timeline string, checkpoint plan.Checkpoint) error {
+	checkpoint.Format = plan.FormatVersion
+	return r.write(ctx, r.key(timeline, checkpointFile), checkpoint)
+}
+
+// objects lists a directory after a key ("" for all of it) one page at a time, so that memory does not depend on the
+// number of objects. An error is the last value.
+func (r *Repository) objects(ctx context.Context, directory, after string) iter.Seq2[objectstore.Object, error] {
+	const pageSize = 1000
+	return func(yield func(objectstore.Object, error) bool) {
+		for {
+			page, err := r.store.ListAfter(ctx, directory, after, pageSize)
+			if err != nil {
+				yield(objectstore.Object{}, err)
+				return
+			}
+			for _, object := range page {
+				if after = object.Key; !yield(object, nil) {
+					return
+				}
+			}
+			if len(page) < pageSize {
+				return
+			}
+		}
+	}
 }
 
 func (r *Repository) write(ctx context.Context, key string, record any) error {
@@ -163,6 +193,12 @@ func decode(key string, text []byte, record any) error {
 // readAll reads the records in a directory, in key order. A record that is deleted meanwhile is omitted. If some are
 // corrupt, it returns the others together with an error that wraps plan.ErrDamaged.
 func readAll[T any](ctx context.Context, r *Repository, directory string) ([]T, error) {
+	return readEach(ctx, r, directory, read[T])
+}
+
+type recordReader[T any] func(ctx context.Context, r *Repository, key string) (T, error)
+
+func readEach[T any](ctx context.Context, r *Repository, directory string, read recordReader[T]) ([]T, error) {
 	objects, err := r.store.List(ctx, directory)
 	if err != nil {
 		return nil, err
@@ -175,7 +211,7 @@ func readAll[T any](ctx context.Context, r *Repository, directory string) ([]T, 
 			continue
 		}
 		group.Go(func() error {
-			record, err := read[T](ctx, r, object.Key)
+			record, err := read(ctx, r, object.Key)
 			switch {
 			case err == nil:
 				records[i] = &record

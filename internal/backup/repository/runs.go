@@ -5,6 +5,8 @@ package repository
 import (
 	"context"
 	"errors"
+	"fmt"
+	"iter"
 	"path"
 	"strings"
 
@@ -23,7 +25,7 @@ func (r *Repository) Runs(ctx context.Context, timeline string) ([]plan.Archived
 	if err != nil {
 		return nil, err
 	}
-	segments, err := r.listSegments(ctx, timeline, "")
+	segments, err := r.listSegments(ctx, timeline)
 	if err != nil {
 		return nil, err
 	}
@@ -33,34 +35,110 @@ func (r *Repository) Runs(ctx context.Context, timeline string) ([]plan.Archived
 	for i, record := range records {
 		runs[i] = plan.ArchivedRun{Run: record, Segments: segments[record.ID()], Begin: record.Start, End: record.Start}
 		group.Go(func() error {
-			if err := r.readEnds(ctx, timeline, &runs[i]); err != nil {
-				return err
-			}
-			return r.readLastHole(ctx, timeline, &runs[i])
+			return r.describe(ctx, timeline, &runs[i])
 		})
 	}
 	return runs, group.Wait()
 }
 
-// listSegments returns the segments of one run, or for "" of all, by the ID of their run.
-func (r *Repository) listSegments(ctx context.Context, timeline, run string) (map[string][]plan.Segment, error) {
-	objects, err := r.store.List(ctx, r.key(timeline, dirBinlogs, run))
-	segments := map[string][]plan.Segment{}
-	for _, object := range objects {
-		if segment, _, ok := parseSegment(strings.TrimPrefix(object.Key, r.key(timeline)+"/")); ok {
-			id := path.Base(path.Dir(segment.Key))
-			segment.Size = object.Size
-			segments[id] = append(segments[id], segment)
+// describe sets the fields of a run that need the headers of its segments.
+func (r *Repository) describe(ctx context.Context, timeline string, run *plan.ArchivedRun) error {
+	for _, step := range []func(context.Context, string, *plan.ArchivedRun) error{r.readEnd, r.readBegin, r.readLastHole} {
+		if err := untilUnmerged(run, func() error { return step(ctx, timeline, run) }); err != nil {
+			return err
 		}
 	}
-	return segments, err
+	return nil
 }
+
+// untilUnmerged repeats a step whenever compaction has replaced a segment that it reads.
+func untilUnmerged(run *plan.ArchivedRun, step func() error) error {
+	for {
+		err := step()
+		merged, replaced := errors.AsType[plan.MergedError](err)
+		if !replaced {
+			return err
+		}
+		run.Segments = plan.Visible(append(run.Segments, merged.Into))
+	}
+}
+
+// NewestRun returns the newest run with its last segments and its End, or objectstore.ErrNotFound. Its cost does not
+// depend on the earlier runs.
+func (r *Repository) NewestRun(ctx context.Context, timeline string) (plan.ArchivedRun, error) {
+	run, err := r.newestRun(ctx, timeline)
+	if err == nil {
+		err = untilUnmerged(&run, func() error { return r.readEnd(ctx, timeline, &run) })
+	}
+	return run, err
+}
+
+func (r *Repository) newestRun(ctx context.Context, timeline string) (plan.ArchivedRun, error) {
+	const kept = 64
+	record, err := readLast(ctx, r, r.key(timeline, dirRuns), read[plan.Run])
+	if err != nil {
+		return plan.ArchivedRun{}, err
+	}
+	run := plan.ArchivedRun{Run: record, Begin: record.Start, End: record.Start}
+	for segment, err := range r.segments(ctx, timeline, record.ID(), 0) {
+		if err != nil {
+			return run, err
+		}
+		if n := len(run.Segments); n == 0 || segment.End() > run.Segments[n-1].End() {
+			run.Segments = append(run.Segments[max(0, n-kept):], segment)
+		}
+	}
+	return run, nil
+}
+
+// segments lists the segments of one run from a sequence number, or for "" those of all runs. A merged segment precedes
+// those that it covers.
+func (r *Repository) segments(ctx context.Context, timeline, run string, from int64) iter.Seq2[plan.Segment, error] {
+	directory, prefix, after := r.key(timeline, dirBinlogs, run), r.key(timeline)+"/", ""
+	if from > 1 {
+		after = fmt.Sprintf("%s/%010d", directory, from)
+	}
+	return func(yield func(plan.Segment, error) bool) {
+		for object, err := range r.objects(ctx, directory, after) {
+			name, ok := parseSegment(strings.TrimPrefix(object.Key, prefix))
+			name.Size = object.Size
+			if (ok || err != nil) && !yield(name.Segment, err) {
+				return
+			}
+		}
+	}
+}
+
+// listSegments returns the visible segments of a timeline by the ID of their run.
+//
+// One listing can miss both a merged segment, which is written behind its position, and the segments that are then
+// deleted ahead of it. At the end of a run, a restore would lose those transactions without an error. The merged
+// segment existed before the listing ended, so a second one finds it.
+func (r *Repository) listSegments(ctx context.Context, timeline string) (map[string][]plan.Segment, error) {
+	byRun := map[string][]plan.Segment{}
+	for pass := range 2 {
+		for segment, err := range r.segments(ctx, timeline, "", 0) {
+			if err != nil {
+				return nil, err
+			}
+			if run := runOf(segment); pass == 0 || segment.Merged() {
+				byRun[run] = append(byRun[run], segment)
+			}
+		}
+	}
+	for run, segments := range byRun {
+		byRun[run] = plan.Visible(segments)
+	}
+	return byRun, nil
+}
+
+func runOf(segment plan.Segment) string { return path.Base(path.Dir(segment.Key)) }
 
 // readLastHole sets AfterHole. Without it, one missing segment would be a gap for as long as the run continues, and no
 // later backup could close it.
 func (r *Repository) readLastHole(ctx context.Context, timeline string, run *plan.ArchivedRun) error {
 	for i := len(run.Segments) - 1; i > 0; i-- {
-		if run.Segments[i].Sequence == run.Segments[i-1].Sequence+1 {
+		if run.Segments[i].Follows(run.Segments[i-1]) {
 			continue
 		}
 		header, err := r.ReadSegment(ctx, timeline, run.Segments[i], nil)
@@ -74,8 +152,8 @@ func (r *Repository) readLastHole(ctx context.Context, timeline string, run *pla
 	return nil
 }
 
-// readEnds sets Begin and End from the outermost readable segments.
-func (r *Repository) readEnds(ctx context.Context, timeline string, run *plan.ArchivedRun) error {
+// readEnd sets End from the last readable segment.
+func (r *Repository) readEnd(ctx context.Context, timeline string, run *plan.ArchivedRun) error {
 	for len(run.Segments) > 0 {
 		header, err := r.ReadSegment(ctx, timeline, run.Segments[len(run.Segments)-1], nil)
 		if err == nil {
@@ -90,10 +168,17 @@ func (r *Repository) readEnds(ctx context.Context, timeline string, run *plan.Ar
 			run.Segments = nil // a run has one key
 		}
 	}
+	return nil
+}
+
+// readBegin sets Begin from the first readable segment.
+func (r *Repository) readBegin(ctx context.Context, timeline string, run *plan.ArchivedRun) error {
 	for len(run.Segments) > 0 && run.Segments[0].Sequence > 1 {
 		header, err := r.ReadSegment(ctx, timeline, run.Segments[0], nil)
-		if !unreadable(err) {
+		if err == nil {
 			run.Begin = header.Before
+		}
+		if !unreadable(err) {
 			return err
 		}
 		run.Segments = run.Segments[1:]

@@ -4,7 +4,6 @@ package repository
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -15,15 +14,11 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path"
-	"strconv"
-	"strings"
-	"time"
 
 	"github.com/klauspost/compress/zstd"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 )
 
 const (
@@ -31,8 +26,6 @@ const (
 	// turns a segment into a plain binlog file.
 	skippableMagic = 0x184D2A50
 	maxHeader      = 16 << 20
-	// digestLength is the number of hexadecimal digits of the object's SHA-256 in its key.
-	digestLength = 32
 )
 
 // SegmentWriter appends segments to one run. It is not safe for concurrent use.
@@ -61,33 +54,69 @@ func (r *Repository) BeginRun(ctx context.Context, timeline string, run plan.Run
 
 // Put stores a binlog file as the next segment. After an error the writer must not be used again, because the object
 // may exist; begin a new run instead.
-func (w *SegmentWriter) Put(ctx context.Context, header plan.SegmentHeader, binlog io.Reader) (err error) {
-	file, err := os.CreateTemp(w.workDir, "segment-")
-	if err != nil {
-		return fmt.Errorf("create segment file: %w", err)
-	}
-	defer func() { err = errors.Join(err, file.Close(), os.Remove(file.Name())) }()
-	digest := sha256.New()
-	if err := w.encode(io.MultiWriter(file, digest), header, binlog); err != nil {
-		return fmt.Errorf("write segment file: %w", err)
-	}
-	size, err := file.Seek(0, io.SeekCurrent)
-	if err != nil {
-		return fmt.Errorf("write segment file: %w", err)
-	}
+func (w *SegmentWriter) Put(ctx context.Context, header plan.SegmentHeader, binlog io.Reader) error {
 	w.written++
-	name := fmt.Sprintf("%010d-%d-%s%s", w.written, header.Last.UnixMicro(),
-		hex.EncodeToString(digest.Sum(nil))[:digestLength], w.repo.keys.suffix())
-	return w.repo.store.Put(ctx, w.repo.key(w.timeline, dirBinlogs, w.run, name), file, size)
+	name := segmentName{Segment: plan.Segment{Sequence: w.written}, run: w.run}
+	_, err := w.repo.putSegment(ctx, newSegment{
+		timeline: w.timeline, name: name, header: header, keys: w.repo.keys, workDir: w.workDir,
+		compress: func(to io.Writer) error {
+			w.encoder.Reset(to)
+			_, err := io.Copy(w.encoder, binlog)
+			return errors.Join(err, w.encoder.Close())
+		},
+	})
+	return err
 }
 
-func (w *SegmentWriter) encode(to io.Writer, header plan.SegmentHeader, binlog io.Reader) error {
-	header.Format = plan.FormatVersion
-	text, err := json.Marshal(header)
+// newSegment is a segment to be stored. Of its name, only the run and the sequence numbers are set.
+type newSegment struct {
+	timeline string
+	name     segmentName
+	header   plan.SegmentHeader
+	keys     Keys
+	workDir  string
+	// compress writes the compressed binlog file.
+	compress func(to io.Writer) error
+}
+
+func (r *Repository) putSegment(ctx context.Context, s newSegment) (_ plan.Segment, err error) {
+	file, err := createUnnamed(s.workDir)
+	if err != nil {
+		return plan.Segment{}, err
+	}
+	defer func() { err = errors.Join(err, file.Close()) }()
+	digest := sha256.New()
+	if err = s.encode(io.MultiWriter(file, digest)); err == nil {
+		s.name.Size, err = file.Seek(0, io.SeekCurrent)
+	}
+	if err != nil {
+		return plan.Segment{}, fmt.Errorf("write segment file: %w", err)
+	}
+	s.name.Last, s.name.digest = s.header.Last, hex.EncodeToString(digest.Sum(nil))[:digestLength]
+	s.name.Key = s.name.String() + s.keys.suffix()
+	return s.name.Segment, r.store.Put(ctx, r.key(s.timeline, s.name.Key), file, s.name.Size)
+}
+
+// createUnnamed returns a file whose space is freed however the process ends.
+func createUnnamed(directory string) (*os.File, error) {
+	file, err := os.CreateTemp(directory, "segment-")
+	if err != nil {
+		return nil, fmt.Errorf("create segment file: %w", err)
+	}
+	if err := os.Remove(file.Name()); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return file, nil
+}
+
+func (s *newSegment) encode(to io.Writer) error {
+	s.header.Format = plan.FormatVersion
+	text, err := json.Marshal(s.header)
 	if err != nil {
 		return err
 	}
-	out, err := w.repo.keys.encrypt(to)
+	s.name.check = headerCheck(text)
+	out, err := s.keys.encrypt(to)
 	if err != nil {
 		return err
 	}
@@ -96,38 +125,46 @@ func (w *SegmentWriter) encode(to io.Writer, header plan.SegmentHeader, binlog i
 	if _, err := out.Write(append(frame, text...)); err != nil {
 		return err
 	}
-	w.encoder.Reset(out)
-	if _, err := io.Copy(w.encoder, binlog); err != nil {
-		return err
-	}
-	return errors.Join(w.encoder.Close(), out.Close())
-}
-
-// parseSegment reads a key of the form binlogs/RUN/SEQUENCE-LAST-DIGEST.zst[.age].
-func parseSegment(key string) (segment plan.Segment, digest string, ok bool) {
-	name, _, _ := strings.Cut(path.Base(key), ".")
-	fields := strings.Split(name, "-")
-	if len(fields) != 3 || len(fields[2]) != digestLength {
-		return plan.Segment{}, "", false
-	}
-	sequence, errSequence := strconv.ParseInt(fields[0], 10, 64)
-	last, errLast := strconv.ParseInt(fields[1], 10, 64)
-	segment = plan.Segment{Key: key, Sequence: sequence, Last: time.UnixMicro(last).UTC()}
-	return segment, fields[2], errSequence == nil && errLast == nil
+	return errors.Join(s.compress(out), out.Close())
 }
 
 // ReadSegment passes the binlog file of a segment to consume, which may be nil, and returns the header. The checksum is
-// verified at the end, so the caller must discard what consume produced if there is an error.
+// verified at the end, so the caller must discard what consume produced if there is an error. If compaction has
+// replaced the segment, the error is a plan.MergedError.
 func (r *Repository) ReadSegment(
 	ctx context.Context, timeline string, segment plan.Segment, consume func(binlog io.Reader) error,
 ) (plan.SegmentHeader, error) {
 	key := r.key(timeline, segment.Key)
 	body, err := r.store.Get(ctx, key)
+	if errors.Is(err, objectstore.ErrNotFound) && !segment.Merged() {
+		err = cmp.Or(r.findReplacement(ctx, timeline, segment), err)
+	}
 	if err != nil {
 		return plan.SegmentHeader{}, missing(key, err)
 	}
 	defer func() { _ = body.Close() }() // the checksum proves that all was read
-	return r.readSegment(key, body, consume)
+	if consume != nil || !segment.Merged() {
+		return r.readSegment(key, body, consume)
+	}
+	// The name has a checksum of the header, so that a search need not download the rest.
+	if header, err := r.decodeSegment(key, body, nil); err == nil {
+		return header, nil
+	}
+	// Only the checksum of the whole object tells corruption from a wrong key and a failed transfer.
+	return r.ReadSegment(ctx, timeline, segment, func(io.Reader) error { return nil })
+}
+
+// findReplacement returns a plan.MergedError if a merged segment covers one that does not exist.
+func (r *Repository) findReplacement(ctx context.Context, timeline string, gone plan.Segment) error {
+	for segment, err := range r.segments(ctx, timeline, runOf(gone), gone.Sequence-plan.MaxMerged) {
+		if err != nil || segment.Sequence > gone.Sequence {
+			return err
+		}
+		if segment.Merged() && segment.End() >= gone.Sequence {
+			return plan.MergedError{Into: segment}
+		}
+	}
+	return nil
 }
 
 func (r *Repository) readSegment(key string, body io.Reader, consume func(io.Reader) error) (plan.SegmentHeader, error) {
@@ -138,7 +175,7 @@ func (r *Repository) readSegment(key string, body io.Reader, consume func(io.Rea
 	if _, err := io.Copy(io.Discard, stored); err != nil {
 		return header, fmt.Errorf("read %s from %s: %w", key, r.store, err)
 	}
-	if _, want, _ := parseSegment(key); hex.EncodeToString(digest.Sum(nil))[:digestLength] != want {
+	if name, _ := parseSegment(key); hex.EncodeToString(digest.Sum(nil))[:digestLength] != name.digest {
 		return header, corrupt(key, errors.New("its SHA-256 does not match its name"))
 	}
 	return header, decodeErr
@@ -175,41 +212,9 @@ func readHeader(key string, plain io.Reader) (plan.SegmentHeader, error) {
 	if _, err := io.ReadFull(plain, text); err != nil {
 		return header, corrupt(key, err)
 	}
+	if name, _ := parseSegment(key); name.Merged() && name.check != headerCheck(text) {
+		return header, corrupt(key, errors.New("its header does not match its name"))
+	}
 	err := decode(key, text, &header)
 	return header, err
-}
-
-// ReadSegments passes the binlog files of consecutive segments to consume, in order. Small segments are downloaded
-// ahead, because a day of archive can have tens of thousands of them.
-func (r *Repository) ReadSegments(ctx context.Context, binlogs plan.Binlogs, consume func(binlog io.Reader) error) error {
-	const aheadLimit = 4 << 20
-	group, groupCtx := errgroup.WithContext(ctx)
-	group.SetLimit(parallelReads)
-	previous := make(chan struct{})
-	close(previous)
-	for _, segment := range binlogs.Segments {
-		turn, done := previous, make(chan struct{})
-		previous = done
-		if groupCtx.Err() != nil {
-			break
-		}
-		group.Go(func() error {
-			key := r.key(binlogs.Timeline, segment.Key)
-			var ahead bytes.Buffer
-			if segment.Size <= aheadLimit {
-				if err := r.get(groupCtx, key, &ahead); err != nil {
-					return missing(key, err)
-				}
-			}
-			return inTurn(groupCtx, turn, done, func() (err error) {
-				if segment.Size <= aheadLimit {
-					_, err = r.readSegment(key, &ahead, consume)
-				} else {
-					_, err = r.ReadSegment(groupCtx, binlogs.Timeline, segment, consume)
-				}
-				return err
-			})
-		})
-	}
-	return cmp.Or(group.Wait(), ctx.Err())
 }

@@ -6,11 +6,10 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"path"
 	"runtime"
 
@@ -63,38 +62,65 @@ func newPool() chan *buffers {
 	return pool
 }
 
-// Write cuts a stream into parts and stores each in every copy. It returns the parts and the length of the stream.
+// Write cuts a stream into parts and stores each in every copy. It returns the length of the stream, and the parts for
+// the manifest. Those of a large backup are stored in pages instead.
 func (u *Upload) Write(ctx context.Context, stream io.Reader) ([]plan.Part, int64, error) {
 	encoder, err := newEncoder(min(runtime.GOMAXPROCS(0), maxWorkers))
 	if err != nil {
 		return nil, 0, err
 	}
-	pool := newPool()
+	w := &partWriter{Upload: u, stream: stream, encoder: encoder, pool: newPool(), more: true}
+	for w.more {
+		parts, err := w.writePage(ctx)
+		if err != nil || len(parts) == 0 || !w.more && len(u.pages) == 0 && len(parts) <= u.inlineParts {
+			return parts, w.size, err
+		}
+		if err := u.putPage(ctx, parts); err != nil {
+			return nil, 0, err
+		}
+	}
+	return nil, w.size, nil
+}
+
+// partWriter is the state of Write.
+type partWriter struct {
+	*Upload
+
+	stream  io.Reader
+	encoder *zstd.Encoder
+	pool    chan *buffers
+	// size is the length of the stream so far, and more is false at its end.
+	size int64
+	more bool
+}
+
+// writePage stores the parts of one page, or those up to the end of the stream.
+func (w *partWriter) writePage(ctx context.Context) (_ []plan.Part, err error) {
 	group, ctx := errgroup.WithContext(ctx)
 	var pending []*plan.Part
-	var size int64
-	for more := true; more && ctx.Err() == nil; {
-		b := <-pool
-		if more, err = b.fill(stream); err != nil || len(b.plain) == 0 {
+	for w.more && len(pending) < w.pageParts && ctx.Err() == nil {
+		b := <-w.pool
+		if w.more, err = b.fill(w.stream); err != nil || len(b.plain) == 0 {
 			break
 		}
-		size += int64(len(b.plain))
-		part := &plan.Part{Key: path.Join(u.directory, fmt.Sprintf("%08d%s", len(pending), u.copies[0].keys.suffix()))}
+		name := fmt.Sprintf("%08d%s", w.size/PartSize, w.copies[0].keys.suffix())
+		w.size += int64(len(b.plain))
+		part := &plan.Part{Key: path.Join(w.directory, name)}
 		pending = append(pending, part)
 		group.Go(func() error {
-			defer func() { pool <- b }()
-			return u.putPart(ctx, encoder, b, part)
+			defer func() { w.pool <- b }()
+			return w.putPart(ctx, w.encoder, b, part)
 		})
 	}
 	interrupted := context.Cause(ctx)
 	if failed := group.Wait(); failed != nil || err != nil || interrupted != nil {
-		return nil, 0, cmp.Or(failed, err, interrupted)
+		return nil, cmp.Or(failed, err, interrupted)
 	}
 	parts := make([]plan.Part, len(pending))
 	for i, part := range pending {
 		parts[i] = *part
 	}
-	return parts, size, nil
+	return parts, nil
 }
 
 // fill reads the next part. It does not use io.ReadFull, which reports a short last part and a source that failed
@@ -131,14 +157,7 @@ func (u *Upload) putPart(ctx context.Context, encoder *zstd.Encoder, b *buffers,
 		}
 		stored = b.stored.Bytes()
 	}
-	digest := sha256.Sum256(stored)
-	part.Size, part.SHA256 = int64(len(stored)), hex.EncodeToString(digest[:])
-	for _, repo := range u.copies {
-		if err := repo.put(ctx, repo.key(u.timeline, part.Key), stored); err != nil {
-			return err
-		}
-	}
-	return nil
+	return u.putVerifiable(ctx, part, stored)
 }
 
 // Read writes the stream of a backup. Each part is verified before any of it is written.
@@ -152,11 +171,11 @@ func (r *Repository) Read(ctx context.Context, backup plan.Manifest, to io.Write
 	group, groupCtx := errgroup.WithContext(ctx)
 	previous := make(chan struct{})
 	close(previous)
-	for _, part := range backup.Parts {
+	err = r.eachPart(groupCtx, backup, func(part plan.Part) error {
 		b, turn, done := <-pool, previous, make(chan struct{})
 		previous = done
-		if groupCtx.Err() != nil {
-			break
+		if err := groupCtx.Err(); err != nil {
+			return err
 		}
 		group.Go(func() error {
 			defer func() { pool <- b }()
@@ -168,8 +187,9 @@ func (r *Repository) Read(ctx context.Context, backup plan.Manifest, to io.Write
 				return err
 			})
 		})
-	}
-	return cmp.Or(group.Wait(), ctx.Err())
+		return nil
+	})
+	return cmp.Or(group.Wait(), ctx.Err(), err)
 }
 
 // inTurn runs an action once turn is closed, and closes done if it succeeds.
@@ -189,11 +209,8 @@ func inTurn(ctx context.Context, turn <-chan struct{}, done chan<- struct{}, act
 func (r *Repository) getPart(ctx context.Context, decoder *zstd.Decoder, b *buffers, timeline string, part plan.Part) error {
 	key := r.key(timeline, part.Key)
 	b.stored.Reset()
-	if err := r.get(ctx, key, &b.stored); err != nil {
-		return missing(key, err)
-	}
-	if digest := sha256.Sum256(b.stored.Bytes()); hex.EncodeToString(digest[:]) != part.SHA256 {
-		return corrupt(key, errors.New("its SHA-256 does not match the manifest"))
+	if err := r.getVerified(ctx, timeline, part, &b.stored); err != nil {
+		return err
 	}
 	plain, err := r.keys.decrypt(key, &b.stored)
 	if err != nil {
@@ -212,33 +229,35 @@ func (r *Repository) getPart(ctx context.Context, decoder *zstd.Decoder, b *buff
 
 // Check verifies, without downloading the backup, that every part exists with its size and that the key decrypts it.
 func (r *Repository) Check(ctx context.Context, backup plan.Manifest) error {
-	if err := r.checkParts(ctx, backup); err != nil {
+	last, err := r.checkParts(ctx, backup)
+	if err != nil || last.Key == "" {
 		return err
 	}
-	if len(backup.Parts) > 1 {
-		backup.Parts = backup.Parts[len(backup.Parts)-1:]
-	}
+	backup.Pages, backup.Parts = nil, []plan.Part{last}
 	return r.Read(ctx, backup, io.Discard)
 }
 
-// checkParts verifies that every part exists with its size.
-func (r *Repository) checkParts(ctx context.Context, backup plan.Manifest) error {
-	objects, err := r.store.List(ctx, r.key(backup.Timeline, dirData, backup.ID))
-	if err != nil {
-		return err
-	}
-	sizes := map[string]int64{}
-	for _, object := range objects {
-		sizes[object.Key] = object.Size
-	}
-	for _, part := range backup.Parts {
+// checkParts verifies that every part exists with its size, and returns the last. Parts and listings are both in the
+// order of their keys.
+func (r *Repository) checkParts(ctx context.Context, backup plan.Manifest) (last plan.Part, err error) {
+	next, stop := iter.Pull2(r.objects(ctx, r.key(backup.Timeline, dirData, backup.ID), ""))
+	defer stop()
+	err = r.eachPart(ctx, backup, func(part plan.Part) error {
 		key := r.key(backup.Timeline, part.Key)
-		switch size, found := sizes[key]; {
-		case !found:
-			return missing(key, objectstore.ErrNotFound)
-		case size != part.Size:
-			return corrupt(key, fmt.Errorf("it has %d bytes instead of %d", size, part.Size))
+		object, err, found := next()
+		for found && err == nil && object.Key < key {
+			object, err, found = next()
 		}
-	}
-	return nil
+		switch {
+		case err != nil:
+			return err
+		case object.Key != key:
+			return missing(key, objectstore.ErrNotFound)
+		case object.Size != part.Size:
+			return corrupt(key, fmt.Errorf("it has %d bytes instead of %d", object.Size, part.Size))
+		}
+		last = part
+		return nil
+	})
+	return last, err
 }

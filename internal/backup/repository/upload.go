@@ -29,6 +29,9 @@ type Upload struct {
 	timeline, id string
 	// directory is unique to the attempt, so that an earlier attempt that still runs cannot overwrite a part.
 	directory string
+	pages     []plan.Page
+
+	inlineParts, pageParts int
 }
 
 // BeginUpload announces an attempt in every copy. All copies must use the same keys.
@@ -40,7 +43,10 @@ func BeginUpload(ctx context.Context, copies []*Repository, timeline, id string,
 			return nil, err
 		}
 	}
-	return &Upload{copies: copies, timeline: timeline, id: id, directory: path.Join(dirData, id, attempt)}, nil
+	return &Upload{
+		copies: copies, timeline: timeline, id: id, directory: path.Join(dirData, id, attempt),
+		inlineParts: inlineParts, pageParts: pageParts,
+	}, nil
 }
 
 func (r *Repository) markPending(ctx context.Context, timeline, id string, now time.Time) error {
@@ -51,7 +57,7 @@ func (r *Repository) markPending(ctx context.Context, timeline, id string, now t
 // Commit writes the manifest. The first copy is written last, so its manifest proves that all copies are complete.
 func (u *Upload) Commit(ctx context.Context, manifest plan.Manifest) (plan.Manifest, error) {
 	manifest.Format, manifest.ID, manifest.Timeline = plan.FormatVersion, u.id, u.timeline
-	manifest.Recipient = u.copies[0].Recipient()
+	manifest.Recipient, manifest.Pages = u.copies[0].Recipient(), u.pages
 	for _, repo := range slices.Backward(u.copies) {
 		if err := repo.write(ctx, repo.manifestKey(u.timeline, u.id), manifest); err != nil {
 			return manifest, err
@@ -69,25 +75,27 @@ func (u *Upload) Close(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-func (r *Repository) manifestKey(timeline, id string) string {
-	return r.key(timeline, dirBackups, id+".json")
-}
-
-// Backup returns one manifest, or objectstore.ErrNotFound.
-func (r *Repository) Backup(ctx context.Context, timeline, id string) (plan.Manifest, error) {
-	return read[plan.Manifest](ctx, r, r.manifestKey(timeline, id))
-}
-
-// deleteUnnamed deletes the data of a pending backup, except the parts that its manifest names, and then the record.
+// deleteUnnamed deletes the data of a pending backup, except that of the attempt that its manifest names, and then the
+// record.
 func (r *Repository) deleteUnnamed(ctx context.Context, timeline, id string) error {
 	if err := r.checkID(timeline, id); err != nil {
 		return err
 	}
-	manifest, err := r.Backup(ctx, timeline, id)
+	attempt := ""
+	manifest, err := r.scanManifest(ctx, r.manifestKey(timeline, id), func(part plan.Part) error {
+		attempt = path.Dir(part.Key)
+		return nil
+	})
 	if err != nil && !errors.Is(err, objectstore.ErrNotFound) {
 		return err
 	}
-	if err := r.deleteParts(ctx, timeline, id, manifest.Parts); err != nil {
+	if len(manifest.Pages) > 0 {
+		attempt = path.Dir(manifest.Pages[0].Key)
+	}
+	err = r.deleteWhere(ctx, r.key(timeline, dirData, id), func(key string) bool {
+		return isBackupData(key) && path.Dir(key) != r.key(timeline, attempt)
+	})
+	if err != nil {
 		return err
 	}
 	return r.store.Delete(ctx, r.key(timeline, dirPending, id+".json"))
@@ -101,18 +109,22 @@ func (r *Repository) checkID(timeline, id string) error {
 	return nil
 }
 
-func (r *Repository) deleteParts(ctx context.Context, timeline, id string, except []plan.Part) error {
-	named := map[string]bool{}
-	for _, part := range except {
-		named[r.key(timeline, part.Key)] = true
-	}
-	objects, err := r.store.List(ctx, r.key(timeline, dirData, id))
-	if err != nil {
-		return err
-	}
+func isBackupData(key string) bool {
+	return strings.Contains(path.Base(key), suffixCompressed) || strings.HasPrefix(path.Base(key), prefixPage)
+}
+
+// deleteWhere deletes the matching objects of a directory, in batches.
+func (r *Repository) deleteWhere(ctx context.Context, directory string, matches func(key string) bool) error {
+	const batchSize = 1000
 	var keys []string
-	for _, object := range objects {
-		if !named[object.Key] && strings.Contains(path.Base(object.Key), suffixCompressed) {
+	for object, err := range r.objects(ctx, directory, "") {
+		if err == nil && len(keys) == batchSize {
+			keys, err = nil, r.store.Delete(ctx, keys...)
+		}
+		if err != nil {
+			return err
+		}
+		if matches(object.Key) {
 			keys = append(keys, object.Key)
 		}
 	}
@@ -129,7 +141,7 @@ func (r *Repository) DeleteBackup(ctx context.Context, timeline, id string, now 
 	}
 	// Any error counts, because S3 servers report an exceeded quota in many ways.
 	if r.markPending(ctx, timeline, id, now) != nil {
-		if err := r.deleteParts(ctx, timeline, id, nil); err != nil {
+		if err := r.deleteWhere(ctx, r.key(timeline, dirData, id), isBackupData); err != nil {
 			return err
 		}
 	}
@@ -159,7 +171,14 @@ func (r *Repository) DeleteSegments(ctx context.Context, timeline string, segmen
 	return r.store.Delete(ctx, keys...)
 }
 
-// DeleteRun deletes the record of a run whose segments have been deleted.
+// DeleteRun deletes the record of a run that is no longer needed, after any segments that compaction has left.
 func (r *Repository) DeleteRun(ctx context.Context, timeline string, run plan.Run) error {
+	err := r.deleteWhere(ctx, r.key(timeline, dirBinlogs, run.ID()), func(key string) bool {
+		_, ok := parseSegment(key)
+		return ok
+	})
+	if err != nil {
+		return err
+	}
 	return r.store.Delete(ctx, r.key(timeline, dirRuns, run.ID()+".json"))
 }

@@ -65,6 +65,8 @@ type Task struct {
 	IdentityFile string `json:"identityFile,omitempty"`
 	// WorkDir is a writable directory. For a physical backup, a restore and a drill it must have room for the data.
 	WorkDir string `json:"workDir"`
+	// ArchiveInterval is the time between the archiver's uploads. Zero means one second.
+	ArchiveInterval time.Duration `json:"archiveInterval,omitempty"`
 
 	// Cluster is the cluster to read from, or for KindRestore the cluster to restore into.
 	Cluster  *Cluster  `json:"cluster,omitempty"`

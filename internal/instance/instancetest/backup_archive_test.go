@@ -140,16 +140,11 @@ func (f *archiveFixture) readArchive() (stored gtid.Set, runs int) {
 	for _, run := range all {
 		before := run.Start
 		for _, segment := range run.Segments {
-			var found []plan.Transaction
-			header, err := f.repo.ReadSegment(f.t.Context(), f.ha.uid, segment, func(file io.Reader) (err error) {
-				found, err = replay.Scan(file)
-				return err
+			var ids []string
+			header, err := f.repo.ReadSegment(f.t.Context(), f.ha.uid, segment, func(file io.Reader) error {
+				return replay.Scan(file, func(tx plan.Transaction) { ids = append(ids, tx.GTID) })
 			})
 			f.must(err)
-			var ids []string
-			for _, tx := range found {
-				ids = append(ids, tx.GTID)
-			}
 			content := set(strings.Join(ids, ","))
 			if !content.Equal(header.GTIDs) || !header.Before.Equal(before) || !stored.Intersect(content).IsEmpty() {
 				f.t.Errorf("segment %s has %s after %s, but its header is %v", segment.Key, content, before, header)

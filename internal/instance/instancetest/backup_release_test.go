@@ -16,7 +16,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
@@ -133,7 +136,40 @@ func TestReleasedBackupsRestore(t *testing.T) {
 		}
 		for _, want := range record.Restores {
 			t.Run(release+"/"+want.Name, func(t *testing.T) { newWorld(t, 1).restoreReleased(dir, record, want) })
+			if want.GTID != "" || !want.Time.IsZero() {
+				t.Run(release+"/"+want.Name+"-compacted", func(t *testing.T) {
+					w := newWorld(t, 1)
+					w.restoreReleased(w.compactedCopy(dir, record), record, want)
+				})
+			}
 		}
+	}
+}
+
+// compactedCopy returns a copy of a released store in which each run is one merged segment.
+func (w *world) compactedCopy(dir string, record storeRecord) string {
+	copied := w.t.TempDir()
+	w.must(os.CopyFS(copied, os.DirFS(dir)))
+	keys, err := repository.LoadKeys(filepath.Join(copied, keyFile))
+	w.must(err)
+	repo := repository.New(objectstore.NewDirectory(filepath.Join(copied, storeDir)), record.Namespace, record.Cluster, keys)
+	timelines, err := repo.Timelines(w.t.Context())
+	w.must(err)
+	for _, timeline := range timelines {
+		w.compact(repo, timeline)
+	}
+	w.must(os.WriteFile(filepath.Join(copied, sumsFile), []byte(listChecksums(w.t, copied)), 0o600))
+	return copied
+}
+
+// compact merges every segment of a timeline, as if its last hour had ended.
+func (w *world) compact(repo *repository.Repository, timeline plan.Timeline) {
+	compactor := repository.Compactor{Repo: repo, Timeline: timeline.ID, WorkDir: w.t.TempDir()}
+	w.must(compactor.Compact(w.t.Context(), time.Now().AddDate(100, 0, 0)))
+	runs, err := repo.Runs(w.t.Context(), timeline.ID)
+	w.must(err)
+	if !slices.ContainsFunc(runs, func(run plan.ArchivedRun) bool { return slices.ContainsFunc(run.Segments, plan.Segment.Merged) }) {
+		w.t.Fatalf("nothing was merged: %+v", runs)
 	}
 }
 

@@ -235,7 +235,7 @@ func (k tasks) expectRefusals() {
 	damage("is corrupt", "data/physical/*/00000000.*", func(b []byte) []byte { b[len(b)/2] ^= 1; return b })
 	damage("physical.json is corrupt", "backups/physical.json", func(b []byte) []byte { return b[:len(b)/2] })
 	damage("upgrade the operator", "backups/physical.json", func(b []byte) []byte {
-		return []byte(strings.Replace(string(b), `"format": 1`, `"format": 2`, 1))
+		return []byte(strings.Replace(string(b), `"format": 2`, `"format": 3`, 1))
 	})
 	damage("is missing", "backups/physical.json", func(b []byte) []byte {
 		return []byte(strings.Replace(string(b), `/00000000.`, `/99999999.`, 1))

@@ -59,16 +59,18 @@ func (s *store) History(timeline plan.Timeline) (plan.History, error) {
 }
 
 func (s *store) Header(timeline string, key plan.Segment) (plan.SegmentHeader, error) {
-	header, _, err := s.Transactions(timeline, key)
-	return header, err
+	return s.Transactions(timeline, key, func(plan.Transaction) {})
 }
 
-func (s *store) Transactions(_ string, key plan.Segment) (plan.SegmentHeader, []plan.Transaction, error) {
+func (s *store) Transactions(_ string, key plan.Segment, visit func(plan.Transaction)) (plan.SegmentHeader, error) {
 	found, ok := s.segments[key.Key]
 	if !ok {
-		return plan.SegmentHeader{}, nil, fmt.Errorf("%w: %s", plan.ErrDamaged, key.Key)
+		return plan.SegmentHeader{}, fmt.Errorf("%w: %s", plan.ErrDamaged, key.Key)
 	}
-	return found.header, found.transactions, nil
+	for _, transaction := range found.transactions {
+		visit(transaction)
+	}
+	return found.header, nil
 }
 
 // begin starts a timeline and its archive.
