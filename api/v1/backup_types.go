@@ -136,6 +136,12 @@ type BackupSpec struct {
 	// +optional
 	BinlogArchive BinlogArchiveMode `json:"binlogArchive,omitempty"`
 
+	// archiveInterval is the time between uploads of binlogs, from 1s to 30s. If all instances are lost, so are the
+	// writes of about this time. A longer interval makes fewer requests to the store. The default is 1s.
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1s') && duration(self) <= duration('30s')",message="archiveInterval must be between 1s and 30s, for example 10s"
+	// +optional
+	ArchiveInterval *metav1.Duration `json:"archiveInterval,omitempty"`
+
 	// verifySchedule is the schedule of restore drills in cron format, for example "0 4 * * 0". A drill restores the
 	// latest point from the storage path into a temporary volume and checks every table.
 	// +kubebuilder:validation:MaxLength=128

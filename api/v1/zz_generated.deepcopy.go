@@ -338,6 +338,11 @@ func (in *BackupSpec) DeepCopyInto(out *BackupSpec) {
 		x := (*in).DeepCopy()
 		*out = &x
 	}
+	if in.ArchiveInterval != nil {
+		in, out := &in.ArchiveInterval, &out.ArchiveInterval
+		*out = new(metav1.Duration)
+		**out = **in
+	}
 	in.Resources.DeepCopyInto(&out.Resources)
 	in.StorageAccess.DeepCopyInto(&out.StorageAccess)
 }

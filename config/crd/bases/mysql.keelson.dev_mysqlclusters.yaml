@@ -201,6 +201,16 @@ spec:
                 description: backup configures scheduled backups and the binlog archive
                   for point-in-time recovery.
                 properties:
+                  archiveInterval:
+                    description: |-
+                      archiveInterval is the time between uploads of binlogs, from 1s to 30s. If all instances are lost, so are the
+                      writes of about this time. A longer interval makes fewer requests to the store. The default is 1s.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: archiveInterval must be between 1s and 30s, for example
+                        10s
+                      rule: duration(self) >= duration('1s') && duration(self) <=
+                        duration('30s')
                   binlogArchive:
                     description: |-
                       binlogArchive controls continuous binlog archiving, which point-in-time recovery requires. The default is

@@ -111,7 +111,7 @@ func changedOutputs() map[string]map[string]string {
 		"volume size": {"storage.maxSize": "20Gi"},
 		"archiver": {
 			"backup.storagePath": "s3://other/shop", "backup.s3SecretRef.name": "other", "backup.encryptionSecretRef.name": "key",
-			"backup.serviceAccountName": "backups", "backup.resources.limits": "{memory: 1Gi}",
+			"backup.serviceAccountName": "backups", "backup.resources.limits": "{memory: 1Gi}", "backup.archiveInterval": "10s",
 		},
 		"backup Job": {"backup.resources.requests": "{memory: 1Gi}"},
 		"backup PVC": {"backup.volumeSize": "50Gi"},

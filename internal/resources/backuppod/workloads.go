@@ -122,6 +122,9 @@ func Archiver(in resources.Input) (*appsv1ac.DeploymentApplyConfiguration, error
 	if err != nil {
 		return nil, err
 	}
+	if settings, _ := spec.ForCluster(in.Cluster); settings.ArchiveInterval != nil {
+		p.Task.ArchiveInterval = settings.ArchiveInterval.Duration
+	}
 	typed, err := p.template()
 	if err != nil {
 		return nil, err

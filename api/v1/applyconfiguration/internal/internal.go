@@ -270,6 +270,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.BackupSpec
   map:
     fields:
+    - name: archiveInterval
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
     - name: binlogArchive
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.BinlogArchiveMode

@@ -8,6 +8,7 @@ import (
 	apiv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	corev1 "k8s.io/api/core/v1"
 	resource "k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // BackupSpecApplyConfiguration represents a declarative configuration of the BackupSpec type for use
@@ -34,6 +35,9 @@ type BackupSpecApplyConfiguration struct {
 	// binlogArchive controls continuous binlog archiving, which point-in-time recovery requires. The default is
 	// Enabled.
 	BinlogArchive *apiv1.BinlogArchiveMode `json:"binlogArchive,omitempty"`
+	// archiveInterval is the time between uploads of binlogs, from 1s to 30s. If all instances are lost, so are the
+	// writes of about this time. A longer interval makes fewer requests to the store. The default is 1s.
+	ArchiveInterval *metav1.Duration `json:"archiveInterval,omitempty"`
 	// verifySchedule is the schedule of restore drills in cron format, for example "0 4 * * 0". A drill restores the
 	// latest point from the storage path into a temporary volume and checks every table.
 	VerifySchedule *string `json:"verifySchedule,omitempty"`
@@ -101,6 +105,14 @@ func (b *BackupSpecApplyConfiguration) WithMethod(value apiv1.BackupMethod) *Bac
 // If called multiple times, the BinlogArchive field is set to the value of the last call.
 func (b *BackupSpecApplyConfiguration) WithBinlogArchive(value apiv1.BinlogArchiveMode) *BackupSpecApplyConfiguration {
 	b.BinlogArchive = &value
+	return b
+}
+
+// WithArchiveInterval sets the ArchiveInterval field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ArchiveInterval field is set to the value of the last call.
+func (b *BackupSpecApplyConfiguration) WithArchiveInterval(value metav1.Duration) *BackupSpecApplyConfiguration {
+	b.ArchiveInterval = &value
 	return b
 }
 
