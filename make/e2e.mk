@@ -120,6 +120,8 @@ bench-rejoin: ## Measure how long an old primary takes to rejoin, against a clon
 # run; the load for the replay runs three times as long.
 BACKUP_MIB ?= 205 2048
 BACKUP_SECONDS ?= 10
+# BACKUP_PAIRS is the number of pairs of latency runs, one with the archiver and one without.
+BACKUP_PAIRS ?= 20
 
 .PHONY: bench-backup
 bench-backup: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
@@ -129,7 +131,7 @@ bench-backup: $(TOOL_versitygw) ## Measure backup, restore and replay against my
 	$(GO_BUILD) -o bin/ ./cmd/manager
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
 	go test -tags bench -count=1 -timeout 0 -v -run '^TestBackupBenchmark$$' ./internal/instance/instancetest \
-		-backup.manager '$(CURDIR)/bin/manager' -backup.mib '$(BACKUP_MIB)' -backup.seconds '$(BACKUP_SECONDS)'
+		-backup.manager '$(CURDIR)/bin/manager' -backup.mib '$(BACKUP_MIB)' -backup.seconds '$(BACKUP_SECONDS)' -backup.pairs '$(BACKUP_PAIRS)'
 
 # INSIGHT_SECONDS is the scrape interval and the length of each sysbench run, and INSIGHT_ROUNDS the number of pairs of
 # runs. INSIGHT_TABLES is the size of the schema for the second measurement of the scrape time.

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,6 +32,7 @@ var (
 	benchManager = flag.String("backup.manager", "", "path of the manager binary")
 	benchSizes   = flag.String("backup.mib", "", "sizes of the sysbench data in MiB, separated by spaces")
 	benchSeconds = flag.Int("backup.seconds", 0, "duration of each sysbench run")
+	benchPairs   = flag.Int("backup.pairs", 2, "pairs of sysbench runs with and without the archiver")
 )
 
 const (
@@ -40,7 +42,6 @@ const (
 	benchTables                = 4
 	// benchRowBytes is slightly below the size of a sysbench row with its index, so the data is not smaller than asked.
 	benchRowBytes = 225
-	latencyRounds = 3
 )
 
 // backupFigures are the results for one size. Times are in seconds, latencies in milliseconds and sizes in MiB.
@@ -51,6 +52,8 @@ type backupFigures struct {
 	transactions              float64
 	replay, serialReplay      float64
 	p99With, p99Without       float64
+	// latencyLow and latencyHigh bound the ratio of the two latencies with 95% confidence.
+	latencyLow, latencyHigh float64
 
 	backupPeak, restorePeak, archiverPeak float64
 }
@@ -103,6 +106,8 @@ func backupTable(results []backupFigures) string {
 	row("p99 commit latency without the archiver", "", "%.2f ms", func(r f) float64 { return r.p99Without })
 	row("p99 commit latency with the archiver", "", "%.2f ms", func(r f) float64 { return r.p99With })
 	row("Latency change", "at most +10%", "%+.0f%%", func(r f) float64 { return 100 * (r.p99With/r.p99Without - 1) })
+	row("95% confidence interval, from", "", "%+.0f%%", func(r f) float64 { return 100 * (r.latencyLow - 1) })
+	row("95% confidence interval, to", "", "%+.0f%%", func(r f) float64 { return 100 * (r.latencyHigh - 1) })
 	row("Peak memory of the backup", "under 256 MiB", "%.0f MiB", func(r f) float64 { return r.backupPeak })
 	row("Peak memory of the restore", "under 256 MiB", "%.0f MiB", func(r f) float64 { return r.restorePeak })
 	row("Peak memory of the archiver", "under 256 MiB", "%.0f MiB", func(r f) float64 { return r.archiverPeak })
@@ -234,8 +239,8 @@ func (b *backupBench) withArchiver(work func()) {
 	b.archiverPeak = max(b.archiverPeak, archiver.peakMiB())
 }
 
-// measureLatency alternates between the two cases, so that a drift of the machine affects both. Each transaction is one
-// UPDATE of a cached row, so its latency is that of the commit.
+// measureLatency runs the two cases in pairs of alternating order, so that a drift of the machine affects both. Each
+// transaction is one UPDATE of a cached row, so its latency is that of the commit. The means are geometric.
 func (b *backupBench) measureLatency() {
 	p99 := func() float64 {
 		defer b.awaitReplica()
@@ -246,14 +251,38 @@ func (b *backupBench) measureLatency() {
 		}
 		return b.number(match[1])
 	}
-	var with, without []float64
-	for range latencyRounds {
-		b.withArchiver(func() { with = append(with, p99()) })
-		without = append(without, p99())
+	p99() // fills the buffer pool
+	var with, without, ratios []float64
+	for i := range max(2, *benchPairs) {
+		pair := []func(){
+			func() { b.withArchiver(func() { with = append(with, math.Log(p99())) }) },
+			func() { without = append(without, math.Log(p99())) },
+		}
+		pair[i%2]()
+		pair[1-i%2]()
+		ratios = append(ratios, with[i]-without[i])
 	}
-	slices.Sort(with)
-	slices.Sort(without)
-	b.p99With, b.p99Without = with[latencyRounds/2], without[latencyRounds/2]
+	b.p99With, b.p99Without = math.Exp(mean(with)), math.Exp(mean(without))
+	b.latencyLow, b.latencyHigh = math.Exp(mean(ratios)-margin(ratios)), math.Exp(mean(ratios)+margin(ratios))
+}
+
+func mean(values []float64) (sum float64) {
+	for _, value := range values {
+		sum += value
+	}
+	return sum / float64(len(values))
+}
+
+// margin returns half the width of the 95% confidence interval of the mean. The quantile of Student's distribution is
+// within 1% from six values.
+func margin(values []float64) float64 {
+	var squares float64
+	for _, value := range values {
+		squares += math.Pow(value-mean(values), 2)
+	}
+	freedom := float64(len(values) - 1)
+	quantile := 1.96 + 2.37/freedom + 2.82/(freedom*freedom)
+	return quantile * math.Sqrt(squares/freedom/float64(len(values)))
 }
 
 // pipeline returns the seconds that a shell script takes. Its arguments are $1 and so on, and the array login holds the
