@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"testing"
@@ -18,6 +19,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
@@ -34,6 +37,7 @@ func TestUpgradeOfTheOperatorDuringAnOperation(t *testing.T) {
 	d, err := operator(t.Context())
 	must(t, err)
 	images.current = d.Spec.Template.Spec.Containers[0].Image
+	t.Run("binlog archiving", images.duringArchiving)
 	t.Run("a rolling update", images.duringARollingUpdate)
 	for _, step := range []mysqlv1.RestoreStep{mysqlv1.RestorePreparing, mysqlv1.RestoreStopping, mysqlv1.RestoreLoading} {
 		t.Run("a restore in the step "+string(step), func(t *testing.T) { images.duringARestore(t, step) })
@@ -77,6 +81,66 @@ func (images operatorImages) duringARestore(t *testing.T, step mysqlv1.RestoreSt
 	a.expect(t, "SELECT GROUP_CONCAT(id) FROM t", "1")
 	equalSets(t, ready(t, c, backupTimeout))
 	becomes(t, c, backupTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
+}
+
+// The previous release takes the only backup. Every point from it onwards stays restorable under this release.
+func (images operatorImages) duringArchiving(t *testing.T) {
+	images.installPrevious(t)
+	c := manifest(t, namespace(t), "one_instance")
+	c.Spec.Backup = &mysqlv1.BackupSpec{VolumeSize: resourceQuantity(t, "2Gi")}
+	backedUp(t, c)
+	rangeUntil := func(end time.Time) (from time.Time) {
+		eventually(t, backupTimeout, func() error {
+			status := read(t, c).Status.Backup
+			if status == nil || status.RecoverableFrom == nil || status.RecoverableTo == nil || status.RecoverableTo.Time.Before(end) {
+				return fmt.Errorf("the recoverable range does not reach %s: %+v", end, status)
+			}
+			from = status.RecoverableFrom.Time
+			return nil
+		})
+		return from
+	}
+	from, a := rangeUntil(time.Time{}), application(t, c)
+	digests := map[string]string{}
+	mark := func(load *framework.Load) {
+		must(t, load.Flows(t.Context()))
+		digest, moment := ledgerAtAMoment(t, a)
+		digests[moment] = digest
+	}
+	verifyLoad(t, a.load(t, "-pause", thinkTime), func(load *framework.Load) {
+		mark(load)
+		must(t, runOperator(t.Context(), images.current, 1))
+		eventually(t, backupTimeout, func() error { return archiverRuns(t.Context(), c, images.current) })
+		mark(load)
+		if got := rangeUntil(time.Now()); !got.Equal(from) {
+			t.Errorf("the recoverable range begins at %s after the upgrade, and at %s before", got, from)
+		}
+	})
+	backups := &mysqlv1.MySQLBackupList{}
+	must(t, env.List(t.Context(), backups, client.InNamespace(c.Namespace)))
+	if len(backups.Items) != 1 {
+		t.Errorf("there are %d backups; want only that of the previous release", len(backups.Items))
+	}
+	for i, moment := range slices.Sorted(maps.Keys(digests)) {
+		recovered(t, c.Namespace, fmt.Sprint("point-", i), mysqlv1.RecoverySpec{
+			StoragePath: spec.DefaultPath(c.Name), SourceCluster: c.Name, Target: &mysqlv1.RecoveryTarget{Time: moment},
+		}).expect(t, digestLedger, digests[moment])
+	}
+}
+
+// archiverRuns returns an error unless the only archiver of a cluster is ready and has the manager of an image.
+func archiverRuns(ctx context.Context, c *mysqlv1.MySQLCluster, image string) error {
+	list := &corev1.PodList{}
+	if err := env.List(ctx, list, client.InNamespace(c.Namespace), client.MatchingLabels(backuppod.ArchiverSelector(c.Name))); err != nil {
+		return err
+	}
+	if len(list.Items) != 1 || !isReady(&list.Items[0]) || !slices.ContainsFunc(
+		slices.Concat(list.Items[0].Spec.InitContainers, list.Items[0].Spec.Containers),
+		func(c corev1.Container) bool { return c.Image == image },
+	) {
+		return errors.New("the archiver is being replaced")
+	}
+	return nil
 }
 
 // installPrevious runs the previous release. The operator under test runs again when the test ends.
