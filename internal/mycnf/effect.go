@@ -60,9 +60,10 @@ const (
 		innodb_ft_user_stopword_table= lc_time_names=en_US ngram_token_size=2 partial_revokes=0`
 )
 
-// DumpSession is the statement that keeps a server's settings from hiding rows or columns from mysqldump. The version
-// comments let an older external server run it.
-const DumpSession = `SET SESSION sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_quote_show_create = 1` +
+// DumpSession is the statement that keeps a server's settings from hiding rows or columns from mysqldump, or
+// from ending its session. The version comments let an older external server run it.
+const DumpSession = `SET SESSION sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_quote_show_create = 1,` +
+	` wait_timeout = 86400, net_write_timeout = 86400, lock_wait_timeout = 86400, sort_buffer_size = 2097152` +
 	` /*!50708 , max_execution_time = 0 */ /*!80011 , show_create_table_verbosity = 0 */` +
 	` /*!80030 , show_gipk_in_create_table_and_information_schema = 1 */`
 

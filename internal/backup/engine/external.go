@@ -4,10 +4,10 @@ package engine
 
 import (
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,7 +42,7 @@ func (r Runner) dumpExternal(ctx context.Context, upload *repository.Upload) (pl
 	}
 	r.begin(task.StageUploading, 0)
 	_, err = r.dump(ctx, upload, &manifest, as,
-		dumpContent{options: append([]string{"--set-gtid-purged=OFF", "--no-tablespaces", "--databases", "--"}, databases...)})
+		dumpContent{options: []string{"--set-gtid-purged=OFF", "--no-tablespaces"}, databases: databases})
 	return manifest, err
 }
 
@@ -50,24 +50,15 @@ func (r Runner) dumpExternal(ctx context.Context, upload *repository.Upload) (pl
 func (r Runner) inspectExternal(ctx context.Context, as login, manifest *plan.Manifest) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	cmd, output := as.command(ctx, r.Programs, "mysql", "--batch", "--skip-column-names", "--connect-timeout=20",
-		"--execute=SELECT HEX(VERSION()); SELECT HEX(SCHEMA_NAME) FROM information_schema.SCHEMATA WHERE SCHEMA_NAME "+userSchemas)
-	text, err := cmd.Output()
+	rows, err := r.queryHex(ctx, as,
+		"SELECT HEX(VERSION()); SELECT HEX(SCHEMA_NAME) FROM information_schema.SCHEMATA WHERE SCHEMA_NAME "+userSchemas)
 	if err != nil {
-		err = output.Explain("connect to "+r.Task.External.Host, err)
-		if strings.Contains(output.String(), "ERROR 1045") && strings.HasSuffix(as.password, "\n") {
+		if strings.Contains(err.Error(), "ERROR 1045") && strings.HasSuffix(as.password, "\n") {
 			err = fmt.Errorf("%w; the password in the Secret ends with a newline, which is probably not intended", err)
 		}
-		return nil, err
+		return nil, fmt.Errorf("connect to %s: %w", r.Task.External.Host, err)
 	}
-	var values []string
-	for field := range strings.FieldsSeq(string(text)) {
-		value, err := hex.DecodeString(field)
-		if err != nil {
-			return nil, fmt.Errorf("list databases: %w", err)
-		}
-		values = append(values, string(value))
-	}
+	values := slices.Concat(rows...)
 	if len(values) == 0 {
 		return nil, errors.New("list databases: the server returned nothing")
 	}

@@ -18,10 +18,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/backup/source"
+	"github.com/keelson-dev/mysql-operator/internal/backup/sqldump"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -51,8 +51,7 @@ func (b clusterBackup) logical(ctx context.Context, manifest *plan.Manifest) err
 	}
 	var head []byte
 	err = b.withDonor(ctx, func(ctx context.Context, d donor) error {
-		size, err := d.describe(ctx, manifest)
-		if err != nil {
+		if _, err := d.describe(ctx, manifest); err != nil {
 			return err
 		}
 		unlock, err := d.blockDDL(ctx)
@@ -64,12 +63,12 @@ func (b clusterBackup) logical(ctx context.Context, manifest *plan.Manifest) err
 		if err != nil {
 			return err
 		}
-		b.begin(task.StageUploading, size)
+		b.begin(task.StageUploading, 0) // the size of the tables says little about that of their dump
 		head, err = b.dump(ctx, b.upload, manifest, login{
 			password: credentials.BackupPassword,
 			options: append(tcpOptions(d.Host, d.MySQLPort, naming.AccountBackup), "--ssl-mode=VERIFY_CA",
 				"--ssl-ca="+b.donorCAFile(), "--ssl-cert="+credentials.CertFile, "--ssl-key="+credentials.KeyFile),
-		}, dumpContent{options: []string{"--set-gtid-purged=COMMENTED", "--all-databases"}, preamble: preamble})
+		}, dumpContent{options: []string{"--set-gtid-purged=COMMENTED"}, preamble: preamble})
 		return err
 	})
 	if err != nil {
@@ -101,32 +100,55 @@ func (d donor) blockDDL(ctx context.Context) (unlock func(), err error) {
 	}, nil
 }
 
-// dumpContent is the options that tell mysqldump what to dump, and the statements that precede its output.
+// dumpContent is what to dump, and the statements that precede the output of mysqldump.
 type dumpContent struct {
-	options  []string
-	preamble string
+	options []string
+	// databases is empty for all, including the accounts.
+	databases []string
+	preamble  string
 }
 
-// dump uploads a preamble and the output of mysqldump while it runs, and returns the beginning of that output.
+func (c dumpContent) arguments(omitted []sqldump.View) []string {
+	arguments := slices.Concat(c.options,
+		[]string{"--single-transaction", "--routines", "--triggers", "--events", "--hex-blob", "--column-statistics=0"})
+	for _, view := range omitted {
+		arguments = append(arguments, "--ignore-table="+view.Database+"."+view.Name)
+	}
+	if len(c.databases) == 0 {
+		return append(arguments, "--all-databases")
+	}
+	return slices.Concat(arguments, []string{"--databases", "--"}, c.databases)
+}
+
+// dump uploads a preamble, the output of mysqldump while it runs and the invalid views. It returns the beginning of that
+// output.
 func (r Runner) dump(ctx context.Context, upload *repository.Upload, manifest *plan.Manifest, as login, what dumpContent) ([]byte, error) {
-	options := []string{
-		"--single-transaction", "--routines", "--triggers", "--events", "--hex-blob", "--column-statistics=0",
-		"--loose-init-command=" + mycnf.DumpSession, // the mysqldump of MySQL 8.0 lacks the option
+	session, err := r.sessionOptions(ctx, as)
+	if err != nil {
+		return nil, err
+	}
+	views, err := r.invalidViews(ctx, as, what.databases)
+	if err != nil {
+		return nil, err
+	}
+	if len(views) > 0 {
+		manifest.Warnings = append(manifest.Warnings, invalidViewsWarning(views))
 	}
 	ends := &dumpEnds{}
-	err := r.uploadStream(ctx, upload, manifest, func(ctx context.Context, to io.Writer) error {
+	err = r.uploadStream(ctx, upload, manifest, func(ctx context.Context, to io.Writer) error {
 		if _, err := io.WriteString(to, what.preamble); err != nil {
 			return err
 		}
-		cmd, output := as.command(ctx, r.Programs, "mysqldump", slices.Concat(options, what.options)...)
+		cmd, output := as.command(ctx, r.Programs, "mysqldump", slices.Concat(session, what.arguments(views))...)
 		cmd.Stdout, cmd.WaitDelay = io.MultiWriter(ends, to), 0 // a slow store may delay the end of the output
 		if err := cmd.Run(); err != nil {
-			return output.Explain("mysqldump failed", err)
+			return explainSetting(output.Explain("mysqldump failed", err), output.String())
 		}
 		if !ends.complete() {
 			return output.Explain("mysqldump failed", errors.New("the dump is truncated"))
 		}
-		return nil
+		_, err := io.WriteString(to, sqldump.CreateViews(views))
+		return err
 	})
 	manifest.Time = ends.snapshotBy
 	return ends.head, err

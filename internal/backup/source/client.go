@@ -120,6 +120,6 @@ func sessionVariables() map[string]string {
 	return map[string]string{
 		"autocommit": "1", "completion_type": "NO_CHAIN", "max_execution_time": "0", "sql_mode": "''",
 		"sql_select_limit": "18446744073709551615", "sql_big_selects": "1", "transaction_read_only": "0",
-		"wait_timeout": "28800",
+		"wait_timeout": "28800", "lock_wait_timeout": "28800", "net_write_timeout": "60", "sort_buffer_size": "2097152",
 	}
 }
