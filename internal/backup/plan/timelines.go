@@ -83,6 +83,47 @@ func (p planner) candidates() (Timelines, error) {
 
 // history selects the timeline that holds the target.
 func (p planner) history() (History, error) {
+	h, err := p.amongCandidates()
+	if err != nil || p.request.Timeline != "" {
+		return h, err
+	}
+	other, found, err := p.holderOtherThan(h)
+	if found {
+		err = refuse("the target is not in timeline %s but in timeline %s, of an earlier or another cluster of this name; "+
+			"to restore it, create a MySQLCluster with this storagePath and target, and timeline: %s, in spec.bootstrap.recovery",
+			Timelines{h.Timeline}, Timelines{other}, other.ID)
+	}
+	return h, err
+}
+
+// holderOtherThan finds the timeline that has a target which the selected one lacks. A cluster that was deleted and
+// created again under its name is unrelated to its predecessor, so that one is never selected for it.
+func (p planner) holderOtherThan(h History) (_ Timeline, found bool, _ error) {
+	at, named := p.request.Time, p.request.SnapshotID != "" || p.request.transaction() != ""
+	if named && p.holdsTarget(h) || !named && (at.IsZero() || !at.Before(h.Timeline.Created)) {
+		return Timeline{}, false, nil
+	}
+	for _, timeline := range slices.Backward(p.timelines) {
+		if timeline.ID == h.Timeline.ID {
+			continue
+		}
+		holds, err := p.timelineHoldsTarget(timeline)
+		if holds || err != nil {
+			return timeline, holds, err
+		}
+	}
+	return Timeline{}, false, nil
+}
+
+func (p planner) timelineHoldsTarget(timeline Timeline) (bool, error) {
+	if p.request.SnapshotID == "" && p.request.transaction() == "" {
+		return !timeline.Created.After(p.request.Time), nil
+	}
+	h, err := p.store.History(timeline)
+	return err == nil && p.holdsTarget(h), err
+}
+
+func (p planner) amongCandidates() (History, error) {
 	candidates, err := p.candidates()
 	switch {
 	case err != nil:
