@@ -45,6 +45,8 @@ type operationState struct {
 	phase mysqlv1.OperationPhase
 	// message is the progress, or the cause of a failure.
 	message string
+	// stage is set if message is the byte count of a stage, which changes all the time.
+	stage string
 	// result is printed if the phase is Completed.
 	result string
 }
@@ -58,14 +60,14 @@ func (s session) follow(ctx context.Context, o waitOptions, op operation) error 
 	}
 	s.progress("Created " + name + ".")
 	var state operationState
+	var printed progressLine
 	err := s.until(ctx, o.timeout, func(ctx context.Context) (bool, error) {
 		// Decoding into a used object would keep the fields that the operator has removed.
 		reflect.ValueOf(op.object).Elem().SetZero()
 		if err := s.api.Get(ctx, key, op.object); err != nil {
 			return false, err
 		}
-		previous := state.message
-		if state = op.state(); !state.phase.Finished() && state.message != previous {
+		if state = op.state(); !state.phase.Finished() && printed.replace(state, s.Clock.Now()) {
 			s.progress(state.message)
 		}
 		return state.phase.Finished(), nil
@@ -83,14 +85,34 @@ func (s session) follow(ctx context.Context, o waitOptions, op operation) error 
 	return nil
 }
 
+// progressLine is the last line of progress that was printed.
+type progressLine struct {
+	operationState
+
+	stageBegan, printed time.Time
+}
+
+// replace reports whether a state is worth a line. Within a stage, lines become rarer as it lasts.
+func (l *progressLine) replace(next operationState, now time.Time) bool {
+	const shortest, longest = 5 * time.Second, 5 * time.Minute
+	sameStage := next.stage != "" && next.stage == l.stage
+	if next.message == l.message || sameStage && now.Sub(l.printed) < min(max(shortest, now.Sub(l.stageBegan)/10), longest) {
+		return false
+	}
+	if l.operationState, l.printed = next, now; !sameStage {
+		l.stageBegan = now
+	}
+	return true
+}
+
 // phaseState interprets the status of a MySQLBackup or a MySQLRestore.
 func phaseState(phase mysqlv1.OperationPhase, p *mysqlv1.Progress, conditions []metav1.Condition) operationState {
 	var message string
 	if c := meta.FindStatusCondition(conditions, string(mysqlv1.ConditionComplete)); c != nil {
 		message = c.Message
 	}
-	if phase == mysqlv1.OperationRunning {
-		message = cmp.Or(renderProgress(p), message)
+	if line := renderProgress(p); phase == mysqlv1.OperationRunning && line != "" {
+		return operationState{phase: phase, message: line, stage: p.Stage}
 	}
 	return operationState{phase: phase, message: cmp.Or(message, string(phase), waitingForOperator)}
 }

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -79,7 +80,7 @@ func recoveryState(c *mysqlv1.MySQLCluster) operationState {
 	case restore != nil && restore.Step == mysqlv1.RestoreFailed:
 		return operationState{phase: mysqlv1.OperationFailed, message: restore.Message}
 	case restore != nil && restore.Step != mysqlv1.RestoreDone:
-		return operationState{message: restoreProgress(restore)}
+		return operationState{message: restoreProgress(restore), stage: ptr.Deref(restore.Progress, mysqlv1.Progress{}).Stage}
 	case available.Status != metav1.ConditionTrue:
 		return operationState{message: cmp.Or(available.Message, waitingForOperator)}
 	case restore == nil:

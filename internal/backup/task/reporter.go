@@ -38,6 +38,9 @@ func (r *Reporter) Status() Status {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.status
+	if s.Bytes > s.Total {
+		s.Total = 0 // it was an estimate, and the true size is unknown
+	}
 	s.SecondsLeft = estimate(s.Progress, time.Since(r.began))
 	return s
 }

@@ -67,7 +67,7 @@ func TestAheadOrdersTheQueue(t *testing.T) {
 }
 
 func TestFormatSizeRoundsUp(t *testing.T) {
-	for bytes, want := range map[int64]string{0: "0", 900: "900", 1<<20 + 1: "1025Ki", 311<<20 + 1: "312Mi", 50 << 30: "50Gi"} {
+	for bytes, want := range map[int64]string{0: "0", 900: "1Ki", 9000: "9Ki", 1<<20 + 1: "1025Ki", 311<<20 + 1: "312Mi", 50 << 30: "50Gi"} {
 		if got := formatSize(bytes); got != want {
 			t.Errorf("formatSize(%d) = %s, want %s", bytes, got, want)
 		}

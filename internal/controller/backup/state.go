@@ -138,10 +138,10 @@ func (s *state) finish(phase mysqlv1.OperationPhase) {
 	status.Phase, status.CompletionTime, status.Progress, status.RetryTime = phase, spec.Time(s.now), nil, nil
 }
 
-// formatSize returns a quantity that is rounded up to a unit in which it has at least two digits.
+// formatSize returns a quantity that is rounded up to Ki, or to a larger unit in which it has at least two digits.
 func formatSize(bytes int64) string {
 	const step, twoDigits = 1024, 10
-	unit := int64(1)
+	unit := int64(step)
 	for bytes/unit >= twoDigits*step {
 		unit *= step
 	}

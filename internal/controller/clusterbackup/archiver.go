@@ -89,6 +89,7 @@ func (r *Reconciler) observeArchiver(ctx context.Context, s *state) error {
 	if s.archiver, err = taskpod.ObservePod(ctx, r.Uncached, r.Fetcher, pod); err != nil {
 		return err
 	}
+	s.archiver = s.archiver.WithoutStartupNoise(s.now)
 	if archive := s.archiver.Status.Archive; s.archiver.PodIP != "" && (archive == nil || archive.Timeline != s.timeline()) {
 		s.archiver = taskpod.Observation{Waiting: cmp.Or(s.archiver.Unreachable, "it has not reported on the current timeline")}
 	}

@@ -235,7 +235,7 @@ func describeJob(job taskpod.Observation) string {
 	switch {
 	case job.Waiting != "":
 		return "waiting for the restore Job: " + job.Waiting
-	case job.Unreachable != "":
+	case job.Unreachable != "" && !job.Starting:
 		return "the operator cannot reach the restore Job: " + job.Unreachable
 	}
 	return "restoring into a temporary volume"

@@ -108,7 +108,7 @@ func (r Runner) Poll(ctx context.Context, key client.ObjectKey, now time.Time) (
 	if o = o.WithStartTimeout(job, now); o.Finished {
 		err = DeleteJob(ctx, r.Client, job)
 	}
-	return o, err
+	return o.WithoutStartupNoise(now), err
 }
 
 // Jobs returns the Jobs with the given labels from the cache.

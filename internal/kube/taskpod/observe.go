@@ -37,6 +37,10 @@ type Observation struct {
 	Waiting string
 	// Unreachable is why a running pod did not return its status.
 	Unreachable string
+	// Starting is true if it is still normal for the pod to be Unreachable.
+	Starting bool
+
+	normalUntil time.Time
 }
 
 // Failed returns the observation of a task that has failed.
@@ -75,18 +79,18 @@ func Observe(ctx context.Context, reader client.Reader, fetch Fetcher, job *batc
 func ObservePod(ctx context.Context, reader client.Reader, fetch Fetcher, pod *corev1.Pod) (Observation, error) {
 	if isRunning(pod) {
 		status, err := fetch.Fetch(ctx, pod.Status.PodIP)
-		o := Observation{PodIP: pod.Status.PodIP, Status: status}
+		o := Observation{PodIP: pod.Status.PodIP, Status: status, normalUntil: normalUntil(pod)}
 		if err != nil {
 			o.Unreachable = err.Error()
 		}
 		return o, nil
 	}
 	if cause := startupFailure(pod); cause != "" {
-		return Observation{Waiting: cause}, nil
+		return Observation{Waiting: cause, normalUntil: normalUntil(pod)}, nil
 	}
 	// A volume that cannot be mounted is reported only in events.
 	warning, err := latestWarning(ctx, reader, pod.Namespace, pod.UID)
-	return Observation{Waiting: cmp.Or(warning, "the pod is starting")}, err
+	return Observation{Waiting: cmp.Or(warning, podStarting), normalUntil: normalUntil(pod)}, err
 }
 
 // NewestPod returns the most recently created pod with the given labels, or nil.
@@ -109,6 +113,8 @@ func latestWarning(ctx context.Context, reader client.Reader, namespace string, 
 	if err := reader.List(ctx, &events, client.InNamespace(namespace), fields); err != nil {
 		return "", fmt.Errorf("list events: %w", err)
 	}
+	// The pod's condition has this warning for as long as it is true.
+	events.Items = slices.DeleteFunc(events.Items, func(e corev1.Event) bool { return e.Reason == "FailedScheduling" })
 	if len(events.Items) == 0 {
 		return "", nil
 	}

@@ -102,3 +102,24 @@ func TestHTTPFetcherReadsProgress(t *testing.T) {
 		t.Error("a pod without an address returned a status")
 	}
 }
+
+func TestStartupNoiseIsShownOnlyIfItLasts(t *testing.T) {
+	unschedulable := &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{
+		{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "no PVC"},
+	}}}
+	noImage := podIn(corev1.PodPending, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Message: "no image"}})
+	silent := podIn(corev1.PodRunning, corev1.ContainerState{Running: &corev1.ContainerStateRunning{}})
+	for _, test := range []struct {
+		pod  *corev1.Pod
+		age  time.Duration
+		want string
+	}{
+		{unschedulable, 5 * time.Second, podStarting}, {unschedulable, schedulingGrace, "no PVC"}, {noImage, time.Second, "no image"},
+		{silent, time.Second, podStarting}, {silent, listenGrace, "no IP address"},
+	} {
+		o, err := ObservePod(t.Context(), nil, HTTPFetcher{}, test.pod)
+		if o = o.WithoutStartupNoise(time.Time{}.Add(test.age)); err != nil || !strings.Contains(o.Waiting+o.Unreachable, test.want) {
+			t.Errorf("after %s: got %+v, %v; want %q", test.age, o, err, test.want)
+		}
+	}
+}
