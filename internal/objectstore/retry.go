@@ -55,6 +55,7 @@ func (l limits) retry(ctx context.Context, attempt func() error) error {
 	if err == nil {
 		return nil
 	}
+	defer reportRetry(ctx, err)()
 	budget, cancel := context.WithTimeout(ctx, l.retryFor)
 	defer cancel()
 	delays := backoff.Policy{First: l.firstDelay, Max: l.maxDelay}
@@ -68,7 +69,7 @@ func (l limits) retry(ctx context.Context, attempt func() error) error {
 		case ctx.Err() != nil:
 			return fmt.Errorf("%w; last error: %w", ctx.Err(), err)
 		case budget.Err() != nil:
-			return fmt.Errorf("still failing after %s of retries; check the S3 endpoint and the network: %w", l.retryFor, err)
+			return fmt.Errorf("still failing after %s of retries; check the S3 endpoint and the network: %w", l.retryFor, transientError{err})
 		}
 		err = attempt()
 	}

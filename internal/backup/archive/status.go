@@ -31,6 +31,8 @@ type status struct {
 	archiveError, historyError string
 	// full is true if archiveError means that the store has no room.
 	full bool
+	// storeCause is not empty if archiveError is an error of the store.
+	storeCause string
 
 	// inventory is nil until the history has been read. listed is when the last listing began that confirmed it.
 	inventory *plan.Inventory
@@ -71,7 +73,9 @@ func (s *status) update(change func()) {
 	}
 	archive := s.archive
 	archive.LagSeconds, archive.Error = time.Since(s.complete).Seconds(), cmp.Or(s.archiveError, s.historyError)
-	archive.Full = s.full && s.archiveError != ""
+	if s.archiveError != "" {
+		archive.Full, archive.StoreCause = s.full, s.storeCause
+	}
 	if s.inventory != nil {
 		archive.InventoryAgeSeconds = time.Since(s.listed).Seconds()
 	}
@@ -126,7 +130,7 @@ func (s *status) failed(err error) {
 		if err.Error() != s.archiveError {
 			s.log.Error(err, "Binlog archiving failed and will be retried")
 		}
-		s.archiveError, s.full = err.Error(), errors.Is(err, objectstore.ErrFull)
+		s.archiveError, s.full, s.storeCause = err.Error(), errors.Is(err, objectstore.ErrFull), objectstore.Cause(err)
 	})
 }
 

@@ -31,7 +31,7 @@ type Runner struct {
 // Run runs the task and records its outcome in the report.
 func (r Runner) Run(ctx context.Context) error {
 	r.begin(task.StageStarting, 0)
-	err := r.dispatch(ctx)
+	err := r.supervise(ctx)
 	if err != nil {
 		_, refused := errors.AsType[plan.RefusalError](err)
 		permanent := refused || task.IsPermanent(err) || errors.Is(err, objectstore.ErrConfiguration)

@@ -24,7 +24,7 @@ import (
 
 const (
 	cloneProgressInterval = 500 * time.Millisecond
-	// cloneStallTimeout is how long a clone may make no progress. The donor's applier is stopped meanwhile.
+	// cloneStallTimeout is the least time for which a clone may make no progress.
 	cloneStallTimeout = 10 * time.Minute
 )
 
@@ -93,19 +93,20 @@ func (b clusterBackup) receive(ctx context.Context, recipient *tempserver.Server
 	go func() { done <- db.Clone(ctx, from, directory) }()
 	tick := time.NewTicker(cloneProgressInterval)
 	defer tick.Stop()
-	var last mysql.CloneProgress
-	for advanced := time.Now(); time.Since(advanced) < cloneStallTimeout; {
+	stall := mysql.CloneStall{MinTimeout: cloneStallTimeout}
+	for {
 		select {
 		case err := <-done:
 			return err
 		case <-tick.C:
 		}
-		if progress, err := db.CloneProgress(ctx); err == nil && progress != last {
-			last, advanced = progress, time.Now()
+		if progress, err := db.CloneProgress(ctx); err == nil {
 			b.Report.Update(func(s *task.Status) { s.Bytes, s.Total = progress.Bytes, progress.Estimate })
+			if err := stall.Check(progress, time.Now()); err != nil {
+				return err
+			}
 		}
 	}
-	return fmt.Errorf("the clone made no progress for %s", cloneStallTimeout)
 }
 
 // checkCopy recovers the clone, removes the donor's replication settings, and shuts it down cleanly.

@@ -47,6 +47,6 @@ func NewBackup(namespace, name, cluster, trigger string) *mysqlv1.MySQLBackup {
 func IsClusterCondition(c metav1.Condition) bool {
 	return slices.Contains([]mysqlv1.ConditionType{
 		mysqlv1.ConditionBackedUp, mysqlv1.ConditionBinlogsArchived, mysqlv1.ConditionBackupVerified,
-		mysqlv1.ConditionStoragePathExclusive,
+		mysqlv1.ConditionStoragePathExclusive, mysqlv1.ConditionBackupSpaceAvailable,
 	}, mysqlv1.ConditionType(c.Type))
 }

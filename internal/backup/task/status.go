@@ -39,6 +39,10 @@ type Status struct {
 	Range *plan.Range `json:"range,omitempty"`
 	// Inventory is reported by the archiver and by KindInspect.
 	Inventory *plan.Inventory `json:"inventory,omitempty"`
+	// Volume is reported by the archiver and by KindInspect if the store is on a volume.
+	Volume *Volume `json:"volume,omitempty"`
+	// Retrying is set while a request to a store is being retried.
+	Retrying *StoreFailure `json:"retrying,omitempty"`
 }
 
 // Progress is the state of the current stage.
@@ -89,6 +93,8 @@ type ArchiveStatus struct {
 	Error string `json:"error,omitempty"`
 	// Full is true if Error means that the store has no room.
 	Full bool `json:"full,omitempty"`
+	// StoreCause is StoreFailure.Cause if Error is an error of the store.
+	StoreCause string `json:"storeCause,omitempty"`
 	// InventoryAgeSeconds is the time since the list of backups in Status.Inventory and Status.Range was last confirmed.
 	// It is not a time of day, because the operator has another clock.
 	InventoryAgeSeconds float64 `json:"inventoryAgeSeconds,omitempty"`
@@ -109,7 +115,7 @@ func (s Status) TerminationMessage() []byte {
 
 func (s Status) shortened(limit int) Status {
 	const bytesPerItem = 40
-	s.Error, s.Archive = truncate(s.Error, limit), nil
+	s.Error, s.Archive, s.Retrying = truncate(s.Error, limit), nil, nil
 	if s.Backup != nil {
 		b := *s.Backup
 		b.GTIDSet = truncate(b.GTIDSet, limit)

@@ -23,12 +23,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-const (
-	// startTimeout and stopTimeout include crash recovery and flushing on a large data directory.
-	startTimeout = 2 * time.Hour
-	stopTimeout  = 2 * time.Hour
-	pollInterval = 25 * time.Millisecond
-)
+const pollInterval = 25 * time.Millisecond
 
 // Server is a running temporary mysqld. Its administrator is naming.AccountManager with a random password; an instance
 // resets that password when it starts on the data.
@@ -125,9 +120,8 @@ func (p Programs) Start(ctx context.Context, datadir string, extra ...string) (*
 	return s, nil
 }
 
+// await has no deadline, because crash recovery takes longer for more data. The watchdog of the task ends a hang.
 func (s *Server) await(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, startTimeout)
-	defer cancel()
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	for {
@@ -159,8 +153,6 @@ func (s *Server) ExitError() error {
 // Stop shuts mysqld down cleanly.
 func (s *Server) Stop(ctx context.Context) error {
 	defer s.Kill()
-	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
-	defer cancel()
 	// An open session delays the shutdown by two seconds.
 	if err := errors.Join(s.DB.Close(), s.cmd.Process.Signal(syscall.SIGTERM)); err != nil {
 		return fmt.Errorf("stop the temporary mysqld: %w", err)

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
@@ -128,36 +127,13 @@ func Clone(ctx context.Context, l *mysqld.Launcher, scratch *mysqld.Server, s So
 // progressInterval is how often the progress of a clone is read.
 const progressInterval = 500 * time.Millisecond
 
-// stallTimeout is the minimum time without progress after which a clone is aborted. The donor's applier is stopped
-// during the clone, and a clone that meets DDL there can wait forever.
+// stallTimeout is the minimum time without progress after which a clone is aborted.
 const stallTimeout = 30 * time.Second
-
-// stall detects a stalled clone. It watches only the copy stages, because the others transfer no data.
-type stall struct {
-	began time.Time
-	last  mysql.CloneProgress
-	since time.Time
-}
-
-func (s *stall) stalled(p mysql.CloneProgress, now time.Time) bool {
-	if s.began.IsZero() {
-		s.began = now
-	}
-	if s.since.IsZero() || p != s.last || !strings.HasSuffix(p.Stage, "COPY") {
-		s.last, s.since = p, now
-	}
-	return now.Sub(s.since) >= s.timeout(now)
-}
-
-// timeout grows with the duration of the clone. After the file copy the donor collects the pages that changed meanwhile
-// and sends nothing. That can exceed stallTimeout after a copy of several hours, so with a fixed timeout a large clone
-// would never finish.
-func (s *stall) timeout(now time.Time) time.Duration { return max(stallTimeout, now.Sub(s.began)/20) }
 
 func watch(ctx context.Context, scratch *mysqld.Server, done <-chan error, progress func(mysql.CloneProgress)) error {
 	tick := time.NewTicker(progressInterval)
 	defer tick.Stop()
-	var s stall
+	stall := mysql.CloneStall{MinTimeout: stallTimeout}
 	for {
 		select {
 		case err := <-done:
@@ -167,9 +143,9 @@ func watch(ctx context.Context, scratch *mysqld.Server, done <-chan error, progr
 		case <-tick.C:
 			if p, err := scratch.DB.CloneProgress(ctx); err == nil {
 				progress(p)
-				if s.stalled(p, time.Now()) {
+				if err := stall.Check(p, time.Now()); err != nil {
 					// The caller kills the scratch server and releases the donor, which closes both ends of the connection.
-					return fmt.Errorf("the clone made no progress for %s", s.timeout(time.Now()).Round(time.Second))
+					return err
 				}
 			}
 		}

@@ -43,7 +43,7 @@ type Pod struct {
 	InstanceSize resource.Quantity
 	// WorkSize replaces the default size of the work volume unless it is zero.
 	WorkSize resource.Quantity
-	// Deadline replaces the default deadline of a Job unless it is zero.
+	// Deadline limits the total time of a Job unless it is zero.
 	Deadline time.Duration
 	// Labels are added to the Job and to its pod.
 	Labels map[string]string

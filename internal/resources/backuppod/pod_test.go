@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
@@ -180,5 +181,17 @@ func TestRestoreAndDrillGetTheSettingsThatAffectData(t *testing.T) {
 		if _, decoded := build(t, p); len(decoded.Cluster.Variables) != want {
 			t.Errorf("a %s gets the variables %v", kind, decoded.Cluster.Variables)
 		}
+	}
+}
+
+// A restore serves its data for as long as the instances need, and a large one takes days.
+func TestJobHasNoTimeLimitUnlessOneIsGiven(t *testing.T) {
+	p := newPod(t, task.KindRestore)
+	if job, err := backuppod.Job(p); err != nil || job.Spec.ActiveDeadlineSeconds != nil {
+		t.Errorf("the Job of a restore has a time limit, or the error %v", err)
+	}
+	p.Deadline = time.Minute
+	if job, err := backuppod.Job(p); err != nil || *job.Spec.ActiveDeadlineSeconds != 60 {
+		t.Errorf("the Job lacks its time limit, or has the error %v", err)
 	}
 }

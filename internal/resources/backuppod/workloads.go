@@ -3,10 +3,8 @@
 package backuppod
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -26,14 +24,14 @@ import (
 )
 
 const (
-	defaultDeadline = 24 * time.Hour
 	// ttlSeconds is how long a finished Job, and with it the pod's log, is kept.
 	ttlSeconds int32 = 3600
 	// ttlSecondsWithVolume is shorter, because the work volume exists for as long as the pod does.
 	ttlSecondsWithVolume int32 = 600
 )
 
-// Job returns a Job that runs the task once. The caller decides about retries.
+// Job returns a Job that runs the task once. The caller decides about retries. Unless the pod has a Deadline, the Job
+// has no time limit: the task ends itself when it makes no progress.
 func Job(p Pod) (*batchv1.Job, error) {
 	template, err := p.template()
 	if err != nil {
@@ -44,11 +42,15 @@ func Job(p Pod) (*batchv1.Job, error) {
 	if size := p.workSize(); !size.IsZero() {
 		ttl = ttlSecondsWithVolume
 	}
+	var deadline *int64
+	if p.Deadline > 0 {
+		deadline = new(int64(p.Deadline.Seconds()))
+	}
 	return &batchv1.Job{
 		ObjectMeta: p.objectMeta(),
 		Spec: batchv1.JobSpec{
 			BackoffLimit:            new(int32(0)),
-			ActiveDeadlineSeconds:   new(int64(cmp.Or(p.Deadline, defaultDeadline).Seconds())),
+			ActiveDeadlineSeconds:   deadline,
 			TTLSecondsAfterFinished: &ttl,
 			Template:                template,
 		},

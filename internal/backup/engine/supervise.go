@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/watchdog"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+)
+
+const volumeInterval = 5 * time.Second
+
+// supervise runs the task under a deadline on its progress, and reports the state of its store meanwhile.
+func (r Runner) supervise(ctx context.Context) error {
+	ctx = objectstore.WatchRetries(ctx, func(err error) {
+		var failure *task.StoreFailure
+		if err != nil {
+			failure = &task.StoreFailure{Cause: objectstore.Cause(err), Error: err.Error()}
+		}
+		r.Report.Update(func(s *task.Status) { s.Retrying = failure })
+	})
+	if r.Task.Kind == task.KindArchive {
+		var group sync.WaitGroup
+		defer group.Wait()
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		group.Go(func() { r.watchVolume(ctx) })
+		return r.dispatch(ctx) // It never ends, and the operator reports its lag.
+	}
+	sample := func() watchdog.Sample {
+		return watchdog.Sample{Progress: r.Report.Status().Progress, Transferred: watchdog.Transferred()}
+	}
+	return watchdog.Run(ctx, sample, func(ctx context.Context) error {
+		if r.Task.Kind == task.KindInspect {
+			r.measureVolume()
+		}
+		return r.dispatch(ctx)
+	})
+}
+
+func (r Runner) watchVolume(ctx context.Context) {
+	tick := time.NewTicker(volumeInterval)
+	defer tick.Stop()
+	for {
+		r.measureVolume()
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}
+
+// measureVolume reports the free space of the first store if it is a volume.
+func (r Runner) measureVolume() {
+	if len(r.Task.Stores) == 0 || r.Task.Stores[0].Mount == "" {
+		return
+	}
+	var volume *task.Volume
+	var stat syscall.Statfs_t
+	if store := r.Task.Stores[0]; syscall.Statfs(store.Mount, &stat) == nil && stat.Blocks > 0 {
+		//nolint:gosec // no file system has 2^63 bytes or inodes
+		volume = &task.Volume{
+			Path: store.Path, Bytes: int64(stat.Blocks) * stat.Bsize, FreeBytes: int64(stat.Bavail) * stat.Bsize,
+			Inodes: int64(stat.Files), FreeInodes: int64(stat.Ffree),
+		}
+	}
+	r.Report.Update(func(s *task.Status) { s.Volume = volume })
+}
