@@ -23,6 +23,11 @@ const (
 	// True: it is. Reason SoleWriter.
 	// False: SecondWriter.
 	ConditionStoragePathExclusive ConditionType = "StoragePathExclusive"
+	// ConditionBackupSpaceAvailable reports whether the volume of the storage path has room for the next full backup and
+	// the binlogs. It is set once the volume has been measured, and not for object storage.
+	// True: it has. Reason BackupFits.
+	// False: BackupSpaceLow or BackupInodesLow.
+	ConditionBackupSpaceAvailable ConditionType = "BackupSpaceAvailable"
 	// ConditionComplete reports whether a MySQLBackup or MySQLRestore has succeeded.
 	// True: it has. Reason BackupCompleted or RestoreCompleted.
 	// False: it is waiting (WaitingForCluster, WaitingForBackup, RestartRequired, SecretMissing), is in progress
@@ -53,6 +58,13 @@ const (
 	// ReasonSecondWriter means that another cluster of the same namespace and name has written to the storage path within
 	// the last 24 hours. Give each cluster its own storage path.
 	ReasonSecondWriter Reason = "SecondWriter"
+	// ReasonBackupFits means that the backup volume has room for the next full backup and the binlogs.
+	ReasonBackupFits Reason = "BackupFits"
+	// ReasonBackupSpaceLow means that the next full backup and the binlogs may not fit on the backup volume. Expand it, or
+	// shorten the retention.
+	ReasonBackupSpaceLow Reason = "BackupSpaceLow"
+	// ReasonBackupInodesLow means that the backup volume is running out of inodes. Expand it, or shorten the retention.
+	ReasonBackupInodesLow Reason = "BackupInodesLow"
 	// ReasonBackupOverdue means that a scheduled backup has not completed in time.
 	ReasonBackupOverdue Reason = "BackupOverdue"
 	// ReasonNoBackupYet means that the current data has no completed backup.

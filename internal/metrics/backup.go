@@ -24,12 +24,14 @@ type BackupState struct {
 	RecoverableFrom, RecoverableTo time.Time
 	// ArchiveLagSeconds is nil if the archiver does not report.
 	ArchiveLagSeconds *float64
+	// FailingStore is the storage path while it keeps the archiver from working, and StoreCause the kind of its error.
+	FailingStore, StoreCause string
 }
 
 // Backups holds the backup metrics. It collects from whole states, so that a scrape never sees half of an update and
 // the series of a condition's previous reason disappears.
 type Backups struct {
-	condition, success, verified, from, to, lag *prometheus.Desc
+	condition, success, verified, from, to, lag, store *prometheus.Desc
 
 	mu     sync.Mutex
 	states map[BackupSource]BackupState
@@ -48,7 +50,9 @@ func NewBackups(registry prometheus.Registerer) (*Backups, error) {
 		from:     describe("backup_recoverable_from_timestamp_seconds", "Start of the recoverable range."),
 		to:       describe("backup_recoverable_to_timestamp_seconds", "End of the recoverable range."),
 		lag:      describe("backup_archive_lag_seconds", "Time since the binlog archive last held every committed transaction."),
-		states:   map[BackupSource]BackupState{},
+		store: describe("backup_store_failing",
+			"Exists while an error of the storage path keeps binlogs from being archived. The value is always 1.", "store", "cause"),
+		states: map[BackupSource]BackupState{},
 	}
 	if err := registry.Register(m); err != nil {
 		return nil, fmt.Errorf("register backup metrics: %w", err)
@@ -72,7 +76,7 @@ func (m *Backups) Forget(source BackupSource) {
 
 // Describe implements prometheus.Collector.
 func (m *Backups) Describe(out chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{m.condition, m.success, m.verified, m.from, m.to, m.lag} {
+	for _, desc := range []*prometheus.Desc{m.condition, m.success, m.verified, m.from, m.to, m.lag, m.store} {
 		out <- desc
 	}
 }
@@ -97,6 +101,9 @@ func (m *Backups) Collect(out chan<- prometheus.Metric) {
 			if !t.IsZero() {
 				gauge(desc, float64(t.Unix()))
 			}
+		}
+		if state.FailingStore != "" {
+			gauge(m.store, 1, state.FailingStore, state.StoreCause)
 		}
 		if state.ArchiveLagSeconds != nil {
 			gauge(m.lag, *state.ArchiveLagSeconds)

@@ -49,7 +49,7 @@ type Cluster struct {
 
 // Alerts returns the alerts of one cluster.
 func (c Cluster) Alerts() []Alert {
-	return slices.Concat(c.availabilityAlerts(), c.capacityAlerts(), c.operationAlerts(), c.autopilotAlerts(),
+	return slices.Concat(c.availabilityAlerts(), c.capacityAlerts(), c.operationAlerts(), c.autopilotAlerts(), c.storeAlerts(),
 		backupAlerts(c.id(), func(expr string) string { return "max(" + c.ofOperator(expr) + ")" }))
 }
 

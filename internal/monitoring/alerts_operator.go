@@ -105,7 +105,8 @@ func backupAlerts(subject string, restrict func(expr string) string) []Alert {
 		},
 		{
 			Name: "MySQLBinlogArchiveLagging", For: "10m", Severity: severityWarning,
-			Expr:        restrict(condition(`condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired|Hibernated"`)),
+			Expr: restrict(condition(`condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired|Hibernated"`) +
+				" unless on () " + storeFailure),
 			Summary:     "Recent transactions of " + subject + " are not archived.",
 			Description: "They could not be restored from the storage path. The condition BinlogsArchived gives the cause.",
 		},

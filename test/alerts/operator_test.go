@@ -44,6 +44,7 @@ func operation() map[string][]scenario {
 }
 
 func backups() map[string][]scenario {
+	const storeFailing = `mysql_operator_backup_store_failing{CLUSTER,store="s3://b",cause="timeout"} `
 	condition := func(of, kind, status, reason string) []string {
 		return series("mysql_operator_backup_condition{" + of + `,condition="` + kind + `",status="` + status + `",reason="` + reason + `"} 1x420`)
 	}
@@ -86,7 +87,16 @@ func backups() map[string][]scenario {
 			{"a drill failed", "20m", cluster("BackupVerified", "False", "DrillFailed"), &firing{}},
 			{"a schedule's drill failed", "20m", schedule("BackupVerified", "False", "DrillFailed"), ofSchedule},
 		},
+		"MySQLBackupStoreFailing": {
+			{"one poll saw an error", "5m", series(storeFailing + "1 stale"), nil},
+			{"the store is down", "2m", series(storeFailing + "1x2"), &firing{labels: "store=s3://b cause=timeout"}},
+		},
+		"MySQLBackupVolumeFillsUp": {
+			{"the next backup fits", "20m", cluster("BackupSpaceAvailable", "True", "BackupFits"), nil},
+			{"inodes run out", "20m", cluster("BackupSpaceAvailable", "False", "BackupInodesLow"), &firing{}},
+		},
 		"MySQLBinlogArchiveLagging": {
+			{"the store has its own alert", "20m", append(cluster("BinlogsArchived", "False", "ArchiveFailed"), series(storeFailing+"1x20")...), nil},
 			{"the archive is current", "20m", cluster("BinlogsArchived", "True", "Archiving"), nil},
 			{"the archive lags", "20m", cluster("BinlogsArchived", "False", "ArchiveLagging"), &firing{}},
 			{"a schedule's archiver is down", "20m", schedule("BinlogsArchived", "Unknown", "ArchiverUnavailable"), ofSchedule},

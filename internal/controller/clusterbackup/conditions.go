@@ -42,6 +42,9 @@ func (s *state) conditions() []kube.Condition {
 	if c, applies := s.storagePathExclusive(); applies {
 		list = append(list, c)
 	}
+	if c, applies := s.backupSpaceAvailable(); applies {
+		list = append(list, c)
+	}
 	return list
 }
 
@@ -112,13 +115,14 @@ func (s *state) archiverCondition() kube.Condition {
 		return archiverUnavailable(s.archiver.Waiting)
 	}
 	wasArchiving := s.condition(t).Status == metav1.ConditionTrue
+	failure, _ := s.archiveFailure()
 	switch {
 	case s.hasGap():
 		return isFalse(t, mysqlv1.ReasonArchiveGap,
 			"binlogs were purged before they were archived, or stored objects are missing; the next full backup starts a "+
 				"new recoverable range")
-	case archive.Error != "" && (!wasArchiving || archive.LagSeconds >= errorGraceSeconds):
-		return isFalse(t, mysqlv1.ReasonArchiveFailed, archive.Error)
+	case failure != "":
+		return isFalse(t, mysqlv1.ReasonArchiveFailed, failure)
 	case archive.LagSeconds > maxLagSeconds:
 		return isFalse(t, mysqlv1.ReasonArchiveLagging, "the archive is more than a minute behind the primary")
 	case archive.Primary == "" && !wasArchiving:
@@ -128,6 +132,23 @@ func (s *state) archiverCondition() kube.Condition {
 		Type: t, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonArchiving,
 		Message: fmt.Sprintf("committed transactions are archived to %s", s.settings.StoragePath),
 	}
+}
+
+// archiveFailure returns the error that keeps the archiver from working, or "". storeCause is set if the error is the
+// store's. A request that is still being retried counts, because it returns its error only after minutes.
+func (s *state) archiveFailure() (message, storeCause string) {
+	archive, retrying := s.archiver.Status.Archive, s.archiver.Status.Retrying
+	if archive == nil {
+		return "", ""
+	}
+	lasting := archive.LagSeconds >= errorGraceSeconds
+	switch {
+	case retrying != nil && lasting:
+		return fmt.Sprintf("requests to %s fail and are being retried: %s", s.settings.StoragePath, retrying.Error), retrying.Cause
+	case lasting || s.condition(mysqlv1.ConditionBinlogsArchived).Status != metav1.ConditionTrue:
+		return archive.Error, archive.StoreCause
+	}
+	return "", ""
 }
 
 func archiverUnavailable(cause string) kube.Condition {

@@ -111,3 +111,22 @@ func TestRecoverableRangeUsesTheMostRecentSource(t *testing.T) {
 		}
 	}
 }
+
+func TestBinlogsArchivedNamesAStoreThatIsDown(t *testing.T) {
+	s := stateWith()
+	s.cluster.Status.Conditions = []metav1.Condition{
+		{Type: string(mysqlv1.ConditionBinlogsArchived), Status: metav1.ConditionTrue, Reason: string(mysqlv1.ReasonArchiving)},
+	}
+	s.settings.StoragePath = "s3://backups/prod"
+	s.archiver.Status.Retrying = &task.StoreFailure{Cause: "timeout", Error: "dial tcp: i/o timeout"}
+	s.archiver.Status.Archive = &task.ArchiveStatus{Primary: "shop-0", LagSeconds: 2}
+	if got := s.binlogsArchived(); got.Status != metav1.ConditionTrue {
+		t.Errorf("one retry gives %+v", got)
+	}
+	s.archiver.Status.Archive.LagSeconds = 90
+	const want = "requests to s3://backups/prod fail and are being retried: dial tcp: i/o timeout"
+	got := s.binlogsArchived()
+	if _, cause := s.archiveFailure(); got.Reason != mysqlv1.ReasonArchiveFailed || got.Message != want || cause != "timeout" {
+		t.Errorf("an outage gives %+v and the cause %q", got, cause)
+	}
+}

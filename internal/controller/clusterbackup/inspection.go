@@ -46,6 +46,7 @@ func (r *Reconciler) observeInspection(ctx context.Context, s *state) error {
 	if inventory := observed.Status.Inventory; observed.Succeeded && inventory != nil {
 		s.evidence = evidence{Inventory: *inventory, at: job.CreationTimestamp.Time}
 	}
+	s.inspectedVolume = observed.Status.Volume
 	s.reportInspection(observed)
 	return err
 }

@@ -13,6 +13,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
@@ -51,6 +52,8 @@ type state struct {
 	createFailure   error
 
 	evidence evidence
+	// inspectedVolume is what the last inspection measured, or nil.
+	inspectedVolume *task.Volume
 	// changedBackups are those of backups whose status the evidence has changed.
 	changedBackups spec.Backups
 

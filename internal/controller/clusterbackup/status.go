@@ -169,5 +169,8 @@ func (r *Reconciler) export(s *state, conditions []metav1.Condition) {
 	if archive := s.archiver.Status.Archive; archive != nil {
 		exported.ArchiveLagSeconds = &archive.LagSeconds
 	}
+	if _, cause := s.archiveFailure(); cause != "" {
+		exported.FailingStore, exported.StoreCause = string(s.settings.StoragePath), cause
+	}
 	r.Metrics.Observe(metrics.BackupSource{Namespace: s.cluster.Namespace, Cluster: s.cluster.Name}, exported)
 }
