@@ -1169,8 +1169,9 @@ spec:
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbinlogarchivelagging
         summary: Recent transactions of {{ $labels.namespace }}/{{ $labels.schedule
           }} are not archived.
-      expr: max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired|Hibernated"},
-        "namespace", "$1", "exported_namespace", "(.+)"))
+      expr: max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired|Hibernated"}
+        unless on () mysql_operator_backup_store_failing{schedule!=""}, "namespace",
+        "$1", "exported_namespace", "(.+)"))
       for: 10m
       labels:
         severity: warning
