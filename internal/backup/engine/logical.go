@@ -120,8 +120,8 @@ func (c dumpContent) arguments(omitted []sqldump.View) []string {
 	return slices.Concat(arguments, []string{"--databases", "--"}, c.databases)
 }
 
-// dump uploads a preamble, the output of mysqldump while it runs and the invalid views. It returns the beginning of that
-// output.
+// dump uploads a preamble, the output of mysqldump while it runs and the invalid views. It returns the beginning of
+// that output.
 func (r Runner) dump(ctx context.Context, upload *repository.Upload, manifest *plan.Manifest, as login, what dumpContent) ([]byte, error) {
 	session, err := r.sessionOptions(ctx, as)
 	if err != nil {

@@ -34,7 +34,7 @@ func (s Search) List(ctx context.Context, archive Archive, h plan.History) (list
 	if s.Limit < 1 || s.Limit > listing.MaxLimit {
 		return listing.Listing{}, fmt.Errorf("the limit must be between 1 and %d", listing.MaxLimit)
 	}
-	r := &reader{collector: newCollector(s), seen: &binlog.GTIDs{}}
+	r := &reader{collector: newCollector(s), seen: &binlog.GTIDs{}, inPeriod: &binlog.GTIDs{}}
 	defer r.changes.Close()
 	for _, run := range h.Runs {
 		r.committed = binlog.NewGTIDs(h.Committed(run.End, run.Epoch))
@@ -44,7 +44,7 @@ func (s Search) List(ctx context.Context, archive Archive, h plan.History) (list
 		}
 	}
 	result := r.collector.listing()
-	result.Warnings = s.warnings(h, r.seen.Set())
+	result.Warnings = s.warnings(h, span(r.inPeriod.Set()).Subtract(r.seen.Set()))
 	return result, nil
 }
 
@@ -63,13 +63,14 @@ func (s Search) segments(all []plan.Segment) []plan.Segment {
 
 func (s Search) endsBefore(t time.Time) bool { return !s.Until.IsZero() && t.After(s.Until) }
 
-func (s Search) warnings(h plan.History, seen gtid.Set) (list []string) {
+// warnings takes the transactions that are between those of the period but were not read.
+func (s Search) warnings(h plan.History, unread gtid.Set) (list []string) {
 	if h.Timeline.Parent != "" && s.Since.Before(h.Timeline.Created) {
 		list = append(list, "the cluster was restored at "+h.Timeline.Created.UTC().Format(time.RFC3339)+
 			", and earlier changes are not listed")
 	}
 	archived, _ := h.Archived()
-	if missing := archived.Intersect(span(seen)).Subtract(seen); !missing.IsEmpty() {
+	if missing := archived.Intersect(unread); !missing.IsEmpty() {
 		list = append(list, fmt.Sprintf("the archive lacks %d transactions of this period", missing.Count()))
 	}
 	if i := slices.IndexFunc(h.Runs, func(run plan.ArchivedRun) bool { return run.Unreadable != nil }); i >= 0 {
@@ -91,8 +92,8 @@ type reader struct {
 	collector *collector
 	changes   binlog.ChangeReader
 	// committed are the transactions of the current run that no failover has discarded. seen is needed because runs can
-	// overlap.
-	committed, seen *binlog.GTIDs
+	// overlap. inPeriod is a subset of it.
+	committed, seen, inPeriod *binlog.GTIDs
 }
 
 func (r *reader) read(file io.Reader) error {
@@ -110,6 +111,7 @@ func (r *reader) read(file io.Reader) error {
 		if !r.committed.Contains(tx.GTID) || !r.seen.Add(tx.GTID) || !r.collector.begin(tx) {
 			continue
 		}
+		r.inPeriod.Add(tx.GTID)
 		if err := r.changes.Read(stream, r.collector); err != nil {
 			return fmt.Errorf("transaction %s: %w", tx.GTID, err)
 		}

@@ -154,6 +154,10 @@ func (s server) checkRuns(t *testing.T) {
 	if got := s.list(t, listing.Query{}, first, third).Warnings; len(got) != 1 || !strings.Contains(got[0], "lacks 1 transactions") {
 		t.Errorf("an archive with a gap has the warnings %q", got)
 	}
+	until := listing.Query{Until: first.Segments[0].Last}
+	if got := s.list(t, until, first, third); got.Warnings != nil || got.Transactions != 1 {
+		t.Errorf("a period before the gap gives %+v", got)
+	}
 	key := third.Segments[0].Key
 	s.files[key] = s.files[key][:len(s.files[key])-40]
 	if _, err := (Search{Query: listing.Query{Limit: 1}}).List(t.Context(), s.files, plan.History{Runs: []plan.ArchivedRun{third}}); err == nil {

@@ -90,6 +90,10 @@ func (s *state) record(o taskpod.Observation) {
 	case o.Waiting != "":
 		s.setComplete(mysqlv1.ReasonBackupRunning,
 			fmt.Sprintf("attempt %d has not started: %s", s.backup.Status.Attempts, o.Waiting))
+	case o.Status.Retrying != nil:
+		s.backup.Status.Progress = nil
+		s.setComplete(mysqlv1.ReasonBackupRunning,
+			fmt.Sprintf("attempt %d is retrying a request to the storage path: %s", s.backup.Status.Attempts, o.Status.Retrying.Error))
 	default:
 		if progress := taskpod.Progress(o.Status.Progress); progress != nil {
 			s.backup.Status.Progress = progress

@@ -45,7 +45,7 @@ func (s *state) backupSpaceAvailable() (c kube.Condition, applies bool) {
 		return stored, found
 	}
 	c = s.judgeSpace(*v, location)
-	// A running backup takes the room that was kept for it, and its retention frees that of an expired one only at the end.
+	// A running backup takes the room that was kept for it, and its retention frees space only at the end.
 	if found && len(s.backups.InPhase(mysqlv1.OperationRunning)) > 0 && c.Reason == mysqlv1.ReasonBackupSpaceLow {
 		return stored, true
 	}

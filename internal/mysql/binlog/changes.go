@@ -92,7 +92,7 @@ func (r *ChangeReader) Read(s *Stream, visit Visitor) error {
 	return nil
 }
 
-// readEvent consumes one event, which ends with trailer bytes, and returns its size. It returns io.EOF if there is none.
+// readEvent consumes one event, which ends with trailer bytes, and returns its size, or io.EOF if there is none.
 func (r *ChangeReader) readEvent(in *bufio.Reader, trailer int64, visit Visitor) (size int64, err error) {
 	header, err := in.Peek(headerSize)
 	if len(header) == 0 {

@@ -42,8 +42,8 @@ const (
 	typeGeometry   = 255
 )
 
-// column is the width of a value in a row image: a fixed size, or the size of the length that precedes it. It is zero for
-// an unknown type.
+// column is the width of a value in a row image: a fixed size, or the size of the length that precedes it. It is zero
+// for an unknown type.
 type column struct{ fixed, prefix int }
 
 // tableMap describes the table of the row events that follow it.
