@@ -28,7 +28,7 @@ const (
 	// True: it has. Reason BackupFits.
 	// False: BackupSpaceLow or BackupInodesLow.
 	ConditionBackupSpaceAvailable ConditionType = "BackupSpaceAvailable"
-	// ConditionComplete reports whether a MySQLBackup or MySQLRestore has succeeded.
+	// ConditionComplete reports whether a MySQLBackup, MySQLRestore or MySQLTableRestore has succeeded.
 	// True: it has. Reason BackupCompleted or RestoreCompleted.
 	// False: it is waiting (WaitingForCluster, WaitingForBackup, RestartRequired, SecretMissing), is in progress
 	// (BackupRunning, Restoring), or has failed (BackupFailed, RestoreFailed, InvalidSpec).
@@ -103,7 +103,7 @@ const (
 	ReasonNoDrillYet Reason = "NoDrillYet"
 	// ReasonRestoring means that a restore is in progress.
 	ReasonRestoring Reason = "Restoring"
-	// ReasonRestoreCompleted means that the cluster accepts writes on the restored data.
+	// ReasonRestoreCompleted means that the cluster accepts writes on the restored data, or has the restored tables.
 	ReasonRestoreCompleted Reason = "RestoreCompleted"
 	// ReasonRestoreFailed means that a restore failed before any data was replaced. The message gives the cause.
 	ReasonRestoreFailed Reason = "RestoreFailed"

@@ -15,7 +15,7 @@ var GroupVersion = schema.GroupVersion{Group: "mysql.keelson.dev", Version: "v1"
 var SchemeBuilder = runtime.NewSchemeBuilder(func(s *runtime.Scheme) error {
 	s.AddKnownTypes(GroupVersion, &MySQLCluster{}, &MySQLClusterList{}, &MySQLBackup{}, &MySQLBackupList{},
 		&MySQLBackupSchedule{}, &MySQLBackupScheduleList{}, &MySQLRestore{}, &MySQLRestoreList{},
-		&MySQLDatabase{}, &MySQLDatabaseList{}, &MySQLUser{}, &MySQLUserList{})
+		&MySQLDatabase{}, &MySQLDatabaseList{}, &MySQLUser{}, &MySQLUserList{}, &MySQLTableRestore{}, &MySQLTableRestoreList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil
 })

@@ -96,6 +96,7 @@ func cacheOptions(namespaces []string) (cache.Options, error) {
 			&mysqlv1.MySQLDatabase{}:       {Label: labels.Everything()},
 			&mysqlv1.MySQLUser{}:           {Label: labels.Everything()},
 			&mysqlv1.MySQLRestore{}:        {Label: labels.Everything()},
+			&mysqlv1.MySQLTableRestore{}:   {Label: labels.Everything()},
 			&batchv1.Job{}:                 {Label: tasks},
 			&corev1.Node{}:                 {Label: labels.Everything(), Transform: mysqlcluster.TrimNode},
 		},

@@ -3,6 +3,7 @@ resources:
 - bases/mysql.keelson.dev_mysqlbackups.yaml
 - bases/mysql.keelson.dev_mysqlbackupschedules.yaml
 - bases/mysql.keelson.dev_mysqlrestores.yaml
+- bases/mysql.keelson.dev_mysqltablerestores.yaml
 - bases/mysql.keelson.dev_mysqldatabases.yaml
 - bases/mysql.keelson.dev_mysqlusers.yaml
 # +kubebuilder:scaffold:crdkustomizeresource

@@ -16,6 +16,7 @@ rules:
   - mysqlclusters
   - mysqldatabases
   - mysqlrestores
+  - mysqltablerestores
   - mysqlusers
   verbs:
   - create
@@ -34,6 +35,7 @@ rules:
   - mysqlclusters/status
   - mysqldatabases/status
   - mysqlrestores/status
+  - mysqltablerestores/status
   - mysqlusers/status
   verbs:
   - get

@@ -16,6 +16,7 @@ rules:
   - mysqlclusters
   - mysqldatabases
   - mysqlrestores
+  - mysqltablerestores
   - mysqlusers
   verbs:
   - get
@@ -29,6 +30,7 @@ rules:
   - mysqlclusters/status
   - mysqldatabases/status
   - mysqlrestores/status
+  - mysqltablerestores/status
   - mysqlusers/status
   verbs:
   - get

@@ -60,6 +60,7 @@ func Rules() []Rule {
 
 		// The backup may be another cluster's, and is read with that cluster's credentials.
 		fields("mysqlrestores", "spec", "backupRef"),
+		fields("mysqltablerestores", "spec", "backupRef"),
 
 		[]Rule{{Resource: "mysqlusers", Path: []string{"spec", "passwordSecretRef"}, readsSecret: true}},
 

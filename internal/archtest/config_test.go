@@ -61,14 +61,14 @@ func TestWebhooksNeverBlock(t *testing.T) {
 				want := []any{strings.Split(name, ".")[1]}
 				switch name {
 				case "default.backups." + naming.Group:
-					want = []any{"mysqlbackups", "mysqlbackupschedules", "mysqlrestores"}
+					want = []any{"mysqlbackups", "mysqlbackupschedules", "mysqlrestores", "mysqltablerestores"}
 				case naming.AccessPolicy:
 					want = nil
 					for _, resource := range access.Resources() {
 						want = append(want, resource)
 					}
 				case "audit." + naming.Group:
-					want = []any{"mysqlclusters", "mysqlclusters/scale", "mysqlbackups", "mysqlbackups/scale", "mysqlbackupschedules", "mysqlrestores", "mysqldatabases", "mysqlusers"}
+					want = []any{"mysqlclusters", "mysqlclusters/scale", "mysqlbackups", "mysqlbackups/scale", "mysqlbackupschedules", "mysqlrestores", "mysqltablerestores", "mysqldatabases", "mysqlusers"}
 				}
 				if diff := cmp.Diff(want, rule["resources"]); diff != "" {
 					t.Errorf("%v matches other resources (-want +got):\n%s", webhook["name"], diff)

@@ -104,8 +104,10 @@ func (s *Server) HasAccounts(ctx context.Context, a Accounts) (all bool, err err
 	if a.ShellUser != "" {
 		own = append(own, `(`+quote(a.ShellUser)+`, 'localhost')`, `(`+quote(a.ShellReader)+`, 'localhost')`)
 	}
-	if a.BackupUser != "" {
-		own = append(own, `(`+quote(a.BackupUser)+`, '%')`)
+	for _, user := range []string{a.BackupUser, a.LoaderUser} {
+		if user != "" {
+			own = append(own, `(`+quote(user)+`, '%')`)
+		}
 	}
 	err = s.db.QueryRowContext(ctx, `SELECT COUNT(*) = ? FROM mysql.user WHERE (User, Host) IN (`+strings.Join(own, `, `)+`)`, len(own)).Scan(&all)
 	return all, classify("check accounts", err)

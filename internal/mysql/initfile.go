@@ -18,6 +18,7 @@ type Accounts struct {
 	CloneUser, ClonePassword     string
 	CatchupUser, CatchupPassword string
 	BackupUser, BackupPassword   string // may be empty
+	LoaderUser, LoaderPassword   string // may be empty
 	// ShellUser and ShellReader are the accounts of `kubectl mysql shell`. Both may be empty.
 	ShellUser, ShellReader string
 	// Members are the replication accounts of the members. Only a primary unlocks them, but they exist on every server: a
@@ -63,7 +64,7 @@ func (a Accounts) own() []string {
 		is := one.account + ` ` + identified(one.password) + one.require + unrestricted
 		out = append(out, `CREATE USER IF NOT EXISTS `+is+one.first, `ALTER USER `+is, fmt.Sprintf(one.privileges, one.account))
 	}
-	out = append(out, a.backupAccount()...)
+	out = slices.Concat(out, a.backupAccount(), a.loaderAccount())
 	if len(a.Members) > 0 {
 		out = append(out, memberAccounts(a.Members)...)
 	}

@@ -42,5 +42,9 @@ func (a Accounts) shellAccounts() []string {
 
 // InitFile80 returns the statements that follow InitFile on MySQL 8.0, where one privilege allows naming a definer.
 func InitFile80(a Accounts) string {
-	return `GRANT SET_USER_ID ON *.* TO ` + quote(a.ShellUser) + "@'localhost' WITH GRANT OPTION;\n"
+	statements := `GRANT SET_USER_ID ON *.* TO ` + quote(a.ShellUser) + "@'localhost' WITH GRANT OPTION;\n"
+	if a.LoaderUser != "" {
+		statements += `GRANT SET_USER_ID ON *.* TO ` + remote([]string{a.LoaderUser}) + ";\n"
+	}
+	return statements
 }

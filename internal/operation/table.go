@@ -145,6 +145,12 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 			PendingHibernation,
 		},
 	},
+	// It writes as a client does, and follows the primary. A Cutover would discard its tables.
+	TableRestore: {
+		Refuse:  {Cutover, Hibernation, Deletion},
+		Wait:    {Restore, PendingHibernation, Waking},
+		Proceed: {Backup, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement},
+	},
 	// The next pod of a rolling update would get a manager that the canary has not tested (ADR 0022).
 	OperatorUpgrade: {
 		Wait: {Cutover, Update, Soak},

@@ -35,6 +35,7 @@ type Status struct {
 	Backup  *BackupResult  `json:"backup,omitempty"`
 	Restore *RestoreResult `json:"restore,omitempty"`
 	Archive *ArchiveStatus `json:"archive,omitempty"`
+	Tables  *TablesResult  `json:"tables,omitempty"`
 	// Range is the recoverable range of the first store, as a backup or the archiver last saw it.
 	Range *plan.Range `json:"range,omitempty"`
 	// Inventory is reported by the archiver and by KindInspect.

@@ -74,6 +74,7 @@ type Task struct {
 	Backup   *Backup   `json:"backup,omitempty"`
 	Restore  *Restore  `json:"restore,omitempty"`
 	Report   *Report   `json:"report,omitempty"`
+	Tables   *Tables   `json:"tables,omitempty"`
 }
 
 // Store is one storage path.

@@ -36,6 +36,7 @@ func (w *Watcher) Watch(ctx context.Context, informers cache.Informers) error {
 		audit.KindCluster: &mysqlv1.MySQLCluster{}, audit.KindBackup: &mysqlv1.MySQLBackup{},
 		"MySQLBackupSchedule": &mysqlv1.MySQLBackupSchedule{}, "MySQLRestore": &mysqlv1.MySQLRestore{},
 		"MySQLDatabase": &mysqlv1.MySQLDatabase{}, "MySQLUser": &mysqlv1.MySQLUser{},
+		"MySQLTableRestore": &mysqlv1.MySQLTableRestore{},
 	} {
 		informer, err := informers.GetInformer(ctx, object)
 		if err == nil {

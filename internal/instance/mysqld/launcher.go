@@ -138,6 +138,7 @@ func Accounts(c layout.Credentials) mysql.Accounts {
 		CloneUser: naming.AccountClone, ClonePassword: c.Clone,
 		CatchupUser: naming.AccountCatchup, CatchupPassword: c.Catchup,
 		BackupUser: naming.AccountBackup, BackupPassword: naming.BackupPassword(c.Clone),
+		LoaderUser: naming.AccountLoader, LoaderPassword: naming.LoaderPassword(c.Clone),
 		ShellUser: naming.AccountShell, ShellReader: naming.AccountShellReader,
 		Owner: c.Owner, OwnerPassword: c.OwnerPassword, SecretUser: naming.AccountSecret,
 	}

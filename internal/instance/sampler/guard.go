@@ -78,7 +78,8 @@ func readSessions(ctx context.Context, conn *sql.Conn, g signals.Guard, verifyin
 		return nil, err
 	}
 	sessions = slices.DeleteFunc(sessions, func(s guard.Session) bool {
-		return !statements.IsClient(s.User) || s.User == naming.AccountShell || s.User == naming.AccountShellReader
+		return !statements.IsClient(s.User) ||
+			slices.Contains([]string{naming.AccountShell, naming.AccountShellReader, naming.AccountLoader}, s.User)
 	})
 	return sessions, markBlockers(ctx, conn, sessions)
 }

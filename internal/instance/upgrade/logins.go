@@ -34,7 +34,7 @@ const accountsQuery = `WITH
 // checkLogins returns the users' accounts, and what is wrong with a value for init_connect.
 func checkLogins(ctx context.Context, conn *sql.Conn, initConnect string) (*wire.LoginsReply, error) {
 	reply := &wire.LoginsReply{}
-	own := []string{naming.AccountManager, naming.AccountShell, naming.AccountShellReader}
+	own := []string{naming.AccountManager, naming.AccountShell, naming.AccountShellReader, naming.AccountLoader}
 	var user, host string
 	var a wire.LoginAccount
 	columns := []any{&user, &host, &a.Plugin, &a.Locked, &a.PasswordAgeSeconds, &a.Cipher, &a.PatternGrant, &a.Proxy, &a.OnlyRoles}

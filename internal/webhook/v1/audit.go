@@ -17,7 +17,7 @@ import (
 
 // The rule omits the status subresource, so the operator's status writes never wait for this webhook.
 //
-// +kubebuilder:webhook:path=/audit-mysql-keelson-dev-v1,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=NoneOnDryRun,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlclusters;mysqlclusters/scale;mysqlbackups;mysqlbackups/scale;mysqlbackupschedules;mysqlrestores;mysqldatabases;mysqlusers,verbs=create;update;delete,versions=v1,name=audit.mysql.keelson.dev,admissionReviewVersions=v1
+// +kubebuilder:webhook:path=/audit-mysql-keelson-dev-v1,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=NoneOnDryRun,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlclusters;mysqlclusters/scale;mysqlbackups;mysqlbackups/scale;mysqlbackupschedules;mysqlrestores;mysqltablerestores;mysqldatabases;mysqlusers,verbs=create;update;delete,versions=v1,name=audit.mysql.keelson.dev,admissionReviewVersions=v1
 
 const auditPath = "/audit-mysql-keelson-dev-v1"
 

@@ -24,8 +24,9 @@ import (
 // +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqlbackup,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlbackups,verbs=create;update,versions=v1,name=validate.mysqlbackups.mysql.keelson.dev,admissionReviewVersions=v1
 // +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqlbackupschedule,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlbackupschedules,verbs=create;update,versions=v1,name=validate.mysqlbackupschedules.mysql.keelson.dev,admissionReviewVersions=v1
 // +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqlrestore,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlrestores,verbs=create,versions=v1,name=validate.mysqlrestores.mysql.keelson.dev,admissionReviewVersions=v1
+// +kubebuilder:webhook:path=/validate-mysql-keelson-dev-v1-mysqltablerestore,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqltablerestores,verbs=create,versions=v1,name=validate.mysqltablerestores.mysql.keelson.dev,admissionReviewVersions=v1
 
-// SetupBackupKinds registers the webhooks of MySQLBackup, MySQLBackupSchedule and MySQLRestore.
+// SetupBackupKinds registers the webhooks of MySQLBackup, MySQLBackupSchedule, MySQLRestore and MySQLTableRestore.
 func SetupBackupKinds(mgr ctrl.Manager, c clock.PassiveClock) error {
 	mgr.GetWebhookServer().Register(backupDefaulterPath, admission.WithDefaulter(mgr.GetScheme(), Defaulter{}))
 	err := errors.Join(
@@ -39,6 +40,11 @@ func SetupBackupKinds(mgr ctrl.Manager, c clock.PassiveClock) error {
 			kind:     "MySQLRestore",
 			validate: func(r *mysqlv1.MySQLRestore) field.ErrorList { return validation.ValidateRestore(r, c.Now()) },
 			warn:     func(*mysqlv1.MySQLRestore) []string { return nil },
+		}).Complete(),
+		ctrl.NewWebhookManagedBy(mgr, &mysqlv1.MySQLTableRestore{}).WithValidator(rules[*mysqlv1.MySQLTableRestore]{
+			kind:     "MySQLTableRestore",
+			validate: func(r *mysqlv1.MySQLTableRestore) field.ErrorList { return validation.ValidateTableRestore(r, c.Now()) },
+			warn:     func(*mysqlv1.MySQLTableRestore) []string { return nil },
 		}).Complete(),
 	)
 	if err != nil {

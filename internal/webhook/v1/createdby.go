@@ -19,7 +19,7 @@ import (
 
 // An operator that does not serve this path yet, as during an upgrade, answers 404, which the failure policy ignores.
 //
-// +kubebuilder:webhook:path=/mutate-mysql-keelson-dev-v1-backups,mutating=true,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlbackups;mysqlbackupschedules;mysqlrestores,verbs=create;update,versions=v1,name=default.backups.mysql.keelson.dev,admissionReviewVersions=v1
+// +kubebuilder:webhook:path=/mutate-mysql-keelson-dev-v1-backups,mutating=true,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlbackups;mysqlbackupschedules;mysqlrestores;mysqltablerestores,verbs=create;update,versions=v1,name=default.backups.mysql.keelson.dev,admissionReviewVersions=v1
 
 const backupDefaulterPath = "/mutate-mysql-keelson-dev-v1-backups"
 

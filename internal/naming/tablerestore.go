@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package naming
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+)
+
+// AccountLoader is the account with which a table restore writes to the primary. It lacks AccountPrefix, so that an
+// instance treats its sessions as those of clients, and kills them when it is demoted.
+const AccountLoader = "keelson-loader"
+
+// LoaderPassword derives the password of AccountLoader from the password of AccountClone, as BackupPassword does.
+func LoaderPassword(clonePassword string) string {
+	mac := hmac.New(sha256.New, []byte(clonePassword))
+	mac.Write([]byte(AccountLoader))
+	return hex.EncodeToString(mac.Sum(nil)[:16])
+}
+
+// SecretLoader returns the name of the Secret with KeyLoaderPassword. It is separate from SecretBackup, so that other
+// backup pods cannot write. The dot keeps it distinct from the Secrets of any other cluster.
+func SecretLoader(cluster string) string { return cluster + ".loader" }
+
+// KeyLoaderPassword is the key of the Secret SecretLoader.
+const KeyLoaderPassword = "loader-password"
+
+// TableRestoreFinalizer is set on a MySQLTableRestore while the cluster may hold its staging databases.
+const TableRestoreFinalizer = Group + "/drop-staging"
+
+// StagingPrefix returns the beginning of the names of a table restore's staging databases.
+func StagingPrefix(restoreUID string) string { return "_keelson_restore_" + ShortHash(restoreUID) }
