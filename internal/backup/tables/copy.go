@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package tables
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+)
+
+const (
+	// writers equals the default number of a replica's applier threads.
+	writers = 4
+	// batchBytes and batchRows bound a transaction. The commits of clients queue behind it until a replica has it.
+	batchBytes = 512 << 10
+	batchRows  = 5000
+	// inlineBytes is the longest literal in a row that is too large for a batch.
+	inlineBytes = 256
+)
+
+// Copier copies rows between two pools from Open. The source must have been given to PrepareSource.
+type Copier struct {
+	Source, Target *sql.DB
+	// Throttle is called before each transaction, and may delay it.
+	Throttle func(context.Context)
+	// Progress receives the size of the values that were written, or read by Sum. It is called concurrently.
+	Progress func(bytes int64)
+}
+
+// Copy inserts the rows of a table into an empty table of the same definition, and returns the checksum of the source.
+// After an error, the target has some of the rows.
+func (c Copier) Copy(ctx context.Context, t Table, into Name) (Checksum, error) {
+	settings, err := queryRow(ctx, c.Target, "SELECT @@max_allowed_packet, @@GLOBAL.time_zone")
+	if err != nil {
+		return Checksum{}, fmt.Errorf("read the settings of the target: %w", err)
+	}
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	batches := make(chan *batch)
+	r := &reader{format: newRowFormat(t), batches: batches}
+	r.insert = r.format.insertInto(into)
+	r.packet, _ = strconv.Atoi(settings[0]) // it is an integer variable
+	if settings[1] != "SYSTEM" && t.Definition.hasExpressions() {
+		r.format = r.format.inZone(mysql.Quote(settings[1]))
+	}
+	var writing sync.WaitGroup
+	for range writersFor(t) {
+		writing.Go(func() {
+			if err := c.write(ctx, batches); err != nil {
+				fail(fmt.Errorf("write rows: %w", err))
+			}
+		})
+	}
+	sum, err := r.read(ctx, c.Source, t)
+	if err != nil {
+		fail(fmt.Errorf("read rows: %w", err))
+	}
+	close(batches)
+	writing.Wait()
+	return sum, context.Cause(ctx)
+}
+
+// writersFor returns 1 for a table with its own full-text document IDs, which InnoDB accepts only in ascending order.
+func writersFor(t Table) int {
+	if t.hasDocumentIDs() {
+		return 1
+	}
+	return writers
+}
+
+func (t Table) hasDocumentIDs() bool {
+	return slices.ContainsFunc(t.columns, func(c column) bool { return c.name == "`FTS_DOC_ID`" })
+}
+
+// TooLargeError means that the target does not accept a value.
+type TooLargeError struct{ Bytes, Limit int }
+
+func (e TooLargeError) Error() string {
+	return fmt.Sprintf("a value has %d bytes, but max_allowed_packet is %d; raise it in spec.mysql.config", e.Bytes, e.Limit)
+}
+
+// reader turns the rows of the source into batches.
+type reader struct {
+	format rowFormat
+	insert string
+	// packet is max_allowed_packet of the target.
+	packet  int
+	batches chan<- *batch
+	open    *batch
+}
+
+func (r *reader) read(ctx context.Context, db *sql.DB, t Table) (Checksum, error) {
+	query := "SELECT " + strings.Join(slices.Concat(r.format.compared, r.format.hints), ", ") + " FROM " + t.Name.String()
+	if t.hasDocumentIDs() {
+		query += " ORDER BY FTS_DOC_ID"
+	}
+	sum := newSummer(r.format)
+	err := eachRow(ctx, db, query, nil, func(row []sql.RawBytes) error {
+		sum.add(row)
+		return r.add(ctx, row)
+	})
+	if err == nil {
+		err = r.flush(ctx)
+	}
+	return sum.Checksum, err
+}
+
+// add appends a row to the open batch. A large row gets its own batch with parameters, because the limit on a packet
+// then applies to each value instead of the escaped statement.
+func (r *reader) add(ctx context.Context, row []sql.RawBytes) error {
+	// A statement can have a full batch and one more row, in which each byte is escaped.
+	limit := min(batchBytes, r.packet/4)
+	size, zone, inline := sizeOf(row), r.format.zoneOf(row), math.MaxInt
+	if size > limit {
+		inline = inlineBytes
+		if longest := len(slices.MaxFunc(row, func(a, b sql.RawBytes) int { return len(a) - len(b) })); longest > r.packet {
+			return TooLargeError{Bytes: longest, Limit: r.packet}
+		}
+	}
+	if r.open != nil && (size > limit || zone != r.open.zone) {
+		if err := r.flush(ctx); err != nil {
+			return err
+		}
+	}
+	if r.open == nil {
+		r.open = &batch{text: []byte(r.insert), zone: zone}
+	} else {
+		r.open.text = append(r.open.text, ',')
+	}
+	r.format.appendRow(r.open, row, inline)
+	if r.open.bytes += size; max(r.open.bytes, len(r.open.text)) >= limit || r.open.rows >= batchRows {
+		return r.flush(ctx)
+	}
+	return nil
+}
+
+func (r *reader) flush(ctx context.Context) error {
+	if r.open == nil {
+		return nil
+	}
+	select {
+	case r.batches <- r.open:
+		r.open = nil
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+func (c Copier) write(ctx context.Context, batches <-chan *batch) error {
+	for b := range batches {
+		c.Throttle(ctx)
+		if err := RetryLocked(ctx, StallTimeout, func() error { return c.insert(ctx, b) }); err != nil {
+			return err
+		}
+		c.Progress(int64(b.bytes))
+	}
+	return nil
+}
+
+func (c Copier) insert(ctx context.Context, b *batch) error {
+	conn, err := c.Target.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }() // back to the pool
+	if b.zone == "" {
+		return b.execute(ctx, conn)
+	}
+	if err = Exec(ctx, conn, "SET time_zone = "+b.zone); err == nil {
+		err = b.execute(ctx, conn)
+	}
+	if Exec(ctx, conn, "SET time_zone = '+00:00'") != nil {
+		Discard(conn)
+	}
+	return err
+}
+
+func (b *batch) execute(ctx context.Context, conn *sql.Conn) error {
+	if len(b.parameters) == 0 {
+		_, err := conn.ExecContext(ctx, string(b.text))
+		return err
+	}
+	// ExecContext would put the parameters into the text.
+	statement, err := conn.PrepareContext(ctx, string(b.text))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = statement.Close() }() // the result is known
+	_, err = statement.ExecContext(ctx, b.parameters...)
+	return err
+}
+
+// Sum reads a copy of a table from the target, and returns its checksum.
+func (c Copier) Sum(ctx context.Context, t Table, copied Name) (Checksum, error) {
+	sum, unreported := newSummer(newRowFormat(t)), 0
+	query := "SELECT " + strings.Join(sum.format.compared, ", ") + " FROM " + copied.String()
+	err := eachRow(ctx, c.Target, query, nil, func(row []sql.RawBytes) error {
+		sum.add(row)
+		if unreported += sizeOf(row); unreported >= batchBytes {
+			c.Progress(int64(unreported))
+			unreported = 0
+		}
+		return nil
+	})
+	c.Progress(int64(unreported))
+	return sum.Checksum, err
+}

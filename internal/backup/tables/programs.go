@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package tables
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"regexp"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+)
+
+// Program is a trigger, view, procedure, function or event.
+type Program struct {
+	// Kind is the keyword, such as TRIGGER.
+	Kind, Name string
+	// Session is the SET statement for the settings that the program was created with, and keeps.
+	Session string
+	// Create does not qualify names in the program's own database. An event is created disabled.
+	Create string
+	// Enabled is true for an event that was not disabled by a user.
+	Enabled bool
+}
+
+var (
+	triggerHeader = regexp.MustCompile(`(?s)^(CREATE DEFINER=.*? TRIGGER )` + anyName + `( (?:BEFORE|AFTER) \w+ ON )` + anyName + `( FOR EACH ROW .*)$`)
+	eventStatus   = regexp.MustCompile(`(?s)^(.*? ON COMPLETION (?:NOT )?PRESERVE )(ENABLE|DISABLE ON \w+|DISABLE)(.*)$`)
+)
+
+// anyName also matches an identifier that was printed with ANSI_QUOTES.
+const anyName = `(?:` + quotedName + `|"(?:[^"]|"")+")`
+
+// Moved returns a trigger with another name, for another table.
+func (p Program) Moved(name, table string) Program {
+	if m := triggerHeader.FindStringSubmatch(p.Create); m != nil {
+		p.Name, p.Create = name, m[1]+identifier.Quote(name)+m[2]+identifier.Quote(table)+m[3]
+	}
+	return p
+}
+
+// Triggers returns the triggers of a table. Creating them in this order keeps the order in which they fire.
+func Triggers(ctx context.Context, db *sql.DB, table Name) ([]Program, error) {
+	return readPrograms(ctx, db, table.Database, `SELECT 'TRIGGER', TRIGGER_NAME FROM information_schema.TRIGGERS
+		WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ? ORDER BY ACTION_ORDER, TRIGGER_NAME`, table.Database, table.Table)
+}
+
+// Programs returns the routines, views and events of a database. A view may precede one that it uses.
+func Programs(ctx context.Context, db *sql.DB, database string) (all []Program, err error) {
+	for _, list := range []string{
+		`SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = ? ORDER BY 2`,
+		`SELECT 'VIEW', TABLE_NAME FROM information_schema.VIEWS WHERE TABLE_SCHEMA = ? ORDER BY 2`,
+		`SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ? ORDER BY 2`,
+	} {
+		programs, err := readPrograms(ctx, db, database, list, database)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, programs...)
+	}
+	return all, nil
+}
+
+func readPrograms(ctx context.Context, db *sql.DB, database, list string, args ...any) (programs []Program, err error) {
+	names, err := Query(ctx, db, list, args...)
+	if err != nil || len(names) == 0 {
+		return nil, err
+	}
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer Discard(conn)
+	// Without the conversion, a definition would arrive in the character set of the client that created it.
+	if err := Exec(ctx, conn, "SET character_set_results = utf8mb4", "USE "+identifier.Quote(database)); err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		row, err := queryRow(ctx, conn, "SHOW CREATE "+name[0]+" "+identifier.Quote(name[1]))
+		if err != nil {
+			return nil, fmt.Errorf("read the definition of %s: %w", identifier.Quote(database, name[1]), err)
+		}
+		programs = append(programs, parseProgram(name[0], name[1], row))
+	}
+	return programs, nil
+}
+
+// parseProgram reads a row of SHOW CREATE, whose columns depend on the kind.
+func parseProgram(kind, name string, row []string) Program {
+	p := Program{Kind: kind, Name: name}
+	session := func(mode, collation string) string {
+		return "SET sql_mode = " + mysql.Quote(mode) + ", collation_connection = " + mysql.Quote(collation)
+	}
+	switch kind {
+	case "VIEW":
+		p.Create, p.Session = row[1], session("", row[3])
+	case "EVENT":
+		p.Create, p.Session = row[3], session(row[1], row[5])+", time_zone = "+mysql.Quote(row[2])
+		if m := eventStatus.FindStringSubmatch(p.Create); m != nil {
+			p.Create, p.Enabled = m[1]+"DISABLE"+m[3], m[2] != "DISABLE"
+		}
+	default:
+		p.Create, p.Session = row[2], session(row[1], row[4])
+	}
+	return p
+}

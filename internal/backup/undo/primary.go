@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package undo
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+const (
+	// primaryTimeout is how long the cluster may have no primary that accepts the loader.
+	primaryTimeout = 10 * time.Minute
+	reconnectPause = time.Second
+	// maxInterruptions keeps a copy that makes the primary fail from being repeated forever.
+	maxInterruptions = 10
+)
+
+// Primary is the open primary of a cluster.
+type Primary struct {
+	// DB is a pool from tables.Open, for naming.AccountLoader.
+	DB *sql.DB
+	// Throttle delays a transaction while replicas lag.
+	Throttle func(context.Context)
+	// UsedBytes returns the size of the primary's tablespaces.
+	UsedBytes func(context.Context) (int64, error)
+	// Watch runs beside the work until its context ends. It returns an error once another instance is the primary, because
+	// the connections to a lost node would otherwise hang.
+	Watch func(context.Context) error
+	// Close closes the pools.
+	Close func()
+}
+
+// onPrimary repeats work on the current primary until it succeeds or a repetition cannot help.
+func (r Restore) onPrimary(ctx context.Context, work func(context.Context, *Primary) error) error {
+	for interruptions := 1; ; interruptions++ {
+		p, err := r.awaitPrimary(ctx)
+		if err != nil {
+			return err
+		}
+		err = classify(p.run(ctx, work))
+		if err == nil || task.IsPermanent(err) || ctx.Err() != nil {
+			return err
+		}
+		if interruptions == maxInterruptions {
+			return fmt.Errorf("interrupted %d times: %w", interruptions, err)
+		}
+		r.Log.Error(err, "The work on the primary was interrupted; continuing on the current primary")
+	}
+}
+
+func (p *Primary) run(ctx context.Context, work func(context.Context, *Primary) error) error {
+	defer p.Close()
+	ctx, stop := context.WithCancelCause(ctx)
+	watched := make(chan struct{})
+	go func() {
+		defer close(watched)
+		stop(p.Watch(ctx))
+	}()
+	err := work(ctx, p)
+	if err != nil && ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	stop(nil)
+	<-watched
+	return err
+}
+
+func (r Restore) awaitPrimary(ctx context.Context) (*Primary, error) {
+	deadline := time.Now().Add(primaryTimeout)
+	for {
+		p, err := r.Connect(ctx)
+		if err == nil {
+			if err = p.checkWritable(ctx); err == nil {
+				return p, nil
+			}
+			p.Close()
+		}
+		if err = classify(err); task.IsPermanent(err) {
+			return nil, err
+		}
+		if time.Now().After(deadline) {
+			return nil, fmt.Errorf("no primary has accepted writes for %s: %w", primaryTimeout, err)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-time.After(reconnectPause):
+		}
+	}
+}
+
+func (p *Primary) checkWritable(ctx context.Context) error {
+	const accessDenied, timeout = 1045, 10 * time.Second
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var readOnly bool
+	err := p.DB.QueryRowContext(ctx, "SELECT @@read_only OR @@transaction_read_only").Scan(&readOnly)
+	switch {
+	case tables.IsError(err, accessDenied):
+		return refuse("the primary refuses the account %s, which pods of release 0.3.0 do not have; restart the instances "+
+			"(kubectl mysql restart), and try again: %w", naming.AccountLoader, err)
+	case err == nil && readOnly:
+		return errors.New("the primary is read-only")
+	}
+	return err
+}
+
+// classify marks an answer of the server as permanent, unless it comes from a change of roles, a lock or the load.
+func classify(err error) error {
+	if _, tooLarge := errors.AsType[tables.TooLargeError](err); tooLarge {
+		return task.Permanent(err)
+	}
+	if _, answered := errors.AsType[*mysql.MySQLError](err); !answered || tables.IsLockConflict(err) {
+		return err
+	}
+	if tables.IsError(err,
+		1040, 1203, 1226, // too many connections
+		1053, 1152, 1158, 1159, 1160, 1161, 1317, 3169, 4031, // shutdown, or the session has ended
+		1180, 3100, // the commit was interrupted
+		1290, 1792, 1836, 3032, // read-only, or offline
+	) {
+		return err
+	}
+	return task.Permanent(err)
+}
