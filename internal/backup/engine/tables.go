@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"errors"
+
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/source"
+	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
+	"github.com/keelson-dev/mysql-operator/internal/backup/undo"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+// onCluster runs one step of a table restore with a client for the cluster.
+func (r Runner) onCluster(ctx context.Context, step func(undo.Restore, context.Context) error) error {
+	t := r.Task
+	if t.Tables == nil || t.Cluster == nil {
+		return task.Permanent(errors.New("the task names no tables or no cluster"))
+	}
+	client, err := source.New(*t.Cluster, t.Tables.ClusterUID)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = client.Close() }() // it has only read
+	cluster := undo.Cluster{Client: client, Instances: t.Cluster.Instances, PasswordFile: t.Tables.PasswordFile}
+	return step(undo.Restore{Task: *t.Tables, Connect: cluster.Connect, Report: r.Report, Log: r.Log}, ctx)
+}
+
+// checkTargets lets a table restore fail for an existing target before it downloads anything.
+func (r Runner) checkTargets(ctx context.Context) error {
+	if r.Task.Kind != task.KindTables {
+		return nil
+	}
+	return r.onCluster(ctx, undo.Restore.Check)
+}
+
+func (r Runner) dropStaging(ctx context.Context) error { return r.onCluster(ctx, undo.Restore.Cleanup) }
+
+// copyTables copies the requested tables from the restored data into the cluster.
+func (w *restoration) copyTables(ctx context.Context, server *tempserver.Server) error {
+	result, err := w.result()
+	if err != nil {
+		return err
+	}
+	w.Report.Update(func(s *task.Status) { s.Restore = result })
+	config := mysql.NewConfig()
+	config.Net, config.Addr, config.User, config.Passwd = "unix", server.Socket, naming.AccountManager, server.Password
+	db, err := tables.Open(config)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }() // the server is killed next
+	err = w.onCluster(ctx, func(restore undo.Restore, ctx context.Context) error { return restore.Run(ctx, db) })
+	select {
+	case <-server.Exited():
+		if err != nil && ctx.Err() == nil {
+			return server.ExitError()
+		}
+	default:
+	}
+	return err
+}

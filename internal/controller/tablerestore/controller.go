@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package tablerestore
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
+)
+
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqltablerestores,verbs=get;list;patch;watch
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqltablerestores/status,verbs=update
+
+// cleanupPause is the least time between two cleanup Jobs.
+const cleanupPause = time.Minute
+
+// Reconciler runs MySQLTableRestores.
+type Reconciler struct {
+	taskpod.Runner
+
+	Platform resources.Platform
+	Events   *events.Recorder
+	Clock    clock.PassiveClock
+}
+
+// SetupWithManager registers the reconciler.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+	const concurrency = 2
+	b := ctrl.NewControllerManagedBy(mgr).
+		For(&mysqlv1.MySQLTableRestore{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Owns(&batchv1.Job{})
+	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
+	if err != nil {
+		return fmt.Errorf("build controller mysqltablerestore: %w", err)
+	}
+	return nil
+}
+
+func hasEnded(restore *mysqlv1.MySQLTableRestore) bool {
+	return restore.Status.Phase.Finished() || restore.DeletionTimestamp != nil
+}
+
+func isSettled(restore *mysqlv1.MySQLTableRestore) bool {
+	return hasEnded(restore) && !controllerutil.ContainsFinalizer(restore, naming.TableRestoreFinalizer)
+}
+
+// Reconcile advances one table restore.
+func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	restore := &mysqlv1.MySQLTableRestore{}
+	if err := r.Client.Get(ctx, request.NamespacedName, restore); err != nil || isSettled(restore) {
+		return kube.From(client.IgnoreNotFound(err)).Result()
+	}
+	s := &state{restore: restore, cluster: &mysqlv1.MySQLCluster{}, now: r.Clock.Now()}
+	key := client.ObjectKey{Namespace: restore.Namespace, Name: restore.Spec.MySQLClusterRef.Name}
+	// Find confirms a cache miss, which would fail the restore.
+	if err := r.Client.Find(ctx, key, s.cluster); apierrors.IsNotFound(err) {
+		s.cluster = nil
+	} else if err != nil {
+		return kube.Retry(fmt.Errorf("get MySQLCluster %s: %w", key.Name, err)).Result()
+	}
+	if err := r.step(ctx, s); err != nil || isSettled(s.restore) {
+		return kube.From(client.IgnoreNotFound(err)).Result()
+	}
+	return ctrl.Result{RequeueAfter: taskpod.PollInterval}, nil
+}
+
+func (r *Reconciler) step(ctx context.Context, s *state) error {
+	work := r.cleanUp
+	if !hasEnded(s.restore) {
+		if err := r.changeFinalizer(ctx, s, controllerutil.AddFinalizer); err != nil {
+			return err
+		}
+		work = r.advance
+	}
+	before := s.restore.Status.DeepCopy()
+	if err := work(ctx, s); err != nil {
+		return err
+	}
+	if !equality.Semantic.DeepEqual(*before, s.restore.Status) {
+		if err := r.Client.Status().Update(ctx, s.restore, client.FieldOwner(naming.OwnerRestore)); err != nil {
+			return fmt.Errorf("write status of MySQLTableRestore %s: %w", s.restore.Name, err)
+		}
+	}
+	r.Events.Publish(s.restore, s.events)
+	if s.clean {
+		return r.changeFinalizer(ctx, s, controllerutil.RemoveFinalizer)
+	}
+	if s.hasActiveAttempt() && before.Attempts != s.restore.Status.Attempts {
+		s.events = nil
+		return r.step(ctx, s) // the attempt is stored, so its Job can start
+	}
+	return nil
+}
+
+func (r *Reconciler) changeFinalizer(ctx context.Context, s *state, change func(client.Object, string) bool) error {
+	before := s.restore.DeepCopy()
+	if !change(s.restore, naming.TableRestoreFinalizer) {
+		return nil
+	}
+	return kube.PatchExact(ctx, r.Client, before, s.restore, naming.OwnerRestore)
+}
+
+// advance takes a Job's result before it looks for a reason to abort, so that a restore that has just succeeded is not
+// reported as failed.
+func (r *Reconciler) advance(ctx context.Context, s *state) error {
+	abort := s.whyAbort()
+	if s.hasActiveAttempt() {
+		observed, err := r.observeAttempt(ctx, s, abort)
+		if err != nil {
+			return err
+		}
+		if abort == "" || observed.Succeeded {
+			s.record(observed)
+			return nil
+		}
+	}
+	if abort != "" {
+		s.fail(mysqlv1.ReasonRestoreFailed, abort)
+		return nil
+	}
+	return r.beginAttempt(ctx, s)
+}
+
+// observeAttempt creates the Job unless it exists or has existed, which a recorded progress shows.
+func (r *Reconciler) observeAttempt(ctx context.Context, s *state, abort string) (taskpod.Observation, error) {
+	key := client.ObjectKey{Namespace: s.restore.Namespace, Name: attemptName(s.restore)}
+	err := r.Client.Find(ctx, key, &batchv1.Job{})
+	if apierrors.IsNotFound(err) && abort == "" && s.restore.Status.Progress == nil {
+		s.restore.Status.Progress = &mysqlv1.Progress{Stage: task.StageStarting}
+		return r.startAttempt(ctx, s)
+	}
+	return r.Poll(ctx, key, s.now)
+}
+
+// beginAttempt stores the next attempt, or what it waits for.
+func (r *Reconciler) beginAttempt(ctx context.Context, s *state) error {
+	if s.now.Before(spec.TimeOf(s.restore.Status.RetryTime)) {
+		return nil
+	}
+	// The webhook fails open.
+	if invalid := validation.ValidateTableRestore(s.restore, s.now); len(invalid) > 0 {
+		s.fail(mysqlv1.ReasonInvalidSpec, invalid.ToAggregate().Error())
+		return nil
+	}
+	backup, problem, err := r.namedBackup(ctx, s)
+	switch waiting := operation.WaitForPrimary(operation.TableRestore, s.cluster); {
+	case err != nil:
+		return err
+	case problem != "":
+		s.fail(mysqlv1.ReasonRestoreFailed, problem)
+	case backup != nil && !backup.Status.Phase.Finished():
+		s.wait(mysqlv1.ReasonWaitingForBackup, fmt.Sprintf("MySQLBackup %s has not completed yet", backup.Name))
+	case waiting != "":
+		s.wait(mysqlv1.ReasonWaitingForCluster, waiting)
+	default:
+		s.begin()
+	}
+	return nil
+}
+
+// cleanUp stops the restore's Job, and drops its staging databases.
+func (r *Reconciler) cleanUp(ctx context.Context, s *state) error {
+	stopped, err := r.stopAttempt(ctx, s)
+	if err != nil {
+		return err
+	}
+	switch step, cause := s.nextCleanupStep(); step {
+	case cleanupSkip:
+		s.clean = true
+	case cleanupAbandon:
+		s.clean, s.events = true, append(s.events, s.retained(cause))
+	case cleanupRun:
+		// During a foreground deletion, the garbage collector would delete the new Job.
+		if stopped && !slices.Contains(s.restore.Finalizers, metav1.FinalizerDeleteDependents) {
+			return r.runCleanup(ctx, s)
+		}
+	case cleanupWait:
+	}
+	return nil
+}
+
+func (s *state) retained(cause string) events.Event {
+	return events.StagingDataRetained(naming.StagingPrefix(string(s.restore.UID)), cause)
+}
+
+// stopAttempt deletes a Job that still runs, and reports whether its pod can no longer write. A pod that has ended is
+// kept for its log. One on a lost node counts as stopped after its grace period.
+func (r *Reconciler) stopAttempt(ctx context.Context, s *state) (stopped bool, err error) {
+	if s.restore.Status.Phase == mysqlv1.OperationCompleted {
+		return true, nil
+	}
+	selector := backuppod.OwnerSelector(s.restore, task.KindTables)
+	pod, err := taskpod.NewestPod(ctx, r.Uncached, s.restore.Namespace, selector)
+	if err != nil || pod != nil && (pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded) {
+		return true, err
+	}
+	stopped = pod == nil || pod.DeletionTimestamp != nil && s.now.After(pod.DeletionTimestamp.Time)
+	return stopped, r.DeleteJobs(ctx, s.restore.Namespace, selector, "")
+}
+
+func (r *Reconciler) runCleanup(ctx context.Context, s *state) error {
+	pod, job := s.pod(jobName(s.restore, "cleanup"), task.KindTablesCleanup, r.Platform), &batchv1.Job{}
+	key := client.ObjectKey{Namespace: pod.Namespace, Name: pod.Name}
+	if err := r.Client.Find(ctx, key, job); apierrors.IsNotFound(err) {
+		started, err := r.startJob(ctx, pod)
+		if err == nil && started.Finished {
+			s.events = append(s.events, s.retained(started.Status.Error))
+		}
+		return err
+	}
+	switch observed, err := r.Poll(ctx, key, s.now); {
+	case err != nil || !observed.Finished:
+		return err
+	case observed.Succeeded:
+		s.recordCleanup(observed.Status.Tables)
+	case s.now.Sub(job.CreationTimestamp.Time) > cleanupPause:
+		s.events = append(s.events, s.retained(observed.Status.Error+"; trying again"))
+		return taskpod.DeleteJob(ctx, r.Client, job)
+	}
+	return nil
+}

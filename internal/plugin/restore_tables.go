@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plugin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+)
+
+// tableOptions are the flags that limit a restore to tables or databases.
+type tableOptions struct {
+	tables, databases []string
+	as                string
+}
+
+func (o *tableOptions) addTableFlags(flags *pflag.FlagSet) {
+	flags.StringArrayVar(&o.tables, "table", nil, "Restore this DATABASE.TABLE into the running cluster. May be repeated.")
+	flags.StringArrayVar(&o.databases, "database", nil, "Restore this database into the running cluster. May be repeated.")
+	flags.StringVar(&o.as, "as", "", "With one --table or --database, the name that it gets. Otherwise the user to impersonate.")
+}
+
+func (o *tableOptions) selectsTables() bool { return len(o.tables)+len(o.databases) > 0 }
+
+// forwardImpersonation gives --as its meaning in kubectl if it names no table. The command's own flag hides that one.
+func (o *tableOptions) forwardImpersonation(command *cobra.Command, _ []string) error {
+	if o.selectsTables() || !command.Flags().Changed("as") {
+		return nil
+	}
+	return command.Root().PersistentFlags().Set("as", o.as)
+}
+
+// objects returns the tables and databases that the flags name.
+func (o *tableOptions) objects() (objects []mysqlv1.RestoreObject, err error) {
+	for _, text := range o.tables {
+		name := splitName(text)
+		if len(name) != 2 {
+			return nil, fmt.Errorf("--table %q is not DATABASE.TABLE; put a name that contains a dot in backticks", text)
+		}
+		objects = append(objects, mysqlv1.RestoreObject{Database: name[0], Table: name[1]})
+	}
+	for _, text := range o.databases {
+		name := splitName(text)
+		if len(name) != 1 {
+			return nil, fmt.Errorf("--database %q is not one name; put a name that contains a dot in backticks", text)
+		}
+		objects = append(objects, mysqlv1.RestoreObject{Database: name[0]})
+	}
+	if o.as == "" {
+		return objects, nil
+	}
+	if len(objects) != 1 {
+		return nil, errors.New("--as needs exactly one --table or --database; to rename several, apply a MySQLTableRestore")
+	}
+	return objects, rename(&objects[0], o.as)
+}
+
+func rename(object *mysqlv1.RestoreObject, as string) error {
+	switch name := splitName(as); {
+	case object.Table == "" && len(name) == 1:
+		object.AsDatabase = name[0]
+	case object.Table != "" && len(name) == 1:
+		object.AsTable = name[0]
+	case object.Table != "" && len(name) == 2:
+		object.AsDatabase, object.AsTable = name[0], name[1]
+	default:
+		return fmt.Errorf("--as %q must be TABLE or DATABASE.TABLE for a table, and one name for a database", as)
+	}
+	return nil
+}
+
+var qualifiedName = regexp.MustCompile("^(`(?:[^`]|``)+`|[^.`]+)(?:\\.(`(?:[^`]|``)+`|[^.`]+))?$")
+
+// splitName returns the one or two parts of a name, each of which may be in backticks, or nil.
+func splitName(text string) (parts []string) {
+	match := qualifiedName.FindStringSubmatch(text)
+	for i, part := range match {
+		if strings.HasPrefix(part, "`") && i > 0 {
+			part = strings.ReplaceAll(part[1:len(part)-1], "``", "`")
+		}
+		if i > 0 && part != "" {
+			parts = append(parts, part)
+		}
+	}
+	return parts
+}
+
+// restoreTables asks for no confirmation, because it overwrites nothing.
+func (s session) restoreTables(ctx context.Context, c *mysqlv1.MySQLCluster, o restoreOptions) error {
+	objects, err := o.objects()
+	if err != nil {
+		return err
+	}
+	restore := &mysqlv1.MySQLTableRestore{ObjectMeta: s.newObjectMeta(c, ""), Spec: mysqlv1.MySQLTableRestoreSpec{
+		MySQLClusterRef: mysqlv1.ClusterReference{Name: c.Name}, Objects: objects, BackupRef: o.backupRef(), Target: o.target(),
+	}}
+	if err := s.api.Create(ctx, restore, client.FieldOwner(fieldOwner)); err != nil {
+		return fmt.Errorf("create MySQLTableRestore: %w", err)
+	}
+	return s.follow(ctx, o.waitOptions, operation{
+		kind: "MySQLTableRestore", object: restore,
+		state: func() operationState {
+			state := phaseState(restore.Status.Phase, restore.Status.Progress, restore.Status.Conditions)
+			state.result = fmt.Sprintf("From %s: %s.", o.describe(), state.message)
+			if pending := restore.Status.PendingSQL; pending != "" {
+				state.result += "\nReview these statements before you run them:\n\n" + strings.TrimSpace(pending)
+			}
+			return state
+		},
+	})
+}
