@@ -13,6 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterbackup"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/controller/restore"
+	"github.com/keelson-dev/mysql-operator/internal/controller/tablerestore"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
@@ -35,7 +36,8 @@ func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, hol
 		Runner: runner, Platform: shared.Platform, Events: shared.Events, Metrics: backupMetrics, Clock: shared.Clock,
 	}
 	restores := &restore.Reconciler{Tasks: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
+	tables := &tablerestore.Reconciler{Runner: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
 
 	return errors.Join(backups.SetupWithManager(mgr), clusters.SetupWithManager(mgr), schedules.SetupWithManager(mgr),
-		restores.SetupWithManager(mgr))
+		restores.SetupWithManager(mgr), tables.SetupWithManager(mgr))
 }

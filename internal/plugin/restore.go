@@ -21,6 +21,7 @@ import (
 // restoreOptions are the flags of the restore command.
 type restoreOptions struct {
 	waitOptions
+	tableOptions
 	point       mysqlv1.RecoveryTarget
 	backup, to  string
 	latest, yes bool
@@ -30,10 +31,13 @@ func restoreCommand(open opener) *cobra.Command {
 	var o restoreOptions
 	command := &cobra.Command{
 		Use:   "restore NAME",
-		Short: "Restore a cluster in place, or into a new cluster",
+		Short: "Restore tables into a running cluster, or a whole cluster",
 		Long: `Restore a cluster to a time, a transaction, a backup or the latest point, and show the progress.
 
-Without --to, the data of the cluster is replaced. The cluster keeps running until the restored data has been verified,
+With --table or --database, only those are restored, into the running cluster. Nothing is overwritten: give one that
+still exists another name with --as.
+
+Otherwise the data of the cluster is replaced. The cluster keeps running until the restored data has been verified,
 and then every instance is restarted. With --to, a new cluster is created and the source is not changed. The new
 cluster has the source's spec, except for spec.backup and deletionPolicy.
 
@@ -41,9 +45,11 @@ cluster has the source's spec, except for spec.backup and deletionPolicy.
 from. Interrupting the command does not stop the restore.`,
 		Example: `  kubectl mysql restore my-cluster --time 2026-12-01T10:15:00Z
   kubectl mysql restore my-cluster --before-gtid 3e11fa47-71ca-11e1-9e33-c80aa9429562:1042 --yes
-  kubectl mysql restore my-cluster --latest --to my-copy`,
+  kubectl mysql restore my-cluster --latest --to my-copy
+  kubectl mysql restore my-cluster --table shop.invoices --time 2026-12-01T10:15:00Z --as shop.invoices_restored`,
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: complete(open, false),
+		PreRunE:           o.forwardImpersonation,
 	}
 	command.RunE = onCluster(open, func(ctx context.Context, s session, c *mysqlv1.MySQLCluster, _ []string) error {
 		if err := o.check(command.Flags()); err != nil {
@@ -60,6 +66,9 @@ from. Interrupting the command does not stop the restore.`,
 	flags.StringVar(&o.to, "to", "", "Create a new cluster with this name instead of restoring in place.")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "Do not ask for confirmation.")
 	o.addFlags(flags)
+	o.addTableFlags(flags)
+	command.MarkFlagsMutuallyExclusive("to", "table")
+	command.MarkFlagsMutuallyExclusive("to", "database")
 	command.MarkFlagsMutuallyExclusive("time", "gtid", "before-gtid", "latest")
 	command.MarkFlagsMutuallyExclusive("backup", "latest")
 	return command
@@ -67,7 +76,7 @@ from. Interrupting the command does not stop the restore.`,
 
 func (o *restoreOptions) check(flags *pflag.FlagSet) error {
 	// An unset shell variable must not turn --to into an in-place restore, or a target into another point.
-	for _, name := range []string{"time", "gtid", "before-gtid", "backup", "to"} {
+	for _, name := range []string{"time", "gtid", "before-gtid", "backup", "to", "as"} {
 		if flag := flags.Lookup(name); flag.Changed && flag.Value.String() == "" {
 			return fmt.Errorf("--%s is empty; give it a value or omit it", name)
 		}
@@ -113,6 +122,9 @@ func (o *restoreOptions) describe() string {
 func (s session) restore(ctx context.Context, c *mysqlv1.MySQLCluster, o restoreOptions) error {
 	if err := s.checkBackup(ctx, o.backup); err != nil {
 		return err
+	}
+	if o.selectsTables() {
+		return s.restoreTables(ctx, c, o)
 	}
 	if o.to != "" {
 		return s.restoreToNewCluster(ctx, c, o)

@@ -20,6 +20,11 @@ func ValidateTableRestore(r *mysqlv1.MySQLTableRestore, now time.Time) field.Err
 		validateClusterRef(r.Spec.MySQLClusterRef, r.Namespace, path.Child("mysqlClusterRef")),
 		validateTarget(r.Spec.Target, now, path.Child("target")),
 	)
+	if target := r.Spec.Target; target != nil {
+		if at, err := time.Parse(time.RFC3339Nano, target.Time); err == nil && at.IsZero() { // it would mean no target
+			errs = append(errs, field.Invalid(path.Child("target", "time"), target.Time, "is before every backup"))
+		}
+	}
 	for i, object := range r.Spec.Objects {
 		path := path.Child("objects").Index(i)
 		errs = append(errs, validateRestoreObject(object, path)...)

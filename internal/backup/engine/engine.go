@@ -41,6 +41,9 @@ func (r Runner) Run(ctx context.Context) error {
 }
 
 func (r Runner) dispatch(ctx context.Context) (err error) {
+	if r.Task.Kind == task.KindTablesCleanup {
+		return r.dropStaging(ctx)
+	}
 	copies, err := r.open(ctx)
 	if err != nil {
 		return err
@@ -56,7 +59,7 @@ func (r Runner) dispatch(ctx context.Context) (err error) {
 		return r.delete(ctx, copies)
 	case task.KindArchive:
 		return archive.Run(ctx, r.Task, copies[0], r.Report, r.Log)
-	case task.KindRestore, task.KindDrill:
+	case task.KindRestore, task.KindDrill, task.KindTables:
 		return r.restore(ctx, copies[0])
 	case task.KindInspect:
 		return r.inspect(ctx, copies[0])

@@ -71,7 +71,7 @@ func (w *restoration) warnAboutBase(unusable []string, first error) {
 }
 
 func (w *restoration) mayFallBack(ctx context.Context, request plan.Request, cause error) bool {
-	return w.Task.Kind == task.KindRestore && request.SnapshotID == "" && w.builds < maxBuilds && ctx.Err() == nil &&
+	return w.Task.Kind != task.KindDrill && request.SnapshotID == "" && w.builds < maxBuilds && ctx.Err() == nil &&
 		!volumeIsFull(cause)
 }
 

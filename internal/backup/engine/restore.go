@@ -33,6 +33,9 @@ func (r Runner) restore(ctx context.Context, repo *repository.Repository) error 
 	if r.Task.Restore == nil {
 		r.Task.Restore = &task.Restore{}
 	}
+	if err := r.checkTargets(ctx); err != nil {
+		return err
+	}
 	work := &restoration{Runner: r, repo: repo, directory: filepath.Join(r.Task.WorkDir, "data")}
 	work.pin = r.pinAll(ctx, repo)
 	defer work.pin.release(ctx)
@@ -50,6 +53,9 @@ func (r Runner) restore(ctx context.Context, repo *repository.Repository) error 
 	defer server.Kill()
 	if r.Task.Kind == task.KindDrill {
 		return work.drill(ctx, server)
+	}
+	if r.Task.Kind == task.KindTables {
+		return work.copyTables(ctx, server)
 	}
 	return work.serve(ctx, server)
 }

@@ -23,7 +23,9 @@ type Checksum struct {
 }
 
 // SameValues reports whether two tables have the same rows, apart from generated columns.
-func (c Checksum) SameValues(other Checksum) bool { return c.Rows == other.Rows && c.Values == other.Values }
+func (c Checksum) SameValues(other Checksum) bool {
+	return c.Rows == other.Rows && c.Values == other.Values
+}
 
 // rowFormat describes the result that is read from a table. Its compared expressions come first: the copied values, the
 // labels of ENUM and SET columns, and the generated columns. The hints, which only the source computes, follow.

@@ -24,9 +24,13 @@ const (
 // are in PREFIX_ATTEMPT_NUMBER. With the attempt in the name, a pod on a lost node cannot write to its successor's tables.
 type staging string
 
-func (s staging) marker(state string) tables.Name { return tables.Name{Database: string(s), Table: state} }
+func (s staging) marker(state string) tables.Name {
+	return tables.Name{Database: string(s), Table: state}
+}
 
-func (s staging) database(attempt, number int) string { return fmt.Sprintf("%s_%d_%d", s, attempt, number) }
+func (s staging) database(attempt, number int) string {
+	return fmt.Sprintf("%s_%d_%d", s, attempt, number)
+}
 
 // attempts returns the attempt of each database with tables.
 func (s staging) attempts(ctx context.Context, db *sql.DB) (map[string]int, error) {

@@ -29,7 +29,9 @@ func jobName(r *mysqlv1.MySQLTableRestore, suffix string) string {
 	return naming.WithSuffix(r.Name, naming.ShortHash(string(r.UID))+"-"+suffix)
 }
 
-func attemptName(r *mysqlv1.MySQLTableRestore) string { return jobName(r, strconv.Itoa(int(r.Status.Attempts))) }
+func attemptName(r *mysqlv1.MySQLTableRestore) string {
+	return jobName(r, strconv.Itoa(int(r.Status.Attempts)))
+}
 
 func (s *state) pod(name string, kind task.Kind, platform resources.Platform) backuppod.Pod {
 	return backuppod.Pod{

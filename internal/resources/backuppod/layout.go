@@ -75,6 +75,7 @@ func (p Pod) layout() (*layout, error) {
 	}
 	if p.Cluster != nil {
 		l.addCluster(p.Cluster)
+		l.addLoader(p.Cluster)
 	}
 	if p.Task.External != nil {
 		l.addExternal(p.External)
@@ -109,7 +110,7 @@ func (l *layout) mountKey(volume, secret, key string) string {
 }
 
 func (l *layout) addStores(paths []mysqlv1.StoragePath, access mysqlv1.StorageAccess) error {
-	if len(paths) == 0 {
+	if len(paths) == 0 && l.task.Kind != task.KindTablesCleanup {
 		return errors.New("no storage path is set")
 	}
 	l.task.Stores = nil
@@ -173,7 +174,7 @@ func (l *layout) addCluster(c *mysqlv1.MySQLCluster) {
 	l.secrets = append(l.secrets, client)
 	l.task.Cluster = taskCluster(c)
 	l.task.Cluster.CredentialsDir = l.mountSecret("client", corev1.SecretVolumeSource{SecretName: client.Name})
-	if l.task.Kind == task.KindRestore || l.task.Kind == task.KindDrill {
+	if l.task.Kind.BuildsPoint() {
 		l.task.Cluster.Variables = resources.RecordedVariables(c)
 	}
 	if l.task.Kind == task.KindRestore {
@@ -223,7 +224,7 @@ func (p Pod) workSize() resource.Quantity {
 		size = p.InstanceSize.DeepCopy()
 	}
 	switch t := p.Task; {
-	case t.Kind == task.KindRestore || t.Kind == task.KindDrill:
+	case t.Kind.BuildsPoint():
 		size.Add(size.DeepCopy())
 		return size
 	case t.Kind == task.KindBackup && t.Backup != nil && t.Backup.Method == plan.Physical:
