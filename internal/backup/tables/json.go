@@ -15,7 +15,7 @@ const jsonEdits = "mysql.keelson_json_edits"
 const createJSONEdits = `CREATE FUNCTION ` + jsonEdits + `(doc JSON) RETURNS LONGBLOB DETERMINISTIC NO SQL
 BEGIN
 	DECLARE paths JSON DEFAULT JSON_ARRAY('$');
-	DECLARE node, names JSON;
+	DECLARE node, members JSON;
 	DECLARE path, step, scalar LONGTEXT CHARACTER SET utf8mb4;
 	DECLARE edits LONGBLOB DEFAULT '';
 	DECLARE typed LONGBLOB;
@@ -25,9 +25,9 @@ BEGIN
 		SET path = JSON_UNQUOTE(JSON_EXTRACT(paths, '$[last]')), paths = JSON_REMOVE(paths, '$[last]');
 		SET node = JSON_EXTRACT(doc, path), kind = JSON_TYPE(node), i = 0;
 		IF kind IN ('OBJECT', 'ARRAY') THEN
-			SET names = JSON_KEYS(node);
+			SET members = JSON_KEYS(node);
 			WHILE i < JSON_LENGTH(node) DO
-				SET step = IF(kind = 'ARRAY', CONCAT('[', i, ']'), CONCAT('.', JSON_EXTRACT(names, CONCAT('$[', i, ']'))));
+				SET step = IF(kind = 'ARRAY', CONCAT('[', i, ']'), CONCAT('.', JSON_EXTRACT(members, CONCAT('$[', i, ']'))));
 				IF JSON_TYPE(JSON_EXTRACT(node, CONCAT('$', step))) NOT IN ('STRING', 'INTEGER', 'BOOLEAN', 'NULL') THEN
 					SET paths = JSON_ARRAY_APPEND(paths, '$', CONCAT(path, step));
 				END IF;

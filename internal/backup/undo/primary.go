@@ -126,6 +126,7 @@ func classify(err error) error {
 		1040, 1203, 1226, // too many connections
 		1053, 1152, 1158, 1159, 1160, 1161, 1317, 3169, 4031, // shutdown, or the session has ended
 		1180, 3100, // the commit was interrupted
+		3024,                   // max_execution_time, before the session has been set up
 		1290, 1792, 1836, 3032, // read-only, or offline
 	) {
 		return err

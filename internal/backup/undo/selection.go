@@ -93,7 +93,8 @@ const earlierTarget = "check the name, or choose a target at which it existed"
 
 func (s *selection) addDatabase(ctx context.Context, source *sql.DB, o task.Object) error {
 	rows, err := tables.Query(ctx, source, `SELECT SCHEMA_NAME, DEFAULT_CHARACTER_SET_NAME, DEFAULT_COLLATION_NAME
-		FROM information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`)
+		FROM information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
+		ORDER BY SCHEMA_NAME`)
 	if err != nil {
 		return fmt.Errorf("list the restored databases: %w", err)
 	}
