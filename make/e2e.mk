@@ -130,7 +130,7 @@ bench-backup: $(TOOL_versitygw) ## Measure backup, restore and replay against my
 		{ echo 'bench-backup needs sysbench and zstd; on Debian, run: apt-get install sysbench zstd' >&2; exit 1; }
 	$(GO_BUILD) -o bin/ ./cmd/manager
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
-	go test -tags bench -count=1 -timeout 0 -v -run '^TestBackupBenchmark$$' ./internal/instance/instancetest \
+	go test -tags bench -count=1 -timeout 0 -v -run '^TestBackupBenchmark' ./internal/instance/instancetest \
 		-backup.manager '$(CURDIR)/bin/manager' -backup.mib '$(BACKUP_MIB)' -backup.seconds '$(BACKUP_SECONDS)' -backup.pairs '$(BACKUP_PAIRS)'
 
 # INSIGHT_SECONDS is the scrape interval and the length of each sysbench run, and INSIGHT_ROUNDS the number of pairs of

@@ -156,6 +156,8 @@ func accessCases() []accessCase {
 		{schedule, ``, accessRef + accessDaily + `retention: 3`, ""},
 		{schedule, ``, accessRef + accessDaily + `backupPath: local://another`, "spec.backupPath"},
 		{schedule, ``, accessDump + `image: other`, "spec.s3Bucket"},
+		{"MySQLTableRestore", ``, accessRef + `objects: [{database: a}]`, ""},
+		{"MySQLTableRestore", ``, accessRef + `objects: [{database: a}], backupRef: {name: of-another}`, "spec.backupRef"},
 		{"MySQLRestore", ``, accessRef, ""},
 		{"MySQLRestore", ``, accessRef + `backupRef: {name: of-another}`, "spec.backupRef"},
 		{"MySQLUser", ``, accessRef, ""},

@@ -103,6 +103,7 @@ func (a admissionClient) testCreator(t *testing.T) {
 	const ref = `mysqlClusterRef: {name: shop}, `
 	for kind, spec := range map[string]string{
 		"MySQLBackup": ref, "MySQLBackupSchedule": ref + `schedule: "@daily"`, "MySQLRestore": ref + `backupRef: {name: b}`,
+		"MySQLTableRestore": ref + `objects: [{database: a}]`,
 	} {
 		object := a.object(t, kind, "creator", spec)
 		object.SetAnnotations(map[string]string{naming.AnnotationCreatedBy: "eve"})
@@ -135,6 +136,12 @@ func (a admissionClient) testInvalidObjects(t *testing.T) {
 		{"MySQLBackupSchedule", ref + `schedule: "@daily", databaseName: shop`, "external server only"},
 		{"MySQLUser", `mysqlClusterRef: {name: shop, namespace: other}`, "another namespace"},
 		{"MySQLDatabase", ref + `characterSet: latin1, collation: utf8mb4_bin`, "does not belong"},
+		{"MySQLTableRestore", ref + `objects: []`, "at least 1"},
+		{"MySQLTableRestore", ref + `objects: [{database: a}], ` + future, "in the future"},
+		{"MySQLTableRestore", ref + `objects: [{database: MySQL, table: user}]`, "belongs to MySQL"},
+		{"MySQLTableRestore", ref + `objects: [{database: a, asTable: t}]`, "needs table"},
+		{"MySQLTableRestore", ref + `objects: [{database: a, table: "t "}]`, "end with a space"},
+		{"MySQLTableRestore", ref + `objects: [{database: a}, {database: b, table: t, asDatabase: a}]`, "the same place"},
 		{"MySQLRestore", ref + future, "in the future"},
 		{"MySQLRestore", ref + `target: {gtid: "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5"}`, "one transaction"},
 	} {

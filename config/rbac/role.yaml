@@ -186,6 +186,7 @@ rules:
   - mysqlbackupschedules/status
   - mysqlclusters/finalizers
   - mysqlrestores/status
+  - mysqltablerestores/status
   verbs:
   - update
 - apiGroups:
@@ -202,6 +203,7 @@ rules:
   resources:
   - mysqlclusters
   - mysqldatabases
+  - mysqltablerestores
   - mysqlusers
   verbs:
   - get

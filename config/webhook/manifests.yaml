@@ -26,6 +26,7 @@ webhooks:
     - mysqlbackups
     - mysqlbackupschedules
     - mysqlrestores
+    - mysqltablerestores
   sideEffects: None
   timeoutSeconds: 3
 - admissionReviewVersions:
@@ -79,6 +80,7 @@ webhooks:
     - mysqlbackupschedules
     - mysqlclusters
     - mysqlrestores
+    - mysqltablerestores
     - mysqlusers
   sideEffects: None
   timeoutSeconds: 3
@@ -108,6 +110,7 @@ webhooks:
     - mysqlbackups/scale
     - mysqlbackupschedules
     - mysqlrestores
+    - mysqltablerestores
     - mysqldatabases
     - mysqlusers
   sideEffects: NoneOnDryRun
@@ -220,6 +223,27 @@ webhooks:
     - CREATE
     resources:
     - mysqlrestores
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: webhook-service
+      namespace: system
+      path: /validate-mysql-keelson-dev-v1-mysqltablerestore
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqltablerestores.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    resources:
+    - mysqltablerestores
   sideEffects: None
   timeoutSeconds: 3
 - admissionReviewVersions:

@@ -82,6 +82,8 @@ func finishes(t *testing.T, object client.Object, want mysqlv1.OperationPhase, m
 		switch o := object.(type) {
 		case *mysqlv1.MySQLBackup:
 			phase, conditions = o.Status.Phase, o.Status.Conditions
+		case *mysqlv1.MySQLTableRestore:
+			phase, conditions = o.Status.Phase, o.Status.Conditions
 		case *mysqlv1.MySQLRestore:
 			phase, conditions = o.Status.Phase, o.Status.Conditions
 		}
@@ -105,14 +107,15 @@ func (a app) expect(t *testing.T, query, want string) {
 
 const listRows = "SELECT GROUP_CONCAT(id ORDER BY id) FROM t"
 
-// undoDrop drops a table and restores the moment before, in place.
-func undoDrop(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+// undoDrop drops a table and restores the moment before, in place. It returns that moment.
+func undoDrop(t *testing.T, c *mysqlv1.MySQLCluster, a app) string {
 	t.Helper()
 	a.write(t, "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1), (2)")
 	before := serverTime(t, a)
 	a.write(t, "DROP TABLE t")
 	finishes(t, beginRestore(t, c, &mysqlv1.RecoveryTarget{Time: before}), mysqlv1.OperationCompleted, "")
 	a.expect(t, listRows, "1,2")
+	return before
 }
 
 func TestCoreBackupUndoesADroppedTable(t *testing.T) {
@@ -120,7 +123,12 @@ func TestCoreBackupUndoesADroppedTable(t *testing.T) {
 	c := manifest(t, namespaceWithS3(t, startS3(t)), "one_instance")
 	c.Spec.Backup = &mysqlv1.BackupSpec{StoragePath: storagePath}
 	backedUp(t, c)
-	undoDrop(t, c, application(t, c))
+	a := application(t, c)
+	before := undoDrop(t, c, a)
+	// The point is on the timeline that the first restore has replaced.
+	copied := mysqlv1.RestoreObject{Database: a.write(t, "SELECT DATABASE()"), Table: "t", AsTable: "copy"}
+	finishes(t, beginTableRestore(t, c, before, copied), mysqlv1.OperationCompleted, "1 table with 2 rows")
+	a.expect(t, "SELECT GROUP_CONCAT(id ORDER BY id) FROM copy", "1,2")
 }
 
 // The cluster uses the default backup PVC, which is on one node only.

@@ -108,6 +108,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.MySQLSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLStatus"):
 		return &apiv1.MySQLStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLTableRestore"):
+		return &apiv1.MySQLTableRestoreApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLTableRestoreSpec"):
+		return &apiv1.MySQLTableRestoreSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("MySQLTableRestoreStatus"):
+		return &apiv1.MySQLTableRestoreStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLUser"):
 		return &apiv1.MySQLUserApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MySQLUserSpec"):
@@ -134,6 +140,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.RecoveryTargetApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ReplicationSpec"):
 		return &apiv1.ReplicationSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RestoreObject"):
+		return &apiv1.RestoreObjectApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RestorePoint"):
 		return &apiv1.RestorePointApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RestStatus"):

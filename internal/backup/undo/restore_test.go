@@ -13,6 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
 func TestRestoreOnRealServers(t *testing.T) {
@@ -65,7 +66,13 @@ func (e *env) valuesAreExact(t *testing.T) {
 	}
 	for _, row := range names {
 		name := identifier.Quote("vals", row[0])
-		e.expectSame(t, "SHOW CREATE TABLE "+name)
+		// A column whose collation was stated shows its character set too.
+		created := func(s *mysqld.Server) string {
+			return strings.ReplaceAll(e.query(t, s, "SHOW CREATE TABLE "+name), "CHARACTER SET latin1 ", "")
+		}
+		if got, want := created(e.target), created(e.source); got != want {
+			t.Errorf("got %s\nwant %s", got, want)
+		}
 		// This is the server's own checksum of the stored bytes. That of a JSON column depends on its encoding.
 		if row[0] != "documents" && row[0] != "large" {
 			e.expectSame(t, "CHECKSUM TABLE "+name)

@@ -1229,6 +1229,80 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: version
       type:
         scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLTableRestore
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLTableRestoreSpec
+    - name: status
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.MySQLTableRestoreStatus
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLTableRestoreSpec
+  map:
+    fields:
+    - name: backupRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: mysqlClusterRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterReference
+    - name: objects
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.RestoreObject
+          elementRelationship: atomic
+    - name: target
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RecoveryTarget
+- name: com.github.keelson-dev.mysql-operator.api.v1.MySQLTableRestoreStatus
+  map:
+    fields:
+    - name: attempts
+      type:
+        scalar: numeric
+    - name: completionTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: gtidSet
+      type:
+        scalar: string
+    - name: pendingSQL
+      type:
+        scalar: string
+    - name: phase
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.OperationPhase
+    - name: progress
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.Progress
+    - name: retryTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: startTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: timeline
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLUser
   map:
     fields:
@@ -1533,6 +1607,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: until
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime
+- name: com.github.keelson-dev.mysql-operator.api.v1.RestoreObject
+  map:
+    fields:
+    - name: asDatabase
+      type:
+        scalar: string
+    - name: asTable
+      type:
+        scalar: string
+    - name: database
+      type:
+        scalar: string
+    - name: table
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.RestorePoint
   map:
     fields:
