@@ -73,7 +73,9 @@ func SecretApp(cluster string) string { return cluster + "-app" }
 
 // ClusterSecrets returns the names of all Secrets that the operator writes for a cluster.
 func ClusterSecrets(cluster string) []string {
-	return []string{SecretApp(cluster), SecretInternal(cluster), SecretCA(cluster), SecretTLS(cluster), SecretBackup(cluster)}
+	return []string{
+		SecretApp(cluster), SecretInternal(cluster), SecretCA(cluster), SecretTLS(cluster), SecretBackup(cluster), SecretLoader(cluster),
+	}
 }
 
 // PDB returns the name of the PodDisruptionBudget.

@@ -10,7 +10,9 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-func TestArgoHealthOfUsersAndDatabases(t *testing.T) {
+// furtherScripts returns the health checks of the kinds other than MySQLCluster.
+func furtherScripts(t *testing.T) map[string]string {
+	t.Helper()
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
@@ -21,6 +23,25 @@ func TestArgoHealthOfUsersAndDatabases(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(keys), &scripts); err != nil {
 		t.Fatal(err)
 	}
+	return scripts
+}
+
+func TestArgoHealthOfTableRestores(t *testing.T) {
+	script := furtherScripts(t)["resource.customizations.health.mysql.keelson.dev_MySQLTableRestore"]
+	const conditions = `, conditions: [{type: Complete, message: text}]}`
+	for status, want := range map[string]string{
+		`{}`: "Progressing", `{phase: Running` + conditions: "Progressing",
+		`{phase: Completed` + conditions: "Healthy", `{phase: Failed` + conditions: "Degraded",
+	} {
+		manifest := "{apiVersion: mysql.keelson.dev/v1, kind: MySQLTableRestore, status: " + status + "}"
+		if got, err := argoHealth(t.Context(), script, object(t, []byte(manifest))); err != nil || got.Status != want {
+			t.Errorf("%s: got %v, %v, want %s", manifest, got, err, want)
+		}
+	}
+}
+
+func TestArgoHealthOfUsersAndDatabases(t *testing.T) {
+	scripts := furtherScripts(t)
 	for _, kind := range []string{"MySQLDatabase", "MySQLUser"} {
 		for status, want := range map[string]string{
 			`{}`: "Progressing",

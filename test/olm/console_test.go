@@ -140,7 +140,7 @@ func TestFirstExampleHasBackupsAndAutopilot(t *testing.T) {
 func TestBackupKindsAreInBackupCategory(t *testing.T) {
 	for _, crd := range sourceCRDs(t) {
 		names := crd.Spec.Names
-		want := slices.Contains([]string{"MySQLBackup", "MySQLBackupSchedule", "MySQLRestore"}, names.Kind)
+		want := slices.Contains([]string{"MySQLBackup", "MySQLBackupSchedule", "MySQLRestore", "MySQLTableRestore"}, names.Kind)
 		if slices.Contains(names.Categories, "backup") != want || !slices.Contains(names.Categories, "mysql") {
 			t.Errorf("%s has the categories %q; want mysql, and backup only on the backup kinds", names.Kind, names.Categories)
 		}

@@ -59,6 +59,8 @@ spec:
       encryption and scheduled restore drills.
     * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
       cluster, with nothing but the bucket.
+    * **Undo one mistake.** MySQLTableRestore brings back a table or a database while the cluster serves, and keeps later
+      writes.
     * **Users and databases.** MySQLUser and MySQLDatabase manage accounts, grants and schemas. Each user gets a connection
       Secret, and the old password stays valid for a grace period after a change.
     * **TLS.** The operator issues and renews certificates. The instances can instead present your own certificate, for example
