@@ -260,7 +260,7 @@ func TestStoreMeetsContract(t *testing.T) {
 }
 
 func TestOpenRejectsInvalidPaths(t *testing.T) {
-	for _, path := range []string{"", "/dir", "gs://bucket", "s3://", "s3://x/y", "local://pvc/../x", "nfs://server/a//b"} {
+	for _, path := range []string{"", "/dir", "ftp://server", "s3://", "s3://x/y", "local://pvc/../x", "nfs://server/a//b"} {
 		_, err := Open(Config{Path: path, Mount: os.DevNull})
 		wantError(t, err, ErrConfiguration, path)
 	}

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package objectstore stores objects in an S3 bucket or in a directory behind one interface.
+// Package objectstore stores objects in S3, Azure Blob Storage, Google Cloud Storage or a directory,
+// behind one interface.
 package objectstore

@@ -10,14 +10,16 @@ import (
 
 // Config selects a store. It has the fields of task.Store, so one converts to the other.
 type Config struct {
-	// Path is the storage path: s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.
+	// Path is the storage path: a URL with the scheme s3, azure, gs, local or nfs.
 	Path string
 	// Mount is where the PVC of a local:// path, or the export of an nfs:// path, is mounted.
 	Mount string
-	// CredentialsDir is where the S3 Secret is mounted.
+	// CredentialsDir is where the Secret of an object store is mounted.
 	CredentialsDir string
-	// WebIdentity allows S3 credentials to be obtained from STS if the Secret has no access key.
+	// WebIdentity allows the pod's workload identity to be used if the Secret has no key.
 	WebIdentity bool
+	// InheritedProxy means that the proxy variables are the operator's, which do not apply to private addresses.
+	InheritedProxy bool
 }
 
 // Open returns the store for a storage path. It performs no I/O: the first call on the store reports wrong
@@ -32,6 +34,10 @@ func Open(c Config) (Store, error) {
 	switch scheme {
 	case "s3":
 		return newBucket(c, host, prefix)
+	case "azure":
+		return newAzure(c, host, prefix), nil
+	case "gs":
+		return newGCS(c, host, prefix), nil
 	case "local":
 		return newMounted(c, prefix)
 	case "nfs":
@@ -41,8 +47,8 @@ func Open(c Config) (Store, error) {
 }
 
 func invalidPath(path string) error {
-	return misconfigured(`%q is not a storage path; use s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH, `+
-		`without empty, "." or ".." elements`, path)
+	return misconfigured(`%q is not a storage path; use s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, `+
+		`gs://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH, without empty, "." or ".." elements`, path)
 }
 
 func misconfigured(format string, args ...any) error {
@@ -79,6 +85,14 @@ func checkDirectory(name string) error {
 		return nil
 	}
 	return checkKey(strings.TrimSuffix(name, "/"))
+}
+
+// asPrefix returns what the keys below a directory start with.
+func asPrefix(dir string) string {
+	if dir == "" {
+		return ""
+	}
+	return strings.TrimSuffix(dir, "/") + "/"
 }
 
 func compareKeys(a, b Object) int { return strings.Compare(a.Key, b.Key) }

@@ -12,7 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backoff"
 )
 
-// limits are the sizes and timeouts of an S3 store. Tests reduce them.
+// limits are the sizes and timeouts of an object store. Tests reduce them.
 type limits struct {
 	// singlePut is the size of the largest object that is sent in one request. Larger ones are split into parts.
 	singlePut, part int64
@@ -32,6 +32,10 @@ func defaultLimits() limits {
 		stall: 30 * time.Second, drain: 5 * time.Second, abort: 20 * time.Second,
 	}
 }
+
+// minAttempts is how often a request is tried even if limits.retryFor has passed. On a slow link, one attempt to upload
+// an object can make progress for longer than that before its connection breaks.
+const minAttempts = 5
 
 type finalError struct{ error }
 
@@ -59,19 +63,24 @@ func (l limits) retry(ctx context.Context, attempt func() error) error {
 	budget, cancel := context.WithTimeout(ctx, l.retryFor)
 	defer cancel()
 	delays := backoff.Policy{First: l.firstDelay, Max: l.maxDelay}
-	for delay := delays.First; err != nil && !isFinal(err); delay = delays.Next(delay) {
-		pause, stop := context.WithTimeout(budget, delay/2+rand.N(delay/2)) //nolint:gosec // jitter
+	for delay, attempts := delays.First, 1; err != nil && !isFinal(err); delay, attempts = delays.Next(delay), attempts+1 {
+		pause, stop := context.WithTimeout(ctx, delay/2+rand.N(delay/2)) //nolint:gosec // jitter
 		<-pause.Done()
 		stop()
 		switch {
-		case ctx.Err() != nil && errors.Is(err, ctx.Err()):
-			return err
 		case ctx.Err() != nil:
-			return fmt.Errorf("%w; last error: %w", ctx.Err(), err)
-		case budget.Err() != nil:
-			return fmt.Errorf("still failing after %s of retries; check the S3 endpoint and the network: %w", l.retryFor, transientError{err})
+			return interrupted(ctx.Err(), err)
+		case budget.Err() != nil && attempts >= minAttempts:
+			return fmt.Errorf("still failing after %s of retries; check the endpoint and the network: %w", l.retryFor, transientError{err})
 		}
 		err = attempt()
 	}
 	return err
+}
+
+func interrupted(cause, last error) error {
+	if errors.Is(last, cause) {
+		return last
+	}
+	return fmt.Errorf("%w; last error: %w", cause, last)
 }

@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
@@ -26,23 +27,25 @@ type bucket struct {
 	// prefix is empty or ends with a slash.
 	prefix    string
 	limits    limits
-	connector connector
+	connector connector[*s3Client]
+	// needsChecksum is set by sendChecked.
+	needsChecksum atomic.Bool
 }
 
 func newBucket(c Config, name, prefix string) (Store, error) {
 	if err := s3utils.CheckValidBucketName(name); err != nil {
 		return nil, misconfigured("correct the bucket name in %s: %w", c.Path, err)
 	}
-	if prefix != "" {
-		prefix += "/"
-	}
-	return &bucket{path: c.Path, name: name, prefix: prefix, limits: defaultLimits(), connector: connector{config: c}}, nil
+	return &bucket{
+		path: c.Path, name: name, prefix: asPrefix(prefix), limits: defaultLimits(),
+		connector: connector[*s3Client]{config: c, provider: s3Provider()},
+	}, nil
 }
 
 func (b *bucket) String() string { return b.path }
 
 // do runs one request with retries. Each attempt uses the current content of the Secret.
-func (b *bucket) do(ctx context.Context, action string, request func(*minio.Core) error) error {
+func (b *bucket) do(ctx context.Context, action string, request func(*s3Client) error) error {
 	err := b.limits.retry(ctx, func() error {
 		client, err := b.connector.client(b.limits.stall)
 		if err != nil {
@@ -95,12 +98,9 @@ func (b *bucket) list(ctx context.Context, dir string, options minio.ListObjects
 	if err := checkDirectory(dir); err != nil {
 		return nil, err
 	}
-	options.Prefix, options.FetchOwner = b.prefix, new(false)
-	if dir != "" {
-		options.Prefix += strings.TrimSuffix(dir, "/") + "/"
-	}
+	options.Prefix, options.FetchOwner = b.prefix+asPrefix(dir), new(false)
 	var objects []Object
-	err := b.do(ctx, "list "+dir+"/", func(client *minio.Core) error {
+	err := b.do(ctx, "list "+dir+"/", func(client *s3Client) error {
 		objects = nil
 		for info := range client.ListObjectsIter(ctx, b.name, options) {
 			if info.Err != nil {
@@ -124,21 +124,26 @@ func (b *bucket) list(ctx context.Context, dir string, options minio.ListObjects
 }
 
 func (b *bucket) Delete(ctx context.Context, keys ...string) error {
+	return deleteEach(ctx, keys, func(ctx context.Context, key string) error {
+		return b.do(ctx, "delete "+key, func(client *s3Client) error {
+			// Without a version ID, a versioned bucket keeps the data until its lifecycle rule and Object Lock allow more.
+			err := client.RemoveObject(ctx, b.name, b.prefix+key, minio.RemoveObjectOptions{})
+			if errorCode(err) == minio.NoSuchKey {
+				return nil
+			}
+			return err
+		})
+	})
+}
+
+func deleteEach(ctx context.Context, keys []string, remove func(ctx context.Context, key string) error) error {
 	if err := checkKeys(keys); err != nil {
 		return err
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelDeletes)
 	for _, key := range keys {
-		group.Go(func() error {
-			return b.do(ctx, "delete "+key, func(client *minio.Core) error {
-				err := client.RemoveObject(ctx, b.name, b.prefix+key, minio.RemoveObjectOptions{})
-				if errorCode(err) == minio.NoSuchKey {
-					return nil
-				}
-				return err
-			})
-		})
+		group.Go(func() error { return remove(ctx, key) })
 	}
 	return group.Wait()
 }

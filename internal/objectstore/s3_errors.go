@@ -3,7 +3,6 @@
 package objectstore
 
 import (
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net/http"
@@ -29,14 +28,7 @@ func (b *bucket) classify(err error) error {
 	if response, ok := errors.AsType[credentials.ErrorResponse](err); ok {
 		return classifySTS(response)
 	}
-	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return misconfigured("the server's certificate is not trusted; check %s and %s in the S3 Secret: %w",
-			keyCA, keyEndpoint, err)
-	}
-	if errors.Is(err, http.ErrSchemeMismatch) {
-		return misconfigured("the server does not use TLS; correct %s in the S3 Secret: %w", keyEndpoint, err)
-	}
-	return err
+	return classifyTLS(err, s3Secret, keyEndpoint)
 }
 
 func (b *bucket) classifyResponse(response minio.ErrorResponse) error {
@@ -52,6 +44,10 @@ func (b *bucket) classifyResponse(response minio.ErrorResponse) error {
 	case "AuthorizationHeaderMalformed", "InvalidRegion", "PermanentRedirect":
 		return misconfigured("the region or endpoint is wrong for bucket %q; correct %s and %s in the S3 Secret: %w",
 			b.name, keyRegion, keyEndpoint, err)
+	case "InvalidStorageClass":
+		return misconfigured("the server does not have this storage class; correct %s in the S3 Secret: %w", keyStorageClass, err)
+	case "KMS.NotFoundException", "KMS.DisabledException", "kms:KeyNotFound": // The last is MinIO's.
+		return misconfigured("the server cannot use the KMS key; check %s in the S3 Secret: %w", keyKMSKey, err)
 	case "RequestTimeTooSkewed":
 		return final(fmt.Errorf("the clocks of this node and the S3 server differ; synchronize them: %w", err))
 	case "RequestTimeout", "IncompleteBody", "OperationAborted", "ExpiredToken", "SlowDown":
@@ -68,6 +64,8 @@ func (b *bucket) classifyStatus(status int, err error) error {
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return misconfigured("access is denied; check the credentials in the S3 Secret, and allow them to list bucket %q "+
 			"and to read, write and delete its objects: %w", b.name, err)
+	case http.StatusProxyAuthRequired:
+		return refusedByProxy(err)
 	case http.StatusInsufficientStorage:
 		return final(fmt.Errorf("the S3 server %w; add capacity or shorten the retention: %w", ErrFull, err))
 	case http.StatusRequestTimeout, http.StatusTooManyRequests:

@@ -14,10 +14,10 @@ func (b *bucket) Get(ctx context.Context, key string) (io.ReadCloser, error) {
 }
 
 func (b *bucket) GetFrom(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
-	var client *minio.Core
+	var client *s3Client
 	d := &download{offset: offset}
 	d.retry = func(attempt func() error) error {
-		return b.do(ctx, "read "+key, func(current *minio.Core) error {
+		return b.do(ctx, "read "+key, func(current *s3Client) error {
 			client = current
 			return attempt()
 		})

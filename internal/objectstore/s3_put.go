@@ -21,7 +21,7 @@ const (
 	parallelParts = 4
 )
 
-// Put streams from content without buffering or hashing it. The callers record a SHA-256 of what they store.
+// Put streams from content without buffering it. The callers record a SHA-256 of what they store.
 func (b *bucket) Put(ctx context.Context, key string, content io.ReaderAt, size int64) error {
 	if err := checkKey(key); err != nil {
 		return err
@@ -34,20 +34,21 @@ func (b *bucket) Put(ctx context.Context, key string, content io.ReaderAt, size 
 		}
 		return err
 	}
-	return b.do(ctx, "write "+key, func(client *minio.Core) error {
-		err := send(io.NewSectionReader(content, 0, size), func(body io.Reader) error {
-			options := minio.PutObjectOptions{DisableContentSha256: true}
-			_, err := client.PutObject(ctx, b.name, b.prefix+key, body, size, "", "", options)
+	return b.do(ctx, "write "+key, func(client *s3Client) error {
+		err := b.sendChecked(io.NewSectionReader(content, 0, size), func(body io.Reader, checksum string) error {
+			_, err := client.PutObject(ctx, b.name, b.prefix+key, body, size, checksum, "", client.create)
 			return err
 		})
 		return b.findRejection(ctx, client, key, err)
 	})
 }
 
-// findRejection looks for the cause of a broken connection with a request that has no body. A server that rejects an
-// upload may close the connection before the client reads the response, and wrong credentials would then be retried.
-func (b *bucket) findRejection(ctx context.Context, client *minio.Core, key string, err error) error {
-	if err == nil || errorCode(err) != "" || isFinal(err) || errors.Is(err, errStalled) {
+// findRejection looks for the cause of a failed upload with a request that has no body. A server that rejects an upload
+// may close the connection before the client reads the response, and wrong credentials would then be retried. If it
+// denies only the upload, the credentials are right.
+func (b *bucket) findRejection(ctx context.Context, client *s3Client, key string, err error) error {
+	denied := errorCode(err) == minio.AccessDenied
+	if !denied && (errorCode(err) != "" || !isBroken(err)) {
 		return err
 	}
 	for info := range client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix + key, MaxKeys: 1}) {
@@ -56,22 +57,30 @@ func (b *bucket) findRejection(ctx context.Context, client *minio.Core, key stri
 		}
 		break
 	}
+	if denied {
+		return misconfigured("access is denied for uploads to bucket %q; allow the credentials to write, and if a policy "+
+			"requires encryption or a storage class, set %s, %s or %s in the S3 Secret: %s: %w",
+			b.name, keyEncryption, keyKMSKey, keyStorageClass, minio.AccessDenied, err)
+	}
 	return err
 }
 
+// isBroken reports whether the error of a request without a response can be a closed connection.
+func isBroken(err error) bool { return err != nil && !isFinal(err) && !errors.Is(err, errStalled) }
+
 func (b *bucket) putMultipart(ctx context.Context, key string, content io.ReaderAt, size int64) error {
 	var upload string
-	err := b.do(ctx, "start the upload of "+key, func(client *minio.Core) (err error) {
+	err := b.do(ctx, "start the upload of "+key, func(client *s3Client) (err error) {
 		// If this request were canceled, the upload could exist with an ID that is unknown and cannot be aborted.
-		upload, err = client.NewMultipartUpload(context.WithoutCancel(ctx), b.name, b.prefix+key, minio.PutObjectOptions{})
-		return err
+		upload, err = client.NewMultipartUpload(context.WithoutCancel(ctx), b.name, b.prefix+key, client.create)
+		return b.findRejection(ctx, client, key, err)
 	})
 	if err != nil {
 		return err
 	}
 	parts, err := b.putParts(ctx, key, upload, io.NewSectionReader(content, 0, size))
 	if err == nil {
-		err = b.do(ctx, "complete the upload of "+key, func(client *minio.Core) error {
+		err = b.do(ctx, "complete the upload of "+key, func(client *s3Client) error {
 			_, err := client.CompleteMultipartUpload(ctx, b.name, b.prefix+key, upload, parts, minio.PutObjectOptions{})
 			return err
 		})
@@ -97,9 +106,9 @@ func (b *bucket) putParts(
 		offset := int64(i) * partSize
 		size := min(partSize, content.Size()-offset)
 		group.Go(func() error {
-			return b.do(ctx, fmt.Sprintf("write part %d of %s", i+1, key), func(client *minio.Core) error {
-				return send(io.NewSectionReader(content, offset, size), func(body io.Reader) error {
-					options := minio.PutObjectPartOptions{DisableContentSha256: true}
+			return b.do(ctx, fmt.Sprintf("write part %d of %s", i+1, key), func(client *s3Client) error {
+				return b.sendChecked(io.NewSectionReader(content, offset, size), func(body io.Reader, checksum string) error {
+					options := minio.PutObjectPartOptions{Md5Base64: checksum, DisableContentSha256: true}
 					part, err := client.PutObjectPart(inFlight, b.name, b.prefix+key, upload, i+1, body, size, options)
 					parts[i] = minio.CompletePart{PartNumber: i + 1, ETag: part.ETag}
 					return err
@@ -114,7 +123,7 @@ func (b *bucket) putParts(
 func (b *bucket) abort(ctx context.Context, key, upload string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), b.limits.abort)
 	defer cancel()
-	return b.do(ctx, "abort the upload of "+key, func(client *minio.Core) error {
+	return b.do(ctx, "abort the upload of "+key, func(client *s3Client) error {
 		err := client.AbortMultipartUpload(ctx, b.name, b.prefix+key, upload)
 		if errorCode(err) == minio.NoSuchUpload {
 			return nil
@@ -151,7 +160,9 @@ func (u *uploadBody) Read(p []byte) (int, error) {
 	n, err := u.content.Read(p)
 	u.left -= int64(n)
 	if err != nil && u.left > 0 {
+		// After io.EOF, a multipart body would go on to its closing boundary, and the server could store the fragment.
 		u.err = shortContent(err)
+		return n, u.err
 	}
 	return n, err
 }

@@ -83,10 +83,12 @@ type Store struct {
 	Path string `json:"path"`
 	// Mount is where the PVC of a local:// path, or the export of an nfs:// path, is mounted.
 	Mount string `json:"mount,omitempty"`
-	// CredentialsDir is where the S3 Secret is mounted.
+	// CredentialsDir is where the Secret of an object store is mounted.
 	CredentialsDir string `json:"credentialsDir,omitempty"`
-	// WebIdentity allows S3 credentials to be obtained from the pod's web identity token.
+	// WebIdentity allows the pod's workload identity to be used if the Secret has no key.
 	WebIdentity bool `json:"webIdentity,omitempty"`
+	// InheritedProxy means that the proxy variables are the operator's, which do not apply to private addresses.
+	InheritedProxy bool `json:"inheritedProxy,omitempty"`
 }
 
 // Cluster tells how to reach the instances of a MySQLCluster.
