@@ -44,6 +44,32 @@ jobs:
       - run: make debian-packages
       - run: make test-slow
 
+  stores:
+    name: make test-stores
+    runs-on: ubuntu-24.04
+    container:
+      image: docker.io/library/golang:1.26.8-bookworm
+      options: --privileged
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    env:
+      # The checkout is owned by a different user than the container's.
+      GIT_CONFIG_COUNT: "1"
+      GIT_CONFIG_KEY_0: safe.directory
+      GIT_CONFIG_VALUE_0: "*"
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+        with:
+          # Debian's Node.js is too old for Azurite.
+          environment-name: node
+          create-args: --override-channels --channel conda-forge nodejs=22
+      - run: make debian-packages
+      - run: micromamba run --name node make test-stores
+
   olm:
     name: make test-olm
     runs-on: ubuntu-24.04

@@ -16,9 +16,14 @@ const (
 	DefaultBackupRetries int32 = 3
 	// DefaultS3Secret is the Secret that is used for an s3:// path when s3SecretRef is not set.
 	DefaultS3Secret = "s3-credentials"
+	// DefaultAzureSecret is the Secret that is used for an azure:// path when s3SecretRef is not set.
+	DefaultAzureSecret = "azure-credentials" //nolint:gosec // the name of a Secret
+	// DefaultGCSSecret is the Secret that is used for a gs:// path when s3SecretRef is not set.
+	DefaultGCSSecret = "gcs-credentials" //nolint:gosec // the name of a Secret
 )
 
-// StoragePath is a backup location: s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.
+// StoragePath is a backup location: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX,
+// local://PVC/PATH or nfs://SERVER/PATH.
 //
 // +kubebuilder:validation:MinLength=1
 // +kubebuilder:validation:MaxLength=1024
@@ -75,10 +80,11 @@ type ClusterReference struct {
 
 // StorageAccess holds the credentials for a storage path.
 type StorageAccess struct {
-	// s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-	// optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+	// s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+	// AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+	// gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
 	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="S3 credentials",order=20
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Storage credentials",order=20
 	S3SecretRef *ObjectReference `json:"s3SecretRef,omitzero"`
 
 	// encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
@@ -87,8 +93,8 @@ type StorageAccess struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Encryption key",order=21,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	EncryptionSecretRef *ObjectReference `json:"encryptionSecretRef,omitzero"`
 
-	// serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-	// credentials from its web identity token. The S3 Secret is then optional.
+	// serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+	// identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Service account",order=22,xDescriptors={"urn:alm:descriptor:io.kubernetes:ServiceAccount","urn:alm:descriptor:com.tectonic.ui:advanced"}
@@ -115,9 +121,9 @@ type BackupSpec struct {
 	// +optional
 	RetentionDays int32 `json:"retentionDays,omitempty"`
 
-	// storagePath is where backups and binlogs are stored: s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.
-	// The default is the PVC <name>-backups, which the operator creates and never deletes. That PVC is lost with the
-	// namespace.
+	// storagePath is where backups and binlogs are stored: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX,
+	// gs://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH. The default is the PVC <name>-backups, which the
+	// operator creates and never deletes. That PVC is lost with the namespace.
 	// +optional
 	StoragePath StoragePath `json:"storagePath,omitempty"`
 
@@ -151,6 +157,10 @@ type BackupSpec struct {
 	// resources are the compute resources of backup, restore and drill Jobs, which run a temporary mysqld.
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
+
+	// pods customizes the pods of the archiver and of backup, restore and drill Jobs.
+	// +optional
+	Pods *BackupPods `json:"pods,omitempty"`
 
 	StorageAccess `json:",inline"`
 }

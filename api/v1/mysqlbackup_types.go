@@ -95,7 +95,8 @@ type MySQLBackupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Retention in days",order=4,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:number"}
 	RetentionDays int32 `json:"retentionDays,omitempty"`
 
-	// backupPath is where the backup is stored: s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.
+	// backupPath is where the backup is stored: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX,
+	// local://PVC/PATH or nfs://SERVER/PATH.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Path",order=5,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	BackupPath StoragePath `json:"backupPath,omitempty"`
@@ -108,7 +109,7 @@ type MySQLBackupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Copies",order=6,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:number"}
 	Replicas *int32 `json:"replicas,omitempty"`
 
-	// additionalPaths are the locations of further copies. All s3:// paths use the same S3 Secret.
+	// additionalPaths are the locations of further copies. All paths of one scheme use the same Secret.
 	// +kubebuilder:validation:MaxItems=4
 	// +listType=atomic
 	// +optional

@@ -171,6 +171,7 @@ func accessCases() []accessCase {
 		{cluster, ``, accessCluster + `router: {image: other}`, "spec.router.image"},
 		{cluster, ``, accessCluster + `bootstrap: {recovery: {backupRef: {name: b}}}`, "spec.bootstrap.recovery"},
 		{cluster, ``, accessCluster + `backup: {storagePath: s3://abc}`, "spec.backup.storagePath"},
+		{cluster, ``, accessCluster + `backup: {pods: {env: [{name: A, secretKeyRef: {name: theirs}}]}}`, "spec.backup.pods"},
 		{cluster, `annotations: {` + key + `v1alpha1-backup: "{}"}`, accessCluster, "metadata.annotations[" + key + "v1alpha1-backup]"},
 		{cluster, `annotations: {` + key + `prune-timelines: a}`, accessCluster, "metadata.annotations[" + key + "prune-timelines]"},
 	}

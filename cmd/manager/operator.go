@@ -45,9 +45,6 @@ func runOperator(args []string) error {
 	ctrl.SetLogger(newLogger(&options.logging))
 	limitMemory()
 
-	if proxies := ignoredProxies(); len(proxies) > 0 && options.audit.URL == "" {
-		ctrl.Log.WithName("setup").Info("Ignoring the proxy settings, because the operator connects only within the cluster", "ignored", proxies)
-	}
 	if err := exemptAPIServer(); err != nil {
 		return err
 	}

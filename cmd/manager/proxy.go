@@ -6,20 +6,25 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/operator-framework/operator-lib/proxy"
 )
 
-// ignoredProxies returns the proxy variables set by OLM or a Subscription, so that the log can explain why the proxy
-// gets no traffic. It returns only the names, because an address may contain a password.
-func ignoredProxies() []string {
-	var names []string
+// backupProxy returns the proxy variables that OLM or an administrator has set, for backup pods. It exempts Services,
+// which an external proxy cannot reach.
+func backupProxy(clusterDomain string) map[string]string {
+	variables := map[string]string{}
 	for _, variable := range proxy.ReadProxyVarsFromEnv() {
-		if variable.Value != "" && (variable.Name == "HTTP_PROXY" || variable.Name == "HTTPS_PROXY") {
-			names = append(names, variable.Name)
+		if variable.Value != "" && variable.Name == strings.ToUpper(variable.Name) {
+			variables[variable.Name] = variable.Value
 		}
 	}
-	return names
+	if variables["HTTP_PROXY"] == "" && variables["HTTPS_PROXY"] == "" {
+		return nil
+	}
+	variables["NO_PROXY"] = strings.TrimPrefix(variables["NO_PROXY"]+",.svc,."+cmp.Or(clusterDomain, "cluster.local"), ",")
+	return variables
 }
 
 // exemptAPIServer adds the API server to NO_PROXY, because an external proxy cannot reach it. OLM passes on OpenShift's

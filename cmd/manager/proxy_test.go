@@ -61,11 +61,16 @@ func TestAPIServerBypassesProxy(t *testing.T) {
 	}
 }
 
-func TestIgnoredProxiesAreNamed(t *testing.T) {
+func TestBackupPodsGetTheOperatorsProxy(t *testing.T) {
 	t.Setenv("HTTP_PROXY", "")
-	t.Setenv("HTTPS_PROXY", "http://user:secret@proxy.example.com:3128")
-	t.Setenv("NO_PROXY", ".svc")
-	if diff := cmp.Diff([]string{"HTTPS_PROXY"}, ignoredProxies()); diff != "" {
-		t.Errorf("ignored proxies (-want +got):\n%s", diff)
+	t.Setenv("HTTPS_PROXY", "")
+	t.Setenv("NO_PROXY", "example.org")
+	if got := backupProxy(""); got != nil {
+		t.Errorf("without a proxy, backup pods get %v", got)
+	}
+	t.Setenv("HTTPS_PROXY", "http://proxy.example.com:3128")
+	want := map[string]string{"HTTPS_PROXY": "http://proxy.example.com:3128", "NO_PROXY": "example.org,.svc,.cluster.local"}
+	if diff := cmp.Diff(want, backupProxy("")); diff != "" {
+		t.Errorf("variables (-want +got):\n%s", diff)
 	}
 }

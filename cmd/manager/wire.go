@@ -75,6 +75,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 			RouterImage:       os.Getenv(relatedHAProxy),
 			OperatorNamespace: options.podNamespace,
 			ClusterDomain:     options.clusterDomain,
+			Proxy:             backupProxy(options.clusterDomain),
 			AssignsUsers:      features.AssignsUsers(),
 		},
 		Monitoring: features.HasPodMonitors,

@@ -67,7 +67,7 @@ func Rules() []Rule {
 		fields(clusters, "spec", "image imagePullSecrets podTemplate"),
 		fields(clusters, "spec.router", "image"),
 		fields(clusters, "spec.bootstrap", "recovery"),
-		fields(clusters, "spec.backup", "storagePath"+credentials),
+		fields(clusters, "spec.backup", "storagePath pods"+credentials),
 		fields(clusters, annotations, naming.AnnotationV1Alpha1Backup+" "+naming.AnnotationPruneTimelines),
 		[]Rule{{Resource: clusters, Path: []string{"spec", "tls", "secretRef"}, readsSecret: true}},
 	)

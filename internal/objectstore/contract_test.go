@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -47,10 +48,21 @@ func open(t *testing.T, c Config) Store {
 	t.Helper()
 	store, err := Open(c)
 	must(t, err)
-	if b, ok := store.(*bucket); ok {
-		b.limits.singlePut, b.limits.part = minPart, minPart
-	}
+	l := limitsOf(store)
+	l.singlePut, l.part, l.firstDelay, l.maxDelay = minPart, minPart, time.Millisecond, 50*time.Millisecond
 	return store
+}
+
+func limitsOf(store Store) *limits {
+	switch s := store.(type) {
+	case *bucket:
+		return &s.limits
+	case *remote[*azure]:
+		return &s.limits
+	case *remote[*gcs]:
+		return &s.limits
+	}
+	return &limits{}
 }
 
 func must(t *testing.T, err error) {

@@ -48,7 +48,8 @@ backup goes to the PVC NAME-backups. Interrupting the command does not stop the 
 	flags.StringVar(&o.name, "name", "", "Name of the MySQLBackup. The default is the cluster's name and the time.")
 	flags.StringVar(&o.backupType, "type", string(mysqlv1.BackupFull), "full, or incremental for the binlogs since the newest backup.")
 	flags.StringVar(&o.method, "method", "", "Physical or Logical.")
-	flags.StringVar(&o.path, "path", "", "s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.")
+	flags.StringVar(&o.path, "path", "",
+		"s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.")
 	flags.Int32Var(&o.retentionDays, "retention-days", 0, "Days to keep the backup. The default is the cluster's retentionDays.")
 	o.addFlags(flags)
 	return command

@@ -32,6 +32,9 @@ type Platform struct {
 	// AssignsUsers is true if the platform assigns UIDs per namespace and rejects pods that set one, as OpenShift's
 	// SecurityContextConstraints do.
 	AssignsUsers bool
+	// Proxy holds the operator's HTTP_PROXY, HTTPS_PROXY and NO_PROXY, for pods that use an object store. It is empty if
+	// the operator has no proxy.
+	Proxy map[string]string
 }
 
 // Input is the input of all builders.

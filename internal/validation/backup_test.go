@@ -131,7 +131,7 @@ func TestValidateBackupReportsInvalidFields(t *testing.T) {
 	}, map[string]string{
 		`mysqlClusterRef: {name: shop, namespace: prod}, additionalPaths: ["nfs://nas/x"]`: "",
 		`mysqlClusterRef: {name: shop, namespace: other}`:                                  "mysqlClusterRef.namespace",
-		`backupPath: gs://abc, additionalPaths: ["s3://abc", "s3://A"]`:                    "backupPath additionalPaths[1]",
+		`backupPath: ws://abc, additionalPaths: ["s3://abc", "s3://A"]`:                    "backupPath additionalPaths[1]",
 		`backupPath: s3://abc/x, additionalPaths: ["s3://abc/x/"]`:                         "additionalPaths[0]",
 		`additionalPaths: ["s3://abc/", "s3://abc"]`:                                       "additionalPaths[1]",
 	})

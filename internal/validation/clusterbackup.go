@@ -15,7 +15,7 @@ import (
 
 const (
 	warningDefaultPVC = "spec.backup.storagePath: without it, backups go to the PVC <name>-backups, which is lost with " +
-		"this namespace or Kubernetes cluster; set an s3:// path for disaster recovery"
+		"this namespace or Kubernetes cluster; set an s3://, azure:// or gs:// path for disaster recovery"
 	warningVolumeSize = "spec.backup.volumeSize: has no effect, because storagePath is not the default PVC"
 	warningAnnotation = "metadata.annotations: backups use the settings in " + naming.AnnotationV1Alpha1Backup +
 		" while spec.backup is not set; remove the annotation to stop them"
@@ -39,6 +39,10 @@ func ValidateClusterBackup(c *mysqlv1.MySQLCluster) field.ErrorList {
 		validateResources(&settings.Resources, path.Child("resources")),
 		validateAccess(settings.StorageAccess, path),
 	)
+	if pods := settings.Pods; pods != nil {
+		metadata := mysqlv1.InheritedMetadata{Labels: pods.Labels, Annotations: pods.Annotations}
+		errs = append(errs, validateInherited(metadata, path.Child("pods"))...)
+	}
 	if len(settings.Resources.Claims) > 0 {
 		errs = append(errs, field.Forbidden(path.Child("resources", "claims"), "backup pods have no resource claims; remove the field"))
 	}

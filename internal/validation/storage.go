@@ -116,5 +116,5 @@ func warnOfPVC(name string, copies ...mysqlv1.StoragePath) []string {
 		}
 	}
 	return []string{name + ": backups on a PVC are lost with this namespace or Kubernetes cluster; " +
-		"use an s3:// path for disaster recovery"}
+		"use an s3://, azure:// or gs:// path for disaster recovery"}
 }

@@ -40,6 +40,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.AutopilotStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("AutopilotValues"):
 		return &apiv1.AutopilotValuesApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("BackupPods"):
+		return &apiv1.BackupPodsApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("BackupSpec"):
 		return &apiv1.BackupSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("BootstrapSpec"):
@@ -54,6 +56,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.DecisionInstanceStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("DecisionStatus"):
 		return &apiv1.DecisionStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("EnvVar"):
+		return &apiv1.EnvVarApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ExternalTLS"):
 		return &apiv1.ExternalTLSApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("FailoverSpec"):

@@ -69,10 +69,11 @@ spec:
             properties:
               additionalPaths:
                 description: additionalPaths are the locations of further copies.
-                  All s3:// paths use the same S3 Secret.
+                  All paths of one scheme use the same Secret.
                 items:
-                  description: 'StoragePath is a backup location: s3://BUCKET/PREFIX,
-                    local://PVC/PATH or nfs://SERVER/PATH.'
+                  description: |-
+                    StoragePath is a backup location: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX,
+                    local://PVC/PATH or nfs://SERVER/PATH.
                   maxLength: 1024
                   minLength: 1
                   type: string
@@ -80,8 +81,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               backupPath:
-                description: 'backupPath is where the backup is stored: s3://BUCKET/PREFIX,
-                  local://PVC/PATH or nfs://SERVER/PATH.'
+                description: |-
+                  backupPath is where the backup is stored: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX,
+                  local://PVC/PATH or nfs://SERVER/PATH.
                 maxLength: 1024
                 minLength: 1
                 type: string
@@ -170,8 +172,9 @@ spec:
                 type: integer
               s3SecretRef:
                 description: |-
-                  s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-                  optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                  s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+                  AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+                  gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
                 properties:
                   name:
                     description: name of the object.
@@ -184,8 +187,8 @@ spec:
                 type: object
               serviceAccountName:
                 description: |-
-                  serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-                  credentials from its web identity token. The S3 Secret is then optional.
+                  serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+                  identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
                 maxLength: 253
                 type: string
             required:
@@ -226,8 +229,9 @@ spec:
                     type: object
                   s3SecretRef:
                     description: |-
-                      s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-                      optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                      s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+                      AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+                      gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
                     properties:
                       name:
                         description: name of the object.
@@ -240,8 +244,8 @@ spec:
                     type: object
                   serviceAccountName:
                     description: |-
-                      serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-                      credentials from its web identity token. The S3 Secret is then optional.
+                      serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+                      identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
                     maxLength: 253
                     type: string
                 type: object

@@ -178,8 +178,9 @@ spec:
                 type: string
               s3SecretRef:
                 description: |-
-                  s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-                  optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                  s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+                  AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+                  gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
                 properties:
                   name:
                     description: name of the object.
@@ -198,8 +199,8 @@ spec:
                 type: string
               serviceAccountName:
                 description: |-
-                  serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-                  credentials from its web identity token. The S3 Secret is then optional.
+                  serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+                  identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
                 maxLength: 253
                 type: string
               suspend:

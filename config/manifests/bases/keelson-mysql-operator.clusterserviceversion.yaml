@@ -20,8 +20,8 @@ metadata:
     features.operators.openshift.io/cni: "false"
     features.operators.openshift.io/csi: "false"
     features.operators.openshift.io/fips-compliant: "false"
-    # The operator works behind a proxy, but does not pass proxy settings to the pods that it creates.
-    features.operators.openshift.io/proxy-aware: "false"
+    # The operator passes its proxy settings to the pods that use an object store.
+    features.operators.openshift.io/proxy-aware: "true"
     features.operators.openshift.io/tls-profiles: "false"
     features.operators.openshift.io/token-auth-aws: "false"
     features.operators.openshift.io/token-auth-azure: "false"

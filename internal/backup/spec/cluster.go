@@ -17,7 +17,7 @@ const maxRetentionDays = 365
 // in which release 0.2.0 stored it. If the cluster has neither, enabled is false and the settings are the defaults,
 // which apply to a MySQLBackup of that cluster.
 //
-// S3SecretRef stays unset, because its default depends on the storage path; see S3Secret.
+// S3SecretRef stays unset, because its default depends on the storage path; see StorageSecret.
 func ForCluster(c *mysqlv1.MySQLCluster) (settings mysqlv1.BackupSpec, enabled bool) {
 	if c.Spec.Backup != nil {
 		settings, enabled = *c.Spec.Backup.DeepCopy(), true
@@ -56,12 +56,26 @@ func DefaultPath(cluster string) mysqlv1.StoragePath {
 	return mysqlv1.StoragePath(SchemeLocal + "://" + naming.BackupPVC(cluster))
 }
 
-// S3Secret returns the name of the Secret for s3:// paths.
-func S3Secret(access mysqlv1.StorageAccess) string {
-	if access.S3SecretRef == nil {
-		return mysqlv1.DefaultS3Secret
+// StorageSecret returns the name of the Secret for a path in an object store.
+func StorageSecret(access mysqlv1.StorageAccess, path mysqlv1.StoragePath) string {
+	switch scheme, _, _ := strings.Cut(string(path), "://"); {
+	case access.S3SecretRef != nil:
+		return access.S3SecretRef.Name
+	case scheme == SchemeAzure:
+		return mysqlv1.DefaultAzureSecret
+	case scheme == SchemeGCS:
+		return mysqlv1.DefaultGCSSecret
 	}
-	return access.S3SecretRef.Name
+	return mysqlv1.DefaultS3Secret
+}
+
+// PodsKey identifies the content of spec.backup.pods. It is empty if the field is not set.
+func PodsKey(settings mysqlv1.BackupSpec) string {
+	if settings.Pods == nil {
+		return ""
+	}
+	text, _ := json.Marshal(settings.Pods)
+	return string(text)
 }
 
 // MergeAccess returns access with its unset fields taken from defaults.

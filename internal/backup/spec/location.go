@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"regexp"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -16,6 +17,8 @@ import (
 // Schemes of a storage path.
 const (
 	SchemeS3    = "s3"
+	SchemeAzure = "azure"
+	SchemeGCS   = "gs"
 	SchemeLocal = "local"
 	SchemeNFS   = "nfs"
 )
@@ -32,15 +35,15 @@ const (
 
 // Location is a parsed storage path.
 type Location struct {
-	// Scheme is SchemeS3, SchemeLocal or SchemeNFS.
+	// Scheme is one of the constants above.
 	Scheme string
-	// Host is the bucket, the PVC or the NFS server. An IPv6 address keeps its brackets.
+	// Host is the bucket, the container, the PVC or the NFS server. An IPv6 address keeps its brackets.
 	Host string
 	// Path has no leading or trailing slash, and may be empty.
 	Path string
 }
 
-// ParseLocation parses s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.
+// ParseLocation parses a storage path.
 func ParseLocation(path string) (Location, error) {
 	scheme, rest, found := strings.Cut(path, "://")
 	if !found {
@@ -67,14 +70,37 @@ func SamePath(a, b mysqlv1.StoragePath) bool {
 	return strings.TrimSuffix(string(a), "/") == strings.TrimSuffix(string(b), "/")
 }
 
+// IsObjectStore reports whether the location is reached over HTTP, with a Secret.
+func (l Location) IsObjectStore() bool {
+	return l.Scheme == SchemeS3 || l.Scheme == SchemeAzure || l.Scheme == SchemeGCS
+}
+
+var (
+	containerName = regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)
+	gcsBucketName = regexp.MustCompile(`^[a-z0-9][-_.a-z0-9]{1,220}[a-z0-9]$`)
+)
+
+func checkBucket(scheme, name string) error {
+	fits := len(name) >= minBucketName && len(name) <= maxBucketName
+	switch {
+	case scheme == SchemeS3 && (!fits || len(validation.IsDNS1123Subdomain(name)) > 0):
+		return fmt.Errorf("%q is not a bucket name; use 3 to 63 lower-case letters, digits, dots and dashes, "+
+			"and set the endpoint as AWS_ENDPOINT_URL in the S3 Secret", name)
+	case scheme == SchemeAzure && (!fits || !containerName.MatchString(name)):
+		return fmt.Errorf("%q is not a container name; use 3 to 63 lower-case letters, digits and single dashes, "+
+			"and set the account as AZURE_STORAGE_ACCOUNT in the Azure Secret", name)
+	case scheme == SchemeGCS && !gcsBucketName.MatchString(name):
+		return fmt.Errorf("%q is not a bucket name; use at least 3 lower-case letters, digits, dots, dashes and "+
+			"underscores", name)
+	}
+	return nil
+}
+
 func checkHost(scheme, host string) error {
 	isDNSName := len(validation.IsDNS1123Subdomain(host)) == 0
 	switch scheme {
-	case SchemeS3:
-		if !isDNSName || len(host) < minBucketName || len(host) > maxBucketName {
-			return fmt.Errorf("%q is not a bucket name; use 3 to 63 lower-case letters, digits, dots and dashes, "+
-				"and set the endpoint as AWS_ENDPOINT_URL in the S3 Secret", host)
-		}
+	case SchemeS3, SchemeAzure, SchemeGCS:
+		return checkBucket(scheme, host)
 	case SchemeLocal:
 		if !isDNSName {
 			return fmt.Errorf("%q is not a PVC name; write local://PVC/PATH", host)
@@ -84,7 +110,8 @@ func checkHost(scheme, host string) error {
 			return fmt.Errorf("%q is not a lower-case host name or an IP address; write nfs://SERVER/PATH", host)
 		}
 	default:
-		return errors.New("write s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH")
+		return errors.New("write s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX, " +
+			"local://PVC/PATH or nfs://SERVER/PATH")
 	}
 	return nil
 }

@@ -155,7 +155,8 @@ func (s *state) hasGap() bool {
 func (s *state) settingsKey() string {
 	set := s.settings
 	return naming.ShortHash(s.timeline()+s.upgradeKey(), string(set.StoragePath), string(set.Method), set.ServiceAccountName,
-		spec.S3Secret(set.StorageAccess), fmt.Sprint(set.EncryptionSecretRef), set.Resources.String(),
+		spec.StorageSecret(set.StorageAccess, set.StoragePath), fmt.Sprint(set.EncryptionSecretRef),
+		set.Resources.String()+spec.PodsKey(set),
 		fmt.Sprint(set.RetentionDays, set.VolumeSize, spec.HandedOver(s.cluster)))
 }
 

@@ -201,6 +201,7 @@ func (r *Reconciler) observe(ctx context.Context, s *state) error {
 		Paths: []mysqlv1.StoragePath{s.settings.StoragePath}, Access: s.settings.StorageAccess,
 		Task: task.Task{Kind: task.KindArchive},
 	})
+	secrets = append(secrets, backuppod.EnvSecrets(s.settings.Pods)...)
 	if s.missingSecrets, err = taskpod.MissingSecrets(ctx, r.Uncached, s.cluster.Namespace, secrets); err != nil {
 		return err
 	}

@@ -78,7 +78,8 @@ func (s *state) whyGone(b *mysqlv1.MySQLBackup) kube.Condition {
 
 // hasEvidenceOf is false for a backup with an S3 Secret of its own, because the same path may be on another server.
 func (s *state) hasEvidenceOf(b *mysqlv1.MySQLBackup) bool {
-	sameServer := b.Spec.S3SecretRef == nil || b.Spec.S3SecretRef.Name == spec.S3Secret(s.settings.StorageAccess)
+	sameServer := b.Spec.S3SecretRef == nil ||
+		b.Spec.S3SecretRef.Name == spec.StorageSecret(s.settings.StorageAccess, s.settings.StoragePath)
 	return sameServer && b.DeletionTimestamp == nil && s.isCurrent(b) && s.evidence.follows(b) &&
 		s.evidence.Covers(b.Status.SnapshotID)
 }

@@ -112,6 +112,7 @@ func changedOutputs() map[string]map[string]string {
 		"archiver": {
 			"backup.storagePath": "s3://other/shop", "backup.s3SecretRef.name": "other", "backup.encryptionSecretRef.name": "key",
 			"backup.serviceAccountName": "backups", "backup.resources.limits": "{memory: 1Gi}", "backup.archiveInterval": "10s",
+			"backup.pods.env": "[{name: A, value: b}]", "backup.pods.labels": "{a: b}", "backup.pods.annotations": "{a: b}",
 		},
 		"backup Job": {"backup.resources.requests": "{memory: 1Gi}"},
 		"backup PVC": {"backup.volumeSize": "50Gi"},

@@ -46,7 +46,7 @@ func RequiredSecrets(p Pod) []Secret {
 	if err != nil {
 		return nil
 	}
-	return files.secrets
+	return append(files.secrets, EnvSecrets(p.customization())...)
 }
 
 // layout is the volumes of a pod, and the task that refers to them.
@@ -55,6 +55,8 @@ type layout struct {
 	volumes []corev1.Volume
 	mounts  []corev1.VolumeMount
 	secrets []Secret
+	// env follows the variable that holds the task.
+	env []corev1.EnvVar
 	// pvcs are the PVCs of local:// paths, without duplicates.
 	pvcs []string
 }
@@ -65,6 +67,7 @@ func (p Pod) layout() (*layout, error) {
 	if err := l.addStores(p.Paths, p.Access); err != nil {
 		return nil, err
 	}
+	l.addEnv(p.customization(), p.Platform.Proxy)
 	l.task.WorkDir = l.mount(volumeWork, pathWork, p.workVolume())
 	l.mount(naming.VolumeTmp, naming.PathTmp, emptyDir())
 	if p.needsMySQL() {
@@ -124,8 +127,8 @@ func (l *layout) addStores(paths []mysqlv1.StoragePath, access mysqlv1.StorageAc
 		}
 		store := task.Store{Path: string(path)}
 		switch location.Scheme {
-		case spec.SchemeS3:
-			store.CredentialsDir, store.WebIdentity = l.addS3(access), access.ServiceAccountName != ""
+		case spec.SchemeS3, spec.SchemeAzure, spec.SchemeGCS:
+			store.CredentialsDir, store.WebIdentity = l.addCredentials(access, location), access.ServiceAccountName != ""
 		case spec.SchemeLocal:
 			store.Mount = l.addPVC(location.Host)
 		case spec.SchemeNFS:
@@ -148,19 +151,27 @@ func (l *layout) addPVC(pvc string) string {
 	return l.mount(name, pathStores+name, corev1.VolumeSource{PersistentVolumeClaim: source})
 }
 
-// addS3 mounts the S3 Secret. With workload identity it needs no keys, and the default Secret need not exist.
-func (l *layout) addS3(access mysqlv1.StorageAccess) string {
-	secret := Secret{Name: spec.S3Secret(access)}
-	source := corev1.SecretVolumeSource{SecretName: secret.Name}
-	if access.ServiceAccountName == "" {
+// addCredentials mounts the Secret of an object store. With workload identity it needs no keys, and the default Secret
+// need not exist, except that Azure needs the name of the account.
+func (l *layout) addCredentials(access mysqlv1.StorageAccess, location spec.Location) string {
+	secret := Secret{Name: spec.StorageSecret(access, mysqlv1.StoragePath(location.String()))}
+	switch {
+	case location.Scheme == spec.SchemeAzure:
+		secret.Keys = []string{"AZURE_STORAGE_ACCOUNT"}
+	case access.ServiceAccountName != "":
+	case location.Scheme == spec.SchemeGCS:
+		secret.Keys = []string{"credentials.json"}
+	default:
 		secret.Keys = []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"}
 	}
-	if access.ServiceAccountName != "" && access.S3SecretRef == nil {
+	source := corev1.SecretVolumeSource{SecretName: secret.Name}
+	isListed := func(s Secret) bool { return s.Name == secret.Name && slices.Equal(s.Keys, secret.Keys) }
+	if len(secret.Keys) == 0 && access.S3SecretRef == nil {
 		source.Optional = new(true)
-	} else if !slices.ContainsFunc(l.secrets, func(s Secret) bool { return s.Name == secret.Name }) {
+	} else if !slices.ContainsFunc(l.secrets, isListed) {
 		l.secrets = append(l.secrets, secret)
 	}
-	return l.mountSecret("s3", source)
+	return l.mountSecret(location.Scheme, source)
 }
 
 func (l *layout) addCluster(c *mysqlv1.MySQLCluster) {

@@ -120,7 +120,7 @@ func (p Pod) template() (corev1.PodTemplateSpec, error) {
 		return corev1.PodTemplateSpec{}, fmt.Errorf("build pod %s: %w", p.Name, err)
 	}
 	main := p.container(naming.ContainerTask)
-	main.Env = []corev1.EnvVar{{Name: task.Env, Value: encoded}}
+	main.Env = append([]corev1.EnvVar{{Name: task.Env, Value: encoded}}, files.env...)
 	main.Ports = []corev1.ContainerPort{{Name: "status", ContainerPort: task.StatusPort, Protocol: corev1.ProtocolTCP}}
 	main.VolumeMounts = files.mounts
 	pod := corev1.PodSpec{
@@ -144,11 +144,7 @@ func (p Pod) template() (corev1.PodTemplateSpec, error) {
 		pod.ImagePullSecrets = c.Spec.ImagePullSecrets
 		pod.NodeSelector, pod.Tolerations = c.Spec.Placement.NodeSelector, c.Spec.Placement.Tolerations
 	}
-	labels := p.labels()
-	for _, pvc := range files.pvcs {
-		labels[naming.LabelUsesPVC(pvc)] = "true"
-	}
-	return corev1.PodTemplateSpec{ObjectMeta: inherit(p.Cluster, metav1.ObjectMeta{Labels: labels}), Spec: pod}, nil
+	return corev1.PodTemplateSpec{ObjectMeta: p.podMeta(files), Spec: pod}, nil
 }
 
 func (p Pod) mysqlImage() string {

@@ -267,6 +267,27 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.BackupMethod
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.BackupPods
+  map:
+    fields:
+    - name: annotations
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: env
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.EnvVar
+          elementRelationship: associative
+          keys:
+          - name
+    - name: labels
+      type:
+        map:
+          elementType:
+            scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.BackupSpec
   map:
     fields:
@@ -282,6 +303,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: method
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.BackupMethod
+    - name: pods
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.BackupPods
     - name: resources
       type:
         namedType: io.k8s.api.core.v1.ResourceRequirements
@@ -439,6 +463,18 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.DropPolicy
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.EnvVar
+  map:
+    fields:
+    - name: name
+      type:
+        scalar: string
+    - name: secretKeyRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SecretKeyReference
+    - name: value
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.ErrantPolicy
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.ExternalTLS

@@ -24,9 +24,9 @@ type BackupSpecApplyConfiguration struct {
 	// retentionDays is how far back the cluster can be restored. The default is 7. The last full backup is never
 	// deleted.
 	RetentionDays *int32 `json:"retentionDays,omitempty"`
-	// storagePath is where backups and binlogs are stored: s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.
-	// The default is the PVC <name>-backups, which the operator creates and never deletes. That PVC is lost with the
-	// namespace.
+	// storagePath is where backups and binlogs are stored: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX,
+	// gs://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH. The default is the PVC <name>-backups, which the
+	// operator creates and never deletes. That PVC is lost with the namespace.
 	StoragePath *apiv1.StoragePath `json:"storagePath,omitempty"`
 	// volumeSize is the size of the default PVC. It can be increased. The default is twice storage.size.
 	VolumeSize *resource.Quantity `json:"volumeSize,omitempty"`
@@ -42,7 +42,9 @@ type BackupSpecApplyConfiguration struct {
 	// latest point from the storage path into a temporary volume and checks every table.
 	VerifySchedule *string `json:"verifySchedule,omitempty"`
 	// resources are the compute resources of backup, restore and drill Jobs, which run a temporary mysqld.
-	Resources                       *corev1.ResourceRequirements `json:"resources,omitempty"`
+	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
+	// pods customizes the pods of the archiver and of backup, restore and drill Jobs.
+	Pods                            *BackupPodsApplyConfiguration `json:"pods,omitempty"`
 	StorageAccessApplyConfiguration `json:""`
 }
 
@@ -129,6 +131,14 @@ func (b *BackupSpecApplyConfiguration) WithVerifySchedule(value string) *BackupS
 // If called multiple times, the Resources field is set to the value of the last call.
 func (b *BackupSpecApplyConfiguration) WithResources(value corev1.ResourceRequirements) *BackupSpecApplyConfiguration {
 	b.Resources = &value
+	return b
+}
+
+// WithPods sets the Pods field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Pods field is set to the value of the last call.
+func (b *BackupSpecApplyConfiguration) WithPods(value *BackupPodsApplyConfiguration) *BackupSpecApplyConfiguration {
+	b.Pods = value
 	return b
 }
 

@@ -22,12 +22,13 @@ type MySQLBackupSpecApplyConfiguration struct {
 	// retentionDays is how long the backup is kept. It is kept longer while it is the last full backup, or while
 	// an incremental backup or the recoverable range depends on it.
 	RetentionDays *int32 `json:"retentionDays,omitempty"`
-	// backupPath is where the backup is stored: s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.
+	// backupPath is where the backup is stored: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX,
+	// local://PVC/PATH or nfs://SERVER/PATH.
 	BackupPath *apiv1.StoragePath `json:"backupPath,omitempty"`
 	// replicas is the number of copies: the first in backupPath, the others in additionalPaths, in order. The default
 	// is one copy for each path.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// additionalPaths are the locations of further copies. All s3:// paths use the same S3 Secret.
+	// additionalPaths are the locations of further copies. All paths of one scheme use the same Secret.
 	AdditionalPaths []apiv1.StoragePath `json:"additionalPaths,omitempty"`
 	// retries is how often a failed attempt is repeated, after 5 s, 10 s, 20 s and so on.
 	Retries *int32 `json:"retries,omitempty"`

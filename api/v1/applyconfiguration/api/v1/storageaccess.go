@@ -9,14 +9,15 @@ package v1
 //
 // StorageAccess holds the credentials for a storage path.
 type StorageAccessApplyConfiguration struct {
-	// s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-	// optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+	// s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+	// AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+	// gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
 	S3SecretRef *ObjectReferenceApplyConfiguration `json:"s3SecretRef,omitempty"`
 	// encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
 	// with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
 	EncryptionSecretRef *ObjectReferenceApplyConfiguration `json:"encryptionSecretRef,omitempty"`
-	// serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-	// credentials from its web identity token. The S3 Secret is then optional.
+	// serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+	// identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
 }
 
