@@ -89,11 +89,11 @@ func (a *azure) classify(e statusError) error {
 	case "BlobArchived":
 		return final(fmt.Errorf("the blob is in the Archive tier; rehydrate it: %w", e))
 	}
-	switch e.status {
-	case http.StatusUnauthorized, http.StatusForbidden:
+	switch {
+	case e.status == http.StatusUnauthorized, e.status == http.StatusForbidden, e.code == "InvalidAuthenticationInfo":
 		return misconfigured("access is denied; check the account and the credentials in the Azure Secret and the "+
 			"account's network rules, and allow listing, reading, writing and deleting in container %q: %w", a.container, e)
-	case http.StatusBadRequest, http.StatusNotFound:
+	case e.status == http.StatusBadRequest, e.status == http.StatusNotFound:
 		return misconfigured("the server refuses the request; check the storage path, and %s, %s, %s and %s in the "+
 			"Azure Secret: %w", keyAzureAccount, keyAzureEndpoint, keyAzureTier, keyAzureScope, e)
 	}

@@ -159,6 +159,8 @@ func classifyToken(err error, service, remedy string) error {
 	switch e, answered := errors.AsType[statusError](err); {
 	case !answered:
 		return fmt.Errorf("get credentials from %s: %w", service, err)
+	case e.status == http.StatusProxyAuthRequired:
+		return refusedByProxy(e)
 	case e.isTransient():
 		return fmt.Errorf("get credentials from %s: %s", service, e.Error())
 	default:

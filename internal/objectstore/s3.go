@@ -78,14 +78,25 @@ func (b *bucket) Directories(ctx context.Context, dir string) ([]string, error) 
 	objects, err := b.list(ctx, dir, minio.ListObjectsOptions{}, selection{wants: func(key string) bool {
 		return strings.HasSuffix(key, "/")
 	}})
+	if err != nil {
+		return nil, err
+	}
 	var names []string
 	for _, object := range objects {
-		if name, ok := strings.CutSuffix(object.Key, "/"); ok && name != strings.TrimSuffix(dir, "/") {
-			names = append(names, path.Base(name))
+		if object.Key == asPrefix(dir) || checkDirectory(object.Key) != nil {
+			continue
+		}
+		// A versioned bucket of MinIO also lists directories that have only deleted objects.
+		first, err := b.ListAfter(ctx, object.Key, "", 1)
+		if err != nil {
+			return nil, err
+		}
+		if len(first) > 0 {
+			names = append(names, path.Base(object.Key))
 		}
 	}
 	slices.Sort(names)
-	return slices.Compact(names), err
+	return slices.Compact(names), nil
 }
 
 // selection chooses the entries of a listing. A limit of 0 means all.
