@@ -55,7 +55,7 @@ spec:
       and rejoins when it has caught up.
     * **Automatic failover and switchover.** A failed primary is replaced automatically. When the primary's node is drained or
       cordoned, the operator switches over before the server stops.
-    * **Backup and restore.** Physical, logical and incremental backups to S3 or a PVC, on demand or on a schedule, with retention,
+    * **Backup and restore.** Physical, logical and incremental backups to S3, Azure, GCS or a PVC, on demand or on a schedule, with retention,
       encryption and scheduled restore drills.
     * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
       cluster, with nothing but the bucket.
