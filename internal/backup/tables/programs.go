@@ -46,11 +46,13 @@ func Triggers(ctx context.Context, db *sql.DB, table Name) ([]Program, error) {
 		WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ? ORDER BY ACTION_ORDER, TRIGGER_NAME`, table.Database, table.Table)
 }
 
-// Programs returns the routines, views and events of a database. A view may precede one that it uses.
+// Programs returns the routines, views and events of a database. Views that use fewer other views come first.
 func Programs(ctx context.Context, db *sql.DB, database string) (all []Program, err error) {
 	for _, list := range []string{
 		`SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = ? ORDER BY 2`,
-		`SELECT 'VIEW', TABLE_NAME FROM information_schema.VIEWS WHERE TABLE_SCHEMA = ? ORDER BY 2`,
+		`SELECT 'VIEW', TABLE_NAME FROM information_schema.VIEWS v WHERE TABLE_SCHEMA = ? ORDER BY (
+			SELECT COUNT(*) FROM information_schema.VIEW_TABLE_USAGE u JOIN information_schema.VIEWS USING (TABLE_SCHEMA, TABLE_NAME)
+			WHERE u.VIEW_SCHEMA = v.TABLE_SCHEMA AND u.VIEW_NAME = v.TABLE_NAME), 2`,
 		`SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ? ORDER BY 2`,
 	} {
 		programs, err := readPrograms(ctx, db, database, list, database)

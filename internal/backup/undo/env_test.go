@@ -38,7 +38,8 @@ func startServer(t *testing.T, initFlag string, flags ...string) *mysqld.Server 
 	common := []string{"--no-defaults", "--datadir=" + filepath.Join(dir, "data"), initFlag, "--innodb-flush-log-at-trx-commit=0"}
 	mysqld.Initialize(t, append(common, "--initialize-insecure", "--skip-log-bin")...)
 	s := mysqld.Start(t, socket, append(append(common, "--socket="+socket, "--skip-networking", "--mysqlx=OFF", "--sync-binlog=0",
-		"--innodb-buffer-pool-size=64M", "--log-bin-trust-function-creators=ON", "--event-scheduler=OFF"), flags...)...)
+		"--innodb-buffer-pool-size=64M", "--log-bin-trust-function-creators=ON", "--event-scheduler=OFF",
+		"--gtid-mode=ON", "--enforce-gtid-consistency=ON"), flags...)...)
 	zones, err := timezone.Statements()
 	must(t, err)
 	s.Query(t, strings.Join(append(zones, mysql.LoaderStatements(naming.AccountLoader, "secret")...), ";\n")+`;

@@ -4,10 +4,12 @@ package undo
 
 import (
 	"context"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
@@ -19,7 +21,10 @@ import (
 func TestRestoreOnRealServers(t *testing.T) {
 	t.Parallel()
 	const sensitive = "--lower-case-table-names=0"
-	e := &env{source: startServer(t, sensitive, "--skip-log-bin"), target: startServer(t, sensitive, "--gtid-mode=ON", "--enforce-gtid-consistency=ON")}
+	e := &env{
+		source: startServer(t, sensitive, "--skip-log-bin", "--server-id=2"),
+		target: startServer(t, sensitive, "--skip-networking=OFF", "--bind-address=127.0.0.1", "--port="+strconv.Itoa(mysqld.FreePort(t))),
+	}
 	runFile(t, e.source, "values.sql")
 	runFile(t, e.source, "shop.sql")
 	// Each of these defaults would refuse, change or hide something.
@@ -45,6 +50,7 @@ func TestRestoreOnRealServers(t *testing.T) {
 		{"a replaced attempt cannot publish", e.replacedAttempt},
 		{"generated columns that differ are reported", e.generatedColumns},
 		{"a value above max_allowed_packet names the setting", e.valueTooLarge},
+		{"only a replica that applies has a lag", e.replicaLag},
 	} {
 		e.throttle = nil
 		e.query(t, e.target, "SET foreign_key_checks = 0; DROP DATABASE IF EXISTS shop; DROP DATABASE IF EXISTS vals; DROP DATABASE IF EXISTS other")
@@ -143,6 +149,8 @@ func (e *env) copiedDatabase(t *testing.T) {
 			t.Errorf("the pending SQL lacks %s:\n%s", want, result.PendingSQL)
 		}
 	}
+	e.query(t, e.target, "GRANT ALL ON other.* TO clerk;"+result.PendingSQL)
+	e.expect(t, "SELECT * FROM other.all_totals", "60")
 }
 
 func (e *env) badInput(t *testing.T) {
@@ -263,9 +271,32 @@ func (e *env) valueTooLarge(t *testing.T) {
 	e.failsUnpublished(t, "max_allowed_packet is 524288", task.Object{Database: "vals", Table: "large"})
 }
 
+// replicaLag makes the source a delayed replica of the target.
+func (e *env) replicaLag(t *testing.T) {
+	e.query(t, e.target, "SET GLOBAL max_execution_time = 0, GLOBAL autocommit = 1; CREATE USER replica; GRANT REPLICATION SLAVE ON *.* TO replica")
+	e.source.Query(t, "SET GLOBAL gtid_purged = '"+e.query(t, e.target, "SELECT @@gtid_executed")+`';
+		CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_USER = 'replica', SOURCE_AUTO_POSITION = 1, SOURCE_DELAY = 3600,
+		SOURCE_PORT = `+e.query(t, e.target, "SELECT @@port")+"; START REPLICA")
+	e.query(t, e.target, "CREATE DATABASE other")
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	brake, replica := &throttle{}, open(t, e.source, "root", "")
+	go brake.follow(ctx, "source", replica)
+	await := func(lagging bool) {
+		for brake.lagging() != lagging {
+			if !pause(ctx, lagInterval) {
+				t.Fatalf("lagging() never returned %t", lagging)
+			}
+		}
+	}
+	await(true)
+	e.source.Query(t, "STOP REPLICA SQL_THREAD")
+	await(false)
+}
+
 func TestRestoreIgnoresCaseWithLowerCaseTableNames(t *testing.T) {
 	t.Parallel()
-	server := startServer(t, "--lower-case-table-names=1", "--gtid-mode=ON", "--enforce-gtid-consistency=ON")
+	server := startServer(t, "--lower-case-table-names=1")
 	e := &env{source: server, target: server}
 	runFile(t, server, "shop.sql")
 	e.restore(t, task.Object{Database: "Shop", Table: "INVOICES", AsTable: "Copy"})

@@ -88,6 +88,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := r.step(ctx, s); err != nil || isSettled(s.restore) {
 		return kube.From(client.IgnoreNotFound(err)).Result()
 	}
+	if s.cluster != nil && operation.Of(s.cluster, s.now).Has(operation.Hibernation) {
+		return ctrl.Result{RequeueAfter: cleanupPause}, nil // the cleanup may wait for weeks
+	}
 	return ctrl.Result{RequeueAfter: taskpod.PollInterval}, nil
 }
 
