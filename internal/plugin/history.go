@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -70,19 +69,13 @@ to exec into pods.`,
 	return command
 }
 
-const namePattern = "(`(?:[^`]|``)+`|[^.`]+)"
-
-var historyTable = regexp.MustCompile("^" + namePattern + `\.` + namePattern + "$")
-
 func (o historyOptions) query(now time.Time) (q listing.Query, err error) {
-	q = listing.Query{Database: withoutBackticks(o.database), Limit: o.limit}
+	q = listing.Query{Limit: o.limit}
 	if o.limit < 1 || o.limit > listing.MaxLimit {
 		return q, fmt.Errorf("--limit must be between 1 and %d", listing.MaxLimit)
 	}
-	if match := historyTable.FindStringSubmatch(o.table); match != nil {
-		q.Database, q.Table = withoutBackticks(match[1]), withoutBackticks(match[2])
-	} else if o.table != "" {
-		return q, fmt.Errorf("--table %q is not DATABASE.TABLE; put a name that has a dot in backticks", o.table)
+	if q.Database, q.Table, err = o.object(); err != nil {
+		return q, err
 	}
 	if q.Since, err = pastTime("--since", o.since, now); err != nil || o.until == "" {
 		return q, err
@@ -93,11 +86,19 @@ func (o historyOptions) query(now time.Time) (q listing.Query, err error) {
 	return q, err
 }
 
-func withoutBackticks(name string) string {
-	if len(name) > 2 && name[0] == '`' && name[len(name)-1] == '`' {
-		return strings.ReplaceAll(name[1:len(name)-1], "``", "`")
+// object returns the database and the table that the flags name.
+func (o historyOptions) object() (database, table string, err error) {
+	switch name := splitName(o.table + o.database); {
+	case o.table != "" && len(name) == 2:
+		return name[0], name[1], nil
+	case o.table != "":
+		return "", "", fmt.Errorf("--table %q is not DATABASE.TABLE; put a name that contains a dot in backticks", o.table)
+	case len(name) == 1:
+		return name[0], "", nil
+	case o.database != "":
+		return "", "", fmt.Errorf("--database %q is not one name; put a name that contains a dot in backticks", o.database)
 	}
-	return name
+	return "", "", nil
 }
 
 // pastTime reads a time, or a duration before now.

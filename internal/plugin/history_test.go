@@ -79,6 +79,7 @@ func TestHistoryExplainsFailures(t *testing.T) {
 		{"--table=invoices", "", "is not DATABASE.TABLE"},
 		{"--table=a.b.c", "", "in backticks"},
 		{"--table=a.b --database=a", "", "none of the others"},
+		{"--database=a.b", "", "is not one name"},
 		{"--since=yesterday", "", "neither a duration"},
 		{"--since=-2h", "", "neither a duration"},
 		{"--until=3d", "", "--until is before --since"},
