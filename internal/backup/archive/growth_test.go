@@ -16,7 +16,7 @@ import (
 func TestLargeStoreLetsTheArchiverStartCheaply(t *testing.T) {
 	var starts []int
 	for _, c := range []struct{ days, format int }{{3, 2}, {30, 2}, {8, 1}} {
-		site := largestore.Compacted(t, c.days, c.format)
+		site := largestore.Compacted(t, time.Now(), c.days, c.format)
 		report := &task.Reporter{}
 		a := &archiver{
 			task: task.Task{Timeline: site.Timeline, WorkDir: t.TempDir()}, repo: site.Repo, client: &source.Client{},

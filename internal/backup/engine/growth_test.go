@@ -5,6 +5,7 @@ package engine
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
@@ -13,7 +14,7 @@ import (
 
 func TestLargeStoreIsPlannedAndPrunedInBoundedMemory(t *testing.T) {
 	for _, c := range []struct{ days, format int }{{3, 2}, {30, 2}, {8, 1}} {
-		ctx, site := t.Context(), largestore.Compacted(t, c.days, c.format)
+		ctx, site := t.Context(), largestore.Compacted(t, time.Now(), c.days, c.format)
 		var restore plan.Restore
 		planning := site.Measure(func() {
 			var err error

@@ -72,7 +72,7 @@ func expectComplete(t *testing.T, site *largestore.Site, when string) {
 	for _, run := range h.Runs {
 		must(t, site.Repo.ReadSegments(t.Context(), plan.Binlogs{Timeline: "uid", Segments: run.Segments}, func(file io.Reader) error {
 			content, err := io.ReadAll(file)
-			for _, field := range strings.Fields(strings.TrimPrefix(string(content), binlog.Magic)) {
+			for field := range strings.FieldsSeq(strings.TrimPrefix(string(content), binlog.Magic)) {
 				if n, _ := strconv.ParseInt(field, 10, 64); n < 1 || n > applied+1 {
 					return fmt.Errorf("%s, transaction %q follows %d", when, field, applied)
 				} else if n > applied {

@@ -10,8 +10,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path"
 	"slices"
-	"sort"
+	"strconv"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
@@ -40,7 +41,14 @@ func (b *backup) partKey(i int) string { return fmt.Sprintf("%s%08d.zst", b.dire
 func (b *backup) manifestKey() string { return b.root + "backups/" + b.manifest.ID + ".json" }
 
 func (b *backup) firstAfter(key string) int {
-	return max(b.deleted, sort.Search(b.parts, func(i int) bool { return b.root+b.partKey(i) > key }))
+	if key < b.root+b.partKey(0) {
+		return b.deleted
+	}
+	number, err := strconv.Atoi(strings.TrimSuffix(path.Base(key), ".zst"))
+	if err != nil {
+		return b.parts // a page
+	}
+	return max(b.deleted, number+1)
 }
 
 // writeParts writes a JSON object that ends with a list of parts.

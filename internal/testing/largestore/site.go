@@ -114,9 +114,9 @@ func Interval() time.Duration {
 // Compacted returns a directory with a backup and a failover for each day up to now. Its last hour is not compacted.
 //
 // A merged segment has the same name and header whatever it was merged from, so the others are made from two.
-func Compacted(t *testing.T, days, format int) *Site {
+func Compacted(t *testing.T, now time.Time, days, format int) *Site {
 	t.Helper()
-	s := NewSite(t, repository.Keys{}, time.Now().UTC().Truncate(time.Hour).Add(-time.Duration(days)*day-time.Hour))
+	s := NewSite(t, repository.Keys{}, now.UTC().Truncate(time.Hour).Add(-time.Duration(days)*day-time.Hour))
 	for range days {
 		s.Backup(format)
 		s.BeginRun()

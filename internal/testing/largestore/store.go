@@ -56,7 +56,7 @@ func (s *Store) Measure(operation func()) Cost {
 	runtime.GC()
 	s.requests, s.baseline, s.peak = 0, heap(), 0
 	operation()
-	return Cost{Requests: s.requests, HeapMiB: int((max(s.peak, heap(), s.baseline) - s.baseline) >> 20)} //nolint:gosec // small
+	return Cost{Requests: s.requests, HeapMiB: int((max(s.peak, heap(), s.baseline) - s.baseline) >> 20)}
 }
 
 func heap() uint64 {
