@@ -3,6 +3,7 @@
 package objectstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -16,31 +17,37 @@ func (d *directory) List(ctx context.Context, dir string) ([]Object, error) {
 	return d.ListAfter(ctx, dir, "", 0)
 }
 
-func (d *directory) ListAfter(ctx context.Context, dir, after string, limit int) ([]Object, error) {
-	if err := checkDirectory(dir); err != nil {
+func (d *directory) ListAfter(ctx context.Context, dir, after string, limit int) (objects []Object, err error) {
+	err = d.walk(ctx, dir, after, func(object Object) bool {
+		objects = append(objects, object)
+		return len(objects) != limit
+	})
+	if err != nil {
 		return nil, err
 	}
-	w := walk{base: d.base, after: after, limit: limit}
-	err := d.within(ctx, "list "+dir+"/", func(root *os.Root) error {
+	return objects, nil
+}
+
+func (d *directory) walk(ctx context.Context, dir, after string, yield func(Object) bool) error {
+	if err := checkDirectory(dir); err != nil {
+		return err
+	}
+	w := walk{base: d.base, after: after, yield: yield}
+	return d.within(ctx, "list "+dir+"/", func(root *os.Root) error {
 		w.root = root
 		if err := w.visit(ctx, strings.TrimSuffix(dir, "/")); !errors.Is(err, fs.SkipAll) {
 			return err
 		}
 		return nil
 	})
-	if err != nil {
-		return nil, err
-	}
-	return w.objects, nil
 }
 
 // walk visits files in key order. It holds only the names in the directories that it is in, and examines only the
-// files that it returns. Its methods return fs.SkipAll at the limit.
+// files that it yields. Its methods return fs.SkipAll when yield returns false.
 type walk struct {
 	root        *os.Root
 	base, after string
-	limit       int
-	objects     []Object
+	yield       func(Object) bool
 }
 
 func (w *walk) visit(ctx context.Context, dir string) error {
@@ -62,8 +69,8 @@ func (w *walk) visit(ctx context.Context, dir string) error {
 		if waiting, err = w.visitBefore(ctx, waiting, key); err != nil {
 			return err
 		}
-		if waiting, err = w.examine(opened, waiting, key); err != nil {
-			return err
+		if waiting, err = w.examine(opened, waiting, key); err != nil || ctx.Err() != nil {
+			return cmp.Or(err, ctx.Err())
 		}
 	}
 	_, err = w.visitBefore(ctx, waiting, "")
@@ -81,7 +88,7 @@ func (w *walk) visitBefore(ctx context.Context, waiting []string, next string) (
 	return waiting, nil
 }
 
-// examine adds a file to the result, or a directory to waiting.
+// examine yields a file, or adds a directory to waiting.
 func (w *walk) examine(parent *os.Root, waiting []string, key string) ([]string, error) {
 	info, err := parent.Lstat(path.Base(key))
 	switch {
@@ -91,7 +98,7 @@ func (w *walk) examine(parent *os.Root, waiting []string, key string) ([]string,
 	case info.IsDir():
 		waiting = append(waiting, key)
 	case info.Mode().IsRegular() && key > w.after:
-		if w.objects = append(w.objects, Object{Key: key, Size: info.Size()}); len(w.objects) == w.limit {
+		if !w.yield(Object{Key: key, Size: info.Size()}) {
 			return nil, fs.SkipAll
 		}
 	}

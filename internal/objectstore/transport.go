@@ -96,7 +96,8 @@ func isHTTP(u *url.URL) bool { return (u.Scheme == "http" || u.Scheme == "https"
 // them, and backups to them would stop if they went to a proxy for the internet.
 type privateHosts struct {
 	lookup lookupFunc
-	known  sync.Map
+	// known has the answers of the last minute, and last the latest answer that a lookup gave.
+	known, last sync.Map
 }
 
 func (p *privateHosts) contains(ctx context.Context, host string) bool {
@@ -105,11 +106,16 @@ func (p *privateHosts) contains(ctx context.Context, host string) bool {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lookupTimeout)
 	defer cancel()
-	addresses, _ := p.lookup(ctx, "ip", host)
+	addresses, err := p.lookup(ctx, "ip", host)
+	if private, ok := p.last.Load(host); err != nil && ok {
+		return private == true // One failed lookup must not send a private server's data to the proxy.
+	}
 	private := slices.ContainsFunc(addresses, func(a netip.Addr) bool {
 		return a.IsPrivate() || netip.MustParsePrefix("100.64.0.0/10").Contains(a.Unmap())
 	})
-	p.known.Store(host, private)
+	if p.known.Store(host, private); err == nil {
+		p.last.Store(host, private)
+	}
 	time.AfterFunc(routeLifetime, func() { p.known.Delete(host) })
 	return private
 }

@@ -143,3 +143,17 @@ func TestProxyDependsOnItsOriginAndTheHost(t *testing.T) {
 		}
 	}
 }
+
+func TestPrivateHostStaysPrivateWhenALookupFails(t *testing.T) {
+	hosts := &privateHosts{lookup: func(context.Context, string, string) ([]netip.Addr, error) {
+		return []netip.Addr{netip.MustParseAddr("10.0.0.1")}, nil
+	}}
+	hosts.contains(t.Context(), "minio")
+	hosts.known.Clear()
+	hosts.lookup = func(context.Context, string, string) ([]netip.Addr, error) {
+		return nil, &net.DNSError{IsTimeout: true}
+	}
+	if !hosts.contains(t.Context(), "minio") {
+		t.Error("the request would go to the proxy")
+	}
+}

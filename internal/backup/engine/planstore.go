@@ -5,6 +5,7 @@ package engine
 import (
 	"context"
 	"io"
+	"maps"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/replay"
@@ -34,8 +35,39 @@ func (s repositoryStore) Transactions(timeline string, segment plan.Segment, vis
 }
 
 // inspectingStore also finds incomplete backups, so that retention does not take one for the last good copy.
-type inspectingStore struct{ repositoryStore }
+type inspectingStore struct {
+	repositoryStore
+
+	// incomplete has the IDs of further incomplete backups.
+	incomplete map[string]bool
+}
 
 func (s inspectingStore) History(timeline plan.Timeline) (plan.History, error) {
-	return s.repo.Inspect(s.ctx, timeline)
+	h, err := s.repo.Inspect(s.ctx, timeline)
+	if err == nil {
+		maps.Copy(h.Incomplete, s.incomplete)
+	}
+	return h, err
+}
+
+// decide repeats a decision until the backups that replace the deleted data are complete. Inspect checks only some
+// large backups.
+func (s inspectingStore) decide(decision func() ([]plan.Expired, error)) ([]plan.Expired, error) {
+	for {
+		list, err := decision()
+		known := len(s.incomplete)
+		for _, expired := range list {
+			if len(expired.Backups)+len(expired.Segments) == 0 {
+				continue
+			}
+			if complete, failure := s.repo.Complete(s.ctx, expired.Base); failure != nil {
+				return nil, failure
+			} else if !complete {
+				s.incomplete[expired.Base.ID] = true
+			}
+		}
+		if len(s.incomplete) == known {
+			return list, err
+		}
+	}
 }

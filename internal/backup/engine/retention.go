@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// abandonedAfter is longer than any backup Job may run.
+	// abandonedAfter is longer than a backup is expected to run. One that loses its parts this way fails.
 	abandonedAfter = 3 * day
 	// pruneAttempts bounds how often retention decides again because a restore has begun.
 	pruneAttempts = 3
@@ -60,11 +60,14 @@ func (p *pruning) run(ctx context.Context, t task.Task) error {
 	if p.pins, err = p.repo.Pins(ctx, now); err != nil {
 		return err
 	}
-	store := inspectingStore{repositoryStore{ctx: ctx, repo: p.repo}}
-	list, err := plan.ForRetention(store, timelines, currentTimeline(timelines, t.Timeline), plan.Retention{
+	store := inspectingStore{repositoryStore: repositoryStore{ctx: ctx, repo: p.repo}, incomplete: map[string]bool{}}
+	policy := plan.Retention{
 		Now: now, Writer: t.Writer, Window: time.Duration(request.WindowDays) * day,
 		Schedule: request.Schedule, Keep: request.Keep, Shortened: request.Shortened, HandedOver: request.HandedOver,
 		Pins: p.pins,
+	}
+	list, err := store.decide(func() ([]plan.Expired, error) {
+		return plan.ForRetention(store, timelines, currentTimeline(timelines, t.Timeline), policy)
 	})
 	for _, expired := range list {
 		err = errors.Join(err, p.remove(ctx, expired))

@@ -261,3 +261,22 @@ func TestRetentionNoticesARestoreThatBeginsWhileItDeletes(t *testing.T) {
 	must(t, s.runner(task.KindBackup, "d").pruneAll(t.Context(), []*repository.Repository{repo}, &task.BackupResult{}))
 	s.want("b", "d")
 }
+
+func TestRetentionChecksALargeBaseBeforeItDeletesTheOlderBackups(t *testing.T) {
+	s := newSite(t, volume(t.TempDir()))
+	_, err := s.repo.BeginRun(t.Context(), "first", plan.Run{Created: ago(400)}, t.TempDir())
+	must(t, err)
+	for i, id := range []string{"a", "b", "c", "d", "e"} {
+		upload, parts := s.upload(id)
+		days := 40 - 10*i
+		_, err := upload.Commit(t.Context(), plan.Manifest{
+			Method: plan.Physical, Time: ago(days), Expires: ago(days - 1), Parts: parts, DataSize: 1 << 40,
+		})
+		must(t, errors.Join(err, upload.Close(t.Context())))
+		if id == "d" {
+			must(t, s.store.Delete(t.Context(), "shop/orders/first/"+parts[0].Key))
+		}
+	}
+	s.run(task.KindBackup, "e")
+	s.want("c", "e")
+}

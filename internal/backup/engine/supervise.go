@@ -5,6 +5,7 @@ package engine
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -32,8 +33,10 @@ func (r Runner) supervise(ctx context.Context) error {
 		group.Go(func() { r.watchVolume(ctx) })
 		return r.dispatch(ctx) // It never ends, and the operator reports its lag.
 	}
+	var listed atomic.Int64
+	ctx = objectstore.CountListed(ctx, &listed)
 	sample := func() watchdog.Sample {
-		return watchdog.Sample{Progress: r.Report.Status().Progress, Transferred: watchdog.Transferred()}
+		return watchdog.Sample{Progress: r.Report.Status().Progress, Transferred: watchdog.Transferred(), Listed: listed.Load()}
 	}
 	return watchdog.Run(ctx, sample, func(ctx context.Context) error {
 		if r.Task.Kind == task.KindInspect {

@@ -32,6 +32,8 @@ type Expired struct {
 	Backups  []string
 	Segments []Segment
 	Runs     []Run
+	// Base is the backup from which the window is restored afterwards. It is zero without an archive.
+	Base Manifest
 }
 
 // ForRetention decides what may be deleted from the current timeline and from those that it has provably replaced.
@@ -88,7 +90,7 @@ func (p Retention) forTimeline(store Store, h History) (Expired, error) {
 	base := full[max(0, countUpTo(full, p.Now.Add(-p.Window))-1)]
 	keep[base.ID] = true
 	h.keepFirstAfterGaps(base, keep)
-	expired := Expired{Backups: h.allBut(keep)}
+	expired := Expired{Backups: h.allBut(keep), Base: base}
 	base, ok := pins.archiveFrom(h, base)
 	if !ok || h.Shared(p.Writer, p.Now) {
 		return expired, nil

@@ -3,6 +3,8 @@
 package repository_test
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -199,7 +201,7 @@ func TestCompactorKeepsSegmentsWhoseMergedCopyIsCorrupt(t *testing.T) {
 	site.Archive(70*time.Minute, 10*time.Minute)
 	before := segmentKeys(t, site)
 	site.Before = func(operation, key string) error {
-		if operation == "get" && !slices.Contains(before, key) {
+		if operation == "get" && strings.Contains(key, "/binlogs/") && !slices.Contains(before, key) {
 			site.Before = nil
 			damage(t, site, key)
 		}
@@ -225,5 +227,20 @@ func TestCompactionKeepsTheEncryptionOfARun(t *testing.T) {
 	site = copyOf(encrypted, newKeys(t))
 	if err := site.Compact(); !errors.Is(err, repository.ErrKey) || !slices.Equal(segmentKeys(t, site), segmentKeys(t, encrypted)) {
 		t.Errorf("with another key, Compact() = %v and left %q", err, segmentKeys(t, site))
+	}
+}
+
+func TestCompactorWaitsForRestoresOfRelease030(t *testing.T) {
+	site := largestore.NewSite(t, repository.Keys{}, began)
+	site.Archive(30*time.Minute, 10*time.Minute)
+	run := plan.Run{Format: 1, Epoch: 1, Created: began}
+	record, err := json.Marshal(run)
+	must(t, errors.Join(err, site.Put(t.Context(), "shop/orders/uid/runs/"+run.ID()+".json", bytes.NewReader(record), int64(len(record)))))
+	site.BeginRun()
+	for _, want := range []int{3, 1} {
+		site.Now = site.Now.Add(23 * time.Hour)
+		if must(t, site.Compact()); len(segmentKeys(t, site)) != want {
+			t.Errorf("at %s, the segments are %q, want %d", site.Now, segmentKeys(t, site), want)
+		}
 	}
 }

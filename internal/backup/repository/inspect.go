@@ -15,9 +15,9 @@ import (
 
 // Inspect reads the history of a timeline, and lists the parts of its backups to find those that are incomplete.
 //
-// A terabyte takes 131 requests to list. So of the large backups, it checks only those that the recoverable range and
-// retention depend on: from the newest until one is complete, and from the oldest until two are. A restore checks the
-// backup that it has chosen.
+// A terabyte takes 131 requests to list. So of the large backups, it checks only those that the recoverable range
+// depends on: from the newest until one is complete, and from the oldest until two are. A restore and retention check
+// the backup that they have chosen.
 func (r *Repository) Inspect(ctx context.Context, timeline plan.Timeline) (plan.History, error) {
 	const oldest, newest = 2, 1
 	h, err := r.History(ctx, timeline)
@@ -45,16 +45,25 @@ func (r *Repository) Inspect(ctx context.Context, timeline plan.Timeline) (plan.
 // checkUntil adds backups to h.Incomplete until it has found a number of usable ones. It returns those that remain.
 func (r *Repository) checkUntil(ctx context.Context, h plan.History, backups []plan.Manifest, usable int) ([]plan.Manifest, error) {
 	for ; usable > 0 && len(backups) > 0; backups = backups[1:] {
-		switch _, err := r.checkParts(ctx, backups[0]); {
-		case errors.Is(err, plan.ErrDamaged):
-			h.Incomplete[backups[0].ID] = true
+		switch complete, err := r.Complete(ctx, backups[0]); {
 		case err != nil:
 			return nil, err
+		case !complete:
+			h.Incomplete[backups[0].ID] = true
 		case h.Survives(backups[0]):
 			usable--
 		}
 	}
 	return backups, nil
+}
+
+// Complete reports whether every part of a backup exists with its size.
+func (r *Repository) Complete(ctx context.Context, backup plan.Manifest) (bool, error) {
+	_, err := r.checkParts(ctx, backup)
+	if errors.Is(err, plan.ErrDamaged) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // Inventory describes the directory from the result of Inspect and the last writes to the other timelines.

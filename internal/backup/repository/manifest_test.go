@@ -6,10 +6,13 @@ import (
 	"errors"
 	"hash/crc32"
 	"io"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/testing/largestore"
 )
 
@@ -62,5 +65,17 @@ func TestLargeBackupListsItsPartsInPages(t *testing.T) {
 	must(t, site.Repo.DeleteBackup(ctx, "uid", "large", began))
 	if left, err := site.List(ctx, "shop/orders/uid/data"); err != nil || len(left) > 0 {
 		t.Errorf("the deletion left %v, %v", left, err)
+	}
+}
+
+func TestUploadThatLostAPartIsNotCommitted(t *testing.T) {
+	ctx, site := t.Context(), largestore.NewSite(t, repository.Keys{}, began)
+	upload, err := repository.BeginUpload(ctx, []*repository.Repository{site.Repo}, "uid", "slow", began)
+	must(t, err)
+	parts, _, err := upload.Write(ctx, strings.NewReader("data"))
+	must(t, errors.Join(err, site.Repo.DeleteAbandoned(ctx, "uid", began.Add(time.Second))))
+	_, err = upload.Commit(ctx, plan.Manifest{Parts: parts})
+	if _, absent := site.Repo.Backup(ctx, "uid", "slow"); err == nil || !errors.Is(absent, objectstore.ErrNotFound) {
+		t.Errorf("Commit() = %v, and the manifest: %v", err, absent)
 	}
 }

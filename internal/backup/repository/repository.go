@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"iter"
 	"path"
 	"slices"
 	"strings"
@@ -110,29 +109,6 @@ func (r *Repository) History(ctx context.Context, timeline plan.Timeline) (plan.
 func (r *Repository) PutCheckpoint(ctx context.Context, timeline string, checkpoint plan.Checkpoint) error {
 	checkpoint.Format = plan.FormatVersion
 	return r.write(ctx, r.key(timeline, checkpointFile), checkpoint)
-}
-
-// objects lists a directory after a key ("" for all of it) one page at a time, so that memory does not depend on the
-// number of objects. An error is the last value.
-func (r *Repository) objects(ctx context.Context, directory, after string) iter.Seq2[objectstore.Object, error] {
-	const pageSize = 1000
-	return func(yield func(objectstore.Object, error) bool) {
-		for {
-			page, err := r.store.ListAfter(ctx, directory, after, pageSize)
-			if err != nil {
-				yield(objectstore.Object{}, err)
-				return
-			}
-			for _, object := range page {
-				if after = object.Key; !yield(object, nil) {
-					return
-				}
-			}
-			if len(page) < pageSize {
-				return
-			}
-		}
-	}
 }
 
 func (r *Repository) write(ctx context.Context, key string, record any) error {

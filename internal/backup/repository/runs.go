@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 )
 
 // Runs returns the runs of a timeline in order, each with its stored segments.
@@ -99,7 +100,7 @@ func (r *Repository) segments(ctx context.Context, timeline, run string, from in
 		after = fmt.Sprintf("%s/%010d", directory, from)
 	}
 	return func(yield func(plan.Segment, error) bool) {
-		for object, err := range r.objects(ctx, directory, after) {
+		for object, err := range objectstore.Objects(ctx, r.store, directory, after) {
 			name, ok := parseSegment(strings.TrimPrefix(object.Key, prefix))
 			name.Size = object.Size
 			if (ok || err != nil) && !yield(name.Segment, err) {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -58,6 +59,15 @@ func (r *Repository) markPending(ctx context.Context, timeline, id string, now t
 func (u *Upload) Commit(ctx context.Context, manifest plan.Manifest) (plan.Manifest, error) {
 	manifest.Format, manifest.ID, manifest.Timeline = plan.FormatVersion, u.id, u.timeline
 	manifest.Recipient, manifest.Pages = u.copies[0].Recipient(), u.pages
+	for _, repo := range u.copies {
+		// Another writer's retention takes an upload of several days for an abandoned one.
+		if _, err := repo.checkParts(ctx, manifest); errors.Is(err, plan.ErrDamaged) {
+			return manifest, fmt.Errorf("parts of the backup were deleted from %s during the upload; check its lifecycle "+
+				"rules, and whether another cluster uses the path", repo)
+		} else if err != nil {
+			return manifest, err
+		}
+	}
 	for _, repo := range slices.Backward(u.copies) {
 		if err := repo.write(ctx, repo.manifestKey(u.timeline, u.id), manifest); err != nil {
 			return manifest, err
@@ -117,7 +127,7 @@ func isBackupData(key string) bool {
 func (r *Repository) deleteWhere(ctx context.Context, directory string, matches func(key string) bool) error {
 	const batchSize = 1000
 	var keys []string
-	for object, err := range r.objects(ctx, directory, "") {
+	for object, err := range objectstore.Objects(ctx, r.store, directory, "") {
 		if err == nil && len(keys) == batchSize {
 			keys, err = nil, r.store.Delete(ctx, keys...)
 		}

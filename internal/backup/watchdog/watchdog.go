@@ -30,6 +30,8 @@ type Sample struct {
 	// Transferred counts the bytes that the task's processes have read and written. It shows the work of a step that
 	// reports nothing, such as crash recovery or one long ALTER TABLE. It is negative if it is unknown.
 	Transferred int64
+	// Listed counts the objects that the task has listed, which it also does while it checks or deletes them.
+	Listed int64
 }
 
 // Run returns the result of work, or an error once the samples have shown no progress for too long.
@@ -71,7 +73,7 @@ func (s *state) observe(next Sample, now time.Time) error {
 	next.SecondsLeft = 0 // it grows during a stall
 	// The count falls when a process exits. A restore that serves its data has finished, and waits for the instances.
 	moved := next.Transferred < s.last.Transferred || next.Transferred-s.last.Transferred >= minTransfer
-	if moved || next.Progress != s.last.Progress || next.Stage == task.StageServing {
+	if moved || next.Listed != s.last.Listed || next.Progress != s.last.Progress || next.Stage == task.StageServing {
 		s.last, s.advanced = next, now
 		return nil
 	}

@@ -141,7 +141,11 @@ func (s *state) archiveFailure() (message, storeCause string) {
 	if archive == nil {
 		return "", ""
 	}
-	lasting := archive.LagSeconds >= errorGraceSeconds
+	grace := float64(errorGraceSeconds)
+	if interval := s.settings.ArchiveInterval; interval != nil {
+		grace += interval.Seconds() // A lag of up to the interval is normal.
+	}
+	lasting := archive.LagSeconds >= grace
 	switch {
 	case retrying != nil && lasting:
 		return fmt.Sprintf("requests to %s fail and are being retried: %s", s.settings.StoragePath, retrying.Error), retrying.Cause

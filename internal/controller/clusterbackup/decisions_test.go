@@ -90,6 +90,18 @@ func TestBinlogsArchivedToleratesAShortReconnection(t *testing.T) {
 	}
 }
 
+func TestBinlogsArchivedToleratesAReconnectionAtTheEndOfTheInterval(t *testing.T) {
+	for lag, want := range map[float64]mysqlv1.Reason{33: mysqlv1.ReasonArchiving, 50: mysqlv1.ReasonArchiveFailed} {
+		s := stateWith()
+		s.settings.ArchiveInterval = &metav1.Duration{Duration: 30 * time.Second}
+		s.cluster.Status.Conditions = []metav1.Condition{{Type: string(mysqlv1.ConditionBinlogsArchived), Status: metav1.ConditionTrue}}
+		s.archiver.Status.Archive = &task.ArchiveStatus{Error: "EOF", LagSeconds: lag}
+		if got := s.binlogsArchived().Reason; got != want {
+			t.Errorf("with a lag of %v s: got %s, want %s", lag, got, want)
+		}
+	}
+}
+
 func TestRecoverableRangeUsesTheMostRecentSource(t *testing.T) {
 	backup := finished(mysqlv1.OperationCompleted, 0)
 	backup.Status.RecoverableFrom, backup.Status.RecoverableTo = spec.RoundRange(now.Add(-time.Hour), now)
