@@ -126,6 +126,11 @@ func (a admissionClient) testInvalidObjects(t *testing.T) {
 	for _, c := range []struct{ kind, spec, want string }{
 		{"MySQLCluster", cluster + `backup: {schedule: nightly}`, "invalid schedule"},
 		{"MySQLCluster", cluster + `backup: {volumeSize: 10}`, "between 512Mi and 1Pi"},
+		{"MySQLCluster", cluster + `backup: {storagePath: azure://account.example/c}`, "not a container name"},
+		{"MySQLCluster", cluster + `backup: {pods: {env: [{name: KEELSON_TASK}]}}`, "KEELSON_ is reserved"},
+		{"MySQLCluster", cluster + `backup: {pods: {env: [{name: A, value: a, secretKeyRef: {name: s}}]}}`, "either value or"},
+		{"MySQLCluster", cluster + `backup: {pods: {labels: {mysql.keelson.dev/cluster: a}}}`, "spec.backup.pods.labels"},
+		{"MySQLCluster", cluster + `backup: {pods: {annotations: {"a b": c}}}`, "spec.backup.pods.annotations"},
 		{"MySQLCluster", cluster + `bootstrap: {recovery: {backupRef: {name: b}, ` + future + `}}`, "in the future"},
 		{"MySQLBackup", `mysqlClusterRef: {name: shop, namespace: other}`, "another namespace"},
 		{"MySQLBackup", ref + `backupPath: s3://abc, additionalPaths: ["s3://abc"]`, "different path"},

@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -34,7 +35,12 @@ type azure struct {
 	authorize   func(*http.Request) error
 	// identity is nil unless workload identity is used.
 	identity *bearer
+	// bookmarks holds a bookmark for the prefix of each listing that had several pages.
+	bookmarks sync.Map
 }
+
+// bookmark is the last page that was read of a listing.
+type bookmark struct{ marker, firstName string }
 
 func newAzure(c Config, container, prefix string) Store {
 	return &remote[*azure]{
@@ -156,8 +162,24 @@ func putBlocks(ctx context.Context, r *remote[*azure], key string, content *io.S
 	})
 }
 
-// list cannot start after a name in this version of the API, so it then asks for full pages.
+// list cannot start after a name in this version of the API. It continues at a page that it has seen if that begins
+// early enough. Otherwise a caller that reads a large directory in steps would cause a quadratic number of requests.
 func (a *azure) list(ctx context.Context, q query) (page, error) {
+	stored, _ := a.bookmarks.Load(q.prefix)
+	if b, ok := stored.(bookmark); ok && q.marker == "" && b.firstName <= q.after {
+		q.marker = b.marker
+	}
+	p, err := a.listPage(ctx, q)
+	switch {
+	case err != nil:
+		a.bookmarks.Delete(q.prefix)
+	case q.marker != "" && q.delimiter == "" && len(p.objects) > 0:
+		a.bookmarks.Store(q.prefix, bookmark{marker: q.marker, firstName: p.objects[0].Key})
+	}
+	return p, err
+}
+
+func (a *azure) listPage(ctx context.Context, q query) (page, error) {
 	parameters := nonEmpty(map[string]string{
 		"restype": "container", "comp": "list", "prefix": q.prefix, "delimiter": q.delimiter, "marker": q.marker,
 	})

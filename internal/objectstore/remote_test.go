@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -99,6 +100,35 @@ func TestAzureListsPastAnEmptyPage(t *testing.T) {
 	objects, err := store.ListAfter(t.Context(), "", "a", 1)
 	must(t, err)
 	wantEqual(t, objects, []Object{{"b", 0}})
+}
+
+func TestAzureListsALargeDirectoryInStepsWithFewRequests(t *testing.T) {
+	const total, step = 100, 2
+	var requests atomic.Int32
+	store, _ := mocked(t, "azure://c", nil, func(w http.ResponseWriter, r *http.Request, _ http.Handler) {
+		requests.Add(1)
+		from, _ := strconv.Atoi(r.URL.Query().Get("marker"))
+		blobs, next := "", ""
+		for i := from; i < from+5; i++ {
+			blobs += fmt.Sprintf("<Blob><Name>%03d</Name></Blob>", i)
+		}
+		if from+5 < total {
+			next = strconv.Itoa(from + 5)
+		}
+		_, _ = fmt.Fprintf(w, "<EnumerationResults><Blobs>%s</Blobs><NextMarker>%s</NextMarker></EnumerationResults>", blobs, next)
+	})
+	// The second pass starts before the bookmark of the first.
+	for range 2 {
+		for i, after := 0, ""; i < total; i += step {
+			objects, err := store.ListAfter(t.Context(), "", after, step)
+			must(t, err)
+			after = fmt.Sprintf("%03d", i+1)
+			wantEqual(t, objects, []Object{{fmt.Sprintf("%03d", i), 0}, {after, 0}})
+		}
+	}
+	if got := requests.Load(); got > 2*2*total/step {
+		t.Errorf("%d requests, want at most two for each step", got)
+	}
 }
 
 func TestRemoteNamesTheEncryptionKeyInEachUpload(t *testing.T) {
