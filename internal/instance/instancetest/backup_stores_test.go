@@ -5,6 +5,7 @@
 package instancetest
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,53 +15,60 @@ import (
 )
 
 func TestStoresRestoreABackupAndItsArchive(t *testing.T) {
-	for name, start := range map[string]func(*testing.T) stores.Server{
-		"Azure": stores.Azurite, "GCS": stores.FakeGCS,
-		"Object Lock": func(t *testing.T) stores.Server {
-			t.Helper()
-			server, _ := stores.MinIO(t)
-			return server
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, 2)
-			server := start(t)
-			w.build(2)
-			k, app := w.tasks(), w.connect("db-0")
-			k.expectRefusedStore(task.Store{Path: server.Path + "-absent", CredentialsDir: server.Mount(t, nil)}, "does not exist")
-			wrongKey := server.Mount(t, map[string]string{server.CredentialKey: server.WrongCredential})
-			k.expectRefusedStore(task.Store{Path: server.Path, CredentialsDir: wrongKey}, "credentials")
+	w := newWorld(t, 1)
+	w.build(1)
+	locked, _ := stores.MinIO(t)
+	for _, server := range []stores.Server{stores.Azurite(t), stores.FakeGCS(t), locked} {
+		t.Log("using", server.Path)
+		k := w.tasks()
+		k.expectRefusedStore(task.Store{Path: server.Path + "-absent", CredentialsDir: server.Mount(t, nil)}, "does not exist")
+		wrongKey := server.Mount(t, map[string]string{server.CredentialKey: server.WrongCredential})
+		k.expectRefusedStore(task.Store{Path: server.Path, CredentialsDir: wrongKey}, "credentials")
 
-			k.base.Stores = []task.Store{{Path: server.Path + "/prefix", CredentialsDir: server.Mount(t, nil)}}
-			archiver := k.base
-			archiver.Kind = task.KindArchive
-			archive, stopArchiver := k.start(archiver)
-			app.exec("CREATE TABLE t (id INT PRIMARY KEY)")
-			app.exec("INSERT INTO t VALUES (1)")
-			k.backup("physical", plan.Physical)
-			app.exec("INSERT INTO t VALUES (2)")
-			kept := set(app.query("SELECT @@GLOBAL.gtid_executed"))
-			app.exec("DROP TABLE t")
-			all := set(app.query("SELECT @@GLOBAL.gtid_executed"))
-			w.eventually("everything is archived", func() bool {
-				status := archive.Status().Archive
-				return status != nil && set(status.GTIDSet).Equal(all)
-			})
-			stopArchiver()
-
-			k.restoreInPlace(task.Restore{BeforeGTID: all.Subtract(kept).String()})
-			w.connect("db-0").expectRows("1,2")
-		})
+		k.base.Stores = []task.Store{{Path: server.Path + "/prefix", CredentialsDir: server.Mount(t, nil)}}
+		k.undoDropTable()
 	}
 }
 
-// expectRefusedStore checks that a backup fails for good before it uses a donor.
+// undoDropTable restores a table that has one row in the backup and one in the archive.
+func (k tasks) undoDropTable() {
+	w, app := k.w, k.w.connect("db-0")
+	archiver := k.base
+	archiver.Kind = task.KindArchive
+	archive, stopArchiver := k.start(archiver)
+	app.exec("DROP TABLE IF EXISTS t")
+	app.exec("CREATE TABLE t (id INT PRIMARY KEY)")
+	app.exec("INSERT INTO t VALUES (1)")
+	if got := k.backUpPrimary(); got.Error != "" {
+		w.t.Fatalf("backup: %s", got.Error)
+	}
+	app.exec("INSERT INTO t VALUES (2)")
+	kept := set(app.query("SELECT @@GLOBAL.gtid_executed"))
+	app.exec("DROP TABLE t")
+	drop := set(app.query("SELECT @@GLOBAL.gtid_executed")).Subtract(kept)
+	w.eventually("the drop is archived", func() bool {
+		status := archive.Status().Archive
+		return status != nil && drop.Subtract(set(status.GTIDSet)).String() == ""
+	})
+	stopArchiver()
+
+	k.restoreInPlace(task.Restore{BeforeGTID: drop.String()})
+	w.connect("db-0").expectRows("1,2")
+}
+
+func (k tasks) backUpPrimary() task.Status {
+	t := k.base
+	t.Kind = task.KindBackup
+	t.Backup = &task.Backup{ID: "physical", Method: plan.Physical, Donors: []string{"db-0"}, RetentionDays: 7}
+	return k.run(t)
+}
+
+// expectRefusedStore checks that a backup fails without a retry, and before it uses a donor.
 func (k tasks) expectRefusedStore(store task.Store, want string) {
 	k.w.t.Helper()
-	t := k.base
-	t.Kind, t.Stores = task.KindBackup, []task.Store{store}
-	t.Backup = &task.Backup{ID: "refused", Method: plan.Physical, Donors: []string{"db-1"}, RetentionDays: 7}
-	if got := k.run(t); !strings.Contains(got.Error, want) || !got.Permanent || got.Stage == task.StageCloning {
+	k.base.Stores = []task.Store{store}
+	late := []string{task.StageCloning, task.StageUploading}
+	if got := k.backUpPrimary(); !strings.Contains(got.Error, want) || !got.Permanent || slices.Contains(late, got.Stage) {
 		k.w.t.Errorf("got %+v; want a permanent error with %q", got, want)
 	}
 }
