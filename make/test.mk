@@ -45,7 +45,7 @@ test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that 
 	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/...)
 
 # MYSQL_TESTED are the packages whose tests use a real mysqld.
-MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/...
+MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo
 # TESTS is a pattern that selects tests by name.
 TESTS ?=
 

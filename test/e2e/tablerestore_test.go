@@ -85,9 +85,15 @@ func TestTableRestoreUnderLoad(t *testing.T) {
 	c := manifest(t, namespace(t), "three_instances")
 	c.Spec.Backup = &mysqlv1.BackupSpec{}
 	c.Spec.Bootstrap = &mysqlv1.BootstrapSpec{InitDB: &mysqlv1.InitDBSpec{Database: "shop", Owner: "clerk"}}
-	p := install(t, c)
 	backedUp(t, c)
 	a := application(t, c)
+	t.Run("a dropped table is found and restored under two names", func(t *testing.T) { restoreDroppedTable(t, install(t, c), a) })
+	t.Run("a failover in the middle leaves no partial table", func(t *testing.T) { failOverDuringCopy(t, c, a) })
+	noStagingIsLeft(t, c)
+	equalSets(t, ready(t, c, backupTimeout))
+}
+
+func restoreDroppedTable(t *testing.T, p plugin, a app) {
 	a.write(t, `CREATE TABLE customers (id INT PRIMARY KEY); INSERT INTO customers VALUES (1);
 		CREATE TABLE invoices (id INT PRIMARY KEY, customer INT, total FLOAT, note TEXT, CHECK (id > 0), FOREIGN KEY (customer) REFERENCES customers (id));
 		CREATE TRIGGER noted BEFORE UPDATE ON invoices FOR EACH ROW SET NEW.note = 'changed'`)
@@ -110,10 +116,6 @@ func TestTableRestoreUnderLoad(t *testing.T) {
 	}
 	a.expect(t, "SELECT GROUP_CONCAT(id ORDER BY id) FROM customers", "1,2")
 	a.expect(t, "UPDATE invoices SET total = 0 WHERE id = 1; SELECT note FROM invoices WHERE id = 1", "changed")
-
-	t.Run("a failover in the middle leaves no partial table", func(t *testing.T) { failOverDuringCopy(t, c, a) })
-	noStagingIsLeft(t, c)
-	equalSets(t, ready(t, c, backupTimeout))
 }
 
 func failOverDuringCopy(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
