@@ -18,7 +18,7 @@ import (
 
 // Archive reads segments. A repository implements it.
 type Archive interface {
-	ReadSegments(ctx context.Context, binlogs plan.Binlogs, consume func(binlog io.Reader) error) error
+	ReadSegments(ctx context.Context, binlogs plan.Binlogs, consume func(file io.Reader) error) error
 }
 
 // Search is a query on one cluster.

@@ -114,8 +114,11 @@ func TestStartupNoiseIsShownOnlyIfItLasts(t *testing.T) {
 		age  time.Duration
 		want string
 	}{
-		{unschedulable, 5 * time.Second, podStarting}, {unschedulable, schedulingGrace, "no PVC"}, {noImage, time.Second, "no image"},
-		{silent, time.Second, podStarting}, {silent, listenGrace, "no IP address"},
+		{unschedulable, 5 * time.Second, podStarting},
+		{unschedulable, schedulingGrace, "no PVC"},
+		{noImage, time.Second, "no image"},
+		{silent, time.Second, podStarting},
+		{silent, listenGrace, "no IP address"},
 	} {
 		o, err := ObservePod(t.Context(), nil, HTTPFetcher{}, test.pod)
 		if o = o.WithoutStartupNoise(time.Time{}.Add(test.age)); err != nil || !strings.Contains(o.Waiting+o.Unreachable, test.want) {
