@@ -76,7 +76,7 @@ func (a *azure) send(ctx context.Context, r request) (*http.Response, error) {
 }
 
 func (a *azure) exec(ctx context.Context, r request) error {
-	response, err := a.send(ctx, r) //nolint:bodyclose // discard closes it
+	response, err := a.send(ctx, r)
 	if err == nil {
 		discard(response)
 	}

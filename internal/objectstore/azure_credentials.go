@@ -15,7 +15,7 @@ import (
 	"strings"
 )
 
-const azureSecret = "Azure Secret" //nolint:gosec // how messages refer to it
+const azureSecret = "Azure Secret"
 
 // Keys of the Azure Secret.
 const (
@@ -31,7 +31,7 @@ const (
 const (
 	envAzureClient    = "AZURE_CLIENT_ID"
 	envAzureTenant    = "AZURE_TENANT_ID"
-	envAzureTokenFile = "AZURE_FEDERATED_TOKEN_FILE" //nolint:gosec // the name of a variable
+	envAzureTokenFile = "AZURE_FEDERATED_TOKEN_FILE"
 	envAzureAuthority = "AZURE_AUTHORITY_HOST"
 )
 

@@ -52,7 +52,7 @@ func (g *gcs) send(ctx context.Context, r request) (*http.Response, error) {
 }
 
 func (g *gcs) exec(ctx context.Context, r request) (http.Header, error) {
-	response, err := g.send(ctx, r) //nolint:bodyclose // discard closes it
+	response, err := g.send(ctx, r)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +109,7 @@ func (g *gcs) create(name, uploadType string) (request, string) {
 	if g.class != "" {
 		fields["storageClass"] = g.class
 	}
-	metadata, _ := json.Marshal(fields)
+	metadata, _ := json.Marshal(fields) //nolint:errchkjson // only strings
 	parameters := nonEmpty(map[string]string{"uploadType": uploadType, "name": name, "kmsKeyName": g.kmsKey})
 	return g.request(http.MethodPost, "/upload"+g.objects(), parameters), string(metadata)
 }

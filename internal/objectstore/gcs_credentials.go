@@ -106,8 +106,8 @@ func (f keyFile) assertion(key *rsa.PrivateKey, at time.Time) (string, error) {
 	encode := base64.RawURLEncoding.EncodeToString
 	// The token service refuses a JWT from the future, and this node's clock may be ahead.
 	issued := at.Add(-time.Minute)
-	header, _ := json.Marshal(map[string]string{"alg": "RS256", "typ": "JWT", "kid": f.KeyID})
-	claims, _ := json.Marshal(map[string]any{
+	header, _ := json.Marshal(map[string]string{"alg": "RS256", "typ": "JWT", "kid": f.KeyID}) //nolint:errchkjson // only strings
+	claims, _ := json.Marshal(map[string]any{                                                  //nolint:errchkjson // only strings and numbers
 		"iss": f.Email, "aud": f.TokenURI, "iat": issued.Unix(), "exp": issued.Add(time.Hour).Unix(),
 		"scope": "https://www.googleapis.com/auth/devstorage.read_write",
 	})

@@ -111,15 +111,20 @@ type statusError struct {
 func newStatusError(response *http.Response) statusError {
 	text, _ := io.ReadAll(io.LimitReader(response.Body, maxErrorBody))
 	_ = response.Body.Close()
-	var azure struct{ Code, Message string }
+	var azure struct {
+		Code    string `xml:"Code"`
+		Message string `xml:"Message"`
+	}
 	var google struct {
 		Error struct {
-			Message string
-			Errors  [1]struct{ Reason string }
-		}
+			Message string `json:"message"`
+			Errors  [1]struct {
+				Reason string `json:"reason"`
+			} `json:"errors"`
+		} `json:"error"`
 	}
 	var oauth struct {
-		Error       string
+		Error       string `json:"error"`
 		Description string `json:"error_description"`
 	}
 	_, _, _ = xml.Unmarshal(text, &azure), json.Unmarshal(text, &google), json.Unmarshal(text, &oauth)

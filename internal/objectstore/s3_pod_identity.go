@@ -61,8 +61,8 @@ func (p *podIdentity) Retrieve() (credentials.Value, error) {
 		Expiration                          time.Time
 	}
 	r := request{method: http.MethodGet, url: p.agent, header: http.Header{"Authorization": {token}}}
-	// The stall guard bounds the request.
-	if err := r.decode(context.Background(), p.transport, &answer); err != nil {
+	ctx := context.Background() //nolint:forbidigo // Retrieve has no context; the stall guard bounds the request
+	if err := r.decode(ctx, p.transport, &answer); err != nil {
 		return credentials.Value{}, classifyToken(err, "the EKS Pod Identity Agent",
 			"check the ServiceAccount's association and the trust policy of its role")
 	}

@@ -53,6 +53,7 @@ func (s site) behind(t *testing.T, f fault) Store {
 }
 
 func (s site) testAll(t *testing.T) {
+	t.Helper()
 	for name, check := range contract {
 		t.Run(name, func(t *testing.T) { check(t, s.open(t, nil)) })
 	}
@@ -141,7 +142,7 @@ func (s site) withIdentity(t *testing.T) Store {
 }
 
 // describe reads an object's properties without the store.
-func (s site) describe(t *testing.T, address, authorization string) (http.Header, []byte) {
+func (s site) describe(t *testing.T, address, authorization string) []byte {
 	t.Helper()
 	r := request{method: http.MethodGet, url: address, header: http.Header{"Authorization": {authorization}}}
 	response, err := r.send(t.Context(), s.Client.Transport)
@@ -149,7 +150,7 @@ func (s site) describe(t *testing.T, address, authorization string) (http.Header
 	defer discard(response)
 	body, err := io.ReadAll(response.Body)
 	must(t, err)
-	return response.Header, body
+	return body
 }
 
 func TestStoresAzure(t *testing.T) {
@@ -170,7 +171,7 @@ func TestStoresAzure(t *testing.T) {
 		store := open(t, Config{Path: s.Path + "/tier", CredentialsDir: s.Mount(t, secret{keyAzureTier: "Cool"})})
 		must(t, put(t.Context(), store, "small", []byte("x")))
 		must(t, put(t.Context(), store, "large", randomBytes(minPart+1)))
-		_, listing := s.describe(t, s.Secret[s.EndpointKey]+"/backups?restype=container&comp=list&prefix=tier/&"+s.SAS(t, "l"), "")
+		listing := s.describe(t, s.Secret[s.EndpointKey]+"/backups?restype=container&comp=list&prefix=tier/&"+s.SAS(t, "l"), "")
 		wantEqual(t, strings.Count(string(listing), "<AccessTier>Cool<"), 2)
 	})
 	t.Run("does not trust any certificate", func(t *testing.T) {
@@ -186,7 +187,7 @@ func TestStoresGCS(t *testing.T) {
 		store := open(t, Config{Path: s.Path, CredentialsDir: s.Mount(t, secret{keyGCSClass: "NEARLINE"})})
 		must(t, put(t.Context(), store, "cold", []byte("x")))
 		var object struct{ StorageClass string }
-		_, text := s.describe(t, s.Secret[s.EndpointKey]+"/storage/v1/b/backups/o/cold", "Bearer "+stores.GCSToken)
+		text := s.describe(t, s.Secret[s.EndpointKey]+"/storage/v1/b/backups/o/cold", "Bearer "+stores.GCSToken)
 		must(t, json.Unmarshal(text, &object))
 		wantEqual(t, object.StorageClass, "NEARLINE")
 	})
@@ -233,6 +234,7 @@ func TestStoresS3WithObjectLock(t *testing.T) {
 }
 
 func testLifecycleRule(t *testing.T, admin *minio.Client) {
+	t.Helper()
 	root, err := checkout.Root()
 	must(t, err)
 	page, err := os.ReadFile(filepath.Join(root, "docs/backup-storage.md"))

@@ -74,7 +74,7 @@ func PodsKey(settings mysqlv1.BackupSpec) string {
 	if settings.Pods == nil {
 		return ""
 	}
-	text, _ := json.Marshal(settings.Pods)
+	text, _ := json.Marshal(settings.Pods) //nolint:errchkjson // only strings
 	return string(text)
 }
 

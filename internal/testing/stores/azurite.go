@@ -46,7 +46,7 @@ func Azurite(t *testing.T) Server {
 		header := http.Header{"Authorization": {"Bearer " + token}, "X-Ms-Version": {"2021-12-02"}}
 		return call(ctx, entra.Client(), "PUT "+endpoint+"/"+Bucket+"?restype=container", header, "")
 	})
-	return Server{
+	return Server{ //nolint:gosec // names of keys
 		Path: "azure://" + Bucket, EndpointKey: "AZURE_STORAGE_ENDPOINT", CredentialKey: "AZURE_STORAGE_KEY",
 		WrongCredential: randomKey(), Client: entra.Client(),
 		Secret: map[string]string{
@@ -66,7 +66,7 @@ func entraHandler(token string) http.HandlerFunc {
 			"grant_type": "client_credentials", "scope": "https://storage.azure.com/.default", "client_id": "client",
 			"client_assertion": podToken, "client_assertion_type": "urn:ietf:params:oauth:client-assertion-type:jwt-bearer",
 		} {
-			if r.URL.Path != "/tenant/oauth2/v2.0/token" || r.PostFormValue(name) != want { //nolint:gosec // a mock
+			if r.URL.Path != "/tenant/oauth2/v2.0/token" || r.PostFormValue(name) != want {
 				http.Error(w, `{"error":"invalid_client","error_description":"No matching federated identity"}`, http.StatusUnauthorized)
 				return
 			}

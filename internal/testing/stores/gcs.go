@@ -73,13 +73,16 @@ func gcsFront(backend *url.URL, key *rsa.PublicKey) http.HandlerFunc {
 
 // isSigned reports whether a token request has a JWT of the service account.
 func isSigned(r *http.Request, key *rsa.PublicKey) bool {
-	parts := strings.Split(r.PostFormValue("assertion"), ".")                                              //nolint:gosec // a mock
-	if len(parts) != 3 || r.PostFormValue("grant_type") != "urn:ietf:params:oauth:grant-type:jwt-bearer" { //nolint:gosec // a mock
+	parts := strings.Split(r.PostFormValue("assertion"), ".")
+	if len(parts) != 3 || r.PostFormValue("grant_type") != "urn:ietf:params:oauth:grant-type:jwt-bearer" {
 		return false
 	}
 	var claims struct {
-		Iss, Aud, Scope string
-		Iat, Exp        int64
+		Iss   string `json:"iss"`
+		Aud   string `json:"aud"`
+		Scope string `json:"scope"`
+		Iat   int64  `json:"iat"`
+		Exp   int64  `json:"exp"`
 	}
 	text, _ := base64.RawURLEncoding.DecodeString(parts[1])
 	signature, _ := base64.RawURLEncoding.DecodeString(parts[2])

@@ -31,7 +31,7 @@ func MinIO(t *testing.T) (Server, *minio.Client) {
 		return client.MakeBucket(ctx, Bucket, minio.MakeBucketOptions{ObjectLocking: true})
 	})
 	must(t, client.SetObjectLockConfig(t.Context(), Bucket, new(minio.Compliance), new(uint(1)), new(minio.Days)))
-	return Server{
+	return Server{ //nolint:gosec // names of keys
 		Path: "s3://" + Bucket, EndpointKey: "AWS_ENDPOINT_URL", CredentialKey: "AWS_SECRET_ACCESS_KEY",
 		WrongCredential: rand.Text(), Client: http.DefaultClient,
 		Secret: map[string]string{
