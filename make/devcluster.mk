@@ -10,8 +10,8 @@ NODES ?= 3
 # tests), conda-forge (downloaded with micromamba), or fastest (pinned if it is already built, otherwise conda-forge if
 # possible).
 KUBERNETES ?=
-# ADDONS are the optional add-ons, separated by commas: kube-router (NetworkPolicies) and metrics-server (kubectl top).
-# Each is built when it is first requested, and can be added to a running cluster.
+# ADDONS are the optional add-ons, separated by commas: kube-router (NetworkPolicies), metrics-server (kubectl top) and
+# snapshotter (VolumeSnapshots). Each is built when it is first requested, and can be added to a running cluster.
 ADDONS ?= kube-router
 IMAGE_DIR ?= $(CURDIR)/dist/images
 # IMAGES are the archives that cluster-load loads. It is a shell pattern, so that it also matches archives that the same

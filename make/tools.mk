@@ -28,7 +28,7 @@ tools: $(foreach tool,$(TOOLS),$(TOOL_$(tool))) ## Build every pinned tool into 
 
 # ALIGNED are the modules that link large libraries of the operator, and compile with its versions of them.
 ALIGNED := $(addprefix tools/,controller-gen fake-gcs-server grpc-health-probe helm kubebuilder olm opm versitygw) test/devcluster test/gitops test/olm \
-	$(addprefix test/devcluster/build/,addons kube-router kubernetes)
+	$(addprefix test/devcluster/build/,addons kube-router kubernetes snapshotter)
 
 .PHONY: align-modules
 align-modules: ## Give the tools and test modules the library versions of go.mod, so that they share its build cache.

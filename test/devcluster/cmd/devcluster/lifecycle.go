@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"syscall"
 	"text/tabwriter"
@@ -52,7 +53,7 @@ func upCommand(g *global) *cobra.Command {
 	cmd.Flags().StringVar(&f.kubernetes, "kubernetes", "",
 		"source of Kubernetes: pinned, conda-forge or fastest (default: that of the existing cluster, otherwise pinned)")
 	cmd.Flags().StringSliceVar(&f.addons, "addons", []string{components.AddonKubeRouter},
-		"optional add-ons to build and enable, also in a running cluster: kube-router, metrics-server")
+		"optional add-ons to build and enable, also in a running cluster: kube-router, metrics-server, snapshotter")
 	cmd.Flags().BoolVar(&f.mysql, "mysql", true, "serve the MySQL test image")
 	return cmd
 }
@@ -95,6 +96,11 @@ func (f upFlags) options(ctx context.Context, g *global, w environment) (o clust
 	}
 	if _, err := w.builder().Kubernetes(ctx, o.Kubernetes); err != nil {
 		return o, err
+	}
+	if slices.Contains(f.addons, components.AddonSnapshotter) {
+		if o.CRDs, err = w.builder().SnapshotCRDs(ctx); err != nil {
+			return o, err
+		}
 	}
 	if o.Addons, err = buildAddons(ctx, w, f.addons, f.choices); err != nil {
 		return o, err

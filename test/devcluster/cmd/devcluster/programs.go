@@ -44,8 +44,9 @@ func (g *global) kubernetes(ctx context.Context, w environment, requested string
 // checkAddons rejects unknown names in --addons, before anything is built.
 func checkAddons(names []string) error {
 	for _, name := range names {
-		if name != components.AddonKubeRouter && name != components.AddonMetricsServer {
-			return fmt.Errorf("unknown add-on %q: use %s or %s", name, components.AddonKubeRouter, components.AddonMetricsServer)
+		if components.AddonPrograms(name) == nil {
+			return fmt.Errorf("unknown add-on %q: use %s, %s or %s", name,
+				components.AddonKubeRouter, components.AddonMetricsServer, components.AddonSnapshotter)
 		}
 	}
 	return nil
@@ -58,11 +59,13 @@ func buildAddons(ctx context.Context, w environment, names []string, choices com
 		if name == components.AddonKubeRouter && choices.Open {
 			continue
 		}
-		path, err := w.builder().Program(ctx, name)
-		if err != nil {
-			return nil, err
+		for _, program := range components.AddonPrograms(name) {
+			path, err := w.builder().Program(ctx, program)
+			if err != nil {
+				return nil, err
+			}
+			paths = append(paths, path)
 		}
-		paths = append(paths, path)
 	}
 	return paths, nil
 }

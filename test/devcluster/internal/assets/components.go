@@ -59,6 +59,13 @@ func components() []component {
 			},
 		},
 		{
+			name: snapshotterComponent,
+			programs: map[string]string{
+				"snapshot-controller": "github.com/kubernetes-csi/external-snapshotter/v8/cmd/snapshot-controller",
+				"csi-snapshotter":     "github.com/kubernetes-csi/external-snapshotter/v8/cmd/csi-snapshotter",
+			},
+		},
+		{
 			name:     "kube-router",
 			programs: map[string]string{"kube-router": "github.com/cloudnativelabs/kube-router/v2/cmd/kube-router"},
 		},

@@ -46,10 +46,14 @@ func renderAddons(c layout.Cluster) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("parse manifests: %w", err)
 	}
-	_, err = os.Stat(components.AddonPath(c, components.AddonMetricsServer))
+	enabled := func(program string) bool {
+		_, err := os.Stat(components.AddonPath(c, program))
+		return err == nil
+	}
 	values := map[string]any{
 		"DNS": c.DNSService().String(), "Plane": c.PlaneAddress().String(),
-		"CA": base64.StdEncoding.EncodeToString(ca), "CSI": components.CSIName, "Metrics": err == nil,
+		"CA": base64.StdEncoding.EncodeToString(ca), "CSI": components.CSIName,
+		"Metrics": enabled(components.AddonMetricsServer), "Snapshots": enabled(components.SnapshotController),
 	}
 	var out bytes.Buffer
 	if err := t.Option("missingkey=error").Execute(&out, values); err != nil {

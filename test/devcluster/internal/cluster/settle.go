@@ -40,7 +40,7 @@ func (m *Manager) settle(ctx context.Context, c layout.Cluster, o Options) error
 	}
 	m.logf("API server is ready: %s", c.APIServer())
 	// Namespaces appear a moment after the API server is ready, and the add-ons go into one.
-	if err := wait(ctx, "the add-ons", func() error { return m.applyAddons(ctx, c) }); err != nil {
+	if err := wait(ctx, "the add-ons", func() error { return m.applyAddons(ctx, c, o.CRDs) }); err != nil {
 		return m.explain(c, err)
 	}
 	if err := m.forgetNodes(ctx, c, api, o.Nodes); err != nil {
@@ -94,7 +94,12 @@ func wait(ctx context.Context, what string, check func() error) error {
 	}
 }
 
-func (m *Manager) applyAddons(ctx context.Context, c layout.Cluster) error {
+func (m *Manager) applyAddons(ctx context.Context, c layout.Cluster, crds []string) error {
+	for _, file := range crds {
+		if _, err := m.kubectl(ctx, c, "", "apply", "--server-side", "--force-conflicts", "-f", file); err != nil {
+			return err
+		}
+	}
 	text, err := renderAddons(c)
 	if err != nil {
 		return err

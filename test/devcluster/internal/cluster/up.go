@@ -28,6 +28,7 @@ type Options struct {
 	components.Choices
 	Kubernetes assets.Kubernetes // source of Manager.Programs, recorded for later commands
 	Addons     []string          // programs of the optional add-ons to enable
+	CRDs       []string          // files with the CRDs of those add-ons
 	Images     []string          // archives to load once the registry answers
 }
 

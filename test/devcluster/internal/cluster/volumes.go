@@ -19,13 +19,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/volume"
 )
 
-const (
-	// fiFreeze and fiThaw are FIFREEZE and FITHAW of linux/fs.h: _IOWR('X', 119, int) and _IOWR('X', 120, int).
-	fiFreeze = 0xC0045877
-	fiThaw   = 0xC0045878
-	// ballast is the file that fills a volume.
-	ballast = ".keelson-ballast"
-)
+// ballast is the file that fills a volume.
+const ballast = ".keelson-ballast"
 
 // ErrVolume means that a volume does not support the requested operation.
 var ErrVolume = errors.New("volume cannot be used")
@@ -164,11 +159,11 @@ func (v Mounted) Empty() error {
 }
 
 // Freeze blocks every write to the volume, like a stalled disk.
-func (v Mounted) Freeze() error { return v.control(fiFreeze) }
+func (v Mounted) Freeze() error { return v.control(volume.FIFreeze) }
 
 // Thaw undoes Freeze. It does nothing if the volume is not frozen.
 func (v Mounted) Thaw() error {
-	if err := v.control(fiThaw); err != nil && !errors.Is(err, unix.EINVAL) {
+	if err := v.control(volume.FIThaw); err != nil && !errors.Is(err, unix.EINVAL) {
 		return err
 	}
 	return nil
@@ -228,7 +223,7 @@ func openFrozen(c layout.Cluster, pid int) openVolumes {
 
 func (o openVolumes) thaw() {
 	for _, f := range o {
-		_ = unix.IoctlSetInt(int(f.Fd()), fiThaw, 0) // EINVAL: it was not frozen.
+		_ = unix.IoctlSetInt(int(f.Fd()), volume.FIThaw, 0) // EINVAL: it was not frozen.
 	}
 }
 

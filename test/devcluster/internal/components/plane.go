@@ -62,6 +62,10 @@ func Plane(c layout.Cluster, p Programs, t Choices) nodeinit.Config {
 			{Name: "csi-resizer", After: CSISocket, Args: []string{
 				p.path("csi-resizer"), "--csi-address", CSISocket, "--kubeconfig", Kubeconfig(c, Addons), "--handle-volume-inuse-error=false",
 			}},
+			{Name: SnapshotController, Args: []string{AddonPath(c, SnapshotController), "--kubeconfig", Kubeconfig(c, Addons)}},
+			{Name: CSISnapshotter, After: CSISocket, Args: []string{
+				AddonPath(c, CSISnapshotter), "--csi-address", CSISocket, "--kubeconfig", Kubeconfig(c, Addons),
+			}},
 		},
 	}
 }

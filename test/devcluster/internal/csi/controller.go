@@ -17,7 +17,7 @@ import (
 // TopologyKey is the node label that restricts where a volume can be used.
 const TopologyKey = "topology.loop.csi.keelson.dev/node"
 
-// Controller creates, expands and deletes volumes.
+// Controller creates, expands and deletes volumes and their snapshots.
 type Controller struct {
 	csi.UnimplementedControllerServer
 
@@ -33,8 +33,8 @@ func (c *Controller) CreateVolume(ctx context.Context, r *csi.CreateVolumeReques
 	if node == "" {
 		return nil, status.Error(codes.InvalidArgument, "no node was chosen: the StorageClass needs volumeBindingMode WaitForFirstConsumer")
 	}
-	if r.GetVolumeContentSource() != nil {
-		return nil, status.Error(codes.InvalidArgument, "volumes cannot be made from snapshots or other volumes")
+	if source := r.GetVolumeContentSource(); source != nil && source.GetSnapshot() == nil {
+		return nil, status.Error(codes.InvalidArgument, "volumes cannot be made from other volumes")
 	}
 	backend := volume.Backend(r.GetParameters()["backend"])
 	topology := []*csi.Topology{{Segments: map[string]string{TopologyKey: node}}}
@@ -50,6 +50,7 @@ func (c *Controller) CreateVolume(ctx context.Context, r *csi.CreateVolumeReques
 		return nil, status.Error(codes.OutOfRange, err.Error())
 	}
 	want := volume.Volume{ID: r.GetName(), Node: node, Backend: backend, Size: size}
+	want.Source = r.GetVolumeContentSource().GetSnapshot().GetSnapshotId()
 	if backend == volume.Loop {
 		want.Filesystem = filesystem(r.GetVolumeCapabilities())
 	}
@@ -57,7 +58,9 @@ func (c *Controller) CreateVolume(ctx context.Context, r *csi.CreateVolumeReques
 	if err != nil {
 		return nil, asStatus(err)
 	}
-	return &csi.CreateVolumeResponse{Volume: &csi.Volume{VolumeId: v.ID, CapacityBytes: v.Size, AccessibleTopology: topology}}, nil
+	return &csi.CreateVolumeResponse{Volume: &csi.Volume{
+		VolumeId: v.ID, CapacityBytes: v.Size, AccessibleTopology: topology, ContentSource: r.GetVolumeContentSource(),
+	}}, nil
 }
 
 // DeleteVolume removes a volume and its content.
@@ -99,6 +102,7 @@ func (c *Controller) ControllerGetCapabilities(context.Context, *csi.ControllerG
 	var capabilities []*csi.ControllerServiceCapability
 	for _, kind := range []csi.ControllerServiceCapability_RPC_Type{
 		csi.ControllerServiceCapability_RPC_CREATE_DELETE_VOLUME,
+		csi.ControllerServiceCapability_RPC_CREATE_DELETE_SNAPSHOT,
 		csi.ControllerServiceCapability_RPC_EXPAND_VOLUME,
 		csi.ControllerServiceCapability_RPC_SINGLE_NODE_MULTI_WRITER,
 	} {
@@ -160,7 +164,7 @@ func asStatus(err error) error {
 		return status.Error(codes.NotFound, err.Error())
 	case errors.Is(err, volume.ErrConflict):
 		return status.Error(codes.AlreadyExists, err.Error())
-	case errors.Is(err, volume.ErrName):
+	case errors.Is(err, volume.ErrName), errors.Is(err, volume.ErrBackend):
 		return status.Error(codes.InvalidArgument, err.Error())
 	default:
 		return status.Error(codes.Internal, err.Error())

@@ -48,7 +48,7 @@ func (n *Node) NodeStageVolume(ctx context.Context, r *csi.NodeStageVolumeReques
 		}
 		return &csi.NodeStageVolumeResponse{}, nil
 	}
-	if err := command.Run(ctx, "mount", "-t", string(v.Filesystem), "-o", "loop,noatime", n.Store.Image(v.ID), target); err != nil {
+	if err := command.Run(ctx, "mount", "-t", string(v.Filesystem), "-o", "loop,"+v.MountOptions(), n.Store.Image(v.ID), target); err != nil {
 		return nil, asStatus(fmt.Errorf("mount volume: %w", err))
 	}
 	// The disk may have grown while it was not mounted.

@@ -43,6 +43,8 @@ type Volume struct {
 	Backend    Backend    `json:"backend"`
 	Filesystem Filesystem `json:"filesystem,omitempty"`
 	Size       int64      `json:"size"`
+	// Source is the snapshot that a volume was made from, or the volume of a snapshot.
+	Source string `json:"source,omitempty"`
 }
 
 var (
@@ -59,6 +61,8 @@ var validID = regexp.MustCompile(`^[a-zA-Z0-9][a-zA-Z0-9._-]{0,127}$`)
 // Store is the directory with all volumes.
 type Store struct {
 	Dir string
+
+	origin string // directory of the volumes, in the store of their snapshots
 }
 
 // Image is the disk image of a loop volume.
@@ -92,7 +96,7 @@ func (s Store) Get(id string) (Volume, error) {
 func (s Store) Create(ctx context.Context, want Volume) (Volume, error) {
 	have, err := s.Get(want.ID)
 	if err == nil {
-		if have.Node != want.Node || have.Backend != want.Backend || have.Filesystem != want.Filesystem || have.Size < want.Size {
+		if !have.satisfies(want) {
 			return Volume{}, fmt.Errorf("%w: %s", ErrConflict, want.ID)
 		}
 		return have, nil
@@ -108,14 +112,18 @@ func (s Store) Create(ctx context.Context, want Volume) (Volume, error) {
 		return Volume{}, fmt.Errorf("create volume: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(work) }()
-	half := Store{Dir: filepath.Dir(work)}
-	if err := half.fill(ctx, filepath.Base(work), want); err != nil {
+	if err := s.fill(ctx, filepath.Base(work), want); err != nil {
 		return Volume{}, fmt.Errorf("create volume %s: %w", want.ID, err)
 	}
 	if err := os.Rename(work, filepath.Join(s.Dir, want.ID)); err != nil {
 		return Volume{}, fmt.Errorf("rename volume: %w", err)
 	}
 	return want, nil
+}
+
+func (v Volume) satisfies(want Volume) bool {
+	return v.Node == want.Node && v.Backend == want.Backend && v.Filesystem == want.Filesystem && v.Source == want.Source &&
+		v.Size >= want.Size
 }
 
 // fill creates the volume's content in the directory named at.
@@ -125,6 +133,9 @@ func (s Store) fill(ctx context.Context, at string, v Volume) error {
 	}
 	if err := s.describe(at, v); err != nil {
 		return err
+	}
+	if v.Source != "" {
+		return s.copyImage(ctx, at, v)
 	}
 	if v.Backend != Loop {
 		return os.Mkdir(s.ContentDir(at), 0o755)

@@ -97,3 +97,15 @@ func TestNamesStayInside(t *testing.T) {
 		}
 	}
 }
+
+// Copying a directory file by file would give a snapshot that no crash could leave.
+func TestSnapshotOfDirectoryIsRefused(t *testing.T) {
+	t.Parallel()
+	s := volume.Store{Dir: t.TempDir() + "/volumes"}
+	if _, err := s.Create(t.Context(), volume.Volume{ID: "pvc-1", Backend: volume.Directory, Size: 100 * mebi}); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := s.Snapshot(t.Context(), "snapshot-1", "pvc-1"); !errors.Is(err, volume.ErrBackend) {
+		t.Errorf("Snapshot() = %v, want ErrBackend", err)
+	}
+}

@@ -87,3 +87,12 @@ provisioner: {{.CSI}}
 parameters: {backend: loop}
 volumeBindingMode: WaitForFirstConsumer
 allowVolumeExpansion: true
+{{- if .Snapshots}}
+---
+# It works for volumes of keelson-loop only.
+apiVersion: snapshot.storage.k8s.io/v1
+kind: VolumeSnapshotClass
+metadata: {name: keelson-loop, annotations: {snapshot.storage.kubernetes.io/is-default-class: "true"}}
+driver: {{.CSI}}
+deletionPolicy: Delete
+{{- end}}
