@@ -30,7 +30,13 @@ e2e e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
 
 # The router's image, and metrics-server for its autoscaler, are also needed only by some targets.
 e2e e2e-router bench-router: export LOAD_ROUTER = 1
-e2e e2e-router: export ADDONS = kube-router,metrics-server
+e2e-router: export ADDONS = kube-router,metrics-server
+e2e-snapshots bench-snapshot: export ADDONS = kube-router,snapshotter
+e2e: export ADDONS = kube-router,metrics-server,snapshotter
+
+.PHONY: e2e-snapshots
+e2e-snapshots: $(TOOL_gotestsum) ## Run the end-to-end tests of VolumeSnapshot backups.
+	$(call on_cluster,$(call gotest,e2e-snapshots,.,-tags e2e -count=1 -timeout 40m -run "^TestSnapshot" ./test/e2e))
 
 .PHONY: e2e-router
 e2e-router: $(TOOL_gotestsum) ## Run the end-to-end tests of the router.
@@ -125,13 +131,18 @@ BACKUP_PAIRS ?= 20
 
 .PHONY: bench-backup
 bench-backup: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
-bench-backup: $(TOOL_versitygw) ## Measure backup, restore and replay against mysqldump and mysqlbinlog, without Kubernetes (BACKUP_MIB=…).
+bench-backup: $(TOOL_versitygw) ## Measure backup, restore and replay against mysqldump and mysqlbinlog, then run bench-snapshot (BACKUP_MIB=…).
 	@command -v sysbench >/dev/null && command -v zstd >/dev/null || \
 		{ echo 'bench-backup needs sysbench and zstd; on Debian, run: apt-get install sysbench zstd' >&2; exit 1; }
 	$(GO_BUILD) -o bin/ ./cmd/manager
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
 	go test -tags bench -count=1 -timeout 0 -v -run '^TestBackupBenchmark' ./internal/instance/instancetest \
 		-backup.manager '$(CURDIR)/bin/manager' -backup.mib '$(BACKUP_MIB)' -backup.seconds '$(BACKUP_SECONDS)' -backup.pairs '$(BACKUP_PAIRS)'
+	$(MAKE) --no-print-directory bench-snapshot
+
+.PHONY: bench-snapshot
+bench-snapshot: ## Measure a snapshot backup against a physical one, on Kubernetes (BACKUP_MIB=…, RUNS=…).
+	$(call on_cluster,RUNS=$(RUNS) BACKUP_MIB="$(BACKUP_MIB)" go test -tags bench -count=1 -timeout 0 -v -run "^TestSnapshotBackup$$" ./test/bench)
 
 # INSIGHT_SECONDS is the scrape interval and the length of each sysbench run, and INSIGHT_ROUNDS the number of pairs of
 # runs. INSIGHT_TABLES is the size of the schema for the second measurement of the scrape time.

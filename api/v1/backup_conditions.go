@@ -31,10 +31,10 @@ const (
 	// ConditionComplete reports whether a MySQLBackup, MySQLRestore or MySQLTableRestore has succeeded.
 	// True: it has. Reason BackupCompleted or RestoreCompleted.
 	// False: it is waiting (WaitingForCluster, WaitingForBackup, RestartRequired, SecretMissing), is in progress
-	// (BackupRunning, Restoring), or has failed (BackupFailed, RestoreFailed, InvalidSpec).
+	// (BackupRunning, Restoring), or has failed (BackupFailed, RestoreFailed, InvalidSpec, SnapshotUnsupported).
 	ConditionComplete ConditionType = "Complete"
 	// ConditionExpired reports that the data of a MySQLBackup is no longer stored.
-	// True: RetentionEnded or BackupMissing.
+	// True: RetentionEnded, BackupMissing or SnapshotMissing.
 	ConditionExpired ConditionType = "Expired"
 	// ConditionScheduled reports whether a MySQLBackupSchedule will start backups.
 	// True: it will. Reason ScheduleActive.
@@ -53,6 +53,12 @@ const (
 	// ReasonBackupMissing means that a completed backup, a part of it or a backup that it builds on has disappeared from
 	// the storage path. If it is the newest full backup, the operator takes another.
 	ReasonBackupMissing Reason = "BackupMissing"
+	// ReasonSnapshotMissing means that the VolumeSnapshot of a completed backup has been deleted or has failed. If it is
+	// the newest full backup, the operator takes another.
+	ReasonSnapshotMissing Reason = "SnapshotMissing"
+	// ReasonSnapshotUnsupported means that a backup with the method VolumeSnapshot was not started, because the snapshot
+	// API or a fitting VolumeSnapshotClass is missing. The message says which.
+	ReasonSnapshotUnsupported Reason = "SnapshotUnsupported"
 	// ReasonSoleWriter means that no other cluster writes to the cluster's directory in the storage path.
 	ReasonSoleWriter Reason = "SoleWriter"
 	// ReasonSecondWriter means that another cluster of the same namespace and name has written to the storage path within

@@ -31,7 +31,7 @@ type StoragePath string
 
 // BackupMethod is how a full backup is taken.
 //
-// +kubebuilder:validation:Enum=Physical;Logical
+// +kubebuilder:validation:Enum=Physical;Logical;VolumeSnapshot
 type BackupMethod string
 
 const (
@@ -39,6 +39,8 @@ const (
 	BackupPhysical BackupMethod = "Physical"
 	// BackupLogical stores the output of mysqldump.
 	BackupLogical BackupMethod = "Logical"
+	// BackupVolumeSnapshot keeps a CSI snapshot of an instance's volume, and stores only its manifest and a few binlogs.
+	BackupVolumeSnapshot BackupMethod = "VolumeSnapshot"
 )
 
 // BinlogArchiveMode controls continuous binlog archiving.
@@ -136,6 +138,11 @@ type BackupSpec struct {
 	// method of full backups. The default is Physical.
 	// +optional
 	Method BackupMethod `json:"method,omitempty"`
+
+	// volumeSnapshotClassName is the class for the method VolumeSnapshot. The default is that of the CSI driver.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	VolumeSnapshotClassName string `json:"volumeSnapshotClassName,omitempty"`
 
 	// binlogArchive controls continuous binlog archiving, which point-in-time recovery requires. The default is
 	// Enabled.

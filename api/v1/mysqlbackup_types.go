@@ -83,8 +83,14 @@ type MySQLBackupSpec struct {
 
 	// method of a full backup.
 	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Method",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:select:Physical","urn:alm:descriptor:com.tectonic.ui:select:Logical"}
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Method",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:select:Physical","urn:alm:descriptor:com.tectonic.ui:select:Logical","urn:alm:descriptor:com.tectonic.ui:select:VolumeSnapshot"}
 	Method BackupMethod `json:"method,omitempty"`
+
+	// volumeSnapshotClassName is the class for the method VolumeSnapshot. The default is the cluster's.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Snapshot class",order=10,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text","urn:alm:descriptor:com.tectonic.ui:advanced"}
+	VolumeSnapshotClassName string `json:"volumeSnapshotClassName,omitempty"`
 
 	// retentionDays is how long the backup is kept. It is kept longer while it is the last full backup, or while
 	// an incremental backup or the recoverable range depends on it.
@@ -177,6 +183,11 @@ type MySQLBackupStatus struct {
 	// +optional
 	SnapshotID string `json:"snapshotID,omitempty"`
 
+	// volumeSnapshot is the name of the VolumeSnapshot that holds the data, for the method VolumeSnapshot.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	VolumeSnapshot string `json:"volumeSnapshot,omitempty"`
+
 	// timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster when
 	// the backup was requested. The backup fails if that data is replaced first.
 	// +kubebuilder:validation:MaxLength=64
@@ -197,7 +208,7 @@ type MySQLBackupStatus struct {
 	// +optional
 	GTIDSet string `json:"gtidSet,omitempty"`
 
-	// size is the stored size of one copy, for example 312Mi.
+	// size is the stored size of one copy, for example 312Mi. For a snapshot, it is the size of the volume.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Size",order=4,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}

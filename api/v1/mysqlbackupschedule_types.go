@@ -82,8 +82,14 @@ type MySQLBackupScheduleSpec struct {
 
 	// method for a cluster. The default is the cluster's. An external server is always dumped with mysqldump.
 	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Method",order=9,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:select:Physical","urn:alm:descriptor:com.tectonic.ui:select:Logical"}
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Method",order=9,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:select:Physical","urn:alm:descriptor:com.tectonic.ui:select:Logical","urn:alm:descriptor:com.tectonic.ui:select:VolumeSnapshot"}
 	Method BackupMethod `json:"method,omitempty"`
+
+	// volumeSnapshotClassName is the class for the method VolumeSnapshot. The default is the cluster's.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Snapshot class",order=17,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text","urn:alm:descriptor:com.tectonic.ui:advanced"}
+	VolumeSnapshotClassName string `json:"volumeSnapshotClassName,omitempty"`
 
 	// databaseHost is the host name or IP address of an external server.
 	// +kubebuilder:validation:MinLength=1

@@ -176,6 +176,7 @@ func (a admissionClient) testCompletedBackup(t *testing.T) {
 		"backupPath": {"s3://ghi", frozen}, "replicas": {"null", frozen}, "retries": {"0", frozen},
 		"additionalPaths": {`["s3://def", "s3://abc"]`, frozen}, "serviceAccountName": {"other", frozen},
 		"s3SecretRef": {`{name: other}`, frozen}, "encryptionSecretRef": {`{name: other}`, frozen},
+		"volumeSnapshotClassName": {"fast", "applies only to the method VolumeSnapshot"},
 	}
 	// The CEL rule lists the fields, so a new field must be added to it.
 	for _, field := range reflect.VisibleFields(reflect.TypeFor[mysqlv1.MySQLBackupSpec]()) {

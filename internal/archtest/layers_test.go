@@ -85,6 +85,7 @@ var layers = []row{
 	{path: "internal/resources/backuppod", layer: layerAdapters, may: []string{"api", "internal/rollout/revision", "internal/naming", "internal/gtid", "internal/resources", "internal/backup/plan", "internal/backup/spec", "internal/backup/task"}, ban: []string{"sigs.k8s.io/controller-runtime"}, why: "builds backup pods, never sends them"},
 	{path: "internal/resources/router", layer: layerAdapters, may: []string{"api", "internal/rollout/revision", "internal/naming", "internal/resources"}, ban: []string{"sigs.k8s.io/controller-runtime"}, why: "builds the router's objects, never sends them"},
 	{path: "internal/kube", layer: layerAdapters, may: []string{"api", "internal/naming"}, ban: []string{self("internal/planner"), self("internal/mysql")}, why: "Kubernetes client helpers; no MySQL"},
+	{path: "internal/kube/volumesnapshot", layer: layerAdapters, may: []string{"internal/naming", "internal/kube", "internal/backup/task"}, ban: drivers, why: "client for the optional snapshot API"},
 	{path: "internal/kube/taskpod", layer: layerAdapters, may: []string{"api", "internal/naming", "internal/kube", "internal/resources/backuppod", "internal/backup/task"}, ban: drivers, why: "starts and observes backup pods"},
 	{path: "internal/diagnosis/collect", layer: layerAdapters, may: []string{"internal/diagnosis", "internal/naming"}, ban: drivers, why: "reads the facts of a report"},
 	{path: "internal/olm", layer: layerAdapters, may: []string{"internal/naming"}, ban: []string{self("internal/mysql")}, why: "the OLM OperatorCondition"},

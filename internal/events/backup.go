@@ -63,6 +63,11 @@ func BackupVolumeFailed(pvc, cause string) Event {
 	return warning(ReasonBackupVolumeFailed, "Backup", "Cannot create or expand PVC %s: %s", pvc, cause)
 }
 
+// SnapshotMissing is recorded when the VolumeSnapshot of a completed MySQLBackup has been deleted or has failed.
+func SnapshotMissing(cause string) Event {
+	return warning(mysqlv1.ReasonSnapshotMissing, "Backup", "The backup cannot be restored: %s", cause)
+}
+
 // BackupMissing is recorded when the data of a completed MySQLBackup has disappeared from the storage path.
 func BackupMissing(backup string, path mysqlv1.StoragePath) Event {
 	return warning(mysqlv1.ReasonBackupMissing, "Backup", "The data of MySQLBackup %s is missing from %s, in whole or in part",

@@ -21,6 +21,7 @@ import (
 type backupOptions struct {
 	waitOptions
 	name, backupType, method, path string
+	snapshotClass                  string
 	retentionDays                  int32
 }
 
@@ -34,7 +35,8 @@ func backupCommand(open opener) *cobra.Command {
 The method, the path and the credentials default to those in spec.backup of the cluster. Without a path there, the
 backup goes to the PVC NAME-backups. Interrupting the command does not stop the backup.`,
 		Example: `  kubectl mysql backup my-cluster
-  kubectl mysql backup my-cluster --name before-upgrade --path s3://backups/manual --retention-days 30`,
+  kubectl mysql backup my-cluster --name before-upgrade --path s3://backups/manual --retention-days 30
+  kubectl mysql backup my-cluster --method VolumeSnapshot`,
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: complete(open, false),
 	}
@@ -47,7 +49,8 @@ backup goes to the PVC NAME-backups. Interrupting the command does not stop the 
 	flags := command.Flags()
 	flags.StringVar(&o.name, "name", "", "Name of the MySQLBackup. The default is the cluster's name and the time.")
 	flags.StringVar(&o.backupType, "type", string(mysqlv1.BackupFull), "full, or incremental for the binlogs since the newest backup.")
-	flags.StringVar(&o.method, "method", "", "Physical or Logical.")
+	flags.StringVar(&o.method, "method", "", "Physical, Logical or VolumeSnapshot.")
+	flags.StringVar(&o.snapshotClass, "snapshot-class", "", "VolumeSnapshotClass. It implies --method VolumeSnapshot.")
 	flags.StringVar(&o.path, "path", "",
 		"s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.")
 	flags.Int32Var(&o.retentionDays, "retention-days", 0, "Days to keep the backup. The default is the cluster's retentionDays.")
@@ -64,13 +67,24 @@ func (s session) backup(ctx context.Context, c *mysqlv1.MySQLCluster, o backupOp
 		kind: "MySQLBackup", object: backup,
 		state: func() operationState {
 			state := phaseState(backup.Status.Phase, backup.Status.Progress, backup.Status.Conditions)
-			state.result = fmt.Sprintf("Backup %s is complete: %s in %s.", backup.Name, backup.Status.Size, backup.Status.BackupPath)
+			state.result = backupResult(backup)
 			if warning := backupWarning(backup); warning != "" {
 				state.result += "\nWarning: " + warning + "."
 			}
 			return state
 		},
 	})
+}
+
+func backupResult(b *mysqlv1.MySQLBackup) string {
+	if snapshot := b.Status.VolumeSnapshot; snapshot != "" {
+		return fmt.Sprintf("Backup %s is complete: VolumeSnapshot %s, with its manifest in %s.", b.Name, snapshot, b.Status.BackupPath)
+	}
+	result := fmt.Sprintf("Backup %s is complete: %s in %s.", b.Name, b.Status.Size, b.Status.BackupPath)
+	if b.Spec.Method == mysqlv1.BackupVolumeSnapshot {
+		result += "\nNo VolumeSnapshot was taken; check the version of the operator."
+	}
+	return result
 }
 
 // backupWarning returns what the message of a completed backup says after its path, or "".
@@ -81,12 +95,17 @@ func backupWarning(b *mysqlv1.MySQLBackup) string {
 
 func (o backupOptions) spec(c *mysqlv1.MySQLCluster) mysqlv1.MySQLBackupSpec {
 	settings, _ := spec.ForCluster(c)
+	if o.method == "" && o.snapshotClass != "" {
+		o.method = string(mysqlv1.BackupVolumeSnapshot)
+	}
 	return mysqlv1.MySQLBackupSpec{
 		MySQLClusterRef: mysqlv1.ClusterReference{Name: c.Name},
 		BackupType:      spelled(o.backupType, mysqlv1.BackupFull, mysqlv1.BackupIncremental),
-		Method:          spelled(o.method, mysqlv1.BackupPhysical, mysqlv1.BackupLogical),
+		Method:          spelled(o.method, mysqlv1.BackupPhysical, mysqlv1.BackupLogical, mysqlv1.BackupVolumeSnapshot),
 		BackupPath:      mysqlv1.StoragePath(o.path),
 		RetentionDays:   cmp.Or(o.retentionDays, settings.RetentionDays),
+
+		VolumeSnapshotClassName: o.snapshotClass,
 	}
 }
 

@@ -115,6 +115,20 @@ func TestBackupShowsProgressUntilComplete(t *testing.T) {
 	wantSame(t, r.out, "Backup manual is complete: 312Mi in s3://other.\n")
 }
 
+func TestBackupNamesItsSnapshotOrSaysThatThereIsNone(t *testing.T) {
+	for status, want := range map[string]string{
+		`volumeSnapshot: s1`: "Backup b is complete: VolumeSnapshot s1, with its manifest in s3://abc.\n",
+		`size: 1Gi`:          "Backup b is complete: 1Gi in s3://abc.\nNo VolumeSnapshot was taken; check the version of the operator.\n",
+	} {
+		script := statusScript{statuses: []string{`phase: Completed, backupPath: s3://abc, ` + status}}
+		r := script.run(t, "", "backup orders --name b --snapshot-class fast")
+		wantSame(t, r.out, want)
+		created := script.created.(*mysqlv1.MySQLBackup).Spec
+		wantSame(t, created.Method, mysqlv1.BackupVolumeSnapshot)
+		wantSame(t, created.VolumeSnapshotClassName, "fast")
+	}
+}
+
 func TestBackupWithoutWaitPrintsGeneratedName(t *testing.T) {
 	var script statusScript
 	r := script.run(t, "", "backup orders --wait=false")

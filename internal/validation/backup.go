@@ -19,6 +19,7 @@ func ValidateBackup(b *mysqlv1.MySQLBackup) field.ErrorList {
 		validateClusterRef(b.Spec.MySQLClusterRef, b.Namespace, path.Child("mysqlClusterRef")),
 		validateStoragePath(b.Spec.BackupPath, cluster, path.Child("backupPath")),
 		validateAccess(b.Spec.StorageAccess, path),
+		validateSnapshotBackup(b.Spec, path),
 	)
 	seen := []mysqlv1.StoragePath{b.Spec.BackupPath}
 	for i, storage := range b.Spec.AdditionalPaths {
@@ -37,6 +38,7 @@ func BackupWarnings(b *mysqlv1.MySQLBackup) []string {
 	return slices.Concat(
 		warnOfPVC("spec.backupPath", backupspec.BackupPaths(b.Spec, "")...),
 		warnOfEncryption(b.Spec.StorageAccess, "spec"),
+		warnOfSnapshot(b.Spec.Method, "spec"),
 	)
 }
 

@@ -79,7 +79,8 @@ func clusterBackupWarnings(c *mysqlv1.MySQLCluster) []string {
 	if !enabled && c.Spec.DeletionPolicy != mysqlv1.DeletionBackupThenDelete {
 		return nil
 	}
-	warnings := slices.Concat(warnOfStorage(c, settings.StoragePath), warnOfEncryption(settings.StorageAccess, "spec.backup"))
+	warnings := slices.Concat(warnOfStorage(c, settings.StoragePath), warnOfEncryption(settings.StorageAccess, "spec.backup"),
+		warnOfSnapshot(settings.Method, "spec.backup"))
 	if enabled && c.Spec.Backup == nil {
 		warnings = append(warnings, warningAnnotation)
 	}

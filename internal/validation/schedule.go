@@ -30,12 +30,14 @@ func ValidateSchedule(s *mysqlv1.MySQLBackupSchedule) field.ErrorList {
 		validateBucket(&s.Spec, path),
 		validateStoragePath(s.Spec.BackupPath, cluster.Name, path.Child("backupPath")),
 		validateAccess(s.Spec.StorageAccess, path),
+		validateSnapshotClass(s.Spec.VolumeSnapshotClassName, s.Spec.Method, path),
 	)
 }
 
 // ScheduleWarnings returns what is allowed but risky in a MySQLBackupSchedule.
 func ScheduleWarnings(s *mysqlv1.MySQLBackupSchedule) []string {
-	return slices.Concat(warnOfPVC("spec.backupPath", s.Spec.BackupPath), warnOfEncryption(s.Spec.StorageAccess, "spec"))
+	return slices.Concat(warnOfPVC("spec.backupPath", s.Spec.BackupPath), warnOfEncryption(s.Spec.StorageAccess, "spec"),
+		warnOfSnapshot(s.Spec.Method, "spec"))
 }
 
 func validateBucket(s *mysqlv1.MySQLBackupScheduleSpec, path *field.Path) field.ErrorList {

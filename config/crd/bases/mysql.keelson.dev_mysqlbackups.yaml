@@ -123,6 +123,7 @@ spec:
                 enum:
                 - Physical
                 - Logical
+                - VolumeSnapshot
                 type: string
               mysqlClusterRef:
                 description: mysqlClusterRef names the cluster to back up. It is immutable.
@@ -189,6 +190,11 @@ spec:
                 description: |-
                   serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
                   identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
+                maxLength: 253
+                type: string
+              volumeSnapshotClassName:
+                description: volumeSnapshotClassName is the class for the method VolumeSnapshot.
+                  The default is the cluster's.
                 maxLength: 253
                 type: string
             required:
@@ -394,6 +400,7 @@ spec:
                 type: string
               size:
                 description: size is the stored size of one copy, for example 312Mi.
+                  For a snapshot, it is the size of the volume.
                 maxLength: 32
                 type: string
               snapshotID:
@@ -409,6 +416,11 @@ spec:
                   timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster when
                   the backup was requested. The backup fails if that data is replaced first.
                 maxLength: 64
+                type: string
+              volumeSnapshot:
+                description: volumeSnapshot is the name of the VolumeSnapshot that
+                  holds the data, for the method VolumeSnapshot.
+                maxLength: 253
                 type: string
             type: object
         required:

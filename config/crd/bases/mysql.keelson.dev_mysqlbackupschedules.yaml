@@ -122,6 +122,7 @@ spec:
                 enum:
                 - Physical
                 - Logical
+                - VolumeSnapshot
                 type: string
               mysqlClusterRef:
                 description: mysqlClusterRef names the cluster to back up. It is immutable.
@@ -241,6 +242,11 @@ spec:
                 x-kubernetes-validations:
                 - message: VerifyCA and VerifyIdentity require caSecretRef
                   rule: '!has(self.mode) || !self.mode.startsWith(''Verify'') || has(self.caSecretRef)'
+              volumeSnapshotClassName:
+                description: volumeSnapshotClassName is the class for the method VolumeSnapshot.
+                  The default is the cluster's.
+                maxLength: 253
+                type: string
             required:
             - schedule
             type: object

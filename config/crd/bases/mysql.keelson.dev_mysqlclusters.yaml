@@ -238,6 +238,7 @@ spec:
                     enum:
                     - Physical
                     - Logical
+                    - VolumeSnapshot
                     type: string
                   pods:
                     description: pods customizes the pods of the archiver and of backup,
@@ -439,6 +440,11 @@ spec:
                         shrink; set storagePath to a smaller PVC instead
                       rule: string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf)))
                         >= 0
+                  volumeSnapshotClassName:
+                    description: volumeSnapshotClassName is the class for the method
+                      VolumeSnapshot. The default is that of the CSI driver.
+                    maxLength: 253
+                    type: string
                 type: object
               bootstrap:
                 default:

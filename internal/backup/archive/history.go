@@ -34,6 +34,8 @@ type historyWatcher struct {
 	// oldest is the first segment at the last read. Retention and lifecycle rules delete it first.
 	oldest *plan.Segment
 	probed time.Time
+	// snapshots is the version of the list of VolumeSnapshots at the last read.
+	snapshots string
 }
 
 func (w *historyWatcher) run(ctx context.Context) {
@@ -58,6 +60,9 @@ func (w *historyWatcher) refresh(ctx context.Context, now time.Time) error {
 	backups, err := w.repo.BackupKeys(ctx, w.timeline.ID)
 	if err != nil {
 		return err
+	}
+	if snapshots := w.repo.SnapshotsVersion(); snapshots != w.snapshots {
+		w.snapshots, w.expires = snapshots, time.Time{}
 	}
 	if slices.Equal(backups, w.backups) && now.Before(w.expires) {
 		if changed, err := w.probe(ctx, now); err != nil || !changed {

@@ -3,6 +3,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,6 +38,9 @@ func (r Runner) backup(ctx context.Context, copies []*repository.Repository) err
 	}
 	result.GTIDSet, result.Size, result.Copies = manifest.GTIDSet.String(), manifest.Size(), len(copies)
 	result.Warnings = manifest.Warnings
+	if snapshot := manifest.VolumeSnapshot; snapshot != nil {
+		result.VolumeSnapshot, result.Size = snapshot.Name, cmp.Or(snapshot.Size, result.Size)
+	}
 	if err := r.pruneAll(ctx, copies, result); err != nil {
 		// The backup exists, and the next one repeats the retention.
 		result.Warnings = append(result.Warnings, err.Error())
@@ -107,6 +111,8 @@ func (r Runner) take(ctx context.Context, copies []*repository.Repository, uploa
 		err = b.physical(ctx, &manifest)
 	case plan.Logical:
 		err = b.logical(ctx, &manifest)
+	case plan.Snapshot:
+		err = b.snapshot(ctx, &manifest)
 	case plan.Incremental:
 		err = b.incremental(ctx, copies, &manifest)
 	default:

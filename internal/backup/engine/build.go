@@ -22,10 +22,11 @@ import (
 // source's variables changed.
 func (w *restoration) build(ctx context.Context) (*tempserver.Server, error) {
 	base, variables := w.plan.Backups[0], w.baseVariables()
-	if err := w.restoreBase(ctx, base, variables); err != nil {
+	restored, err := w.restoreBase(ctx, base, variables)
+	if err != nil {
 		return nil, blameIfPermanent(base, err)
 	}
-	needed, stages := w.plan.Set.Subtract(base.GTIDSet), w.plan.Stages(variables)
+	needed, stages := w.plan.Set.Subtract(restored), w.plan.Stages(variables)
 	for _, stage := range stages[:len(stages)-1] {
 		log, err := w.downloadBinlogs(ctx, stage, needed)
 		if err != nil {
@@ -72,12 +73,16 @@ func (w *restoration) finish(ctx context.Context, stage plan.Stage, needed gtid.
 	return server, nil
 }
 
-func (w *restoration) restoreBase(ctx context.Context, base plan.Manifest, variables map[string]string) error {
+// restoreBase returns the GTID set of the data directory that it has created.
+func (w *restoration) restoreBase(ctx context.Context, base plan.Manifest, variables map[string]string) (gtid.Set, error) {
+	if base.Method == plan.Snapshot {
+		return w.recoverSnapshot(ctx, base)
+	}
 	w.begin(task.StageDownloading, base.DataSize)
 	if base.Method == plan.Logical {
-		return w.loadDump(ctx, base, variables)
+		return base.GTIDSet, w.loadDump(ctx, base, variables)
 	}
-	return w.download(ctx, base, func(_ context.Context, from io.Reader) error {
+	return base.GTIDSet, w.download(ctx, base, func(_ context.Context, from io.Reader) error {
 		return datadir.Unpack(from, w.directory)
 	})
 }

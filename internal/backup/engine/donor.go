@@ -152,25 +152,22 @@ func (d donor) use(ctx context.Context, use func(context.Context, donor) error) 
 	return err
 }
 
-// describe records what a restore must know about the server, and returns an estimate of the size of its data.
-func (d donor) describe(ctx context.Context, manifest *plan.Manifest) (size int64, err error) {
+// describe records what a restore must know about the server.
+func (d donor) describe(ctx context.Context, manifest *plan.Manifest) error {
 	var lowerCase, pageSize string
-	err = d.db.QueryRowContext(ctx, `SELECT SUBSTRING_INDEX(@@version, '-', 1), @@lower_case_table_names,
-		@@innodb_page_size, (`+dataSizeQuery+`)`).Scan(&manifest.MySQLVersion, &lowerCase, &pageSize, &size)
+	err := d.db.QueryRowContext(ctx, `SELECT SUBSTRING_INDEX(@@version, '-', 1), @@lower_case_table_names,
+		@@innodb_page_size`).Scan(&manifest.MySQLVersion, &lowerCase, &pageSize)
 	if err != nil {
-		return 0, fmt.Errorf("read the settings of donor %s: %w", d.Name, err)
+		return fmt.Errorf("read the settings of donor %s: %w", d.Name, err)
 	}
 	manifest.Settings = map[string]string{"lower_case_table_names": lowerCase, "innodb_page_size": pageSize}
 	if manifest.Variables, err = source.Variables(ctx, d.db); err == nil {
 		manifest.Extensions, err = listExtensions(ctx, d.db)
 	}
 	if err != nil {
-		return 0, fmt.Errorf("donor %s: %w", d.Name, err)
+		return fmt.Errorf("donor %s: %w", d.Name, err)
 	}
-	return size, nil
+	return nil
 }
 
-const (
-	userSchemas   = `NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`
-	dataSizeQuery = `SELECT COALESCE(SUM(DATA_LENGTH), 0) FROM information_schema.TABLES WHERE TABLE_SCHEMA ` + userSchemas
-)
+const userSchemas = `NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`

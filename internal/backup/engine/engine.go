@@ -95,7 +95,7 @@ func (r Runner) open(ctx context.Context) ([]*repository.Repository, error) {
 				return nil, err
 			}
 		}
-		copies = append(copies, repository.New(store, namespace, r.Task.Source, keys))
+		copies = append(copies, repository.New(store, namespace, r.Task.Source, keys).WithSnapshots(r.Task.SnapshotsFile))
 	}
 	return copies, nil
 }

@@ -3,6 +3,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,6 +51,9 @@ func (w *restoration) buildFromAnyBase(ctx context.Context, request plan.Request
 			return nil, joinFailures(first, err)
 		}
 		w.Log.Error(err, "A backup is unusable; looking for an older one", "backup", failure.backup)
+		if w.usedSnapshot {
+			w.snapshotRejection = cmp.Or(w.snapshotRejection, err.Error())
+		}
 		if unusable = append(unusable, failure.backup); first == nil {
 			first = err
 		}

@@ -51,7 +51,7 @@ func (b clusterBackup) logical(ctx context.Context, manifest *plan.Manifest) err
 	}
 	var head []byte
 	err = b.withDonor(ctx, func(ctx context.Context, d donor) error {
-		if _, err := d.describe(ctx, manifest); err != nil {
+		if err := d.describe(ctx, manifest); err != nil {
 			return err
 		}
 		unlock, err := d.blockDDL(ctx)

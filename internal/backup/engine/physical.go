@@ -67,7 +67,7 @@ func (b clusterBackup) clone(ctx context.Context, directory string, manifest *pl
 		return err
 	}
 	err = b.withDonor(ctx, func(ctx context.Context, d donor) error {
-		if _, err := d.describe(ctx, manifest); err != nil {
+		if err := d.describe(ctx, manifest); err != nil {
 			return err
 		}
 		b.begin(task.StageCloning, 0)

@@ -26,6 +26,10 @@ type restoration struct {
 	// builds counts the plans whose data has been downloaded.
 	builds   int
 	warnings []string
+	// usedSnapshot is true once the data of a work volume from a snapshot has been taken, and snapshotRejection is why
+	// the restore then had to look for another base.
+	usedSnapshot      bool
+	snapshotRejection string
 }
 
 // restore builds and verifies the data, and then checks its tables (a drill) or offers it to the cluster.

@@ -75,6 +75,8 @@ type Manifest struct {
 	// Parts, decrypted, decompressed and concatenated in order, are the stream. A large backup has Pages instead.
 	Parts []Part `json:"parts"`
 	Pages []Page `json:"pages,omitempty"`
+	// VolumeSnapshot is set for the method Snapshot.
+	VolumeSnapshot *VolumeSnapshot `json:"volumeSnapshot,omitempty"`
 	// Warnings name what the backup does not contain.
 	Warnings []string `json:"warnings,omitempty"`
 }

@@ -17,6 +17,8 @@ type Inventory struct {
 	SecondWriters []string `json:"secondWriters,omitempty"`
 	// Unowned are the other timelines that have data, and that the current one has not provably replaced.
 	Unowned []string `json:"unowned,omitempty"`
+	// Snapshots is true if a backup of the current timeline depends on a VolumeSnapshot.
+	Snapshots bool `json:"snapshots,omitempty"`
 }
 
 // Covers reports whether the inventory says anything about a backup of the current timeline.
@@ -43,6 +45,7 @@ func (i Inventory) Newest(n int) Inventory {
 func TakeInventory(current History, others []History, self Writer, now time.Time) Inventory {
 	var inventory Inventory
 	for _, backup := range current.Backups {
+		inventory.Snapshots = inventory.Snapshots || backup.VolumeSnapshot != nil
 		if current.intact(backup) {
 			inventory.Backups = append(inventory.Backups, backup.ID)
 		}

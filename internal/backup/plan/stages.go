@@ -9,7 +9,7 @@ type Stage struct {
 	Variables map[string]string
 	// Extensions are the components and plugins that the source had by the end of the stage's backups.
 	Extensions []Extension
-	// Backups are incremental backups. They precede Binlogs.
+	// Backups are incremental backups, and a snapshot for the binlogs that it stores. They precede Binlogs.
 	Backups []Manifest
 	Binlogs []Binlogs
 }
@@ -45,7 +45,7 @@ func (r Restore) Stages(base map[string]string) []Stage {
 		}
 		return &stages[len(stages)-1]
 	}
-	for _, backup := range r.Backups[1:] {
+	for _, backup := range r.replayed() {
 		stage := with(backup.Variables)
 		stage.Backups = append(stage.Backups, backup)
 		for _, extension := range backup.Extensions {

@@ -43,6 +43,8 @@ type Repository struct {
 	store objectstore.Store
 	root  string
 	keys  Keys
+	// snapshotsFile is set by WithSnapshots.
+	snapshotsFile string
 }
 
 // New returns the repository of a source cluster. It does no I/O.

@@ -240,6 +240,9 @@ func (r *Repository) Check(ctx context.Context, backup plan.Manifest) error {
 // checkParts verifies that every part exists with its size, and returns the last. Parts and listings are both in the
 // order of their keys.
 func (r *Repository) checkParts(ctx context.Context, backup plan.Manifest) (last plan.Part, err error) {
+	if err := r.checkSnapshot(backup); err != nil {
+		return last, err
+	}
 	next, stop := iter.Pull2(objectstore.Objects(ctx, r.store, r.key(backup.Timeline, dirData, backup.ID), ""))
 	defer stop()
 	err = r.eachPart(ctx, backup, func(part plan.Part) error {

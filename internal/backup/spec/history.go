@@ -83,10 +83,16 @@ func Expired(backup *mysqlv1.MySQLBackup) bool {
 // Missing returns the condition Expired if the data of a backup has disappeared before retention deleted it, or nil.
 func Missing(backup *mysqlv1.MySQLBackup) *metav1.Condition {
 	c := meta.FindStatusCondition(backup.Status.Conditions, string(mysqlv1.ConditionExpired))
-	if c == nil || c.Reason != string(mysqlv1.ReasonBackupMissing) {
+	if c == nil || c.Reason != string(mysqlv1.ReasonBackupMissing) && c.Reason != string(mysqlv1.ReasonSnapshotMissing) {
 		return nil
 	}
 	return c
+}
+
+// LacksSnapshot reports whether the VolumeSnapshot of a backup has disappeared.
+func LacksSnapshot(backup *mysqlv1.MySQLBackup) bool {
+	c := Missing(backup)
+	return c != nil && c.Reason == string(mysqlv1.ReasonSnapshotMissing)
 }
 
 // Backups is a list of MySQLBackups.

@@ -32,6 +32,11 @@ type Status struct {
 	Error     string `json:"error,omitempty"`
 	Permanent bool   `json:"permanent,omitempty"`
 
+	// Donor is the instance whose volume a backup needs a snapshot of.
+	Donor string `json:"donor,omitempty"`
+	// NeedsSnapshot is set together with Error.
+	NeedsSnapshot *SnapshotRequest `json:"needsSnapshot,omitempty"`
+
 	Backup  *BackupResult  `json:"backup,omitempty"`
 	Restore *RestoreResult `json:"restore,omitempty"`
 	Archive *ArchiveStatus `json:"archive,omitempty"`
@@ -59,6 +64,8 @@ type Progress struct {
 type BackupResult struct {
 	ID      string `json:"id"`
 	GTIDSet string `json:"gtidSet,omitempty"`
+	// VolumeSnapshot is the name of the snapshot that the manifest names.
+	VolumeSnapshot string `json:"volumeSnapshot,omitempty"`
 	// Size is the number of stored bytes of one copy.
 	Size     int64    `json:"size,omitempty"`
 	Copies   int      `json:"copies,omitempty"`
@@ -125,6 +132,9 @@ func (s Status) shortened(limit int) Status {
 			b.Warnings = []string{truncate(strings.Join(b.Warnings, "; "), limit)}
 		}
 		s.Backup = &b
+	}
+	if r := s.NeedsSnapshot; r != nil {
+		s.NeedsSnapshot = &SnapshotRequest{Name: r.Name, Rejection: truncate(r.Rejection, limit)}
 	}
 	if s.Inventory != nil {
 		s.Inventory = new(s.Inventory.Newest(max(1, limit/bytesPerItem)))

@@ -63,6 +63,8 @@ type Task struct {
 	Writer plan.Writer `json:"writer,omitzero"`
 	// IdentityFile holds the age identities. It is empty if there is no encryption.
 	IdentityFile string `json:"identityFile,omitempty"`
+	// SnapshotsFile holds the Snapshots. Without it, every VolumeSnapshot is taken to exist.
+	SnapshotsFile string `json:"snapshotsFile,omitempty"`
 	// WorkDir is a writable directory. For a physical backup, a restore and a drill it must have room for the data.
 	WorkDir string `json:"workDir"`
 	// ArchiveInterval is the time between the archiver's uploads. Zero means one second.

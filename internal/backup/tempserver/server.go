@@ -23,7 +23,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-const pollInterval = 25 * time.Millisecond
+const (
+	pollInterval = 25 * time.Millisecond
+	// unlogged keeps the init file from creating a GTID on a server that is started with a binlog for crash recovery.
+	unlogged = "SET SESSION sql_log_bin = 0;\n"
+)
 
 // Server is a running temporary mysqld. Its administrator is naming.AccountManager with a random password; an instance
 // resets that password when it starts on the data.
@@ -93,7 +97,7 @@ func (p Programs) Initialize(ctx context.Context, datadir string, extra ...strin
 func (p Programs) Start(ctx context.Context, datadir string, extra ...string) (*Server, error) {
 	s := &Server{Password: rand.Text(), exited: make(chan struct{})}
 	var err error
-	if s.runDir, err = prepareRunDir(mysql.AdminFile(naming.AccountManager, s.Password)); err != nil {
+	if s.runDir, err = prepareRunDir(unlogged + mysql.AdminFile(naming.AccountManager, s.Password)); err != nil {
 		return nil, err
 	}
 	s.Socket = filepath.Join(s.runDir, "mysqld.sock")

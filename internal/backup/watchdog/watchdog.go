@@ -73,7 +73,9 @@ func (s *state) observe(next Sample, now time.Time) error {
 	next.SecondsLeft = 0 // it grows during a stall
 	// The count falls when a process exits. A restore that serves its data has finished, and waits for the instances.
 	moved := next.Transferred < s.last.Transferred || next.Transferred-s.last.Transferred >= minTransfer
-	if moved || next.Listed != s.last.Listed || next.Progress != s.last.Progress || next.Stage == task.StageServing {
+	// The wait for a snapshot has its own limit, because the storage system reports no progress.
+	waits := next.Stage == task.StageServing || next.Stage == task.StageAwaitingSnapshot
+	if moved || next.Listed != s.last.Listed || next.Progress != s.last.Progress || waits {
 		s.last, s.advanced = next, now
 		return nil
 	}

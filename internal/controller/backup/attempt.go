@@ -106,9 +106,7 @@ func (r *Reconciler) startJob(ctx context.Context, s *state, cluster *mysqlv1.My
 		s.fail(mysqlv1.ReasonInvalidSpec, invalid.Error())
 		return nil
 	}
-	missing, err := taskpod.MissingSecrets(ctx, r.Uncached, pod.Namespace, backuppod.RequiredSecrets(pod))
-	if err != nil || missing != "" {
-		s.wait(mysqlv1.ReasonSecretMissing, missing)
+	if ok, err := r.checkPrerequisites(ctx, s, pod); err != nil || !ok {
 		return err
 	}
 	// The pod of the previous attempt still holds its work volume.
@@ -122,6 +120,20 @@ func (r *Reconciler) startJob(ctx context.Context, s *state, cluster *mysqlv1.My
 	s.begin(pod)
 	s.record(observed)
 	return nil
+}
+
+// checkPrerequisites reports whether an attempt has the objects that it needs, and records what it lacks.
+func (r *Reconciler) checkPrerequisites(ctx context.Context, s *state, pod backuppod.Pod) (bool, error) {
+	if why, err := r.whyNoSnapshot(ctx, s.backup, pod); err != nil || why != "" {
+		s.fail(mysqlv1.ReasonSnapshotUnsupported, why)
+		return false, err
+	}
+	missing, err := taskpod.MissingSecrets(ctx, r.Uncached, pod.Namespace, backuppod.RequiredSecrets(pod))
+	if err != nil || missing != "" {
+		s.wait(mysqlv1.ReasonSecretMissing, missing)
+		return false, err
+	}
+	return true, nil
 }
 
 // shortenRetention applies a lowered retentionDays to existing backups, whose manifests have the earlier period.
@@ -148,14 +160,19 @@ func validatePaths(backup *mysqlv1.MySQLBackup, pod backuppod.Pod) error {
 func (r *Reconciler) observeAttempt(ctx context.Context, s *state) error {
 	key := client.ObjectKey{Namespace: s.backup.Namespace, Name: attemptName(s.backup, s.backup.Status.Attempts)}
 	observed, err := r.Poll(ctx, key, s.now)
+	if err == nil {
+		observed, err = r.serveSnapshot(ctx, s, key.Name, observed)
+	}
 	if err != nil {
 		return err
 	}
-	s.record(observed)
-	if result := observed.Status.Backup; observed.Finished && result != nil {
-		return r.expire(ctx, s, result.Deleted)
+	if s.record(observed); !observed.Finished {
+		return nil
 	}
-	return nil
+	if result := observed.Status.Backup; result != nil {
+		err = r.expire(ctx, s, result.Deleted)
+	}
+	return errors.Join(err, r.deleteSnapshots(ctx, s, observed))
 }
 
 // expire updates the MySQLBackups whose data retention has deleted. It runs before the result is written to the status,

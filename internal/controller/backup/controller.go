@@ -136,7 +136,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 
 func (r *Reconciler) advance(ctx context.Context, s *state) error {
 	switch status := s.backup.Status; {
-	case status.Phase.Finished() || s.now.Before(spec.TimeOf(status.RetryTime)):
+	case status.Phase.Finished():
+		return r.checkSnapshot(ctx, s)
+	case s.now.Before(spec.TimeOf(status.RetryTime)):
 		return nil
 	case hasActiveAttempt(s.backup):
 		return r.observeAttempt(ctx, s)

@@ -5,6 +5,7 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -57,7 +58,7 @@ func (r *Reconciler) finalize(ctx context.Context, backup *mysqlv1.MySQLBackup) 
 	var report []events.Event
 	if deletesData(backup) {
 		observed, err := r.deleteData(ctx, backup)
-		if err != nil {
+		if err := errors.Join(err, r.deleteSnapshotsOf(ctx, backup.Namespace, observed.Status.Backup)); err != nil {
 			return kube.Retry(err)
 		}
 		if !observed.Finished {

@@ -57,11 +57,14 @@ func isIncremental(backup *mysqlv1.MySQLBackup) bool {
 }
 
 func method(backup *mysqlv1.MySQLBackup, settings mysqlv1.BackupSpec) plan.Method {
-	switch {
+	switch chosen := cmp.Or(backup.Spec.Method, settings.Method); {
 	case isIncremental(backup):
 		return plan.Incremental
-	case cmp.Or(backup.Spec.Method, settings.Method) == mysqlv1.BackupLogical:
+	case chosen == mysqlv1.BackupLogical:
 		return plan.Logical
+	// The PVCs are deleted after a final backup, and some storage systems delete a volume's snapshots with it.
+	case chosen == mysqlv1.BackupVolumeSnapshot && backup.Labels[naming.LabelTrigger] != naming.TriggerFinal:
+		return plan.Snapshot
 	}
 	return plan.Physical
 }

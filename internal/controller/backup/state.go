@@ -29,6 +29,8 @@ type state struct {
 	backup *mysqlv1.MySQLBackup
 	now    time.Time
 	events []events.Event
+	// snapshotError is what the VolumeSnapshot of the running attempt reports.
+	snapshotError string
 }
 
 func hasActiveAttempt(backup *mysqlv1.MySQLBackup) bool {
@@ -38,6 +40,8 @@ func hasActiveAttempt(backup *mysqlv1.MySQLBackup) bool {
 func (s *state) requeueAfter() time.Duration {
 	retry := spec.TimeOf(s.backup.Status.RetryTime)
 	switch {
+	case watchesSnapshot(s.backup):
+		return snapshotCheckInterval
 	case s.backup.Status.Phase.Finished():
 		return 0
 	case hasActiveAttempt(s.backup):
@@ -94,6 +98,9 @@ func (s *state) record(o taskpod.Observation) {
 		s.backup.Status.Progress = nil
 		s.setComplete(mysqlv1.ReasonBackupRunning,
 			fmt.Sprintf("attempt %d is retrying a request to the storage path: %s", s.backup.Status.Attempts, o.Status.Retrying.Error))
+	case s.snapshotError != "":
+		s.setComplete(mysqlv1.ReasonBackupRunning, fmt.Sprintf("attempt %d is waiting for VolumeSnapshot %s: %s",
+			s.backup.Status.Attempts, s.backup.Status.VolumeSnapshot, s.snapshotError))
 	default:
 		if progress := taskpod.Progress(o.Status.Progress); progress != nil {
 			s.backup.Status.Progress = progress
@@ -129,6 +136,9 @@ func (s *state) complete(result task.Status) {
 		status.RecoverableFrom, status.RecoverableTo = spec.RoundRange(result.Range.From, result.Range.To)
 	}
 	message := fmt.Sprintf("backup %s is stored in %s", status.SnapshotID, status.BackupPath)
+	if status.VolumeSnapshot = stored.VolumeSnapshot; stored.VolumeSnapshot != "" {
+		message = fmt.Sprintf("backup %s is VolumeSnapshot %s, with its manifest in %s", status.SnapshotID, stored.VolumeSnapshot, status.BackupPath)
+	}
 	s.events = append(s.events, events.BackupCompleted(status.SnapshotID, status.BackupPath))
 	if warnings := strings.Join(stored.Warnings, "; "); warnings != "" {
 		message += "; " + warnings

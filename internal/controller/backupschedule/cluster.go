@@ -67,6 +67,7 @@ func newBackup(s *state, settings mysqlv1.BackupSpec) *mysqlv1.MySQLBackup {
 		backup.Annotations[naming.AnnotationKeep] = strconv.Itoa(int(object.Spec.Retention))
 	}
 	backup.Spec.Method, backup.Spec.RetentionDays = object.Spec.Method, settings.RetentionDays
+	backup.Spec.VolumeSnapshotClassName = object.Spec.VolumeSnapshotClassName
 	backup.Spec.BackupPath, backup.Spec.StorageAccess = spec.SchedulePath(object.Spec), object.Spec.StorageAccess
 	return backup
 }

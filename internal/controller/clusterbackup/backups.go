@@ -156,7 +156,7 @@ func (s *state) settingsKey() string {
 	set := s.settings
 	return naming.ShortHash(s.timeline()+s.upgradeKey(), string(set.StoragePath), string(set.Method), set.ServiceAccountName,
 		spec.StorageSecret(set.StorageAccess, set.StoragePath), fmt.Sprint(set.EncryptionSecretRef),
-		set.Resources.String()+spec.PodsKey(set),
+		set.Resources.String()+spec.PodsKey(set)+set.VolumeSnapshotClassName,
 		fmt.Sprint(set.RetentionDays, set.VolumeSize, spec.HandedOver(s.cluster)))
 }
 

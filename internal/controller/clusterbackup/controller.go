@@ -151,7 +151,7 @@ func (r *Reconciler) run(ctx context.Context, s *state) error {
 	if !s.paused {
 		for _, step := range []func(context.Context, *state) error{
 			r.reconcileNetworkPolicy, r.reconcilePVC, r.reconcileArchiver, r.reconcileMissing, r.reconcileBackups,
-			r.startDrill, r.startInspection, r.reconcileMetadata,
+			r.startDrill, r.startInspection, r.tellArchiver, r.reconcileMetadata,
 		} {
 			err = errors.Join(err, step(ctx, s))
 		}

@@ -77,11 +77,12 @@ func (s *state) whyGone(b *mysqlv1.MySQLBackup) kube.Condition {
 }
 
 // hasEvidenceOf is false for a backup with an S3 Secret of its own, because the same path may be on another server.
+// It is also false if the backup's controller has found its snapshot missing, which a listing notices only later.
 func (s *state) hasEvidenceOf(b *mysqlv1.MySQLBackup) bool {
 	sameServer := b.Spec.S3SecretRef == nil ||
 		b.Spec.S3SecretRef.Name == spec.StorageSecret(s.settings.StorageAccess, s.settings.StoragePath)
 	return sameServer && b.DeletionTimestamp == nil && s.isCurrent(b) && s.evidence.follows(b) &&
-		s.evidence.Covers(b.Status.SnapshotID)
+		!spec.LacksSnapshot(b) && s.evidence.Covers(b.Status.SnapshotID)
 }
 
 // reconcileMissing stores what applyEvidence has changed, and deletes the operator's MySQLBackups that have no data.
@@ -91,14 +92,15 @@ func (r *Reconciler) reconcileMissing(ctx context.Context, s *state) (err error)
 			err = errors.Join(err, client.IgnoreNotFound(fmt.Errorf("write status of MySQLBackup %s: %w", b.Name, failure)))
 		} else if spec.Missing(b) != nil {
 			s.events = append(s.events, events.BackupMissing(b.Name, b.Status.BackupPath))
+		} else {
+			err = errors.Join(err, r.deleteExpiredSnapshot(ctx, b))
 		}
 	}
 	for _, b := range s.backups {
 		c := spec.Missing(b)
 		due := spec.Expired(b) && (c == nil || s.now.Sub(c.LastTransitionTime.Time) > missingKept)
 		if due && b.Labels[naming.LabelTrigger] != "" && b.DeletionTimestamp == nil {
-			_, failure := kube.DeleteExact(ctx, r.Client, b)
-			err = errors.Join(err, failure)
+			err = errors.Join(err, r.deleteExpired(ctx, b))
 		}
 	}
 	return err

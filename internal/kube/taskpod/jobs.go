@@ -62,15 +62,15 @@ func (r Runner) StartPod(ctx context.Context, pod backuppod.Pod) (Observation, e
 	return r.Start(ctx, job)
 }
 
-// Prepare completes a pod with what depends on other objects: the size of its work volume, and whether its namespace
-// assigns it a UID.
+// Prepare completes a pod with what depends on other objects: the size of its work volume, the VolumeSnapshots, and
+// whether its namespace assigns it a UID.
 func (r Runner) Prepare(ctx context.Context, pod *backuppod.Pod) (err error) {
 	if pod.Platform.AssignsUsers {
 		if pod.Platform.AssignsUsers, err = r.Client.NamespaceAssignsUsers(ctx, pod.Namespace); err != nil {
 			return err
 		}
 	}
-	return r.sizeWorkVolume(ctx, pod)
+	return errors.Join(r.sizeWorkVolume(ctx, pod), r.listSnapshots(ctx, pod))
 }
 
 // sizeWorkVolume sets the InstanceSize of a pod from the PVCs of its cluster.
@@ -101,9 +101,14 @@ func (r Runner) Poll(ctx context.Context, key client.ObjectKey, now time.Time) (
 	case err != nil:
 		return Observation{}, fmt.Errorf("get Job %s: %w", key.Name, err)
 	}
-	o, err := Observe(ctx, r.Uncached, r.Fetcher, job)
-	if err != nil || o.Finished {
+	o, err := r.observeCurrent(ctx, job)
+	switch {
+	case err != nil:
 		return o, err
+	case o.Status.NeedsSnapshot != nil || backuppod.Snapshots(job.Spec.Template.ObjectMeta).Mounted != "":
+		return r.followSnapshot(ctx, job, o, now)
+	case o.Finished:
+		return o, nil
 	}
 	if o = o.WithStartTimeout(job, now); o.Finished {
 		err = DeleteJob(ctx, r.Client, job)

@@ -70,6 +70,7 @@ func (p Pod) layout() (*layout, error) {
 	l.addEnv(p.customization(), p.Platform.Proxy)
 	l.task.WorkDir = l.mount(volumeWork, pathWork, p.workVolume())
 	l.mount(naming.VolumeTmp, naming.PathTmp, emptyDir())
+	l.task.SnapshotsFile = l.mountSnapshots()
 	if p.needsMySQL() {
 		l.mount(naming.VolumeBin, naming.PathBin, emptyDir())
 	}

@@ -47,6 +47,8 @@ type Pod struct {
 	Deadline time.Duration
 	// Labels are added to the Job and to its pod.
 	Labels map[string]string
+	// Snapshots is what the pod knows about VolumeSnapshots when it starts. It is nil for the archiver.
+	Snapshots *task.Snapshots
 	// External is used if Task.External is set.
 	External External
 }
@@ -144,7 +146,9 @@ func (p Pod) template() (corev1.PodTemplateSpec, error) {
 		pod.ImagePullSecrets = c.Spec.ImagePullSecrets
 		pod.NodeSelector, pod.Tolerations = c.Spec.Placement.NodeSelector, c.Spec.Placement.Tolerations
 	}
-	return corev1.PodTemplateSpec{ObjectMeta: p.podMeta(files), Spec: pod}, nil
+	meta := p.podMeta(files)
+	SetSnapshots(&meta, p.Snapshots)
+	return corev1.PodTemplateSpec{ObjectMeta: meta, Spec: pod}, nil
 }
 
 func (p Pod) mysqlImage() string {

@@ -333,6 +333,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: volumeSize
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+    - name: volumeSnapshotClassName
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.BackupType
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.BinlogArchiveMode
@@ -787,6 +790,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: tls
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ExternalTLS
+    - name: volumeSnapshotClassName
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupScheduleStatus
   map:
     fields:
@@ -865,6 +871,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: serviceAccountName
       type:
         scalar: string
+    - name: volumeSnapshotClassName
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLBackupStatus
   map:
     fields:
@@ -925,6 +934,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: timeline
+      type:
+        scalar: string
+    - name: volumeSnapshot
       type:
         scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLCluster

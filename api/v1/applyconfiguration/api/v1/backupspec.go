@@ -32,6 +32,8 @@ type BackupSpecApplyConfiguration struct {
 	VolumeSize *resource.Quantity `json:"volumeSize,omitempty"`
 	// method of full backups. The default is Physical.
 	Method *apiv1.BackupMethod `json:"method,omitempty"`
+	// volumeSnapshotClassName is the class for the method VolumeSnapshot. The default is that of the CSI driver.
+	VolumeSnapshotClassName *string `json:"volumeSnapshotClassName,omitempty"`
 	// binlogArchive controls continuous binlog archiving, which point-in-time recovery requires. The default is
 	// Enabled.
 	BinlogArchive *apiv1.BinlogArchiveMode `json:"binlogArchive,omitempty"`
@@ -99,6 +101,14 @@ func (b *BackupSpecApplyConfiguration) WithVolumeSize(value resource.Quantity) *
 // If called multiple times, the Method field is set to the value of the last call.
 func (b *BackupSpecApplyConfiguration) WithMethod(value apiv1.BackupMethod) *BackupSpecApplyConfiguration {
 	b.Method = &value
+	return b
+}
+
+// WithVolumeSnapshotClassName sets the VolumeSnapshotClassName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the VolumeSnapshotClassName field is set to the value of the last call.
+func (b *BackupSpecApplyConfiguration) WithVolumeSnapshotClassName(value string) *BackupSpecApplyConfiguration {
+	b.VolumeSnapshotClassName = &value
 	return b
 }
 

@@ -26,6 +26,8 @@ type MySQLBackupScheduleSpecApplyConfiguration struct {
 	MySQLClusterRef *ClusterReferenceApplyConfiguration `json:"mysqlClusterRef,omitempty"`
 	// method for a cluster. The default is the cluster's. An external server is always dumped with mysqldump.
 	Method *apiv1.BackupMethod `json:"method,omitempty"`
+	// volumeSnapshotClassName is the class for the method VolumeSnapshot. The default is the cluster's.
+	VolumeSnapshotClassName *string `json:"volumeSnapshotClassName,omitempty"`
 	// databaseHost is the host name or IP address of an external server.
 	DatabaseHost *string `json:"databaseHost,omitempty"`
 	// databasePort is the port of the external server. The default is 3306.
@@ -100,6 +102,14 @@ func (b *MySQLBackupScheduleSpecApplyConfiguration) WithMySQLClusterRef(value *C
 // If called multiple times, the Method field is set to the value of the last call.
 func (b *MySQLBackupScheduleSpecApplyConfiguration) WithMethod(value apiv1.BackupMethod) *MySQLBackupScheduleSpecApplyConfiguration {
 	b.Method = &value
+	return b
+}
+
+// WithVolumeSnapshotClassName sets the VolumeSnapshotClassName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the VolumeSnapshotClassName field is set to the value of the last call.
+func (b *MySQLBackupScheduleSpecApplyConfiguration) WithVolumeSnapshotClassName(value string) *MySQLBackupScheduleSpecApplyConfiguration {
+	b.VolumeSnapshotClassName = &value
 	return b
 }
 

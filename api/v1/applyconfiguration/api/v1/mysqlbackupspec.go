@@ -19,6 +19,8 @@ type MySQLBackupSpecApplyConfiguration struct {
 	BackupType *apiv1.BackupType `json:"backupType,omitempty"`
 	// method of a full backup.
 	Method *apiv1.BackupMethod `json:"method,omitempty"`
+	// volumeSnapshotClassName is the class for the method VolumeSnapshot. The default is the cluster's.
+	VolumeSnapshotClassName *string `json:"volumeSnapshotClassName,omitempty"`
 	// retentionDays is how long the backup is kept. It is kept longer while it is the last full backup, or while
 	// an incremental backup or the recoverable range depends on it.
 	RetentionDays *int32 `json:"retentionDays,omitempty"`
@@ -65,6 +67,14 @@ func (b *MySQLBackupSpecApplyConfiguration) WithBackupType(value apiv1.BackupTyp
 // If called multiple times, the Method field is set to the value of the last call.
 func (b *MySQLBackupSpecApplyConfiguration) WithMethod(value apiv1.BackupMethod) *MySQLBackupSpecApplyConfiguration {
 	b.Method = &value
+	return b
+}
+
+// WithVolumeSnapshotClassName sets the VolumeSnapshotClassName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the VolumeSnapshotClassName field is set to the value of the last call.
+func (b *MySQLBackupSpecApplyConfiguration) WithVolumeSnapshotClassName(value string) *MySQLBackupSpecApplyConfiguration {
+	b.VolumeSnapshotClassName = &value
 	return b
 }
 

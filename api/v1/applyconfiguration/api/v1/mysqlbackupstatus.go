@@ -34,6 +34,8 @@ type MySQLBackupStatusApplyConfiguration struct {
 	Access *StorageAccessApplyConfiguration `json:"access,omitempty"`
 	// snapshotID identifies the backup within its timeline.
 	SnapshotID *string `json:"snapshotID,omitempty"`
+	// volumeSnapshot is the name of the VolumeSnapshot that holds the data, for the method VolumeSnapshot.
+	VolumeSnapshot *string `json:"volumeSnapshot,omitempty"`
 	// timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster when
 	// the backup was requested. The backup fails if that data is replaced first.
 	Timeline *string `json:"timeline,omitempty"`
@@ -43,7 +45,7 @@ type MySQLBackupStatusApplyConfiguration struct {
 	LabelSelector *string `json:"labelSelector,omitempty"`
 	// gtidSet is the set of transactions in the backup. A very long set is truncated here; the manifest has all of it.
 	GTIDSet *string `json:"gtidSet,omitempty"`
-	// size is the stored size of one copy, for example 312Mi.
+	// size is the stored size of one copy, for example 312Mi. For a snapshot, it is the size of the volume.
 	Size *string `json:"size,omitempty"`
 	// recoverableFrom is the start of the recoverable range of backupPath when the backup completed.
 	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
@@ -130,6 +132,14 @@ func (b *MySQLBackupStatusApplyConfiguration) WithAccess(value *StorageAccessApp
 // If called multiple times, the SnapshotID field is set to the value of the last call.
 func (b *MySQLBackupStatusApplyConfiguration) WithSnapshotID(value string) *MySQLBackupStatusApplyConfiguration {
 	b.SnapshotID = &value
+	return b
+}
+
+// WithVolumeSnapshot sets the VolumeSnapshot field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the VolumeSnapshot field is set to the value of the last call.
+func (b *MySQLBackupStatusApplyConfiguration) WithVolumeSnapshot(value string) *MySQLBackupStatusApplyConfiguration {
+	b.VolumeSnapshot = &value
 	return b
 }
 

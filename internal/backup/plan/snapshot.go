@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import "github.com/keelson-dev/mysql-operator/internal/gtid"
+
+// Snapshot backups are a VolumeSnapshot of an instance's volume. Their parts are a binlog file with the transactions
+// that were committed while it was taken.
+const Snapshot Method = "snapshot"
+
+// VolumeSnapshot is the Kubernetes object that holds the data directory of a backup.
+type VolumeSnapshot struct {
+	Name string `json:"name"`
+	// Size is that of the volume, or zero if the CSI driver does not report it.
+	Size int64 `json:"size,omitempty"`
+	// From is the set that the parts continue from. The volume has all of it, and nothing outside the backup's GTIDSet.
+	From gtid.Set `json:"from"`
+}
+
+// replayed returns the backups of a restore whose parts are binlogs.
+func (r Restore) replayed() []Manifest {
+	if r.Backups[0].Method == Snapshot {
+		return r.Backups
+	}
+	return r.Backups[1:]
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package taskpod
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/volumesnapshot"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+)
+
+// +kubebuilder:rbac:groups="",resources=pods,verbs=patch
+
+const (
+	// SnapshotStartTimeout replaces StartTimeout for a pod whose volume is provisioned from a snapshot. Some storage
+	// systems copy the data first.
+	SnapshotStartTimeout = time.Hour
+	// maxRejected bounds the snapshots that one Job tries. A cause that lies in the pod would fail all of them.
+	maxRejected = 3
+)
+
+// Snapshots returns the client for the VolumeSnapshots of a namespace.
+func (r Runner) Snapshots(namespace string) volumesnapshot.Client {
+	return volumesnapshot.Client{Reader: r.Uncached, Writer: r.Client, Namespace: namespace}
+}
+
+// listSnapshots tells a new pod which backups still have their VolumeSnapshot.
+func (r Runner) listSnapshots(ctx context.Context, pod *backuppod.Pod) error {
+	if pod.Snapshots != nil || pod.Task.Kind == task.KindReport || pod.Task.External != nil {
+		return nil
+	}
+	usable, err := r.Snapshots(pod.Namespace).Usable(ctx)
+	pod.Snapshots = &task.Snapshots{Usable: usable}
+	return err
+}
+
+// Tell changes what a running pod knows about the VolumeSnapshots.
+func (r Runner) Tell(ctx context.Context, pod *corev1.Pod, snapshots task.Snapshots) error {
+	if pod.Annotations[naming.AnnotationVolumeSnapshots] == snapshots.Encode() {
+		return nil
+	}
+	told := pod.DeepCopy()
+	backuppod.SetSnapshots(&told.ObjectMeta, &snapshots)
+	err := r.Client.Patch(ctx, told, client.MergeFrom(pod), client.FieldOwner(naming.OwnerBackup))
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("annotate pod %s: %w", pod.Name, err)
+	}
+	return nil
+}
+
+// followSnapshot restarts a restore or a drill that has chosen a snapshot as its base, or whose snapshot yields no
+// volume. Only the Job can choose, because the operator does not read the storage path, and a pod cannot change its
+// volumes. The new Job has the same name, so callers see one task.
+func (r Runner) followSnapshot(ctx context.Context, job *batchv1.Job, o Observation, now time.Time) (Observation, error) {
+	told := backuppod.Snapshots(job.Spec.Template.ObjectMeta)
+	if request := o.Status.NeedsSnapshot; o.Finished && request != nil {
+		return r.restart(ctx, job, *request)
+	}
+	if o.Waiting == "" || told.Mounted == "" {
+		return o.WithoutStartupNoise(now), nil
+	}
+	snapshot, err := r.Snapshots(job.Namespace).Get(ctx, told.Mounted)
+	switch {
+	case err != nil:
+		return o, err
+	case !snapshot.Ready:
+		return r.restart(ctx, job, task.SnapshotRequest{Rejection: "it was deleted, or failed, during the restore"})
+	case now.Sub(job.CreationTimestamp.Time) >= SnapshotStartTimeout:
+		return r.restart(ctx, job, task.SnapshotRequest{
+			Rejection: fmt.Sprintf("a pod with a volume from it did not start within %s: %s", SnapshotStartTimeout, o.Waiting),
+		})
+	}
+	o = o.WithoutStartupNoise(now)
+	o.Waiting = "its volume comes from VolumeSnapshot " + told.Mounted + ": " + o.Waiting
+	return o, nil
+}
+
+// restart replaces a Job. Without a name in the request, the new one has an empty volume and chooses again.
+func (r Runner) restart(ctx context.Context, old *batchv1.Job, request task.SnapshotRequest) (Observation, error) {
+	told := backuppod.Snapshots(old.Spec.Template.ObjectMeta)
+	next, size, err := r.nextSnapshots(ctx, old.Namespace, told, request)
+	if err != nil {
+		return Observation{}, err
+	}
+	if len(next.Rejected) > maxRejected {
+		return Failed("%d VolumeSnapshots could not be used; the last was %s: %s", len(next.Rejected), told.Mounted, request.Rejection), nil
+	}
+	job, invalid := backuppod.Restarted(old, next, size)
+	if invalid != nil {
+		return Failed("%v", invalid), nil
+	}
+	if err := DeleteJob(ctx, r.Client, old); err != nil {
+		return Observation{}, err
+	}
+	return r.Start(ctx, job)
+}
+
+func (r Runner) nextSnapshots(
+	ctx context.Context, namespace string, told task.Snapshots, request task.SnapshotRequest,
+) (next task.Snapshots, size int64, err error) {
+	const maxRejection = 1024
+	if next.Rejected = told.Rejected; next.Rejected == nil {
+		next.Rejected = map[string]string{}
+	}
+	if request.Rejection != "" {
+		next.Rejected[told.Mounted] = kube.Truncate(request.Rejection, maxRejection)
+	}
+	if next.Usable, err = r.Snapshots(namespace).Usable(ctx); err != nil || request.Name == "" {
+		return next, 0, err
+	}
+	snapshot, err := r.Snapshots(namespace).Get(ctx, request.Name)
+	if next.WhyUnusable(request.Name, time.Time{}) != "" || !snapshot.Ready {
+		next.Rejected[request.Name] = "it was deleted, or failed, during the restore"
+		return next, 0, err
+	}
+	next.Mounted = request.Name
+	return next, snapshot.Size, err
+}
+
+// observeCurrent observes a Job. A failure may be that of a Job which has been restarted and is still in the cache, so
+// it is confirmed with the Job that the API server has.
+func (r Runner) observeCurrent(ctx context.Context, job *batchv1.Job) (Observation, error) {
+	o, err := Observe(ctx, r.Uncached, r.Fetcher, job)
+	if err != nil || !o.Finished || o.Succeeded {
+		return o, err
+	}
+	current := &batchv1.Job{}
+	if err := r.Uncached.Get(ctx, client.ObjectKeyFromObject(job), current); client.IgnoreNotFound(err) != nil {
+		return o, fmt.Errorf("get Job %s: %w", job.Name, err)
+	}
+	if current.UID == "" || current.UID == job.UID {
+		return o, nil
+	}
+	*job = *current
+	return Observe(ctx, r.Uncached, r.Fetcher, job)
+}
