@@ -68,7 +68,8 @@ jobs:
           environment-name: node
           create-args: --override-channels --channel conda-forge nodejs=22
       - run: make debian-packages
-      - run: micromamba run --name node make test-stores
+      - run: make test-stores
+        shell: micromamba-shell {0}
 
   olm:
     name: make test-olm
