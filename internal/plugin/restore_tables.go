@@ -109,11 +109,17 @@ func (s session) restoreTables(ctx context.Context, c *mysqlv1.MySQLCluster, o r
 		kind: "MySQLTableRestore", object: restore,
 		state: func() operationState {
 			state := phaseState(restore.Status.Phase, restore.Status.Progress, restore.Status.Conditions)
+			state.message = terminalText(state.message)
 			state.result = fmt.Sprintf("From %s: %s.", o.describe(), state.message)
 			if pending := restore.Status.PendingSQL; pending != "" {
-				state.result += "\nReview these statements before you run them:\n\n" + strings.TrimSpace(pending)
+				state.result += "\nReview these statements before you run them:\n\n" + terminalLines(strings.TrimSpace(pending))
 			}
 			return state
 		},
 	})
+}
+
+// terminalLines is terminalText for text that keeps its line breaks and tabs.
+func terminalLines(text string) string {
+	return regexp.MustCompile(`[^\n\t]+`).ReplaceAllStringFunc(strings.ReplaceAll(text, "\r\n", "\n"), terminalText)
 }

@@ -18,13 +18,13 @@ func TestRestoreOfTablesCreatesTheNamedObjects(t *testing.T) {
 		"--table a.t --as b.u":                          {{Database: "a", Table: "t", AsDatabase: "b", AsTable: "u"}},
 		"--database a --as b":                           {{Database: "a", AsDatabase: "b"}},
 	} {
-		script := statusScript{statuses: []string{`phase: Completed, pendingSQL: "DO 1;\n", conditions: [{type: Complete, message: restored}]`}}
+		script := statusScript{statuses: []string{`phase: Completed, pendingSQL: "DO\n\t\e1;\n", conditions: [{type: Complete, message: restored}]`}}
 		r := script.run(t, "", "restore orders --before-gtid a:1 "+args)
 		wantSame(t, r.err, nil)
 		wantSame(t, script.created.(*mysqlv1.MySQLTableRestore).Spec, mysqlv1.MySQLTableRestoreSpec{
 			MySQLClusterRef: mysqlv1.ClusterReference{Name: "orders"}, Objects: want, Target: &mysqlv1.RecoveryTarget{BeforeGTID: "a:1"},
 		})
-		wantSame(t, r.out, "From the state before transaction a:1: restored.\nReview these statements before you run them:\n\nDO 1;\n")
+		wantSame(t, r.out, "From the state before transaction a:1: restored.\nReview these statements before you run them:\n\nDO\n\t\uFFFD1;\n")
 	}
 }
 

@@ -20,7 +20,7 @@ type Program struct {
 	Session string
 	// Create does not qualify names in the program's own database. An event is created disabled.
 	Create string
-	// Enabled is true for an event that was not disabled by a user.
+	// Enabled is true for an event that is enabled on this server. A replica shows none as enabled.
 	Enabled bool
 }
 
@@ -100,7 +100,7 @@ func parseProgram(kind, name string, row []string) Program {
 	case "EVENT":
 		p.Create, p.Session = row[3], session(row[1], row[5])+", time_zone = "+mysql.Quote(row[2])
 		if m := eventStatus.FindStringSubmatch(p.Create); m != nil {
-			p.Create, p.Enabled = m[1]+"DISABLE"+m[3], m[2] != "DISABLE"
+			p.Create, p.Enabled = m[1]+"DISABLE"+m[3], m[2] == "ENABLE"
 		}
 	default:
 		p.Create, p.Session = row[2], session(row[1], row[4])

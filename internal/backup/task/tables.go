@@ -45,8 +45,11 @@ type TablesResult struct {
 	Published bool `json:"published,omitempty"`
 	// Untouched is true if the task has failed before it sent any write to the cluster.
 	Untouched bool `json:"untouched,omitempty"`
-	Tables    int  `json:"tables,omitempty"`
-	// Rows is zero if an earlier attempt has published the tables.
+	// Resumed is true if an earlier attempt has published the tables. It may have had another point, and Rows is zero.
+	Resumed bool `json:"resumed,omitempty"`
+	// Truncated is true if only the log has all of PendingSQL or Warning.
+	Truncated  bool   `json:"truncated,omitempty"`
+	Tables     int    `json:"tables,omitempty"`
 	Rows       int64  `json:"rows,omitempty"`
 	PendingSQL string `json:"pendingSQL,omitempty"`
 	Warning    string `json:"warning,omitempty"`

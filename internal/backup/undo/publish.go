@@ -48,6 +48,14 @@ func (l *load) publish(ctx context.Context, db *sql.DB, state string) error {
 	if err != nil {
 		return err
 	}
+	if state == markerPublished && len(all.triggers)+len(all.others) > 0 {
+		l.warn("the restore was interrupted after the rename, so clients may have written to the tables without their " +
+			"triggers and foreign keys")
+	}
+	stray, err := l.strayKeys(ctx, db)
+	if err != nil {
+		return err
+	}
 	conn, err := db.Conn(ctx)
 	if err != nil {
 		return err
@@ -68,7 +76,7 @@ func (l *load) publish(ctx context.Context, db *sql.DB, state string) error {
 	}
 	refused, err := l.define(ctx, conn, all.others)
 	if err == nil {
-		l.record(l.result(slices.Concat(refusedTriggers, refused, all.pending)))
+		l.record(l.result(slices.Concat(stray, refusedTriggers, refused, all.pending)))
 	}
 	return err
 }
@@ -127,6 +135,9 @@ func (all *definitions) addPrograms(d database) {
 }
 
 func (l *load) foreignKeysOf(ctx context.Context, names *namer, i *item) (list []definition, err error) {
+	if err := l.warnOfMissingParents(ctx, names.db, i); err != nil {
+		return nil, err
+	}
 	for _, key := range i.Definition.ForeignKeys {
 		name, exists, err := names.choose(ctx, kindForeignKey, key.Name, i)
 		if err != nil {

@@ -39,8 +39,13 @@ func (r Restore) begin(stage string, total int64) {
 func (r Restore) Check(ctx context.Context) error {
 	r.record(task.TablesResult{Untouched: true})
 	return r.onPrimary(ctx, func(ctx context.Context, p *Primary) error {
-		if state, err := r.staging().state(ctx, p.DB); err != nil || state == markerPublished {
+		state, err := r.staging().state(ctx, p.DB)
+		if err != nil {
 			return err
+		}
+		if state == markerPublished {
+			r.record(task.TablesResult{Published: true})
+			return nil
 		}
 		return checkTargets(ctx, p.DB, r.Task.Objects)
 	})
@@ -141,10 +146,10 @@ func (l *load) stage(ctx context.Context, p *Primary) error {
 	return nil
 }
 
-// checkRoom refuses tables that would fill the volumes, which would stop the writes of clients. Binlogs are not counted,
-// because an instance purges them when its volume is nearly full.
+// checkRoom refuses tables that would fill the volumes, which would stop the writes of clients. It is an estimate without
+// the binlogs; the operator stops the Job if a volume does fill up.
 func (l *load) checkRoom(ctx context.Context, p *Primary) error {
-	const usablePercent, mib = 90, 1 << 20
+	const usablePercent, mib = 85, 1 << 20
 	if l.Task.CapacityBytes == 0 || l.passes > 0 {
 		return nil
 	}
@@ -189,6 +194,10 @@ func (l *load) copyTable(ctx context.Context, copier tables.Copier, names *namer
 	}
 	create := i.Definition.Create(i.staged, func(name string) string { return checks[name] })
 	if err := tables.Exec(ctx, copier.Target, "DROP TABLE IF EXISTS "+i.staged.String(), create); err != nil {
+		const illegalOption, rowTooLarge, unsupportedOption = 1031, 1118, 1478
+		if tables.IsError(err, illegalOption, rowTooLarge, unsupportedOption) {
+			return fmt.Errorf(`%w; the table may need innodb_strict_mode: "OFF" in spec.mysql.config`, err)
+		}
 		return err
 	}
 	sum, err := copier.Copy(ctx, i.Table, i.staged)

@@ -42,6 +42,8 @@ func TestRestoreOnRealServers(t *testing.T) {
 		{"a table gets its triggers and keys under its own name only", e.tableGetsTriggers},
 		{"a renamed original keeps its constraint names", e.originalKeepsNames},
 		{"a copied database leaves its programs to the user", e.copiedDatabase},
+		{"foreign keys that lead elsewhere are reported", e.strayKeys},
+		{"a table that replicas would refuse is not created", e.wideTable},
 		{"bad input changes nothing", e.badInput},
 		{"a copy continues after the primary was read-only", e.continuesAfterReadOnly},
 		{"a changed copy is not published", e.changedCopy},
@@ -104,11 +106,12 @@ const (
 func (e *env) databaseGetsPrograms(t *testing.T) {
 	e.query(t, e.target, "CREATE DATABASE shop") // as a MySQLDatabase does after a DROP DATABASE
 	result := e.restore(t, task.Object{Database: "shop"})
-	if result.Rows != 4 || result.Warning != "" || result.PendingSQL != "ALTER EVENT `shop`.`nightly` ENABLE;\n" {
+	if result.Rows != 4 || result.Warning != "" || result.PendingSQL != "ALTER EVENT `shop`.`nightly` ENABLE;\n"+
+		"ALTER EVENT `shop`.`running` ENABLE;\n" {
 		t.Errorf("got %+v", result)
 	}
 	e.expectSame(t, "SHOW CREATE TABLE shop.invoices; SHOW CREATE FUNCTION shop.twice; SHOW CREATE VIEW shop.all_totals")
-	e.expect(t, "SELECT * FROM shop.all_totals; CALL shop.report(); SELECT STATUS FROM information_schema.EVENTS", "60\n2\nDISABLED")
+	e.expect(t, "SELECT * FROM shop.all_totals; CALL shop.report(); SELECT DISTINCT STATUS FROM information_schema.EVENTS", "60\n2\nDISABLED")
 	e.expect(t, insertInvoice, triggeredNote)
 }
 
@@ -151,6 +154,30 @@ func (e *env) copiedDatabase(t *testing.T) {
 	}
 	e.query(t, e.target, "GRANT ALL ON other.* TO clerk;"+result.PendingSQL)
 	e.expect(t, "SELECT * FROM other.all_totals", "60")
+}
+
+func (e *env) strayKeys(t *testing.T) {
+	customers := task.Object{Database: "shop", Table: "customers"}
+	if result := e.restore(t, invoices); !strings.Contains(result.Warning, "`shop`.`customers`, which does not exist") {
+		t.Errorf("got %+v; want a warning about the parent", result)
+	}
+	e.restore(t, customers)
+	e.query(t, e.target, "RENAME TABLE shop.customers TO shop.broken")
+	result := e.restore(t, customers)
+	if !strings.Contains(result.Warning, "refers to `shop`.`broken` instead of") {
+		t.Errorf("got %+v; want a warning about the child", result)
+	}
+	e.query(t, e.target, result.PendingSQL)
+	e.expect(t, "DELETE FROM shop.broken; SELECT COUNT(*) FROM shop.invoices", "2")
+}
+
+func (e *env) wideTable(t *testing.T) {
+	var columns strings.Builder
+	for i := range 40 {
+		columns.WriteString(", c" + strconv.Itoa(i) + " BINARY(255)")
+	}
+	e.source.Query(t, "SET innodb_strict_mode = 0; CREATE TABLE vals.wide (id INT PRIMARY KEY"+columns.String()+")")
+	e.failsUnpublished(t, "innodb_strict_mode", task.Object{Database: "vals", Table: "wide"})
 }
 
 func (e *env) badInput(t *testing.T) {
@@ -229,7 +256,7 @@ func (e *env) secondAttempt(t *testing.T) {
 	// This is what a pod leaves that is killed after the rename.
 	e.query(t, e.target, "DROP TRIGGER shop.a_second; ALTER TABLE shop.invoices DROP FOREIGN KEY corrected; INSERT INTO shop.customers VALUES (3)")
 	result, err := e.run(t, e.attempt(t, 2, whole))
-	if err != nil || result.Warning != "" {
+	if err != nil || !result.Resumed || !strings.Contains(result.Warning, "interrupted after the rename") {
 		t.Errorf("got %+v and %v", result, err)
 	}
 	e.expectSame(t, "SHOW CREATE TABLE shop.invoices")

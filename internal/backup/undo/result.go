@@ -33,7 +33,7 @@ func (l *load) warnIfRenamed(i *item, kind, original, name string) {
 }
 
 func (l *load) result(pending []definition) task.TablesResult {
-	result := task.TablesResult{Published: true, Tables: len(l.items)}
+	result := task.TablesResult{Published: true, Resumed: l.passes == 0, Tables: len(l.items)}
 	for _, i := range l.items {
 		if i.sum != nil {
 			result.Rows += i.sum.Rows
@@ -48,6 +48,7 @@ func (l *load) result(pending []definition) task.TablesResult {
 	}
 	result.PendingSQL = strings.Join(fit(scripts, maxPendingSQL, "-- %d more statements are in the log of the Job.\n"), "")
 	result.Warning = strings.Join(fit(l.warnings, maxWarning, "%d more warnings are in the log of the Job"), "; ")
+	result.Truncated = result.PendingSQL != strings.Join(scripts, "") || result.Warning != strings.Join(l.warnings, "; ")
 	return result
 }
 
@@ -56,7 +57,11 @@ func (d definition) script() string {
 	if d.database == "" {
 		return d.statement + ";\n"
 	}
-	return "USE " + identifier.Quote(d.database) + ";\n" + d.session + ";\nDELIMITER ;;\n" + d.statement + "\n;;\nDELIMITER ;\n"
+	delimiter := ";;"
+	for strings.Contains(d.statement, delimiter) {
+		delimiter += ";"
+	}
+	return fmt.Sprintf("USE %s;\n%s;\nDELIMITER %s\n%s\n%[3]s\nDELIMITER ;\n", identifier.Quote(d.database), d.session, delimiter, d.statement)
 }
 
 // fit returns the first texts that fit into a limit when they are encoded, and a note that counts the others.

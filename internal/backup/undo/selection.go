@@ -13,6 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // item is a table to restore.
@@ -108,9 +109,31 @@ func (s *selection) addDatabase(ctx context.Context, source *sql.DB, o task.Obje
 		if d.programs, err = tables.Programs(ctx, source, o.Database); err != nil {
 			return err
 		}
+		if err := markEnabledEvents(ctx, source, d); err != nil {
+			return err
+		}
 	}
 	if o.Table == "" || s.databaseIndex(d.name) < 0 {
 		s.databases = append(s.databases, d)
+	}
+	return nil
+}
+
+// markEnabledEvents finds the events that were enabled on the primary. The data of a replica shows that only in the
+// instances' records (ADR 0041), each of which applies to one modification time.
+func markEnabledEvents(ctx context.Context, source *sql.DB, d database) error {
+	const unknownTable = 1146
+	rows, err := tables.Query(ctx, source, `SELECT e.EVENT_NAME FROM mysql.`+naming.TableEvents+` r JOIN information_schema.EVENTS e
+		ON r.event_schema = CONVERT(e.EVENT_SCHEMA USING utf8mb4) COLLATE utf8mb4_bin
+			AND r.event_name = CONVERT(e.EVENT_NAME USING utf8mb4) COLLATE utf8mb4_bin
+		WHERE e.EVENT_SCHEMA = ? AND e.STATUS <> 'DISABLED' AND r.enabled AND r.last_altered = UNIX_TIMESTAMP(e.LAST_ALTERED)`, d.source)
+	if err != nil && !tables.IsError(err, unknownTable) {
+		return fmt.Errorf("read the records of scheduled events: %w", err)
+	}
+	for i, p := range d.programs {
+		if p.Kind == "EVENT" && slices.ContainsFunc(rows, func(row []string) bool { return row[0] == p.Name }) {
+			d.programs[i].Enabled = true
+		}
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func TestLargeResultFitsIntoATerminationMessage(t *testing.T) {
 	long := strings.Repeat("x", 5000)
 	text := task.Status{Tables: new(l.result(pending)), Restore: &task.RestoreResult{GTIDSet: long, Warning: long}}.TerminationMessage()
 	status, _ := task.ParseStatus(text)
-	if len(text) > 4096 || !strings.HasSuffix(status.Tables.PendingSQL, " more statements are in the log of the Job.\n") {
+	if len(text) > 4096 || !status.Tables.Truncated || !strings.HasSuffix(status.Tables.PendingSQL, " more statements are in the log of the Job.\n") {
 		t.Errorf("the message has %d bytes: %s", len(text), text)
 	}
 }

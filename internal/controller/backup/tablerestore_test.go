@@ -10,7 +10,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
@@ -156,6 +158,7 @@ func TestTableRestoreReportsTablesThatAFailedAttemptPublished(t *testing.T) {
 	e.wantUndo(mysqlv1.OperationFailed, mysqlv1.ReasonRestoreFailed, "evicted")
 	e.end(task.KindTablesCleanup, task.Status{Error: "no primary"})
 	e.wantEvent("trying again")
+	e.must(e.api.DeleteAllOf(t.Context(), &corev1.Pod{}, client.InNamespace(e.namespace))) // as the garbage collector does
 	e.end(task.KindTablesCleanup, task.Status{Tables: &task.TablesResult{Published: true}})
 	e.wantUndo(mysqlv1.OperationFailed, mysqlv1.ReasonRestoreFailed, "the tables have been restored, but")
 	e.wantSettled()
@@ -175,9 +178,42 @@ func TestTableRestoreIsCleanedUpAfterItsPodHasStopped(t *testing.T) {
 	e.wantNoJob()
 	e.must(e.api.Delete(t.Context(), get(e.env, job.Name, &corev1.Pod{})))
 	e.step()
-	if e.end(task.KindTablesCleanup, task.Status{}); e.exists("undo", &mysqlv1.MySQLTableRestore{}) {
+	if e.end(task.KindTablesCleanup, task.Status{Tables: &task.TablesResult{Published: true}}); e.exists("undo", &mysqlv1.MySQLTableRestore{}) {
 		t.Error("the deleted restore still exists")
 	}
+	e.wantEvent("may be missing: the restore was canceled")
+}
+
+func TestTableRestoreKeepsItsJobOnlyIfTheLogHasMore(t *testing.T) {
+	t.Parallel()
+	for _, truncated := range []bool{true, false} {
+		e := newTableEnv(t)
+		e.request()
+		job, _ := e.job()
+		e.end(task.KindTables, task.Status{
+			Restore: &task.RestoreResult{GTIDSet: "a:1"}, Tables: &task.TablesResult{Resumed: true, Truncated: truncated},
+		})
+		e.end(task.KindTablesCleanup, task.Status{})
+		if e.exists(job.Name, &batchv1.Job{}) != truncated || job.Spec.TTLSecondsAfterFinished != nil {
+			t.Errorf("the Job must be kept exactly if the result is truncated, which is %t", truncated)
+		}
+		if set := e.undo().Status.GTIDSet; set != "" {
+			t.Errorf("the status has the set %s of an attempt that copied nothing", set)
+		}
+	}
+}
+
+func TestTableRestoreStopsBeforeAVolumeIsFull(t *testing.T) {
+	t.Parallel()
+	e := newTableEnv(t)
+	e.request()
+	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
+		meta.SetStatusCondition(&s.Conditions, metav1.Condition{Type: "Degraded", Status: metav1.ConditionTrue, Reason: "VolumeAlmostFull"})
+	})
+	e.step()
+	e.wantUndo(mysqlv1.OperationFailed, mysqlv1.ReasonRestoreFailed, "increase spec.storage.size")
+	e.end(task.KindTablesCleanup, task.Status{})
+	e.wantSettled()
 }
 
 func restoreAt(step mysqlv1.RestoreStep) func(*mysqlv1.MySQLClusterStatus) {

@@ -113,6 +113,9 @@ func (r *Reconciler) step(ctx context.Context, s *state) error {
 	}
 	r.Events.Publish(s.restore, s.events)
 	if s.clean {
+		if err := r.releaseJob(ctx, s); err != nil {
+			return err
+		}
 		return r.changeFinalizer(ctx, s, controllerutil.RemoveFinalizer)
 	}
 	if s.hasActiveAttempt() && before.Attempts != s.restore.Status.Attempts {
@@ -120,6 +123,17 @@ func (r *Reconciler) step(ctx context.Context, s *state) error {
 		return r.step(ctx, s) // the attempt is stored, so its Job can start
 	}
 	return nil
+}
+
+// releaseJob deletes the restore's Job, and with it the work volume, unless its log has the only complete result.
+func (r *Reconciler) releaseJob(ctx context.Context, s *state) error {
+	if s.restore.Status.Phase == mysqlv1.OperationCompleted {
+		o, err := r.Poll(ctx, client.ObjectKey{Namespace: s.restore.Namespace, Name: attemptName(s.restore)}, s.now)
+		if err != nil || o.Status.Tables != nil && o.Status.Tables.Truncated {
+			return err
+		}
+	}
+	return r.DeleteJobs(ctx, s.restore.Namespace, backuppod.OwnerSelector(s.restore, task.KindTables), "")
 }
 
 func (r *Reconciler) changeFinalizer(ctx context.Context, s *state, change func(client.Object, string) bool) error {
@@ -213,8 +227,8 @@ func (s *state) retained(cause string) events.Event {
 	return events.StagingDataRetained(naming.StagingPrefix(string(s.restore.UID)), cause)
 }
 
-// stopAttempt deletes a Job that still runs, and reports whether its pod can no longer write. A pod that has ended is
-// kept for its log. One on a lost node counts as stopped after its grace period.
+// stopAttempt deletes a Job that still runs, and reports whether its pod can no longer write. A pod
+// on a lost node counts as stopped after its grace period.
 func (r *Reconciler) stopAttempt(ctx context.Context, s *state) (stopped bool, err error) {
 	if s.restore.Status.Phase == mysqlv1.OperationCompleted {
 		return true, nil

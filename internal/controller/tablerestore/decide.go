@@ -79,7 +79,19 @@ func (s *state) whyAbort() string {
 	if began := s.restore.Status.Timeline; began != "" && began != timelineOf(s.cluster) {
 		return fmt.Sprintf("the data of MySQLCluster %s has been replaced since this restore started; check it, and try again", s.cluster.Name)
 	}
+	if full := conditionWith(s.cluster, mysqlv1.ReasonVolumeAlmostFull); full != nil {
+		return "a full volume would stop the writes of clients; increase spec.storage.size, and try again: " + full.Message
+	}
 	return ""
+}
+
+func conditionWith(c *mysqlv1.MySQLCluster, reason mysqlv1.Reason) *metav1.Condition {
+	for _, condition := range c.Status.Conditions {
+		if condition.Reason == string(reason) {
+			return &condition
+		}
+	}
+	return nil
 }
 
 func timelineOf(c *mysqlv1.MySQLCluster) string {
@@ -104,6 +116,9 @@ func (s *state) record(o taskpod.Observation) {
 	case !o.Finished:
 		status.Progress = cmp.Or(taskpod.Progress(o.Status.Progress), status.Progress)
 		s.wait(mysqlv1.ReasonRestoring, cmp.Or(o.Waiting, "the restore Job is running"))
+		if result.Published {
+			s.wait(mysqlv1.ReasonRestoring, published+"the restore Job is adding them")
+		}
 	case o.Succeeded:
 		s.complete(*result, cmp.Or(o.Status.Restore, &task.RestoreResult{}))
 	case o.Status.Permanent || status.Attempts >= maxAttempts:
@@ -126,7 +141,9 @@ func (s *state) complete(result task.TablesResult, point *task.RestoreResult) {
 		parts = slices.Insert(parts, 1, "status.pendingSQL creates what was left out")
 	}
 	message = strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
-	s.restore.Status.GTIDSet, s.restore.Status.PendingSQL = point.GTIDSet, kube.Truncate(result.PendingSQL, maxSQL)
+	if s.restore.Status.PendingSQL = kube.Truncate(result.PendingSQL, maxSQL); !result.Resumed {
+		s.restore.Status.GTIDSet = point.GTIDSet // the latest point may have moved since the attempt that published
+	}
 	s.set(mysqlv1.OperationCompleted, mysqlv1.ReasonRestoreCompleted, message)
 	s.events = append(s.events, events.TablesRestored(message))
 }
@@ -138,15 +155,18 @@ func count(n int64, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// published begins the message of a restore that failed after its rename.
+// published begins the message of a restore that has not completed after its rename.
 const published = "the tables have been restored, but their triggers, foreign keys and other definitions may be missing: "
 
-// recordCleanup corrects the message of a failed restore whose tables turn out to have their names.
+// recordCleanup corrects the message of a failed or canceled restore whose tables turn out to have their names.
 func (s *state) recordCleanup(result *task.TablesResult) {
 	s.clean = true
 	complete := meta.FindStatusCondition(s.restore.Status.Conditions, string(mysqlv1.ConditionComplete))
-	if result == nil || !result.Published || s.restore.Status.Phase != mysqlv1.OperationFailed {
+	if result == nil || !result.Published || s.restore.Status.Phase == mysqlv1.OperationCompleted {
 		return
+	}
+	if !s.restore.Status.Phase.Finished() {
+		complete.Message = "the restore was canceled"
 	}
 	s.fail(mysqlv1.ReasonRestoreFailed, published+strings.TrimPrefix(complete.Message, published))
 }

@@ -46,6 +46,7 @@ func (s *state) pod(name string, kind task.Kind, platform resources.Platform) ba
 // attemptPod describes the Job of the current attempt. The backup is nil without spec.backupRef.
 func (s *state) attemptPod(backup *mysqlv1.MySQLBackup, platform resources.Platform) backuppod.Pod {
 	pod := s.pod(attemptName(s.restore), task.KindTables, platform)
+	pod.Retained = true // see releaseJob
 	pod.Task.Tables.Attempt = int(s.restore.Status.Attempts)
 	for _, o := range s.restore.Spec.Objects {
 		pod.Task.Tables.Objects = append(pod.Task.Tables.Objects, task.Object(o))
@@ -128,7 +129,7 @@ func (r *Reconciler) capacity(ctx context.Context, cluster *mysqlv1.MySQLCluster
 		}
 		smallest = min(smallest, cmp.Or(pvc.Status.Capacity.Storage().Value(), cluster.Spec.Storage.Size.Value()))
 	}
-	if limit := cluster.Spec.Storage.MaxSize; limit != nil {
+	if limit := cluster.Spec.Storage.MaxSize; limit != nil && conditionWith(cluster, mysqlv1.ReasonStorageGrowRefused) == nil {
 		return max(smallest, limit.Value()), nil
 	}
 	return smallest, nil

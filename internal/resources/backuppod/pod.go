@@ -45,6 +45,8 @@ type Pod struct {
 	WorkSize resource.Quantity
 	// Deadline limits the total time of a Job unless it is zero.
 	Deadline time.Duration
+	// Retained keeps a finished Job until the caller or the deletion of its owner deletes it.
+	Retained bool
 	// Labels are added to the Job and to its pod.
 	Labels map[string]string
 	// Snapshots is what the pod knows about VolumeSnapshots when it starts. It is nil for the archiver.

@@ -38,9 +38,12 @@ func Job(p Pod) (*batchv1.Job, error) {
 		return nil, err
 	}
 	template.Spec.RestartPolicy = corev1.RestartPolicyNever
-	ttl := ttlSeconds
+	ttl := new(ttlSeconds)
 	if size := p.workSize(); !size.IsZero() {
-		ttl = ttlSecondsWithVolume
+		ttl = new(ttlSecondsWithVolume)
+	}
+	if p.Retained {
+		ttl = nil
 	}
 	var deadline *int64
 	if p.Deadline > 0 {
@@ -51,7 +54,7 @@ func Job(p Pod) (*batchv1.Job, error) {
 		Spec: batchv1.JobSpec{
 			BackoffLimit:            new(int32(0)),
 			ActiveDeadlineSeconds:   deadline,
-			TTLSecondsAfterFinished: &ttl,
+			TTLSecondsAfterFinished: ttl,
 			Template:                template,
 		},
 	}, nil

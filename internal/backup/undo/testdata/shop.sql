@@ -20,3 +20,8 @@ CREATE DEFINER = clerk PROCEDURE report() SELECT COUNT(*) FROM invoices;
 CREATE DEFINER = clerk VIEW totals AS SELECT twice(SUM(total)) AS total FROM invoices;
 CREATE DEFINER = clerk VIEW all_totals AS SELECT total FROM totals;
 CREATE DEFINER = clerk EVENT nightly ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DO DELETE FROM invoices;
+-- A replica shows every event like this, and only the instances' records tell which of them ran on the primary.
+CREATE DEFINER = clerk EVENT paused ON SCHEDULE EVERY 1 DAY DISABLE ON SLAVE DO DO ';;';
+CREATE DEFINER = clerk EVENT running ON SCHEDULE EVERY 1 DAY DISABLE ON SLAVE DO DO 1;
+CREATE TABLE mysql.keelson_events (event_schema VARCHAR(64), event_name VARCHAR(64), enabled BOOLEAN, last_altered BIGINT) COLLATE utf8mb4_bin;
+INSERT INTO mysql.keelson_events SELECT 'shop', EVENT_NAME, EVENT_NAME <> 'paused', UNIX_TIMESTAMP(LAST_ALTERED) FROM information_schema.EVENTS;
