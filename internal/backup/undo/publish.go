@@ -93,6 +93,17 @@ func (l *load) rename(ctx context.Context, conn *sql.Conn) error {
 	for _, i := range l.items {
 		locks, renames = append(locks, i.staged.String()+" WRITE"), append(renames, i.staged.String()+" TO "+i.final.String())
 	}
+	// The rename attaches the foreign keys that a dropped parent has left behind, and fails unless their tables are locked.
+	keys, err := parents(ctx, conn)
+	if err != nil {
+		return err
+	}
+	for ref, parent := range keys {
+		lock := ref.child.String() + " WRITE"
+		if slices.ContainsFunc(l.items, func(i *item) bool { return i.final == parent }) && !slices.Contains(locks, lock) {
+			locks = append(locks, lock)
+		}
+	}
 	return tables.Exec(ctx, conn, append(statements,
 		"LOCK TABLES "+strings.Join(locks, ", "), "RENAME TABLE "+strings.Join(renames, ", "))...)
 }

@@ -19,7 +19,7 @@ type reference struct {
 }
 
 // parents returns the table that each foreign key of a server refers to.
-func parents(ctx context.Context, db *sql.DB) (map[reference]tables.Name, error) {
+func parents(ctx context.Context, db tables.Querier) (map[reference]tables.Name, error) {
 	rows, err := tables.Query(ctx, db, `SELECT CONSTRAINT_SCHEMA, TABLE_NAME, CONSTRAINT_NAME, UNIQUE_CONSTRAINT_SCHEMA,
 		REFERENCED_TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS`)
 	if err != nil {
