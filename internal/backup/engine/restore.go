@@ -47,6 +47,9 @@ func (r Runner) restore(ctx context.Context, repo *repository.Repository) error 
 	if err == nil {
 		work.plan, err = planRestore(ctx, repo, request)
 	}
+	if err == nil {
+		err = work.preferMounted(ctx, request)
+	}
 	if err != nil {
 		return fmt.Errorf("cannot restore from %s: %w", repo, err)
 	}

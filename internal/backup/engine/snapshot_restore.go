@@ -31,6 +31,7 @@ func (w *restoration) recoverSnapshot(ctx context.Context, base plan.Manifest) (
 	name := base.VolumeSnapshot.Name
 	if snapshots.Mounted != name {
 		request := &task.SnapshotRequest{Name: name, Rejection: w.snapshotRejection}
+		w.pin.outlive = true
 		w.Report.Update(func(s *task.Status) { s.NeedsSnapshot = request })
 		return gtid.Set{}, fmt.Errorf("backup %s needs a work volume from VolumeSnapshot %s", base.ID, name)
 	}
@@ -100,4 +101,30 @@ func removeMatching(directory string, patterns ...string) error {
 		}
 	}
 	return err
+}
+
+// preferMounted keeps the work volume's snapshot as the base if it also reaches the target. Otherwise a restore would
+// start again whenever another snapshot had been taken while its volume was provisioned.
+func (w *restoration) preferMounted(ctx context.Context, request plan.Request) error {
+	snapshots, err := task.ReadSnapshots(w.Task.SnapshotsFile)
+	if err != nil || snapshots.Mounted == "" {
+		return err
+	}
+	timelines, err := w.repo.Timelines(ctx)
+	if err != nil {
+		return err
+	}
+	var newer []string
+	for candidate := w.plan; err == nil; candidate, err = plan.Fallback(planStore(ctx, w.repo), timelines, request, w.plan, newer) {
+		base := candidate.Backups[0]
+		if base.VolumeSnapshot != nil && base.VolumeSnapshot.Name == snapshots.Mounted {
+			w.plan = candidate
+			break
+		}
+		if !base.Time.After(snapshots.Listed) || snapshots.Listed.IsZero() {
+			break
+		}
+		newer = append(newer, base.ID)
+	}
+	return nil // if no older backup reaches the target, the plan stays
 }

@@ -79,7 +79,7 @@ func (p Retention) forTimeline(store Store, h History) (Expired, error) {
 	if len(full) == 0 {
 		return Expired{}, nil
 	}
-	keep, pins := p.unexpired(h), p.Pins.on(h.Timeline.ID, p.Now)
+	keep, pins := p.unexpired(h), append(p.Pins.on(h.Timeline.ID, p.Now), p.lostSnapshotPins(h, full)...)
 	// Without an archive, only the newest backup has the latest point. The next incremental backup builds on it too.
 	keep[full[len(full)-1].ID], keep[h.Backups[len(h.Backups)-1].ID] = true, true
 	pins.keep(h, keep)

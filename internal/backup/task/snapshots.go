@@ -25,7 +25,7 @@ const (
 type Snapshots struct {
 	// Usable are the names of those that exist and have not failed.
 	Usable []string `json:"usable,omitempty"`
-	// Listed is set for the archiver, which outlives the listing. A backup that is newer may be missing from Usable.
+	// Listed is set for a pod that may read the list much later. A backup that is newer may be missing from Usable.
 	Listed time.Time `json:"listed,omitzero"`
 	// Mounted is the one that the work volume was provisioned from.
 	Mounted string `json:"mounted,omitempty"`

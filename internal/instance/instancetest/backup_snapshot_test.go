@@ -100,7 +100,10 @@ func TestSnapshotOfReplicaRestoresToALaterGTID(t *testing.T) {
 	app.exec("CREATE TABLE t (id INT PRIMARY KEY)")
 	load := w.write()
 	k.take("snap", "db-1", func() { load.progress(20) })
-	load.progress(20)
+	// A snapshot that is taken while the restore's volume is provisioned must not replace that volume.
+	listed := time.Now().Add(time.Second)
+	w.eventually("the snapshot's second has passed", func() bool { return time.Now().After(listed) })
+	k.take("newer", "db-1", func() { load.progress(20) })
 	load.end()
 	before := set(app.query("SELECT @@GLOBAL.gtid_executed"))
 	app.exec("INSERT INTO t VALUES (1)")
@@ -114,11 +117,11 @@ func TestSnapshotOfReplicaRestoresToALaterGTID(t *testing.T) {
 
 	point, told := task.Restore{GTID: target.Subtract(before).String()}, task.Snapshots{Usable: []string{"snap"}}
 	first := k.pod(told)
-	if status := first.run(first.drill(point)); status.NeedsSnapshot == nil || status.NeedsSnapshot.Name != "snap" {
+	if status := first.run(first.drill(task.Restore{SnapshotID: "snap"})); status.NeedsSnapshot == nil || status.NeedsSnapshot.Name != "snap" {
 		t.Fatalf("a pod with an empty volume ended with %+v; want a request for the snapshot", status)
 	}
 	donorUUID := w.admin("db-1").query("SELECT @@server_uuid")
-	told.Mounted = "snap"
+	told.Mounted, told.Listed = "snap", listed
 	result := k.pod(told).restoreInPlace(point)
 	if result.SnapshotID != "snap" || !set(result.GTIDSet).Equal(target) || result.Warning != "" {
 		t.Errorf("restored %+v; want %s from the snapshot", result, target)

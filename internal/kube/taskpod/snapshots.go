@@ -5,6 +5,7 @@ package taskpod
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -21,9 +22,8 @@ import (
 // +kubebuilder:rbac:groups="",resources=pods,verbs=patch
 
 const (
-	// SnapshotStartTimeout replaces StartTimeout for a pod whose volume is provisioned from a snapshot. Some storage
-	// systems copy the data first.
-	SnapshotStartTimeout = time.Hour
+	// provisioningTimeout bounds the wait for a volume from a snapshot. Some storage systems copy the data first.
+	provisioningTimeout = 24 * time.Hour
 	// maxRejected bounds the snapshots that one Job tries. A cause that lies in the pod would fail all of them.
 	maxRejected = 3
 )
@@ -63,7 +63,7 @@ func (r Runner) Tell(ctx context.Context, pod *corev1.Pod, snapshots task.Snapsh
 func (r Runner) followSnapshot(ctx context.Context, job *batchv1.Job, o Observation, now time.Time) (Observation, error) {
 	told := backuppod.Snapshots(job.Spec.Template.ObjectMeta)
 	if request := o.Status.NeedsSnapshot; o.Finished && request != nil {
-		return r.restart(ctx, job, *request)
+		return r.restart(ctx, job, *request, now)
 	}
 	if o.Waiting == "" || told.Mounted == "" {
 		return o.WithoutStartupNoise(now), nil
@@ -73,19 +73,13 @@ func (r Runner) followSnapshot(ctx context.Context, job *batchv1.Job, o Observat
 	case err != nil:
 		return o, err
 	case !snapshot.Ready:
-		return r.restart(ctx, job, task.SnapshotRequest{Rejection: "it was deleted, or failed, during the restore"})
-	case now.Sub(job.CreationTimestamp.Time) >= SnapshotStartTimeout:
-		return r.restart(ctx, job, task.SnapshotRequest{
-			Rejection: fmt.Sprintf("a pod with a volume from it did not start within %s: %s", SnapshotStartTimeout, o.Waiting),
-		})
+		return r.restart(ctx, job, task.SnapshotRequest{Rejection: "it was deleted, or failed, during the restore"}, now)
 	}
-	o = o.WithoutStartupNoise(now)
-	o.Waiting = "its volume comes from VolumeSnapshot " + told.Mounted + ": " + o.Waiting
-	return o, nil
+	return r.awaitVolume(ctx, job, o, now)
 }
 
 // restart replaces a Job. Without a name in the request, the new one has an empty volume and chooses again.
-func (r Runner) restart(ctx context.Context, old *batchv1.Job, request task.SnapshotRequest) (Observation, error) {
+func (r Runner) restart(ctx context.Context, old *batchv1.Job, request task.SnapshotRequest, now time.Time) (Observation, error) {
 	told := backuppod.Snapshots(old.Spec.Template.ObjectMeta)
 	next, size, err := r.nextSnapshots(ctx, old.Namespace, told, request)
 	if err != nil {
@@ -94,6 +88,7 @@ func (r Runner) restart(ctx context.Context, old *batchv1.Job, request task.Snap
 	if len(next.Rejected) > maxRejected {
 		return Failed("%d VolumeSnapshots could not be used; the last was %s: %s", len(next.Rejected), told.Mounted, request.Rejection), nil
 	}
+	next.Listed = now
 	job, invalid := backuppod.Restarted(old, next, size)
 	if invalid != nil {
 		return Failed("%v", invalid), nil
@@ -142,4 +137,56 @@ func (r Runner) observeCurrent(ctx context.Context, job *batchv1.Job) (Observati
 	}
 	*job = *current
 	return Observe(ctx, r.Uncached, r.Fetcher, job)
+}
+
+// awaitVolume decides about a pod that has not started. Only a failure to provision its volume is the snapshot's fault.
+func (r Runner) awaitVolume(ctx context.Context, job *batchv1.Job, o Observation, now time.Time) (Observation, error) {
+	pvc, err := r.workVolume(ctx, job)
+	if err != nil {
+		return o, err
+	}
+	if pvc.Status.Phase == corev1.ClaimBound || pvc.Annotations["volume.kubernetes.io/storage-provisioner"] == "" {
+		// The time that provisioning took does not count towards StartTimeout.
+		timed := job.DeepCopy()
+		for _, write := range pvc.ManagedFields {
+			if write.Time != nil && write.Time.After(timed.CreationTimestamp.Time) {
+				timed.CreationTimestamp = *write.Time
+			}
+		}
+		if o = o.WithStartTimeout(timed, now); o.Finished {
+			err = DeleteJob(ctx, r.Client, job)
+		}
+		return o.WithoutStartupNoise(now), err
+	}
+	warning, err := latestWarning(ctx, r.Uncached, pvc.Namespace, pvc.UID)
+	if err != nil {
+		return o, err
+	}
+	o.Waiting = strings.TrimSuffix("its volume is being provisioned from a VolumeSnapshot: "+warning, ": ")
+	if limit := provisioningLimit(warning); now.Sub(job.CreationTimestamp.Time) >= limit {
+		return r.restart(ctx, job, task.SnapshotRequest{Rejection: fmt.Sprintf("after %s, %s", limit, o.Waiting)}, now)
+	}
+	return o, nil
+}
+
+// provisioningLimit is long unless the CSI driver reports a failure. These gRPC codes mean that it is still working.
+func provisioningLimit(warning string) time.Duration {
+	if warning == "" || strings.Contains(warning, "code = DeadlineExceeded") || strings.Contains(warning, "code = Aborted") {
+		return provisioningTimeout
+	}
+	return time.Hour
+}
+
+// workVolume returns the PVC of a Job's pod, which is empty if it does not exist yet.
+func (r Runner) workVolume(ctx context.Context, job *batchv1.Job) (*corev1.PersistentVolumeClaim, error) {
+	pvc := &corev1.PersistentVolumeClaim{}
+	pod, err := NewestPod(ctx, r.Uncached, job.Namespace, map[string]string{batchv1.ControllerUidLabel: string(job.UID)})
+	if err != nil || pod == nil {
+		return pvc, err
+	}
+	key := client.ObjectKey{Namespace: pod.Namespace, Name: backuppod.WorkPVC(pod.Name)}
+	if err := r.Uncached.Get(ctx, key, pvc); client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("get PVC %s: %w", key.Name, err)
+	}
+	return pvc, nil
 }

@@ -73,3 +73,6 @@ func Restarted(old *batchv1.Job, snapshots task.Snapshots, size int64) (*batchv1
 	}
 	return job, nil
 }
+
+// WorkPVC returns the name that Kubernetes gives to the PVC of a pod's work volume.
+func WorkPVC(pod string) string { return pod + "-" + volumeWork }
