@@ -60,7 +60,7 @@ func TestBackupStoreOutageIsNamed(t *testing.T) {
 	// A request returns its error after two minutes of retries.
 	failing := becomes(t, c, 110*time.Second, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionFalse, mysqlv1.ReasonArchiveFailed})
 	got := meta.FindStatusCondition(failing.Status.Conditions, string(mysqlv1.ConditionBinlogsArchived)).Message
-	if !strings.Contains(got, storagePath) || !strings.Contains(got, "dial tcp") {
+	if !strings.Contains(got, storagePath) || !strings.Contains(got, s3.Endpoint) {
 		t.Errorf("the message %q does not name the store and its error", got)
 	}
 	mergePatch(t, service, `{"spec":{"selector":{"down":null}}}`)
