@@ -79,7 +79,7 @@ func Describe(ctx context.Context, db Querier, name Name) (Table, error) {
 		t.columns, err = readColumns(ctx, db, name)
 	}
 	if err == nil {
-		err = t.readSize(ctx, db)
+		err = readSize(ctx, db, &t)
 	}
 	if err != nil {
 		return Table{}, fmt.Errorf("read the definition of %s: %w", name, err)
@@ -100,7 +100,7 @@ func readColumns(ctx context.Context, db Querier, name Name) (columns []column, 
 	return columns, err
 }
 
-func (t *Table) readSize(ctx context.Context, db Querier) error {
+func readSize(ctx context.Context, db Querier, t *Table) error {
 	row, err := queryRow(ctx, db, `SELECT DATA_LENGTH, INDEX_LENGTH FROM information_schema.TABLES
 		WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?`, t.Name.Database, t.Name.Table)
 	if err != nil {

@@ -66,6 +66,7 @@ var (
 )
 
 func (e *env) valuesAreExact(t *testing.T) {
+	t.Helper()
 	result := e.restore(t, task.Object{Database: "vals"})
 	names, err := tables.Query(t.Context(), open(t, e.source, "root", ""), "SHOW TABLES FROM vals")
 	must(t, err)
@@ -94,7 +95,7 @@ func (e *env) valuesAreExact(t *testing.T) {
 	e.expectSame(t, "SELECT id, j, JSON_TYPE(j), name FROM vals.documents ORDER BY id")
 	e.expectSame(t, "SELECT id, CRC32(a), CRC32(b), CRC32(j) FROM vals.large ORDER BY id")
 	e.expect(t, `SELECT JSON_TYPE(j -> '$.price'), JSON_TYPE(j -> '$.whole'), JSON_TYPE(JSON_EXTRACT(j -> '$.*[0].""', '$[0]')),
-		JSON_TYPE(JSON_EXTRACT(j -> '$.*[2]', '$[0]')) FROM vals.documents WHERE id = 6`, "DECIMAL\tDECIMAL\tDATETIME\tBLOB")
+		JSON_TYPE(JSON_EXTRACT(j -> '$.*[2]', '$[0]')) FROM vals.documents WHERE id = 6`, "DECIMAL\tDECIMAL\tDATETIME\tBLOB") //nolint:dupword // two columns
 	e.expect(t, "SELECT id FROM vals.articles WHERE MATCH (body) AGAINST ('rudder')", "1")
 }
 
@@ -104,6 +105,7 @@ const (
 )
 
 func (e *env) databaseGetsPrograms(t *testing.T) {
+	t.Helper()
 	e.query(t, e.target, "CREATE DATABASE shop") // as a MySQLDatabase does after a DROP DATABASE
 	result := e.restore(t, task.Object{Database: "shop"})
 	if result.Rows != 4 || result.Warning != "" || result.PendingSQL != "ALTER EVENT `shop`.`nightly` ENABLE;\n"+
@@ -116,6 +118,7 @@ func (e *env) databaseGetsPrograms(t *testing.T) {
 }
 
 func (e *env) tableGetsTriggers(t *testing.T) {
+	t.Helper()
 	e.restore(t, task.Object{Database: "shop", Table: "customers"})
 	copied := e.restore(t, task.Object{Database: "shop", Table: "invoices", AsTable: "copy"})
 	const attached = `SELECT (SELECT COUNT(*) FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_TABLE = 'copy'),
@@ -133,6 +136,7 @@ func (e *env) tableGetsTriggers(t *testing.T) {
 }
 
 func (e *env) originalKeepsNames(t *testing.T) {
+	t.Helper()
 	e.restore(t, task.Object{Database: "shop"})
 	e.query(t, e.target, "RENAME TABLE shop.invoices TO shop.broken")
 	result := e.restore(t, invoices)
@@ -145,6 +149,7 @@ func (e *env) originalKeepsNames(t *testing.T) {
 }
 
 func (e *env) copiedDatabase(t *testing.T) {
+	t.Helper()
 	result := e.restore(t, task.Object{Database: "shop", AsDatabase: "other"})
 	e.expect(t, "SHOW TABLES FROM other; SHOW TRIGGERS FROM other; SHOW DATABASES LIKE 'shop'", "customers\ninvoices")
 	for _, want := range []string{"REFERENCES `other`.`customers`", "USE `other`", "TRIGGER `z_first`", "VIEW `totals`"} {
@@ -157,6 +162,7 @@ func (e *env) copiedDatabase(t *testing.T) {
 }
 
 func (e *env) strayKeys(t *testing.T) {
+	t.Helper()
 	customers := task.Object{Database: "shop", Table: "customers"}
 	if result := e.restore(t, invoices); !strings.Contains(result.Warning, "`shop`.`customers`, which does not exist") {
 		t.Errorf("got %+v; want a warning about the parent", result)
@@ -172,6 +178,7 @@ func (e *env) strayKeys(t *testing.T) {
 }
 
 func (e *env) wideTable(t *testing.T) {
+	t.Helper()
 	var columns strings.Builder
 	for i := range 40 {
 		columns.WriteString(", c" + strconv.Itoa(i) + " BINARY(255)")
@@ -181,6 +188,7 @@ func (e *env) wideTable(t *testing.T) {
 }
 
 func (e *env) badInput(t *testing.T) {
+	t.Helper()
 	e.refused(t, e.attempt(t, 1, parts, task.Object{Database: "shop", Table: "Invoices"}), "where its database has `customers`, `invoices`")
 	e.refused(t, e.attempt(t, 1, task.Object{Database: "shop", Table: "totals"}), "`shop`.`totals` does not exist")
 	e.refused(t, e.attempt(t, 1, task.Object{Database: "sho'p"}), "which has `shop`, `vals`")
@@ -210,13 +218,14 @@ func (e *env) atBatch(number int, do func()) {
 }
 
 func (e *env) continuesAfterReadOnly(t *testing.T) {
+	t.Helper()
 	r := e.attempt(t, 1, invoices, parts)
 	e.atBatch(3, func() { e.query(t, e.target, "SET GLOBAL read_only = 1") })
 	var connections atomic.Int32
 	connect := r.Connect
 	r.Connect = func(ctx context.Context) (*Primary, error) {
 		if connections.Add(1) == 3 { // the check, the first pass, and then this one
-			e.expect(t, "SHOW DATABASES LIKE 'shop'; SHOW DATABASES LIKE 'vals'; SET GLOBAL read_only = 0", "")
+			e.expect(t, "SHOW DATABASES LIKE 'shop'; SHOW DATABASES LIKE 'vals'; SET GLOBAL read_only = 0", "") //nolint:contextcheck // it uses the test's
 		}
 		return connect(ctx)
 	}
@@ -238,18 +247,21 @@ func (e *env) failsUnpublished(t *testing.T, message string, objects ...task.Obj
 }
 
 func (e *env) changedCopy(t *testing.T) {
+	t.Helper()
 	e.atBatch(2, func() { e.query(t, e.target, "UPDATE "+naming.StagingPrefix(t.Name())+"_1_0.invoices SET note = ''") })
 	e.failsUnpublished(t, "the checksums differ", invoices, parts)
 	e.expect(t, "SHOW DATABASES LIKE 'shop'", "")
 }
 
 func (e *env) lateTarget(t *testing.T) {
+	t.Helper()
 	e.atBatch(1, func() { e.query(t, e.target, "CREATE DATABASE vals; CREATE TABLE vals.parts (mine INT PRIMARY KEY)") })
 	e.failsUnpublished(t, "already exists", invoices, parts)
 	e.expect(t, "SELECT COUNT(mine) FROM vals.parts; SHOW TABLES FROM shop", "0")
 }
 
 func (e *env) secondAttempt(t *testing.T) {
+	t.Helper()
 	whole := task.Object{Database: "shop"}
 	_, err := e.run(t, e.attempt(t, 1, whole))
 	must(t, err)
@@ -265,6 +277,7 @@ func (e *env) secondAttempt(t *testing.T) {
 }
 
 func (e *env) replacedAttempt(t *testing.T) {
+	t.Helper()
 	second := e.attempt(t, 2, parts)
 	connect := second.Connect
 	second.Connect = func(ctx context.Context) (*Primary, error) {
@@ -285,6 +298,7 @@ func (e *env) replacedAttempt(t *testing.T) {
 }
 
 func (e *env) generatedColumns(t *testing.T) {
+	t.Helper()
 	e.query(t, e.target, "SET GLOBAL time_zone = 'America/New_York'")
 	defer e.query(t, e.target, "SET GLOBAL time_zone = 'Europe/Berlin'")
 	if result := e.restore(t, task.Object{Database: "vals", Table: "zoned"}); !strings.Contains(result.Warning, "generated columns") {
@@ -294,12 +308,14 @@ func (e *env) generatedColumns(t *testing.T) {
 }
 
 func (e *env) valueTooLarge(t *testing.T) {
+	t.Helper()
 	e.query(t, e.target, "SET GLOBAL max_allowed_packet = 524288")
 	e.failsUnpublished(t, "max_allowed_packet is 524288", task.Object{Database: "vals", Table: "large"})
 }
 
 // replicaLag makes the source a delayed replica of the target.
 func (e *env) replicaLag(t *testing.T) {
+	t.Helper()
 	e.query(t, e.target, "SET GLOBAL max_execution_time = 0, GLOBAL autocommit = 1; CREATE USER replica; GRANT REPLICATION SLAVE ON *.* TO replica")
 	e.source.Query(t, "SET GLOBAL gtid_purged = '"+e.query(t, e.target, "SELECT @@gtid_executed")+`';
 		CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_USER = 'replica', SOURCE_AUTO_POSITION = 1, SOURCE_DELAY = 3600,

@@ -67,7 +67,7 @@ func (d definition) script() string {
 // fit returns the first texts that fit into a limit when they are encoded, and a note that counts the others.
 func fit(texts []string, limit int, note string) []string {
 	for i, text := range texts {
-		encoded, _ := json.Marshal(text) // a string always has an encoding
+		encoded, _ := json.Marshal(text) //nolint:errchkjson // a string always has an encoding
 		if limit -= len(encoded); limit < 0 {
 			return append(slices.Clone(texts[:i]), fmt.Sprintf(note, len(texts)-i))
 		}
