@@ -47,6 +47,8 @@ func TestSnapshotBackup(t *testing.T) {
 		t.Run(size+" MiB", func(t *testing.T) {
 			megabytes, err := strconv.Atoi(size)
 			must(t, err)
+			const batch = 16 // fill writes whole batches, and would wait for the remaining rows forever
+			megabytes = (megabytes + batch - 1) / batch * batch
 			c := cluster(t, namespace(t), "ours", 2, func(s *mysqlv1.MySQLClusterSpec) {
 				s.Storage.Size = resource.MustParse(fmt.Sprint(2048+4*megabytes, "Mi"))
 				if class := os.Getenv("E2E_STORAGE_CLASS"); class != "" {
