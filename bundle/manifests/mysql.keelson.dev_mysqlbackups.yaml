@@ -70,10 +70,11 @@ spec:
             properties:
               additionalPaths:
                 description: additionalPaths are the locations of further copies.
-                  All s3:// paths use the same S3 Secret.
+                  All paths of one scheme use the same Secret.
                 items:
-                  description: 'StoragePath is a backup location: s3://BUCKET/PREFIX,
-                    local://PVC/PATH or nfs://SERVER/PATH.'
+                  description: |-
+                    StoragePath is a backup location: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX,
+                    local://PVC/PATH or nfs://SERVER/PATH.
                   maxLength: 1024
                   minLength: 1
                   type: string
@@ -81,8 +82,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               backupPath:
-                description: 'backupPath is where the backup is stored: s3://BUCKET/PREFIX,
-                  local://PVC/PATH or nfs://SERVER/PATH.'
+                description: |-
+                  backupPath is where the backup is stored: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX,
+                  local://PVC/PATH or nfs://SERVER/PATH.
                 maxLength: 1024
                 minLength: 1
                 type: string
@@ -122,6 +124,7 @@ spec:
                 enum:
                 - Physical
                 - Logical
+                - VolumeSnapshot
                 type: string
               mysqlClusterRef:
                 description: mysqlClusterRef names the cluster to back up. It is immutable.
@@ -171,8 +174,9 @@ spec:
                 type: integer
               s3SecretRef:
                 description: |-
-                  s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-                  optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                  s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+                  AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+                  gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
                 properties:
                   name:
                     description: name of the object.
@@ -185,8 +189,13 @@ spec:
                 type: object
               serviceAccountName:
                 description: |-
-                  serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-                  credentials from its web identity token. The S3 Secret is then optional.
+                  serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+                  identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
+                maxLength: 253
+                type: string
+              volumeSnapshotClassName:
+                description: volumeSnapshotClassName is the class for the method VolumeSnapshot.
+                  The default is the cluster's.
                 maxLength: 253
                 type: string
             required:
@@ -227,8 +236,9 @@ spec:
                     type: object
                   s3SecretRef:
                     description: |-
-                      s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-                      optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                      s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+                      AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+                      gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
                     properties:
                       name:
                         description: name of the object.
@@ -241,8 +251,8 @@ spec:
                     type: object
                   serviceAccountName:
                     description: |-
-                      serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-                      credentials from its web identity token. The S3 Secret is then optional.
+                      serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+                      identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
                     maxLength: 253
                     type: string
                 type: object
@@ -391,6 +401,7 @@ spec:
                 type: string
               size:
                 description: size is the stored size of one copy, for example 312Mi.
+                  For a snapshot, it is the size of the volume.
                 maxLength: 32
                 type: string
               snapshotID:
@@ -406,6 +417,11 @@ spec:
                   timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster when
                   the backup was requested. The backup fails if that data is replaced first.
                 maxLength: 64
+                type: string
+              volumeSnapshot:
+                description: volumeSnapshot is the name of the VolumeSnapshot that
+                  holds the data, for the method VolumeSnapshot.
+                maxLength: 253
                 type: string
             type: object
         required:

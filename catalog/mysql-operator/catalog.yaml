@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:7b58ae688989114de345843d2b0d7e597c134dd04c4eb30499d1adcb710edc93
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:fcf8b0180758d77b2d93b54fce3654334e8eb21d67f7c0afe5e46f4feaa02aca
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -1968,6 +1968,11 @@ properties:
   value:
     group: mysql.keelson.dev
     kind: MySQLRestore
+    version: v1
+- type: olm.gvk
+  value:
+    group: mysql.keelson.dev
+    kind: MySQLTableRestore
     version: v1
 - type: olm.gvk
   value:
@@ -2095,6 +2100,28 @@ properties:
           },
           {
             "apiVersion": "mysql.keelson.dev/v1",
+            "kind": "MySQLTableRestore",
+            "metadata": {
+              "name": "my-table-restore"
+            },
+            "spec": {
+              "backupRef": {
+                "name": "my-backup"
+              },
+              "mysqlClusterRef": {
+                "name": "my-cluster"
+              },
+              "objects": [
+                {
+                  "asTable": "invoices_restored",
+                  "database": "app",
+                  "table": "invoices"
+                }
+              ]
+            }
+          },
+          {
+            "apiVersion": "mysql.keelson.dev/v1",
             "kind": "MySQLUser",
             "metadata": {
               "name": "shop-api"
@@ -2130,7 +2157,7 @@ properties:
       features.operators.openshift.io/csi: "false"
       features.operators.openshift.io/disconnected: "false"
       features.operators.openshift.io/fips-compliant: "false"
-      features.operators.openshift.io/proxy-aware: "false"
+      features.operators.openshift.io/proxy-aware: "true"
       features.operators.openshift.io/tls-profiles: "false"
       features.operators.openshift.io/token-auth-aws: "false"
       features.operators.openshift.io/token-auth-azure: "false"
@@ -2192,6 +2219,7 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:select:Physical
           - urn:alm:descriptor:com.tectonic.ui:select:Logical
+          - urn:alm:descriptor:com.tectonic.ui:select:VolumeSnapshot
         - description: |-
             retentionDays is how long the backup is kept. It is kept longer while it is the last full backup, or while
             an incremental backup or the recoverable range depends on it.
@@ -2199,8 +2227,9 @@ properties:
           path: retentionDays
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:number
-        - description: 'backupPath is where the backup is stored: s3://BUCKET/PREFIX,
-            local://PVC/PATH or nfs://SERVER/PATH.'
+        - description: |-
+            backupPath is where the backup is stored: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX,
+            local://PVC/PATH or nfs://SERVER/PATH.
           displayName: Path
           path: backupPath
           x-descriptors:
@@ -2212,8 +2241,8 @@ properties:
           path: replicas
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:number
-        - description: additionalPaths are the locations of further copies. All s3://
-            paths use the same S3 Secret.
+        - description: additionalPaths are the locations of further copies. All paths
+            of one scheme use the same Secret.
           displayName: Additional paths
           path: additionalPaths
           x-descriptors:
@@ -2233,10 +2262,18 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:select:Retain
           - urn:alm:descriptor:com.tectonic.ui:select:Delete
+        - description: volumeSnapshotClassName is the class for the method VolumeSnapshot.
+            The default is the cluster's.
+          displayName: Snapshot class
+          path: volumeSnapshotClassName
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: |-
-            s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-            optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
-          displayName: S3 credentials
+            s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+            AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+            gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
+          displayName: Storage credentials
           path: s3SecretRef
         - displayName: Secret
           path: s3SecretRef.name
@@ -2254,8 +2291,8 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:Secret
         - description: |-
-            serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-            credentials from its web identity token. The S3 Secret is then optional.
+            serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+            identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
           displayName: Service account
           path: serviceAccountName
           x-descriptors:
@@ -2277,7 +2314,8 @@ properties:
           path: backupPath
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:text
-        - description: size is the stored size of one copy, for example 312Mi.
+        - description: size is the stored size of one copy, for example 312Mi. For
+            a snapshot, it is the size of the volume.
           displayName: Size
           path: size
           x-descriptors:
@@ -2361,6 +2399,7 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:select:Physical
           - urn:alm:descriptor:com.tectonic.ui:select:Logical
+          - urn:alm:descriptor:com.tectonic.ui:select:VolumeSnapshot
         - description: databasePort is the port of the external server. The default
             is 3306.
           displayName: External port
@@ -2410,10 +2449,18 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:text
           - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: volumeSnapshotClassName is the class for the method VolumeSnapshot.
+            The default is the cluster's.
+          displayName: Snapshot class
+          path: volumeSnapshotClassName
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: |-
-            s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-            optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
-          displayName: S3 credentials
+            s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+            AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+            gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
+          displayName: Storage credentials
           path: s3SecretRef
         - displayName: Secret
           path: s3SecretRef.name
@@ -2431,8 +2478,8 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:Secret
         - description: |-
-            serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-            credentials from its web identity token. The S3 Secret is then optional.
+            serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+            identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
           displayName: Service account
           path: serviceAccountName
           x-descriptors:
@@ -2701,18 +2748,20 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: |-
-            s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-            optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
-          displayName: S3 credentials
+            s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+            AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+            gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
+          displayName: Storage credentials
           path: backup.s3SecretRef
         - displayName: Secret
           path: backup.s3SecretRef.name
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:Secret
         - description: |-
-            s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-            optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
-          displayName: S3 credentials
+            s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+            AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+            gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
+          displayName: Storage credentials
           path: bootstrap.recovery.s3SecretRef
         - displayName: Secret
           path: bootstrap.recovery.s3SecretRef.name
@@ -2741,16 +2790,16 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:Secret
         - description: |-
-            serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-            credentials from its web identity token. The S3 Secret is then optional.
+            serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+            identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
           displayName: Service account
           path: backup.serviceAccountName
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:ServiceAccount
           - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: |-
-            serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-            credentials from its web identity token. The S3 Secret is then optional.
+            serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+            identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
           displayName: Service account
           path: bootstrap.recovery.serviceAccountName
           x-descriptors:
@@ -3020,6 +3069,66 @@ properties:
           - urn:alm:descriptor:io.kubernetes.conditions
         version: v1
       - description: |-
+          MySQLTableRestore copies tables or databases from an earlier state of a MySQLCluster into the running cluster.
+          It never overwrites, and clients keep working. Deleting the object cancels the restore.
+        displayName: MySQL Table Restore
+        kind: MySQLTableRestore
+        name: mysqltablerestores.mysql.keelson.dev
+        resources:
+        - kind: Event
+          name: ""
+          version: v1
+        - kind: Job
+          name: ""
+          version: v1
+        - kind: Pod
+          name: ""
+          version: v1
+        specDescriptors:
+        - description: mysqlClusterRef names the cluster that receives the tables.
+          displayName: Cluster
+          path: mysqlClusterRef
+        - displayName: MySQLCluster
+          path: mysqlClusterRef.name
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLCluster
+        - description: objects are the tables and databases to restore. All their
+            tables appear at the same moment.
+          displayName: Tables and databases
+          path: objects
+        - description: |-
+            backupRef names a completed MySQLBackup to start from. By default, the newest backup in the cluster's storage
+            path that fits the target is used.
+          displayName: Backup
+          path: backupRef
+        - displayName: MySQLBackup
+          path: backupRef.name
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLBackup
+        - description: target is the point to restore. The default is the end of backupRef,
+            or the latest point of the storage path.
+          displayName: Target
+          path: target
+        statusDescriptors:
+        - description: phase is Pending, Running, Completed or Failed.
+          displayName: Phase
+          path: phase
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.phase
+        - description: |-
+            pendingSQL creates what the restore has left out, such as the triggers and foreign keys of a table that has another
+            name. Review it before you run it.
+          displayName: Pending SQL
+          path: pendingSQL
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
+        - description: conditions has the condition Complete.
+          displayName: Conditions
+          path: conditions
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes.conditions
+        version: v1
+      - description: |-
           MySQLUser is an account in a MySQLCluster. The operator writes its connection details to a Secret with the name of
           this object. An account that already exists is adopted: its password and privileges are replaced.
         displayName: MySQL User
@@ -3125,10 +3234,12 @@ properties:
         and rejoins when it has caught up.
       * **Automatic failover and switchover.** A failed primary is replaced automatically. When the primary's node is drained or
         cordoned, the operator switches over before the server stops.
-      * **Backup and restore.** Physical, logical and incremental backups to S3 or a PVC, on demand or on a schedule, with retention,
+      * **Backup and restore.** Physical, logical and incremental backups to S3, Azure, GCS or a PVC, on demand or on a schedule, with retention,
         encryption and scheduled restore drills.
       * **Point-in-time recovery.** Binlogs are archived continuously. Restore to a time or a transaction, in place or into a new
         cluster, with nothing but the bucket.
+      * **Undo one mistake.** MySQLTableRestore brings back a table or a database while the cluster serves, and keeps later
+        writes.
       * **Users and databases.** MySQLUser and MySQLDatabase manage accounts, grants and schemas. Each user gets a connection
         Secret, and the old password stays valid for a grace period after a change.
       * **TLS.** The operator issues and renews certificates. The instances can instead present your own certificate, for example
@@ -3254,7 +3365,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:7b58ae688989114de345843d2b0d7e597c134dd04c4eb30499d1adcb710edc93
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:fcf8b0180758d77b2d93b54fce3654334e8eb21d67f7c0afe5e46f4feaa02aca
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -125,6 +125,7 @@ spec:
                 enum:
                 - Physical
                 - Logical
+                - VolumeSnapshot
                 type: string
               mysqlClusterRef:
                 description: mysqlClusterRef names the cluster to back up. It is immutable.
@@ -181,8 +182,9 @@ spec:
                 type: string
               s3SecretRef:
                 description: |-
-                  s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-                  optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                  s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+                  AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+                  gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
                 properties:
                   name:
                     description: name of the object.
@@ -201,8 +203,8 @@ spec:
                 type: string
               serviceAccountName:
                 description: |-
-                  serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-                  credentials from its web identity token. The S3 Secret is then optional.
+                  serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+                  identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
                 maxLength: 253
                 type: string
               suspend:
@@ -243,6 +245,11 @@ spec:
                 x-kubernetes-validations:
                 - message: VerifyCA and VerifyIdentity require caSecretRef
                   rule: '!has(self.mode) || !self.mode.startsWith(''Verify'') || has(self.caSecretRef)'
+              volumeSnapshotClassName:
+                description: volumeSnapshotClassName is the class for the method VolumeSnapshot.
+                  The default is the cluster's.
+                maxLength: 253
+                type: string
             required:
             - schedule
             type: object

@@ -215,6 +215,16 @@ spec:
                 description: backup configures scheduled backups and the binlog archive
                   for point-in-time recovery.
                 properties:
+                  archiveInterval:
+                    description: |-
+                      archiveInterval is the time between uploads of binlogs, from 1s to 30s. If all instances are lost, so are the
+                      writes of about this time. A longer interval makes fewer requests to the store. The default is 1s.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: archiveInterval must be between 1s and 30s, for example
+                        10s
+                      rule: duration(self) >= duration('1s') && duration(self) <=
+                        duration('30s')
                   binlogArchive:
                     description: |-
                       binlogArchive controls continuous binlog archiving, which point-in-time recovery requires. The default is
@@ -242,7 +252,76 @@ spec:
                     enum:
                     - Physical
                     - Logical
+                    - VolumeSnapshot
                     type: string
+                  pods:
+                    description: pods customizes the pods of the archiver and of backup,
+                      restore and drill Jobs.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: annotations are added to the pods. The prefix
+                          mysql.keelson.dev/ is reserved.
+                        maxProperties: 32
+                        type: object
+                      env:
+                        description: env are environment variables, for example HTTPS_PROXY.
+                          The prefix KEELSON_ is reserved.
+                        items:
+                          description: EnvVar is an environment variable.
+                          properties:
+                            name:
+                              description: name of the variable.
+                              maxLength: 128
+                              minLength: 1
+                              pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                              type: string
+                            secretKeyRef:
+                              description: secretKeyRef takes the value from a Secret
+                                when a pod starts.
+                              properties:
+                                key:
+                                  description: key in the Secret. The default is password.
+                                  maxLength: 253
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                                  type: string
+                                name:
+                                  description: name of the object.
+                                  maxLength: 253
+                                  minLength: 1
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            value:
+                              description: 'value is used as it is written: $(NAME)
+                                is not expanded.'
+                              maxLength: 8192
+                              type: string
+                          required:
+                          - name
+                          type: object
+                          x-kubernetes-validations:
+                          - message: set either value or secretKeyRef
+                            rule: '!has(self.value) || !has(self.secretKeyRef)'
+                          - message: the prefix KEELSON_ is reserved for the operator;
+                              choose another name
+                            rule: '!self.name.startsWith(''KEELSON_'')'
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: labels are added to the pods. The same keys are
+                          reserved as in inheritedMetadata.
+                        maxProperties: 32
+                        type: object
+                    type: object
                   resources:
                     description: resources are the compute resources of backup, restore
                       and drill Jobs, which run a temporary mysqld.
@@ -313,8 +392,9 @@ spec:
                     type: integer
                   s3SecretRef:
                     description: |-
-                      s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-                      optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                      s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+                      AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+                      gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
                     properties:
                       name:
                         description: name of the object.
@@ -333,15 +413,15 @@ spec:
                     type: string
                   serviceAccountName:
                     description: |-
-                      serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-                      credentials from its web identity token. The S3 Secret is then optional.
+                      serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+                      identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
                     maxLength: 253
                     type: string
                   storagePath:
                     description: |-
-                      storagePath is where backups and binlogs are stored: s3://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH.
-                      The default is the PVC <name>-backups, which the operator creates and never deletes. That PVC is lost with the
-                      namespace.
+                      storagePath is where backups and binlogs are stored: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX,
+                      gs://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH. The default is the PVC <name>-backups, which the
+                      operator creates and never deletes. That PVC is lost with the namespace.
                     maxLength: 1024
                     minLength: 1
                     type: string
@@ -374,6 +454,11 @@ spec:
                         shrink; set storagePath to a smaller PVC instead
                       rule: string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf)))
                         >= 0
+                  volumeSnapshotClassName:
+                    description: volumeSnapshotClassName is the class for the method
+                      VolumeSnapshot. The default is that of the CSI driver.
+                    maxLength: 253
+                    type: string
                 type: object
               bootstrap:
                 default:
@@ -445,8 +530,9 @@ spec:
                         type: object
                       s3SecretRef:
                         description: |-
-                          s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-                          optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                          s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+                          AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+                          gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
                         properties:
                           name:
                             description: name of the object.
@@ -459,8 +545,8 @@ spec:
                         type: object
                       serviceAccountName:
                         description: |-
-                          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-                          credentials from its web identity token. The S3 Secret is then optional.
+                          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+                          identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
                         maxLength: 253
                         type: string
                       snapshotID:
@@ -4003,8 +4089,9 @@ spec:
                         type: object
                       s3SecretRef:
                         description: |-
-                          s3SecretRef names the Secret for s3:// paths. It has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-                          optionally AWS_ENDPOINT_URL, AWS_REGION and ca.crt. The default is s3-credentials.
+                          s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+                          AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+                          gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
                         properties:
                           name:
                             description: name of the object.
@@ -4017,8 +4104,8 @@ spec:
                         type: object
                       serviceAccountName:
                         description: |-
-                          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and obtain S3
-                          credentials from its web identity token. The S3 Secret is then optional.
+                          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+                          identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
                         maxLength: 253
                         type: string
                       snapshotID:

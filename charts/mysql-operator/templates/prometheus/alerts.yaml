@@ -104,7 +104,7 @@ spec:
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlrestoredrillfailed
     - alert: MySQLBinlogArchiveLagging
       expr: |-
-        max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired|Hibernated"}, "namespace", "$1", "exported_namespace", "(.+)"))
+        max by (namespace, schedule) (label_replace(mysql_operator_backup_condition{schedule!="",condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired|Hibernated"} unless on () mysql_operator_backup_store_failing{schedule!=""}, "namespace", "$1", "exported_namespace", "(.+)"))
       for: 10m
       labels:
         severity: warning

@@ -185,6 +185,7 @@ rules:
   - mysqlbackupschedules/status
   - mysqlclusters/finalizers
   - mysqlrestores/status
+  - mysqltablerestores/status
   verbs:
   - update
 - apiGroups:
@@ -201,6 +202,7 @@ rules:
   resources:
   - mysqlclusters
   - mysqldatabases
+  - mysqltablerestores
   - mysqlusers
   verbs:
   - get
@@ -243,6 +245,22 @@ rules:
   - list
   - patch
   - watch
+- apiGroups:
+  - snapshot.storage.k8s.io
+  resources:
+  - volumesnapshotclasses
+  verbs:
+  - list
+- apiGroups:
+  - snapshot.storage.k8s.io
+  resources:
+  - volumesnapshots
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
 - apiGroups:
   - storage.k8s.io
   resources:

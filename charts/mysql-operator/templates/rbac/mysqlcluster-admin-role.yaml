@@ -18,6 +18,7 @@ rules:
   - mysqlclusters
   - mysqldatabases
   - mysqlrestores
+  - mysqltablerestores
   - mysqlusers
   verbs:
   - create
@@ -36,6 +37,7 @@ rules:
   - mysqlclusters/status
   - mysqldatabases/status
   - mysqlrestores/status
+  - mysqltablerestores/status
   - mysqlusers/status
   verbs:
   - get

@@ -18,6 +18,7 @@ rules:
   - mysqlclusters
   - mysqldatabases
   - mysqlrestores
+  - mysqltablerestores
   - mysqlusers
   verbs:
   - create
@@ -35,6 +36,7 @@ rules:
   - mysqlclusters/status
   - mysqldatabases/status
   - mysqlrestores/status
+  - mysqltablerestores/status
   - mysqlusers/status
   verbs:
   - get

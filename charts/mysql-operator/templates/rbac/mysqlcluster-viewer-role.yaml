@@ -18,6 +18,7 @@ rules:
   - mysqlclusters
   - mysqldatabases
   - mysqlrestores
+  - mysqltablerestores
   - mysqlusers
   verbs:
   - get
@@ -31,6 +32,7 @@ rules:
   - mysqlclusters/status
   - mysqldatabases/status
   - mysqlrestores/status
+  - mysqltablerestores/status
   - mysqlusers/status
   verbs:
   - get

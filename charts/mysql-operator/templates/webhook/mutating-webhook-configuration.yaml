@@ -25,6 +25,7 @@ webhooks:
     - mysqlbackups
     - mysqlbackupschedules
     - mysqlrestores
+    - mysqltablerestores
   sideEffects: None
   timeoutSeconds: 3
 - admissionReviewVersions:

@@ -26,6 +26,7 @@ webhooks:
     - mysqlbackupschedules
     - mysqlclusters
     - mysqlrestores
+    - mysqltablerestores
     - mysqlusers
   sideEffects: None
   timeoutSeconds: 3
@@ -55,6 +56,7 @@ webhooks:
     - mysqlbackups/scale
     - mysqlbackupschedules
     - mysqlrestores
+    - mysqltablerestores
     - mysqldatabases
     - mysqlusers
   sideEffects: NoneOnDryRun
@@ -167,6 +169,27 @@ webhooks:
     - CREATE
     resources:
     - mysqlrestores
+  sideEffects: None
+  timeoutSeconds: 3
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: {{ include "mysql-operator.resourceName" (dict "suffix" "webhook-service" "context" $) }}
+      namespace: {{ .Release.Namespace }}
+      path: /validate-mysql-keelson-dev-v1-mysqltablerestore
+  failurePolicy: Ignore
+  matchPolicy: Equivalent
+  name: validate.mysqltablerestores.mysql.keelson.dev
+  rules:
+  - apiGroups:
+    - mysql.keelson.dev
+    apiVersions:
+    - v1
+    operations:
+    - CREATE
+    resources:
+    - mysqltablerestores
   sideEffects: None
   timeoutSeconds: 3
 - admissionReviewVersions:
