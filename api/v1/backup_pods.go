@@ -41,5 +41,6 @@ type EnvVar struct {
 
 	// secretKeyRef takes the value from a Secret when a pod starts.
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Value from a Secret",order=30
 	SecretKeyRef *SecretKeyReference `json:"secretKeyRef,omitzero"`
 }

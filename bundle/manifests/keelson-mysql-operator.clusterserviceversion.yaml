@@ -826,6 +826,13 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:ServiceAccount
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: secretKeyRef takes the value from a Secret when a pod starts.
+        displayName: Value from a Secret
+        path: backup.pods.env[0].secretKeyRef
+      - displayName: Secret
+        path: backup.pods.env[0].secretKeyRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: backupRef names a completed MySQLBackup to start from.
         displayName: Backup
         path: bootstrap.recovery.backupRef

@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:fcf8b0180758d77b2d93b54fce3654334e8eb21d67f7c0afe5e46f4feaa02aca
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:cc4556cecedee9d91561a4e44c020a5923333ed0d43554dee4667ff81661842d
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -2805,6 +2805,13 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:ServiceAccount
           - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: secretKeyRef takes the value from a Secret when a pod starts.
+          displayName: Value from a Secret
+          path: backup.pods.env[0].secretKeyRef
+        - displayName: Secret
+          path: backup.pods.env[0].secretKeyRef.name
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:Secret
         - description: backupRef names a completed MySQLBackup to start from.
           displayName: Backup
           path: bootstrap.recovery.backupRef
@@ -3365,7 +3372,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:fcf8b0180758d77b2d93b54fce3654334e8eb21d67f7c0afe5e46f4feaa02aca
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:cc4556cecedee9d91561a4e44c020a5923333ed0d43554dee4667ff81661842d
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

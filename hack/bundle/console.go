@@ -59,7 +59,7 @@ func withPickers(descriptors []any) []any {
 // of a reference.
 func reference(path string) (field, kind string) {
 	switch lower := strings.ToLower(path); {
-	case strings.HasSuffix(lower, "secretref"):
+	case strings.HasSuffix(lower, "secretref"), strings.HasSuffix(lower, "secretkeyref"):
 		return path + ".name", "Secret"
 	case strings.HasSuffix(lower, "pullsecrets"):
 		return path + "[0].name", "Secret"

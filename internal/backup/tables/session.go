@@ -22,8 +22,8 @@ const StallTimeout = 10 * time.Minute
 // sessionSetup keeps a server's settings from changing, hiding or refusing values that a table already holds. Results
 // are not converted, so each column arrives in its own character set.
 //
-// innodb_strict_mode is not overridden: the binlog does not carry it, so replicas could refuse what the primary accepted.
-// The lock timeout is short because clients queue behind a DDL statement that waits for a metadata lock.
+// innodb_strict_mode is not overridden: the binlog does not carry it, so replicas could refuse what the primary
+// accepted. The lock timeout is short because clients queue behind a DDL statement that waits for a metadata lock.
 const sessionSetup = mycnf.DumpSession + `, character_set_client = utf8mb4, collation_connection = utf8mb4_bin,
 	character_set_results = binary, time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',
 	autocommit = 1, foreign_key_checks = 0, explicit_defaults_for_timestamp = 1,

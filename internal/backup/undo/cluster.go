@@ -34,7 +34,8 @@ type Cluster struct {
 	PasswordFile string
 }
 
-// Connect implements Restore.Connect. Only the writes use naming.AccountLoader; the rest is read with the backup account.
+// Connect implements Restore.Connect. Only the writes use naming.AccountLoader; the rest is read with the backup
+// account.
 func (c Cluster) Connect(ctx context.Context) (*Primary, error) {
 	primary, err := c.Client.OpenPrimary(ctx)
 	if err != nil {

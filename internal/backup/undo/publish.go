@@ -93,7 +93,8 @@ func (l *load) rename(ctx context.Context, conn *sql.Conn) error {
 	for _, i := range l.items {
 		locks, renames = append(locks, i.staged.String()+" WRITE"), append(renames, i.staged.String()+" TO "+i.final.String())
 	}
-	// The rename attaches the foreign keys that a dropped parent has left behind, and fails unless their tables are locked.
+	// The rename attaches the foreign keys that a dropped parent has left behind, and fails unless their tables are
+	// locked.
 	keys, err := parents(ctx, conn)
 	if err != nil {
 		return err
@@ -131,7 +132,8 @@ func (l *load) listDefinitions(ctx context.Context, db *sql.DB) (all definitions
 	return all, nil
 }
 
-// addPrograms leaves the programs of a database with another name to the user, because their text may name the original.
+// addPrograms leaves the programs of a database with another name to the user, because their text may name the
+// original.
 func (all *definitions) addPrograms(d database) {
 	for _, p := range d.programs {
 		if d.name != d.source {

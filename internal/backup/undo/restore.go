@@ -146,8 +146,8 @@ func (l *load) stage(ctx context.Context, p *Primary) error {
 	return nil
 }
 
-// checkRoom refuses tables that would fill the volumes, which would stop the writes of clients. It is an estimate without
-// the binlogs; the operator stops the Job if a volume does fill up.
+// checkRoom refuses tables that would fill the volumes, which would stop the writes of clients. It is an estimate
+// without the binlogs; the operator stops the Job if a volume does fill up.
 func (l *load) checkRoom(ctx context.Context, p *Primary) error {
 	const usablePercent, mib = 85, 1 << 20
 	if l.Task.CapacityBytes == 0 || l.passes > 0 {

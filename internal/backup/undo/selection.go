@@ -196,8 +196,8 @@ func someNames(rows [][]string) string {
 	return cmp.Or(strings.Join(names, ", "), "none")
 }
 
-// checkTargets fails if a table exists, or if a database that is to be restored as a whole has any content. An empty one
-// is accepted, because a MySQLDatabase creates a dropped database again.
+// checkTargets fails if a table exists, or if a database that is to be restored as a whole has any content. An empty
+// one is accepted, because a MySQLDatabase creates a dropped database again.
 func checkTargets(ctx context.Context, db *sql.DB, objects []task.Object) error {
 	objects, err := normalize(ctx, db, objects)
 	if err != nil {

@@ -21,7 +21,8 @@ const (
 )
 
 // staging is the prefix of a restore's databases. The marker is in the database of exactly that name, and the tables
-// are in PREFIX_ATTEMPT_NUMBER. With the attempt in the name, a pod on a lost node cannot write to its successor's tables.
+// are in PREFIX_ATTEMPT_NUMBER. With the attempt in the name, a pod on a lost node cannot write to its successor's
+// tables.
 type staging string
 
 func (s staging) marker(state string) tables.Name {

@@ -18,8 +18,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// TestBackupBenchmarkOfOneTable is run by `make bench-backup`. It compares the two ways to get one of the sysbench tables
-// back into a cluster of two instances.
+// TestBackupBenchmarkOfOneTable is run by `make bench-backup`. It compares the two ways to get one of the sysbench
+// tables back into a cluster of two instances.
 func TestBackupBenchmarkOfOneTable(t *testing.T) {
 	if *benchManager == "" || *benchSizes == "" {
 		t.Fatal("run this with make bench-backup")
