@@ -107,8 +107,8 @@ func TestReplicasAgreeOnOneCA(t *testing.T) {
 		}
 	}
 	all := trusted(t, c)
-	if len(all) != 11 {
-		t.Errorf("%d CA bundles are set, want 11: two for defaulting, validation of six kinds, access, audit, conversion", len(all))
+	if len(all) != 12 {
+		t.Errorf("%d CA bundles are set, want 12: two for defaulting, validation of seven kinds, access, audit, conversion", len(all))
 	}
 	for _, bundle := range all {
 		if !bytes.Equal(bundle, secret(t, c, namespace).Data[naming.KeyCACert]) {
