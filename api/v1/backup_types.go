@@ -19,7 +19,7 @@ const (
 	// DefaultAzureSecret is the Secret that is used for an azure:// path when s3SecretRef is not set.
 	DefaultAzureSecret = "azure-credentials" //nolint:gosec // the name of a Secret
 	// DefaultGCSSecret is the Secret that is used for a gs:// path when s3SecretRef is not set.
-	DefaultGCSSecret = "gcs-credentials" //nolint:gosec // the name of a Secret
+	DefaultGCSSecret = "gcs-credentials"
 )
 
 // StoragePath is a backup location: s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, gs://BUCKET/PREFIX,

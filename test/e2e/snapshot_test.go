@@ -111,7 +111,7 @@ func TestSnapshotRestoresToALaterGTIDAndFailsOver(t *testing.T) {
 }
 
 // serveSnapshotClasses adds or removes the API of VolumeSnapshotClasses without deleting any object.
-func serveSnapshotClasses(ctx context.Context, served bool) error {
+func serveSnapshotClasses(ctx context.Context, served bool) error { //nolint:revive // the value of a field
 	crd := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition"}}
 	crd.SetName("volumesnapshotclasses.snapshot.storage.k8s.io")
 	patch := fmt.Appendf(nil, `[{"op":"test","path":"/spec/versions/0/name","value":"v1"},

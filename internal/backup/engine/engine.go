@@ -65,8 +65,9 @@ func (r Runner) dispatch(ctx context.Context) (err error) {
 		return r.inspect(ctx, copies[0])
 	case task.KindReport:
 		return copies[0].PutReport(ctx, r.Task.Report)
+	default:
+		return task.Permanent(fmt.Errorf("unknown task kind %q", r.Task.Kind))
 	}
-	return task.Permanent(fmt.Errorf("unknown task kind %q", r.Task.Kind))
 }
 
 func (r Runner) begin(stage string, total int64) {

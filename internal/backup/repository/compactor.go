@@ -58,8 +58,11 @@ const finished = -1
 // Compact merges every group of segments that is complete at a time. It returns the errors of segments that it left as
 // they are, and stops at the first error of the store.
 func (c *Compactor) Compact(ctx context.Context, now time.Time) error {
+	if err := c.readLegacy(ctx); err != nil {
+		return err
+	}
 	records, err := c.Repo.store.List(ctx, c.Repo.key(c.Timeline, dirRuns))
-	if err = cmp.Or(err, c.readLegacy(ctx)); err != nil {
+	if err != nil {
 		return err
 	}
 	next := map[string]int64{}

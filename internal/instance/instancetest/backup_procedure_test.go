@@ -21,7 +21,7 @@ import (
 
 // procedure returns the shell commands of the format page: the preamble, and those for a physical backup, a logical
 // backup and binlogs.
-func procedure(t *testing.T) (preamble, physical, logical, binlogs string) {
+func procedure(t *testing.T) [4]string {
 	t.Helper()
 	root, err := checkout.Root()
 	if err != nil {
@@ -32,7 +32,7 @@ func procedure(t *testing.T) (preamble, physical, logical, binlogs string) {
 	if err != nil || len(blocks) != 4 {
 		t.Fatalf("the format page has %d shell blocks, want 4: %v", len(blocks), err)
 	}
-	return blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1]
+	return [4]string{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1]}
 }
 
 // listInAPage moves the parts of a manifest into a page, as for a large backup.
@@ -71,7 +71,8 @@ func TestManualProcedureRestoresACompactedStore(t *testing.T) {
 	insert(4)
 	stopArchiver()
 
-	preamble, physical, logical, binlogs := procedure(t)
+	blocks := procedure(t)
+	preamble, physical, logical, binlogs := "PATH=$bin:$PATH\n"+blocks[0], blocks[1], blocks[2], blocks[3]
 	if os.Geteuid() == 0 {
 		preamble += "options+=(--user=root)\n"
 	}
@@ -81,7 +82,7 @@ func TestManualProcedureRestoresACompactedStore(t *testing.T) {
 			"sql -Ne 'SELECT GROUP_CONCAT(id ORDER BY id) FROM " + database + ".t'"
 		cmd := exec.CommandContext(t.Context(), "bash", "-c", script)
 		cmd.Dir = filepath.Join(dir, storeDir, namespace, cluster, w.ha.uid)
-		cmd.Env = append(os.Environ(), "id="+id, "work="+work, "PATH="+w.bin+":"+os.Getenv("PATH"))
+		cmd.Env = append(os.Environ(), "id="+id, "work="+work, "bin="+w.bin)
 		out, err := cmd.CombinedOutput()
 		if err != nil || !strings.HasSuffix(string(out), all+"\n1,2,3,4\n") {
 			t.Errorf("the procedure for a %s backup, which needs jq and zstd, did not restore %s: %v\n%s", id, all, err, out)
