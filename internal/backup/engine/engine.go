@@ -65,9 +65,9 @@ func (r Runner) dispatch(ctx context.Context) (err error) {
 		return r.inspect(ctx, copies[0])
 	case task.KindReport:
 		return copies[0].PutReport(ctx, r.Task.Report)
-	default:
-		return task.Permanent(fmt.Errorf("unknown task kind %q", r.Task.Kind))
+	case task.KindTablesCleanup: // it needs no store, and has returned above
 	}
+	return task.Permanent(fmt.Errorf("unknown task kind %q", r.Task.Kind))
 }
 
 func (r Runner) begin(stage string, total int64) {
