@@ -208,7 +208,7 @@ type InstanceStatus struct {
 	Why string `json:"why,omitempty"`
 
 	// reasons lists problems of the instance in machine-readable form: SeriesRefused if its image has another MySQL
-	// series than its data, and VolumeClaimDeleted if its PVC will be removed with its pod.
+	// series than its data, VolumeClaimDeleted if its PVC will be removed with its pod, and VolumeAlmostFull.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8
 	// +kubebuilder:validation:items:MaxLength=64

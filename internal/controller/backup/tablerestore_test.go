@@ -208,7 +208,8 @@ func TestTableRestoreStopsBeforeAVolumeIsFull(t *testing.T) {
 	e := newTableEnv(t)
 	e.request()
 	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
-		meta.SetStatusCondition(&s.Conditions, metav1.Condition{Type: "Degraded", Status: metav1.ConditionTrue, Reason: "VolumeAlmostFull"})
+		meta.SetStatusCondition(&s.Conditions, metav1.Condition{Type: "Degraded", Status: metav1.ConditionTrue, Reason: "InstancesNotReady"})
+		s.Instances = []mysqlv1.InstanceStatus{{Name: "shop-0", Reasons: []string{"VolumeAlmostFull"}}, {Name: "shop-1"}}
 	})
 	e.step()
 	e.wantUndo(mysqlv1.OperationFailed, mysqlv1.ReasonRestoreFailed, "increase spec.storage.size")

@@ -157,6 +157,9 @@ func instanceReasons(s *scope, name string) []string {
 	if s.hasTerminatingPVC(name) {
 		reasons = append(reasons, string(mysqlv1.ReasonVolumeClaimDeleted))
 	}
+	if isAlmostFull(s.observations[name].Snapshot.GetVolume()) {
+		reasons = append(reasons, string(mysqlv1.ReasonVolumeAlmostFull))
+	}
 	return reasons
 }
 

@@ -89,6 +89,9 @@ func TestSingleInstanceWarnsBeforeFullVolumeMakesItUnavailable(t *testing.T) {
 	}
 	report(func(o *Observation) { o.Snapshot.Volume = &wire.Volume{SizeBytes: 100, UsedBytes: 85} })
 	e.mustBe(mysqlv1.ConditionDegraded, metav1.ConditionTrue, mysqlv1.ReasonVolumeAlmostFull)
+	if got := strings.Join(e.get().Status.Instances[0].Reasons, ","); got != "VolumeAlmostFull" {
+		t.Errorf("the instance has the reasons %q; want VolumeAlmostFull", got)
+	}
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
 	for _, kind := range []wire.HangKind{wire.HangKind_HANG_KIND_DISK, wire.HangKind_HANG_KIND_ENGINE, wire.HangKind_HANG_KIND_COMMIT} {
 		report(hanging(kind, 60_000))

@@ -79,8 +79,12 @@ func (s *state) whyAbort() string {
 	if began := s.restore.Status.Timeline; began != "" && began != timelineOf(s.cluster) {
 		return fmt.Sprintf("the data of MySQLCluster %s has been replaced since this restore started; check it, and try again", s.cluster.Name)
 	}
-	if full := conditionWith(s.cluster, mysqlv1.ReasonVolumeAlmostFull); full != nil {
-		return "a full volume would stop the writes of clients; increase spec.storage.size, and try again: " + full.Message
+	// The condition Degraded has only one reason, so another problem would hide this one there.
+	for _, i := range s.cluster.Status.Instances {
+		if slices.Contains(i.Reasons, string(mysqlv1.ReasonVolumeAlmostFull)) {
+			return fmt.Sprintf("the volume of %s is almost full, and a full volume would stop the writes of clients; "+
+				"increase spec.storage.size, and try again", i.Name)
+		}
 	}
 	return ""
 }
