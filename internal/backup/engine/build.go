@@ -83,6 +83,7 @@ func (w *restoration) restoreBase(ctx context.Context, base plan.Manifest, varia
 		return base.GTIDSet, w.loadDump(ctx, base, variables)
 	}
 	return base.GTIDSet, w.download(ctx, base, func(_ context.Context, from io.Reader) error {
+		defer datadir.StartWriteback(w.Task.WorkDir)()
 		return datadir.Unpack(from, w.directory)
 	})
 }

@@ -55,7 +55,9 @@ func (b clusterBackup) clone(ctx context.Context, directory string, manifest *pl
 		return err
 	}
 	scratch := filepath.Join(b.Task.WorkDir, "recipient")
-	flags := append(mycnf.DataFlags(b.Task.Cluster.Settings, nil), "--innodb-redo-log-capacity=8M")
+	// The recipient's own data is discarded, so it need not survive a crash.
+	flags := append(mycnf.DataFlags(b.Task.Cluster.Settings, nil),
+		"--innodb-redo-log-capacity=32M", "--innodb-doublewrite=OFF", "--innodb-flush-log-at-trx-commit=0")
 	if err := b.Programs.Initialize(ctx, scratch, flags...); err != nil {
 		return err
 	}
@@ -71,6 +73,7 @@ func (b clusterBackup) clone(ctx context.Context, directory string, manifest *pl
 			return err
 		}
 		b.begin(task.StageCloning, 0)
+		defer datadir.StartWriteback(b.Task.WorkDir)()
 		return b.receive(ctx, recipient, directory, mysql.Donor{
 			Host: d.Host, Port: d.MySQLPort, User: naming.AccountBackup, Password: credentials.BackupPassword,
 			Settings: d.lease.Settings,

@@ -52,6 +52,8 @@ func flags(datadir, runDir string) []string {
 		"--loose-sha256-password-auto-generate-rsa-keys=OFF", "--event-scheduler=OFF", "--persisted-globals-load=OFF",
 		"--innodb-use-native-aio=OFF", "--innodb-buffer-pool-size=64M", "--innodb-log-buffer-size=16M",
 		"--innodb-buffer-pool-dump-at-shutdown=OFF", "--innodb-buffer-pool-load-at-startup=OFF",
+		// The files have just been written, or are read next. O_DIRECT would wait for the disk in both directions.
+		"--innodb-flush-method=fsync",
 		"--max-connections=40", "--table-open-cache=800", "--table-definition-cache=800",
 	}
 }
