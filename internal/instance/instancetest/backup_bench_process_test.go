@@ -7,6 +7,7 @@ package instancetest
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -98,6 +100,7 @@ func (p *taskProcess) wait() task.Status {
 	if p.failure != nil {
 		p.w.t.Fatalf("the task failed: %v\n%s", p.failure, &p.log)
 	}
+	p.logStages()
 	text, err := os.ReadFile(p.resultFile)
 	p.w.must(err)
 	status, ok := task.ParseStatus(text)
@@ -141,15 +144,39 @@ func (p *taskProcess) status() task.Status {
 	return status
 }
 
-// lastBegan returns when a task that has exited last began a stage. Polling could miss a short stage.
+type stageStart struct {
+	Time  time.Time
+	Stage string
+}
+
+// stages reads the log of a task that has exited. Polling could miss a short stage.
+func (p *taskProcess) stages() (starts []stageStart) {
+	for line := range bytes.Lines(p.log.Bytes()) {
+		var entry stageStart
+		if json.Unmarshal(line, &entry) == nil && entry.Stage != "" {
+			starts = append(starts, entry)
+		}
+	}
+	return starts
+}
+
+// logStages shows where a task spent its time.
+func (p *taskProcess) logStages() {
+	var parts []string
+	starts := append(p.stages(), stageStart{Time: p.ended})
+	for i, next := range starts[1:] {
+		parts = append(parts, fmt.Sprintf("%s %.1f s", starts[i].Stage, next.Time.Sub(starts[i].Time).Seconds()))
+	}
+	if len(parts) > 1 {
+		p.w.t.Log(strings.Join(parts, ", "))
+	}
+}
+
+// lastBegan returns when a task that has exited last began a stage.
 func (p *taskProcess) lastBegan(stage string) (at time.Time) {
 	p.w.t.Helper()
-	for line := range bytes.Lines(p.log.Bytes()) {
-		var entry struct {
-			Time  time.Time
-			Stage string
-		}
-		if json.Unmarshal(line, &entry) == nil && entry.Stage == stage {
+	for _, entry := range p.stages() {
+		if entry.Stage == stage {
 			at = entry.Time
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -37,6 +38,7 @@ var (
 
 const (
 	benchPrimary, benchReplica = "db-0", "db-1"
+	benchSpare                 = "db-2"
 	benchSnapshot              = "bench"
 	benchUser                  = "sysbench"
 	benchTables                = 4
@@ -51,6 +53,7 @@ type backupFigures struct {
 	restore, verified, reload float64
 	transactions              float64
 	replay, serialReplay      float64
+	table, pipedTable         float64
 	p99With, p99Without       float64
 	// latencyLow and latencyHigh bound the ratio of the two latencies with 95% confidence.
 	latencyLow, latencyHigh float64
@@ -103,6 +106,9 @@ func backupTable(results []backupFigures) string {
 	row("Replay", "", "%.1f s", func(r f) float64 { return r.replay })
 	row("`mysqlbinlog \\| mysql`", "", "%.1f s", func(r f) float64 { return r.serialReplay })
 	row("Replay speedup", "at least 4, from 1 GiB", "%.2f", func(r f) float64 { return r.serialReplay / r.replay })
+	row("Restore of one table of four", "", "%.1f s", func(r f) float64 { return r.table })
+	row("Full restore, then `mysqldump \\| mysql`", "", "%.1f s", func(r f) float64 { return r.restore + r.pipedTable })
+	row("Table restore speedup", "at least 2", "%.2f", func(r f) float64 { return (r.restore + r.pipedTable) / r.table })
 	row("p99 commit latency without the archiver", "", "%.2f ms", func(r f) float64 { return r.p99Without })
 	row("p99 commit latency with the archiver", "", "%.2f ms", func(r f) float64 { return r.p99With })
 	row("Latency change", "at most +10%", "%+.0f%%", func(r f) float64 { return 100 * (r.p99With/r.p99Without - 1) })
@@ -114,7 +120,7 @@ func backupTable(results []backupFigures) string {
 	return table.String() + "\n"
 }
 
-// backupBench is a cluster of two instances with sysbench data, and a bucket.
+// backupBench is a cluster of two instances with sysbench data, a spare instance for a restore, and a bucket.
 type backupBench struct {
 	backupFigures
 
@@ -124,9 +130,9 @@ type backupBench struct {
 	rows int
 }
 
-func measureBackups(t *testing.T, mib int) backupFigures {
+func newBackupBench(t *testing.T, mib int) *backupBench {
 	t.Helper()
-	w := newWorld(t, 2)
+	w := newWorld(t, 3)
 	settings, err := json.Marshal(mycnf.Settings{Config: map[string]string{"innodb_buffer_pool_size": "512M"}})
 	w.must(err)
 	for _, n := range w.instances {
@@ -135,19 +141,27 @@ func measureBackups(t *testing.T, mib int) backupFigures {
 	w.build(2)
 	b := &backupBench{w: w, base: w.tasks().base, rows: mib << 20 / benchRowBytes / benchTables}
 	b.base.IdentityFile = "" // the baseline does not encrypt either
-
+	b.base.Cluster.Instances = b.base.Cluster.Instances[:2]
 	b.load()
+	return b
+}
+
+func measureBackups(t *testing.T, mib int) backupFigures {
+	t.Helper()
+	b := newBackupBench(t, mib)
+	w := b.w
 	b.measureLatency()
 	dump := b.measureBackup()
 	atBackup := checksums(w.admin(benchPrimary))
+	b.measureRestore(atBackup)
 	binlogs := b.writeBinlogs()
 	atEnd, all := checksums(w.admin(benchPrimary)), b.executed()
+	b.measureOneTable(atBackup)
 	for _, n := range w.instances {
 		n.end()
 	}
 	b.measureBaseline(dump, binlogs, atEnd)
 	b.measureReplay(all)
-	b.measureRestore(atBackup)
 	return b.backupFigures
 }
 
@@ -362,6 +376,7 @@ func (b *backupBench) startRestore(target *task.Restore) (*taskProcess, *task.Re
 	target.Port, target.OwnerPasswordFile = mysqld.FreePort(b.w.t), b.w.file(b.w.secrets[naming.KeyAppPassword])
 	t := b.base
 	t.Kind, t.Restore = task.KindRestore, target
+	syscall.Sync() // the server would otherwise wait for what earlier steps have written to the same disk
 	job := b.w.startTask(t)
 	return job, job.await("the data is verified", func(s task.Status) bool { return s.Stage == task.StageServing }).Restore
 }
@@ -374,32 +389,29 @@ func (b *backupBench) measureReplay(want string) {
 		b.w.t.Fatalf("the latest point is %s; want %s", result.GTIDSet, want)
 	}
 	b.replay = job.lastBegan(task.StageServing).Sub(job.lastBegan(task.StageDownloading)).Seconds()
-	b.restorePeak = job.peakMiB()
+	b.restorePeak = max(b.restorePeak, job.peakMiB())
 }
 
 // measureRestore restores the backup into an empty instance whose manager is already running.
 func (b *backupBench) measureRestore(want string) {
-	w, first := b.w, b.w.instances[benchPrimary]
-	w.must(os.RemoveAll(first.setup.Paths.Data))
-	w.must(os.Mkdir(first.setup.Paths.Data, 0o750))
-	w.ha = ha{uid: w.ha.uid + "-restored", epoch: 1, incarnations: map[string]string{}}
-	first.start()
-	w.awaitEmpty(first.name)
+	w, spare := b.w, b.w.instances[benchSpare]
+	spare.start()
+	w.awaitEmpty(spare.name)
 
 	target := &task.Restore{SnapshotID: benchSnapshot}
 	job, result := b.startRestore(target)
-	_, err := w.pool.Initialize(w.t.Context(), first.key(), &wire.InitializeOrder{
+	_, err := w.pool.Initialize(w.t.Context(), spare.key(), &wire.InitializeOrder{
 		Order: w.header(), Restore: &wire.RestoreSource{
 			Host: "127.0.0.1", Port: int32(target.Port), GtidSet: result.GTIDSet, DataBytes: result.DataBytes,
 		},
 	})
 	w.must(err)
 	w.awaitLong("the instance runs on the restored data", func() bool {
-		s := w.snapshot(first.name)
+		s := w.snapshot(spare.name)
 		return s.GetState() == wire.State_STATE_RUNNING && s.GetMarker().GetInitialized() && s.GetServer() != nil
 	})
 	b.restore = time.Since(job.began).Seconds()
 	job.stop()
 	b.verified, b.restorePeak = job.lastBegan(task.StageServing).Sub(job.began).Seconds(), max(b.restorePeak, job.peakMiB())
-	b.expectChecksums(w.admin(first.name), want)
+	b.expectChecksums(w.admin(spare.name), want)
 }
