@@ -15,6 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
@@ -30,24 +32,44 @@ func TestSamplesAreAccepted(t *testing.T) {
 	if *oldest && !strings.HasPrefix(info.GitVersion, "v"+version.OldestKubernetes+".") {
 		t.Fatalf("the API server has version %s, want %s", info.GitVersion, version.OldestKubernetes)
 	}
-	samples, err := filepath.Glob("../../../config/samples/mysql_*.yaml")
-	if err != nil || len(samples) == 0 {
-		t.Fatalf("found no samples: %v", err)
+	c := server.Client(t)
+	for _, pattern := range []string{"config/samples/mysql_*.yaml", "examples/*.yaml"} {
+		paths, err := filepath.Glob("../../../" + pattern)
+		if err != nil || len(paths) == 0 {
+			t.Fatalf("found no %s: %v", pattern, err)
+		}
+		namespace := server.Namespace(t)
+		for _, path := range paths {
+			t.Run(filepath.Base(path), func(t *testing.T) {
+				for _, object := range readObjects(t, path) {
+					object.SetNamespace(namespace)
+					checkAccepted(t, c, object)
+				}
+			})
+		}
 	}
-	c, namespace := server.Client(t), server.Namespace(t)
-	for _, path := range samples {
-		t.Run(filepath.Base(path), func(t *testing.T) {
-			object := readObject(t, path)
-			object.SetNamespace(namespace)
-			if err := c.Create(t.Context(), object, client.FieldValidation("Strict")); err != nil {
-				t.Fatal(err)
-			}
-			// Only an update evaluates the rules that use oldSelf.
-			object.SetLabels(map[string]string{"updated": "true"})
-			if err := c.Update(t.Context(), object); err != nil {
-				t.Error(err)
-			}
-		})
+}
+
+func checkAccepted(t *testing.T, c client.Client, object *unstructured.Unstructured) {
+	t.Helper()
+	if err := c.Create(t.Context(), object, client.FieldValidation("Strict")); err != nil {
+		t.Fatal(err)
+	}
+	// Only an update evaluates the rules that use oldSelf.
+	object.SetLabels(map[string]string{"updated": "true"})
+	if err := c.Update(t.Context(), object); err != nil {
+		t.Error(err)
+	}
+	if object.GroupVersionKind() != mysqlv1.GroupVersion.WithKind("MySQLCluster") {
+		return
+	}
+	// This server does not call the validating webhook.
+	cluster := &mysqlv1.MySQLCluster{}
+	if err := c.Get(t.Context(), client.ObjectKeyFromObject(object), cluster); err != nil {
+		t.Fatal(err)
+	}
+	if errs := validation.ValidateCreate(cluster); len(errs) > 0 {
+		t.Errorf("the webhook would refuse %s: %v", cluster.Name, errs)
 	}
 }
 
@@ -61,15 +83,19 @@ func TestRulesNameTheInvalidValue(t *testing.T) {
 	}
 }
 
-func readObject(t *testing.T, path string) *unstructured.Unstructured {
+func readObjects(t *testing.T, path string) []*unstructured.Unstructured {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	object := &unstructured.Unstructured{}
-	if err := yaml.Unmarshal(text, object); err != nil {
-		t.Fatal(err)
+	var objects []*unstructured.Unstructured
+	for document := range strings.SplitSeq(string(text), "\n---\n") {
+		object := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal([]byte(document), object); err != nil {
+			t.Fatal(err)
+		}
+		objects = append(objects, object)
 	}
-	return object
+	return objects
 }
