@@ -89,6 +89,46 @@ func TestOperatorFlagsAreDocumented(t *testing.T) {
 	}
 }
 
+func TestPluginCommandsAreDocumented(t *testing.T) {
+	const page = "docs/reference/kubectl-mysql.md"
+	text := prose(t, page)
+	for _, use := range sourceMatches(t, "internal/plugin", `\bUse: +"([a-z-]+)[ "]`) {
+		if use != "kubectl-mysql" && !regexp.MustCompile("(?m)^\\| \\[[^|]*`"+use+"[ `]").MatchString(text) {
+			t.Errorf("the table of commands in %s lacks %s", page, use)
+		}
+	}
+}
+
+func TestLabelsAndAnnotationsAreDocumented(t *testing.T) {
+	const page = "docs/reference/labels-annotations.md"
+	var documented []string
+	for _, match := range regexp.MustCompile("`mysql\\.keelson\\.dev/([a-z0-9.-]+)").FindAllStringSubmatch(prose(t, page), -1) {
+		documented = append(documented, match[1])
+	}
+	slices.Sort(documented)
+	defined := sourceMatches(t, "internal/naming", `\bGroup ?\+ ?"/([^"]+)"`)
+	if diff := cmp.Diff(defined, slices.Compact(documented)); diff != "" {
+		t.Errorf("%s does not match the keys in internal/naming (-defined +documented):\n%s", page, diff)
+	}
+}
+
+// sourceMatches returns the distinct values of a pattern's group in the source of a package, in order.
+func sourceMatches(t *testing.T, dir, pattern string) []string {
+	t.Helper()
+	var found []string
+	expression := regexp.MustCompile(pattern)
+	for _, name := range sourceFiles(t, dir) {
+		for _, match := range expression.FindAllStringSubmatch(string(read(t, name)), -1) {
+			found = append(found, match[1])
+		}
+	}
+	if len(found) == 0 {
+		t.Fatalf("nothing in %s matches %s", dir, pattern)
+	}
+	slices.Sort(found)
+	return slices.Compact(found)
+}
+
 func TestCitedHARulesAreDocumented(t *testing.T) {
 	const page = "docs/development/ha-protocol.md"
 	rules := prose(t, page)
