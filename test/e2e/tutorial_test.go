@@ -18,7 +18,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/rand"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 var (
@@ -59,7 +58,7 @@ func tutorialNamespace(t *testing.T) string {
 		if t.Failed() {
 			ctx := context.WithoutCancel(t.Context())
 			dump(ctx, t, ns.Name)
-			must(t, client.IgnoreNotFound(env.DeleteNamespace(ctx, ns)))
+			must(t, env.DeleteNamespace(ctx, ns))
 		}
 	})
 	return ns.Name
