@@ -12,8 +12,8 @@ def on_page_markdown(markdown, page, config, **_):
     def link_to_repository(match):
         """The site has only docs/, so a link to another file would be broken."""
         target = posixpath.normpath(posixpath.join("docs", posixpath.dirname(page.file.src_uri), match[1]))
-        return match[0] if target.startswith("docs/") else f"]({config['extra']['source_url']}/{target})"
-
+        return match[0] if target.startswith("docs/") else f"]({config['extra']['source_url']}/{target})"    # The API reference has lists directly below a label, which Python-Markdown would join into one paragraph.
+    markdown = markdown.replace(":_\n- ", ":_\n\n- ")
     return FENCE_OR_LIST_ITEM.sub(indent_list_item, PARENT_LINK.sub(link_to_repository, markdown))
 
 
