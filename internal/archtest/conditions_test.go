@@ -64,6 +64,7 @@ func TestConditionTextIgnoresWrappingAndOpeningWords(t *testing.T) {
 		"wrapped":        {"ConditionUp reports\nwhether it runs. True:\nit does. False: it\ndoes not.", "Up reports whether it runs." + statuses},
 		"list":           {"ConditionUp is a summary.\n  - True: it does.\n  - False: it does not.", "Up is a summary." + statuses},
 		"opening phrase": {"ConditionUp means\nthat it runs.", "It runs.\n"},
+		"alternatives":   {"ConditionUp means that A, or that B. See that C, or that D.", "A, or B. See that C, or that D.\n"},
 		"nested list":    {"ConditionUp: state.\n\nFalse:\n  - A: one\n    thing.\n  - B: two.", "State.\n\n* **False**:\n  * A: one thing.\n  * B: two.\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -143,6 +144,9 @@ func meaning(c constant) string {
 	text := strings.Join(strings.Fields(listItem.ReplaceAllString(c.comment, " "+itemMark)), " ")
 	text = strings.TrimPrefix(text, c.name)
 	if phrase := openingPhrase.FindString(text); phrase != "" {
+		// In "means that A, or that B", the second "that" also belongs to the phrase.
+		first, _, _ := strings.Cut(text, ". ")
+		text = strings.ReplaceAll(first, ", or that ", ", or ") + text[len(first):]
 		return capitalize(strings.TrimPrefix(text, phrase))
 	}
 	return capitalize(strings.TrimSpace(c.value + text))
