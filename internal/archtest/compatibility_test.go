@@ -66,12 +66,16 @@ func TestBundleRequiresOldestKubernetes(t *testing.T) {
 }
 
 func drawReleases(page *strings.Builder, releases []version.Release) {
-	page.WriteString("\n## Operator, Kubernetes and MySQL\n\n| Operator | Kubernetes | MySQL | Status |\n|---|---|---|---|\n")
+	page.WriteString("\n## Operator, Kubernetes and MySQL\n\n| Operator | Kubernetes | MySQL, **tested** | MySQL, *not tested* |\n|---|---|---|---|\n")
 	for _, r := range releases {
 		for _, k := range r.Kubernetes {
+			versions := map[version.Evidence][]string{}
 			for _, m := range r.MySQL {
-				fmt.Fprintf(page, "| %s | %s | %s | %s |\n", r.Version, k.Versions, m.Versions, shown(k.Evidence.And(m.Evidence)))
+				evidence := k.Evidence.And(m.Evidence)
+				versions[evidence] = append(versions[evidence], m.Versions)
 			}
+			fmt.Fprintf(page, "| %s | %s | %s | %s |\n", r.Version, k.Versions,
+				strings.Join(versions[version.EvidenceRun], ", "), strings.Join(versions[version.EvidenceNone], ", "))
 		}
 	}
 	fmt.Fprintf(page, "\nKubernetes before %s cannot evaluate the validation rules of the CRDs.\n", version.OldestKubernetes)
