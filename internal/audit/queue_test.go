@@ -256,7 +256,7 @@ func TestSinkReloadsCredentialsAndCA(t *testing.T) {
 	write("password", "p\n")
 	write("ca.crt", "")
 	g.Expect(send()).To(gomega.MatchError(gomega.ContainSubstring("no PEM certificate")))
-	write("ca.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
+	write("ca.crt", "\uFEFF"+string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
 	g.Expect(send()).To(gomega.Succeed())
 	g.Expect(mock.auth).To(gomega.Equal("Basic dTpw"))
 	write("apiKey", "k")

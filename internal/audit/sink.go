@@ -16,6 +16,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/textfile"
 )
 
 // DefaultIndex is the index or data stream that records are written to by default.
@@ -119,7 +121,7 @@ func (s *Sink) reloadCA() error {
 		return nil
 	}
 	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(ca) {
+	if !roots.AppendCertsFromPEM(textfile.Decode(ca)) {
 		return fmt.Errorf("%s contains no PEM certificate", s.config.CAFile)
 	}
 	s.client.CloseIdleConnections()
@@ -151,5 +153,5 @@ func (s *Sink) credential(name string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read credential: %w", err)
 	}
-	return strings.TrimRight(string(content), "\r\n"), nil
+	return strings.TrimRight(string(textfile.Decode(content)), "\r\n"), nil
 }

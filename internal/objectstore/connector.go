@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/textfile"
 )
 
 // Keys that the Secret of every object store may have.
@@ -42,7 +44,7 @@ func (p provider[C]) read(dir string) (secret, error) {
 			if err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return nil, misconfigured("cannot read the %s: %w", p.name, err)
 			}
-			current[key] = strings.TrimSpace(string(text))
+			current[key] = strings.TrimSpace(string(textfile.Decode(text)))
 		}
 		if maps.Equal(current, previous) {
 			break

@@ -243,7 +243,7 @@ func TestS3UsesRotatedSecretAndItsCA(t *testing.T) {
 	_, err := store.Get(t.Context(), "a")
 	wantError(t, err, ErrConfiguration, "certificate is not trusted")
 
-	writeSecret(t, store, keyCA, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: proxy.Certificate().Raw})))
+	writeSecret(t, store, keyCA, "\uFEFF"+string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: proxy.Certificate().Raw})))
 	wantContent(t, store, "a", []byte("x"))
 }
 

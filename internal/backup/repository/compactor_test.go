@@ -39,7 +39,7 @@ func newKeys(t *testing.T) repository.Keys {
 	identity, err := age.GenerateX25519Identity()
 	must(t, err)
 	file := filepath.Join(t.TempDir(), "identity")
-	must(t, os.WriteFile(file, []byte(identity.String()), 0o600))
+	must(t, os.WriteFile(file, []byte("\uFEFF"+identity.String()+"\r\n"), 0o600))
 	keys, err := repository.LoadKeys(file)
 	must(t, err)
 	return keys

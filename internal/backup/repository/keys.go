@@ -13,6 +13,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/textfile"
 )
 
 const (
@@ -39,7 +40,7 @@ func LoadKeys(file string) (Keys, error) {
 		return Keys{}, fmt.Errorf("read the encryption key: %w", err)
 	}
 	// The parser's error is dropped because it can quote the key.
-	identities, _ := age.ParseIdentities(bytes.NewReader(bytes.TrimSpace(text)))
+	identities, _ := age.ParseIdentities(bytes.NewReader(bytes.TrimSpace(textfile.Decode(text))))
 	if len(identities) > 0 {
 		switch first := identities[0].(type) {
 		case *age.X25519Identity:

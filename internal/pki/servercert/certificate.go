@@ -16,6 +16,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/textfile"
 )
 
 const (
@@ -44,10 +46,13 @@ type Certificate struct {
 	// PEM holds the chain and the private key.
 	PEM       []byte
 	Authority Authority
+	// MissingRoot names the CA that clients need in addition to Authority.ClientCA, if that has no root of the chain.
+	MissingRoot string
 }
 
 // Validate checks a user's certificate. An error states the cause and the remedy.
 func Validate(in Input) (*Certificate, error) {
+	in.Cert, in.Key, in.CA = textfile.Decode(in.Cert), textfile.Decode(in.Key), textfile.Decode(in.CA)
 	chain, key, err := readPair(in)
 	if err != nil {
 		return nil, err
@@ -71,7 +76,26 @@ func Validate(in Input) (*Certificate, error) {
 	if len(chain) == 1 {
 		chain = append(chain, issuer) // otherwise mysqld would complete the chain with the trust anchors
 	}
-	return &Certificate{PEM: slices.Concat(encode(chain...), key), Authority: newAuthority(leaf, issuer, encode(roots...))}, nil
+	return &Certificate{
+		PEM: slices.Concat(encode(chain...), key), Authority: newAuthority(leaf, issuer, encode(roots...)),
+		MissingRoot: missingRoot(chain, roots, in.Now),
+	}, nil
+}
+
+// missingRoot returns "" if the chain ends in a self-signed certificate among cas, and otherwise the name of the next
+// CA. Go trusts an intermediate CA by itself, but OpenSSL, and so the mysql client, does not.
+func missingRoot(chain, cas []*x509.Certificate, now time.Time) (name string) {
+	options := x509.VerifyOptions{Roots: pool(cas), Intermediates: pool(slices.Concat(chain[1:], cas)), CurrentTime: now}
+	paths, _ := chain[0].Verify(options) // clientRoots has verified it
+	slices.SortStableFunc(paths, func(a, b []*x509.Certificate) int { return len(a) - len(b) })
+	for _, path := range paths {
+		last := path[len(path)-1]
+		if bytes.Equal(last.RawIssuer, last.RawSubject) {
+			return ""
+		}
+		name = last.Issuer.String()
+	}
+	return name
 }
 
 // readPair returns the chain, and the key as PKCS #8.

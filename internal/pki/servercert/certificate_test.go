@@ -97,3 +97,38 @@ func TestAnchorsVerifyOnlyServersWithTheSameNames(t *testing.T) {
 		t.Error("a certificate for another name or for a client verifies")
 	}
 }
+
+func TestValidateNamesARootThatClientsLack(t *testing.T) {
+	root, other := userca.Root(t, "root", start()), userca.Root(t, "other", start())
+	issuer := root.Intermediate(t, "issuer")
+	for name, test := range map[string]struct {
+		chain, ca []byte
+		want      string
+	}{
+		"no ca.crt":           {issuer.CertPEM, nil, root.Cert.Subject.String()},
+		"only the issuer":     {nil, issuer.CertPEM, root.Cert.Subject.String()},
+		"an unrelated root":   {nil, slices.Concat(issuer.CertPEM, other.CertPEM), root.Cert.Subject.String()},
+		"the root in ca.crt":  {issuer.CertPEM, root.CertPEM, ""},
+		"the root in tls.crt": {slices.Concat(issuer.CertPEM, root.CertPEM), nil, ""},
+		"both CAs in ca.crt":  {nil, slices.Concat(issuer.CertPEM, root.CertPEM), ""},
+	} {
+		in := input(issuer.Issue(t, host), root)
+		in.Cert, in.CA = slices.Concat(in.Cert, test.chain), test.ca
+		if got := valid(t, in).MissingRoot; got != test.want {
+			t.Errorf("%s: the missing root is %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestValidateIgnoresByteOrderMarks(t *testing.T) {
+	root := userca.Root(t, "root", start())
+	issuer, mark := root.Intermediate(t, "issuer"), []byte("\uFEFF")
+	plain := input(issuer.Issue(t, host), root)
+	marked := plain
+	marked.Cert = slices.Concat(mark, plain.Cert, mark, issuer.CertPEM)
+	marked.Key, marked.CA = slices.Concat(mark, plain.Key), slices.Concat(mark, plain.CA)
+	plain.Cert = slices.Concat(plain.Cert, issuer.CertPEM)
+	if got, want := valid(t, marked), valid(t, plain); !bytes.Equal(got.PEM, want.PEM) || !bytes.Equal(got.Authority.ClientCA, root.CertPEM) {
+		t.Error("the marks have changed the certificate or its CA")
+	}
+}

@@ -96,7 +96,7 @@ func (p *pass) planServerCertificate(ctx context.Context, state servercert.State
 	}
 	found.changing = !step.Done
 	if name != "" || len(step.State.Trusted) > 0 {
-		found.condition = serverCertificateCondition(name, step, checked.problem, refusal, p.Now)
+		found.condition = serverCertificateCondition(name, step, checked, refusal, p.Now)
 	}
 	return step.State
 }
@@ -120,12 +120,12 @@ func (p *pass) certificateReports() (instances []servercert.Instance, refusal st
 	return instances, refusal
 }
 
-func serverCertificateCondition(secret string, step servercert.Step, problem error, refusal string, now time.Time) kube.Condition {
+func serverCertificateCondition(secret string, step servercert.Step, checked checkedSecret, refusal string, now time.Time) kube.Condition {
 	c := kube.Condition{
 		Type: mysqlv1.ConditionServerCertificateReady, Status: metav1.ConditionFalse, Reason: mysqlv1.ReasonCertificateLoading,
 	}
 	_, expiry := servercert.Describe(step.State.Served)
-	switch {
+	switch problem := checked.problem; {
 	case problem != nil:
 		inUse := "The instances present the operator's certificate"
 		if servercert.Presented(step.State.Served, now) != "" {
@@ -149,9 +149,18 @@ func serverCertificateCondition(secret string, step servercert.Step, problem err
 		c.Message = "waiting for the new CA to reach the pods that mount the connection Secret"
 	default:
 		c.Status, c.Reason = metav1.ConditionTrue, mysqlv1.ReasonCertificateServed
-		c.Message = "the instances present the certificate from Secret " + secret + ", which expires at " + expiry.Format(time.RFC3339)
+		c.Message = "the instances present the certificate from Secret " + secret + ", which expires at " + expiry.Format(time.RFC3339) +
+			missingRootNote(checked.certificate)
 	}
 	return c
+}
+
+func missingRootNote(c *servercert.Certificate) string {
+	if c == nil || c.MissingRoot == "" {
+		return ""
+	}
+	return fmt.Sprintf(". Clients that use OpenSSL, such as mysql, cannot verify it with the connection Secret; add the CA %q, "+
+		"and any above it, to ca.crt in your Secret", c.MissingRoot)
 }
 
 // outcome requests the next check.

@@ -13,8 +13,16 @@ import (
 )
 
 func TestServerCertificateConditionNamesOutdatedInstances(t *testing.T) {
-	got := serverCertificateCondition("server", servercert.Step{Outdated: []string{"db-1"}}, nil, "", metav1.Now().Time)
+	got := serverCertificateCondition("server", servercert.Step{Outdated: []string{"db-1"}}, checkedSecret{}, "", metav1.Now().Time)
 	if got.Reason != mysqlv1.ReasonCertificateNeedsRestart || !strings.Contains(got.Message, "db-1") {
+		t.Errorf("the condition is %+v", got)
+	}
+}
+
+func TestServedCertificateNamesTheRootThatClientsLack(t *testing.T) {
+	checked := checkedSecret{certificate: &servercert.Certificate{MissingRoot: "CN=root"}}
+	got := serverCertificateCondition("server", servercert.Step{Done: true}, checked, "", metav1.Now().Time)
+	if got.Status != metav1.ConditionTrue || !strings.Contains(got.Message, `cannot verify it with the connection Secret; add the CA "CN=root"`) {
 		t.Errorf("the condition is %+v", got)
 	}
 }
