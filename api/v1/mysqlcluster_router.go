@@ -62,7 +62,8 @@ const ConditionRouterReady ConditionType = "RouterReady"
 const (
 	// ReasonRouterAvailable means that at least one router pod is available.
 	ReasonRouterAvailable Reason = "RouterAvailable"
-	// ReasonRouterUnavailable means that no router pod is available. A new pod is not until it has reached an instance.
+	// ReasonRouterUnavailable means that no router pod is available. A new pod is not Ready until it has reached an
+	// instance.
 	ReasonRouterUnavailable Reason = "RouterUnavailable"
 	// ReasonRouterFailed means that one of the router's objects could not be written. The message gives the cause.
 	ReasonRouterFailed Reason = "RouterFailed"

@@ -140,7 +140,7 @@ type SQLObjectStatus struct {
 	// +optional
 	LastDrift string `json:"lastDrift,omitempty"`
 
-	// conditions holds the condition Ready.
+	// conditions holds the condition Ready, and for a MySQLUser possibly DatabaseMissing.
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=8

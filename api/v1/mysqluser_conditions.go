@@ -23,3 +23,18 @@ const (
 	// The message has the error. The operator retries.
 	ReasonStatementFailed Reason = "StatementFailed"
 )
+
+// Conditions of a MySQLUser in addition to Ready.
+const (
+	// ConditionDatabaseMissing is present on a MySQLUser while one of its grants names a database that does not exist. It
+	// does not affect Ready, because the application may create the database.
+	//   - True: the message names the databases. Reason UnknownDatabase.
+	ConditionDatabaseMissing ConditionType = "DatabaseMissing"
+)
+
+// Reasons of the condition DatabaseMissing.
+const (
+	// ReasonUnknownDatabase means that a client that selects the database gets error 1049. Correct its name in
+	// spec.grants, or create it.
+	ReasonUnknownDatabase Reason = "UnknownDatabase"
+)

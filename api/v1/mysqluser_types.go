@@ -73,8 +73,8 @@ type MySQLUserSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Host",order=3,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	Host string `json:"host,omitempty"`
 
-	// grants are all privileges of the account. Any other privilege or role is revoked. The first database that they name
-	// is the database in the connection Secret.
+	// grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to
+	// the creator of a routine. The first database that they name is the database in the connection Secret.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=128
 	// +optional

@@ -1026,7 +1026,8 @@ spec:
         path: name
         x-descriptors:
         - urn:alm:descriptor:text
-      - description: conditions holds the condition Ready.
+      - description: conditions holds the condition Ready, and for a MySQLUser possibly
+          DatabaseMissing.
         displayName: Conditions
         path: conditions
         x-descriptors:
@@ -1191,8 +1192,8 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
-          grants are all privileges of the account. Any other privilege or role is revoked. The first database that they name
-          is the database in the connection Secret.
+          grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to
+          the creator of a routine. The first database that they name is the database in the connection Secret.
         displayName: Grants
         path: grants
       - description: |-
@@ -1232,7 +1233,8 @@ spec:
         path: name
         x-descriptors:
         - urn:alm:descriptor:text
-      - description: conditions holds the condition Ready.
+      - description: conditions holds the condition Ready, and for a MySQLUser possibly
+          DatabaseMissing.
         displayName: Conditions
         path: conditions
         x-descriptors:

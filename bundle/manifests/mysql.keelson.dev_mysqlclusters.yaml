@@ -3865,7 +3865,7 @@ spec:
                     reasons:
                       description: |-
                         reasons lists problems of the instance in machine-readable form: SeriesRefused if its image has another MySQL
-                        series than its data, and VolumeClaimDeleted if its PVC will be removed with its pod.
+                        series than its data, VolumeClaimDeleted if its PVC will be removed with its pod, and VolumeAlmostFull.
                       items:
                         maxLength: 64
                         type: string

@@ -142,7 +142,8 @@ spec:
                 maxLength: 64
                 type: string
               conditions:
-                description: conditions holds the condition Ready.
+                description: conditions holds the condition Ready, and for a MySQLUser
+                  possibly DatabaseMissing.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

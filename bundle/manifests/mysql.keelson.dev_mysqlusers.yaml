@@ -76,8 +76,8 @@ spec:
                 type: string
               grants:
                 description: |-
-                  grants are all privileges of the account. Any other privilege or role is revoked. The first database that they name
-                  is the database in the connection Secret.
+                  grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to
+                  the creator of a routine. The first database that they name is the database in the connection Secret.
                 items:
                   description: Grant gives privileges on a database, on a table, or
                     on the server.
@@ -261,7 +261,8 @@ spec:
                 format: int64
                 type: integer
               conditions:
-                description: conditions holds the condition Ready.
+                description: conditions holds the condition Ready, and for a MySQLUser
+                  possibly DatabaseMissing.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

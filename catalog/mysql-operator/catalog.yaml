@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:cc4556cecedee9d91561a4e44c020a5923333ed0d43554dee4667ff81661842d
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d46abcbd0212b838f1e9baee0a64da6d60c491bb9a4598069687825f3232f025
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -3005,7 +3005,8 @@ properties:
           path: name
           x-descriptors:
           - urn:alm:descriptor:text
-        - description: conditions holds the condition Ready.
+        - description: conditions holds the condition Ready, and for a MySQLUser possibly
+            DatabaseMissing.
           displayName: Conditions
           path: conditions
           x-descriptors:
@@ -3170,8 +3171,8 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:text
         - description: |-
-            grants are all privileges of the account. Any other privilege or role is revoked. The first database that they name
-            is the database in the connection Secret.
+            grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to
+            the creator of a routine. The first database that they name is the database in the connection Secret.
           displayName: Grants
           path: grants
         - description: |-
@@ -3211,7 +3212,8 @@ properties:
           path: name
           x-descriptors:
           - urn:alm:descriptor:text
-        - description: conditions holds the condition Ready.
+        - description: conditions holds the condition Ready, and for a MySQLUser possibly
+            DatabaseMissing.
           displayName: Conditions
           path: conditions
           x-descriptors:
@@ -3372,7 +3374,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:cc4556cecedee9d91561a4e44c020a5923333ed0d43554dee4667ff81661842d
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d46abcbd0212b838f1e9baee0a64da6d60c491bb9a4598069687825f3232f025
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

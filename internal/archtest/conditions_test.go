@@ -35,7 +35,7 @@ func TestConditionsPage(t *testing.T) {
 		conditionSection("MySQLCluster conditions", constants(t, cluster, "ConditionType")) +
 		reasonSection("High-availability reasons", plannerReasons(t)) +
 		reasonSection("Other MySQLCluster reasons", constants(t, cluster, "Reason")) +
-		conditionSection("Backup and restore conditions", constants(t, others, "ConditionType")) +
+		conditionSection("Other conditions", constants(t, others, "ConditionType")) +
 		reasonSection("Reasons of backups, restores, users and databases", constants(t, others, "Reason"))
 	compareOrUpdate(t, filepath.Join(root(t), "docs", "reference", "conditions.md"), []byte(page))
 }

@@ -79,6 +79,15 @@ func (s Server) target(g Grant) Target {
 	return Target{Level: Database, Schema: strings.NewReplacer(`\`, `\\`, `_`, `\_`, `%`, `\%`).Replace(g.Database)}
 }
 
+// OfCreator returns those of the privileges on an account's own routines that it keeps: what MySQL grants to the
+// creator of a routine, for as long as the account may create routines in that database.
+func OfCreator(onOwnRoutines, want []Privilege, server Server) []Privilege {
+	return slices.DeleteFunc(slices.Clone(onOwnRoutines), func(p Privilege) bool {
+		automatic := p.Name == "EXECUTE" || p.Name == "ALTER ROUTINE"
+		return !automatic || !slices.Contains(want, Privilege{server.target(Grant{Database: p.Schema}), "CREATE ROUTINE"})
+	})
+}
+
 // Change is one GRANT or REVOKE statement.
 type Change struct {
 	Target

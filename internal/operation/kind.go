@@ -13,8 +13,8 @@ const (
 	Restore Kind = "Restore"
 	// Cutover is the rest of a restore: it stops the instances and replaces their data.
 	Cutover Kind = "Cutover"
-	// Update is the step of one member in a rolling update. A stalled step does not count, because another operation
-	// may be its remedy.
+	// Update is the step of one HA instance in a rolling update. A stalled step does not count, because another
+	// operation may be its remedy.
 	Update Kind = "Update"
 	// Upgrade is a change of the version or the image, from its first instance to its point of no return.
 	Upgrade Kind = "Upgrade"

@@ -377,8 +377,10 @@ type UserReply struct {
 	PasswordPending bool                   `protobuf:"varint,4,opt,name=password_pending,json=passwordPending,proto3" json:"password_pending,omitempty"` // the password was not set, because the grace period has not ended
 	HasOldPassword  bool                   `protobuf:"varint,5,opt,name=has_old_password,json=hasOldPassword,proto3" json:"has_old_password,omitempty"`
 	GtidExecuted    string                 `protobuf:"bytes,6,opt,name=gtid_executed,json=gtidExecuted,proto3" json:"gtid_executed,omitempty"` // contains all of these changes
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// missing_databases are named by grants but do not exist. Release 0.3.0 does not report them.
+	MissingDatabases []string `protobuf:"bytes,7,rep,name=missing_databases,json=missingDatabases,proto3" json:"missing_databases,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *UserReply) Reset() {
@@ -453,6 +455,13 @@ func (x *UserReply) GetGtidExecuted() string {
 	return ""
 }
 
+func (x *UserReply) GetMissingDatabases() []string {
+	if x != nil {
+		return x.MissingDatabases
+	}
+	return nil
+}
+
 var File_accounts_proto protoreflect.FileDescriptor
 
 const file_accounts_proto_rawDesc = "" +
@@ -485,14 +494,15 @@ const file_accounts_proto_rawDesc = "" +
 	"\x0fmax_connections\x18\x05 \x01(\x05R\x0emaxConnections\x12\x1a\n" +
 	"\bpassword\x18\x06 \x01(\fR\bpassword\x12-\n" +
 	"\x12published_password\x18\a \x01(\fR\x11publishedPassword\x12&\n" +
-	"\x0fin_grace_period\x18\b \x01(\bR\rinGracePeriod\"\xd7\x01\n" +
+	"\x0fin_grace_period\x18\b \x01(\bR\rinGracePeriod\"\x84\x02\n" +
 	"\tUserReply\x12\x18\n" +
 	"\achanges\x18\x01 \x03(\tR\achanges\x12\x1a\n" +
 	"\bfailures\x18\x02 \x03(\tR\bfailures\x12\x1a\n" +
 	"\brotation\x18\x03 \x01(\tR\brotation\x12)\n" +
 	"\x10password_pending\x18\x04 \x01(\bR\x0fpasswordPending\x12(\n" +
 	"\x10has_old_password\x18\x05 \x01(\bR\x0ehasOldPassword\x12#\n" +
-	"\rgtid_executed\x18\x06 \x01(\tR\fgtidExecuted2\xbc\x02\n" +
+	"\rgtid_executed\x18\x06 \x01(\tR\fgtidExecuted\x12+\n" +
+	"\x11missing_databases\x18\a \x03(\tR\x10missingDatabases2\xbc\x02\n" +
 	"\bAccounts\x12Q\n" +
 	"\rApplyDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12P\n" +
 	"\fDropDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12E\n" +

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
@@ -19,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -76,6 +78,7 @@ func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary
 	if err := k.writeSecret(ctx, secrets.connection, connection); err != nil {
 		return reply.GetChanges(), err
 	}
+	reportMissing(user, reply.GetMissingDatabases(), k.Clock.Now())
 	return reply.GetChanges(), report(user, connection, reply)
 }
 
@@ -120,6 +123,22 @@ func report(user *mysqlv1.MySQLUser, connection *corev1.Secret, reply *wire.User
 				"shorten spec.passwordGracePeriod to set it sooner", end.UTC().Format(time.RFC3339))}
 	}
 	return nil
+}
+
+// reportMissing sets or removes the condition DatabaseMissing.
+func reportMissing(user *mysqlv1.MySQLUser, databases []string, now time.Time) {
+	if len(databases) == 0 {
+		meta.RemoveStatusCondition(&user.Status.Conditions, string(mysqlv1.ConditionDatabaseMissing))
+		return
+	}
+	names := strings.Join(databases, ", ")
+	message := "spec.grants names databases that do not exist: " + names + "; correct the names, or create the databases"
+	if strings.ContainsAny(names, "*\\.`'\"") {
+		message += ". Each name is one database, without wildcards, escapes or quotes"
+	}
+	user.Status.Conditions = kube.SetCondition(user.Status.Conditions, kube.Condition{
+		Type: mysqlv1.ConditionDatabaseMissing, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonUnknownDatabase, Message: message,
+	}, user.Generation, now)
 }
 
 // awaitReplicas waits until every instance that can serve clients has applied a GTID set. Otherwise a client could read

@@ -29,6 +29,7 @@ func TestUsersAndDatabases(t *testing.T) {
 		{"admission", w.testAdmission},
 		{"names stay text", w.testNamesStayText},
 		{"drift", w.testDrift},
+		{"missing databases", w.testMissingDatabases},
 		{"rotation", w.testRotation},
 		{"adoption", w.testAdoption},
 		{"conflicts", w.testConflicts},
@@ -137,6 +138,22 @@ func (w *world) testDrift(t *testing.T, g *gomega.WithT) {
 	w.reports(t, user, mysqlv1.ReasonApplied)
 	g.Expect(user.Status.LastDrift).To(gomega.ContainSubstring("CREATE USER"))
 	g.Expect(w.events()).To(gomega.MatchRegexp("DriftReverted: .*REVOKE 'r'@'%'"))
+	w.remove(t, user)
+}
+
+func (w *world) testMissingDatabases(t *testing.T, g *gomega.WithT) {
+	t.Helper()
+	w.mysqld.Query(t, "CREATE DATABASE my_wiki")
+	user := w.user(t, "wiki", `grants: [{privileges: [ALL], database: "*.*"}, {privileges: [ALL], database: 'my\_wiki'},
+      {privileges: [ALL], database: my_wiki}, {privileges: [PROCESS]}, {privileges: [ALL], database: next}]`)
+	w.reports(t, user, mysqlv1.ReasonApplied)
+	g.Expect(user.Status.Conditions).To(gomega.ContainElement(gomega.And(gomega.HaveField("Type", "DatabaseMissing"),
+		gomega.HaveField("Message", gomega.And(gomega.ContainSubstring(`: *.*, my\_wiki, next;`), gomega.ContainSubstring("wildcards"))))))
+	w.staysAtRest(t, g, "wiki")
+	w.mysqld.Query(t, "CREATE DATABASE next")
+	must(t, w.patch(t, user, `{"spec":{"grants":[{"privileges":["ALL"],"database":"next"}]}}`))
+	w.reports(t, user, mysqlv1.ReasonApplied)
+	g.Expect(user.Status.Conditions).To(gomega.HaveLen(1))
 	w.remove(t, user)
 }
 

@@ -83,6 +83,9 @@ func (s *service) ApplyUser(ctx context.Context, r *wire.UserRequest) (*wire.Use
 		}
 		reply.Changes, reply.Failures, reply.Rotation = result.Changes, result.Failures, result.Rotation
 		reply.PasswordPending, reply.HasOldPassword = result.PasswordPending, result.HasOldPassword
+		if reply.MissingDatabases, err = session.MissingDatabases(ctx, want.Grants); err != nil {
+			return err
+		}
 		reply.GtidExecuted, err = session.Executed(ctx)
 		return err
 	})

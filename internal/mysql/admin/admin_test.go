@@ -3,6 +3,7 @@
 package admin
 
 import (
+	"database/sql"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -105,6 +106,7 @@ func TestChecksReadOnlyTheirOwnRows(t *testing.T) {
 				}
 			}
 			t.Run("the privileges are those of information_schema", func(t *testing.T) { testPrivilegeNames(t, server, s) })
+			t.Run("the creator of a routine keeps its privileges", func(t *testing.T) { testCreator(t, server, s) })
 		})
 	}
 }
@@ -132,5 +134,33 @@ func testPrivilegeNames(t *testing.T, server *mysqld.Server, s *Session) {
 			_, err = s.changePrivileges(t.Context(), account, change)
 			must(t, err)
 		}
+	}
+}
+
+func testCreator(t *testing.T, server *mysqld.Server, s *Session) {
+	t.Helper()
+	server.Query(t, "CREATE DATABASE My_app; CREATE PROCEDURE My_app.other() DO 1")
+	apply := func(privilege string) string {
+		result, err := s.ApplyUser(t.Context(), User{
+			Account: Account{"creator", "%"}, Password: "p", Published: "p",
+			Grants: []grants.Grant{{Privileges: []string{privilege}, Database: "My_app"}},
+		})
+		must(t, err)
+		return strings.ToLower(strings.Join(append(result.Changes, result.Failures...), "; "))
+	}
+	apply("CREATE ROUTINE")
+	db, err := sql.Open("mysql", "creator:p@unix("+server.Socket+")/My_app?multiStatements=true")
+	must(t, err)
+	t.Cleanup(func() { must(t, db.Close()) })
+	_, err = db.ExecContext(t.Context(), "CREATE PROCEDURE Own() DO 1; CREATE FUNCTION other() RETURNS INT RETURN 1")
+	must(t, err)
+	server.Query(t, "GRANT EXECUTE ON PROCEDURE My_app.other TO creator")
+	if got, want := apply("CREATE ROUTINE"), "revoke execute on procedure `my_app`.`other`"; got != want {
+		t.Errorf("the changes are %q, want %q", got, want)
+	}
+	_, err = db.ExecContext(t.Context(), "CALL Own(); DO other(); DROP PROCEDURE Own")
+	must(t, err)
+	if got := apply("SELECT"); !strings.Contains(got, "revoke alter routine, execute on function") {
+		t.Errorf("without CREATE ROUTINE, the changes are only %q", got)
 	}
 }

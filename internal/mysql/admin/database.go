@@ -7,8 +7,10 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/grants"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
@@ -52,6 +54,23 @@ func (s *Session) DropDatabase(ctx context.Context, name string) error {
 	}
 	statement := "DROP DATABASE " + mysql.QuoteName(name)
 	return s.write(ctx, statement, statement)
+}
+
+// MissingDatabases returns the databases that grants name but that do not exist. MySQL accepts such grants.
+func (s *Session) MissingDatabases(ctx context.Context, list []grants.Grant) (missing []string, _ error) {
+	for i, g := range list {
+		if g.Database == "" || slices.ContainsFunc(list[:i], func(earlier grants.Grant) bool { return earlier.Database == g.Database }) {
+			continue
+		}
+		have, err := s.readDatabase(ctx, g.Database)
+		if err != nil {
+			return nil, err
+		}
+		if have.Name == "" {
+			missing = append(missing, g.Database)
+		}
+	}
+	return missing, nil
 }
 
 // readDatabase returns the zero value if the database does not exist.

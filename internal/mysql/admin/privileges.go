@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/grants"
@@ -19,7 +20,12 @@ func (s *Session) applyPrivileges(ctx context.Context, want User, result *UserRe
 	if err != nil {
 		return err
 	}
-	for _, c := range grants.Diff(have, grants.Expand(want.Grants, s.server)) {
+	own, err := s.onOwnRoutines(ctx, want.Account, have)
+	if err != nil {
+		return err
+	}
+	declared := grants.Expand(want.Grants, s.server)
+	for _, c := range grants.Diff(have, append(grants.OfCreator(own, declared, s.server), declared...)) {
 		change, err := s.changePrivileges(ctx, want.Account, c)
 		switch _, refused := errors.AsType[*RefusedError](err); {
 		case refused:
@@ -31,6 +37,24 @@ func (s *Session) applyPrivileges(ctx context.Context, want User, result *UserRe
 		}
 	}
 	return nil
+}
+
+// onOwnRoutines returns those of an account's privileges that apply to a routine whose definer it is.
+func (s *Session) onOwnRoutines(ctx context.Context, a Account, have []grants.Privilege) (own []grants.Privilege, _ error) {
+	for level, kind := range map[grants.Level]string{grants.Procedure: "PROCEDURE", grants.Function: "FUNCTION"} {
+		if !slices.ContainsFunc(have, func(p grants.Privilege) bool { return p.Level == level }) {
+			continue
+		}
+		found, err := s.readLevel(ctx, level, fmt.Sprintf(`SELECT p.Db, p.Routine_name, '', p.Proc_priv FROM mysql.procs_priv p
+			JOIN information_schema.ROUTINES r ON r.ROUTINE_SCHEMA = p.Db AND r.ROUTINE_NAME = p.Routine_name
+			WHERE p.User = %s AND p.Host = %s AND r.DEFINER = %s AND p.Routine_type = '%[4]s' AND r.ROUTINE_TYPE = '%[4]s'`,
+			mysql.Quote(a.Name), mysql.Quote(a.Host), a.definer(), kind))
+		if err != nil {
+			return nil, fmt.Errorf("read the account's routines: %w", err)
+		}
+		own = append(own, found...)
+	}
+	return own, nil
 }
 
 func (s *Session) changePrivileges(ctx context.Context, a Account, c grants.Change) (change string, err error) {

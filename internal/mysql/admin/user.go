@@ -19,6 +19,9 @@ type Account struct{ Name, Host string }
 // String returns the account as SQL.
 func (a Account) String() string { return mysql.Quote(a.Name) + "@" + mysql.Quote(a.Host) }
 
+// definer returns the account as a literal for the DEFINER columns of information_schema.
+func (a Account) definer() string { return mysql.Quote(a.Name + "@" + strings.ToLower(a.Host)) }
+
 // User is the desired state of an account.
 type User struct {
 	Account
@@ -139,7 +142,7 @@ func (s *Session) DropUser(ctx context.Context, account Account) (defined string
 // readDefinedObjects names the first five stored objects whose definer is the account, and counts the others.
 func (s *Session) readDefinedObjects(ctx context.Context, a Account) (string, error) {
 	const shown = 5
-	where := " WHERE DEFINER = " + mysql.Quote(a.Name+"@"+strings.ToLower(a.Host))
+	where := " WHERE DEFINER = " + a.definer()
 	var selects []string
 	for _, source := range [][2]string{
 		{"'trigger ', TRIGGER_SCHEMA, '.', TRIGGER_NAME", "TRIGGERS"},

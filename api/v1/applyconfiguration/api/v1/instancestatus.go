@@ -33,7 +33,7 @@ type InstanceStatusApplyConfiguration struct {
 	// why describes the instance's problem, if it has one.
 	Why *string `json:"why,omitempty"`
 	// reasons lists problems of the instance in machine-readable form: SeriesRefused if its image has another MySQL
-	// series than its data, and VolumeClaimDeleted if its PVC will be removed with its pod.
+	// series than its data, VolumeClaimDeleted if its PVC will be removed with its pod, and VolumeAlmostFull.
 	Reasons []string `json:"reasons,omitempty"`
 }
 

@@ -21,8 +21,8 @@ type MySQLUserSpecApplyConfiguration struct {
 	Name *string `json:"name,omitempty"`
 	// host is the host part of the account, for example 10.0.0.0/8 or 10.1.%. The default is %, any host. It is immutable.
 	Host *string `json:"host,omitempty"`
-	// grants are all privileges of the account. Any other privilege or role is revoked. The first database that they name
-	// is the database in the connection Secret.
+	// grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to
+	// the creator of a routine. The first database that they name is the database in the connection Secret.
 	Grants []GrantApplyConfiguration `json:"grants,omitempty"`
 	// maxConnections limits the simultaneous connections of the account on each instance. The default, 0, applies the
 	// server's max_user_connections.
