@@ -52,8 +52,19 @@ func runTask(args []string) error {
 	if err != nil {
 		return err
 	}
-	err = runner.Run(ctx)
+	if err = runner.Run(ctx); runner.Report.Status().NeedsSnapshot != nil {
+		awaitReplacement(ctx)
+	}
 	return errors.Join(err, os.WriteFile(*result, runner.Report.Status().TerminationMessage(), 0o600), server.Close())
+}
+
+// awaitReplacement gives the operator time to read the status and delete the Job. If the pod failed first, a normal
+// restore would raise the warning of a failed Job. It must not succeed either, which would count as a restore.
+func awaitReplacement(ctx context.Context) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(time.Minute):
+	}
 }
 
 func serveStatus(ctx context.Context, address string, report *task.Reporter) (*http.Server, error) {

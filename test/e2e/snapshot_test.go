@@ -14,6 +14,7 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -88,6 +89,11 @@ func TestSnapshotRestoresToALaterGTIDAndFailsOver(t *testing.T) {
 	now := ready(t, restored, 2*backupTimeout)
 	if point := now.Status.Restore.Point; point.Warning != "" || !strings.Contains(point.GTIDSet, mark) {
 		t.Errorf("restored %+v; want %s without a warning", point, mark)
+	}
+	var failedJobs corev1.EventList
+	must(t, env.List(t.Context(), &failedJobs, client.InNamespace(ns), client.MatchingFields{"reason": "BackoffLimitExceeded"}))
+	for _, event := range failedJobs.Items {
+		t.Errorf("Job %s has failed", event.InvolvedObject.Name)
 	}
 	b := application(t, restored)
 	b.expect(t, digestLedger, digest)

@@ -62,7 +62,7 @@ func (r Runner) Tell(ctx context.Context, pod *corev1.Pod, snapshots task.Snapsh
 // volumes. The new Job has the same name, so callers see one task.
 func (r Runner) followSnapshot(ctx context.Context, job *batchv1.Job, o Observation, now time.Time) (Observation, error) {
 	told := backuppod.Snapshots(job.Spec.Template.ObjectMeta)
-	if request := o.Status.NeedsSnapshot; o.Finished && request != nil {
+	if request := o.Status.NeedsSnapshot; o.hasFailure() && request != nil {
 		return r.restart(ctx, job, *request, now)
 	}
 	if o.Waiting == "" || told.Mounted == "" {
@@ -121,11 +121,14 @@ func (r Runner) nextSnapshots(
 	return next, snapshot.Size, err
 }
 
+// hasFailure reports whether the task has ended with an error, even if its pod still runs.
+func (o Observation) hasFailure() bool { return o.Finished && !o.Succeeded || o.Status.Error != "" }
+
 // observeCurrent observes a Job. A failure may be that of a Job which has been restarted and is still in the cache, so
 // it is confirmed with the Job that the API server has.
 func (r Runner) observeCurrent(ctx context.Context, job *batchv1.Job) (Observation, error) {
 	o, err := Observe(ctx, r.Uncached, r.Fetcher, job)
-	if err != nil || !o.Finished || o.Succeeded {
+	if err != nil || !o.hasFailure() {
 		return o, err
 	}
 	current := &batchv1.Job{}
