@@ -261,8 +261,10 @@ func TestTableRestoreFailsAtHibernationWhichDoesNotBlockItsDeletion(t *testing.T
 	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
 		s.Scaling = &mysqlv1.ScalingStatus{Step: mysqlv1.ScalingHibernated, StepTime: new(metav1.NewTime(e.clock.Now()))}
 	})
-	e.step()
+	e.reconcile(e.tables, "undo")
 	e.wantUndo(mysqlv1.OperationFailed, mysqlv1.ReasonRestoreFailed, "is hibernated")
+	e.wantNoJob() // it would continue if the cluster woke before the next reconcile
+	e.step()
 	if e.wantNoJob(); len(e.undo().Finalizers) == 0 {
 		t.Fatal("the cleanup does not wait for the cluster to wake")
 	}

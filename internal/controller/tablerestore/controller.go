@@ -112,11 +112,21 @@ func (r *Reconciler) step(ctx context.Context, s *state) error {
 		}
 	}
 	r.Events.Publish(s.restore, s.events)
+	return r.act(ctx, s, before)
+}
+
+// act does what had to wait until the status was stored.
+func (r *Reconciler) act(ctx context.Context, s *state, before *mysqlv1.MySQLTableRestoreStatus) error {
 	if s.clean {
 		if err := r.releaseJob(ctx, s); err != nil {
 			return err
 		}
 		return r.changeFinalizer(ctx, s, controllerutil.RemoveFinalizer)
+	}
+	if !before.Phase.Finished() && s.restore.Status.Phase.Finished() {
+		// Until the next reconcile, the Job could still publish the tables of a restore that has failed.
+		_, err := r.stopAttempt(ctx, s)
+		return err
 	}
 	if s.hasActiveAttempt() && before.Attempts != s.restore.Status.Attempts {
 		s.events = nil

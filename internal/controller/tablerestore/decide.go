@@ -142,7 +142,7 @@ func (s *state) complete(result task.TablesResult, point *task.RestoreResult) {
 	}
 	parts := []string{message, result.Warning, point.Warning}
 	if result.PendingSQL != "" {
-		parts = slices.Insert(parts, 1, "status.pendingSQL creates what was left out")
+		parts = slices.Insert(parts, 1, "status.pendingSQL has statements for you to review and run")
 	}
 	message = strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
 	if s.restore.Status.PendingSQL = kube.Truncate(result.PendingSQL, maxSQL); !result.Resumed {
