@@ -29,5 +29,8 @@ const KeyLoaderPassword = "loader-password"
 // TableRestoreFinalizer is set on a MySQLTableRestore while the cluster may hold its staging databases.
 const TableRestoreFinalizer = Group + "/drop-staging"
 
+// StagingDatabases begins the names of the staging databases of all table restores.
+const StagingDatabases = "_keelson_restore_"
+
 // StagingPrefix returns the beginning of the names of a table restore's staging databases.
-func StagingPrefix(restoreUID string) string { return "_keelson_restore_" + ShortHash(restoreUID) }
+func StagingPrefix(restoreUID string) string { return StagingDatabases + ShortHash(restoreUID) }

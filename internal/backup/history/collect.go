@@ -10,6 +10,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/history/listing"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // maxObjects is how many objects of a statement are listed.
@@ -44,9 +45,17 @@ func (c *collector) begin(tx binlog.Transaction) bool {
 	return true
 }
 
+// isStaging reports whether an object belongs to a table restore, whose many changes would displace those of users.
+func isStaging(o listing.Object) bool { return strings.HasPrefix(o.Database, naming.StagingDatabases) }
+
 // Statement implements binlog.Visitor.
 func (c *collector) Statement(statement binlog.Query) {
 	kind, objects := describe(statement)
+	if slices.ContainsFunc(objects, isStaging) {
+		if objects = slices.DeleteFunc(objects, isStaging); len(objects) == 0 {
+			return
+		}
+	}
 	if kind == "" || c.search.Database != "" && !slices.ContainsFunc(objects, c.search.matches) {
 		return
 	}
@@ -64,7 +73,7 @@ func (c *collector) Statement(statement binlog.Query) {
 
 // Rows implements binlog.Visitor.
 func (c *collector) Rows(rows binlog.Rows) {
-	if !c.search.matches(listing.Object{Database: rows.Database, Name: rows.Table}) {
+	if table := (listing.Object{Database: rows.Database, Name: rows.Table}); isStaging(table) || !c.search.matches(table) {
 		return
 	}
 	for i, known := range slices.Backward(c.rows) {

@@ -201,3 +201,16 @@ func TestDescribeNamesObjectsAndNoLiterals(t *testing.T) {
 		}
 	}
 }
+
+func TestTableRestoreIsListedOnlyByItsRename(t *testing.T) {
+	c := newCollector(Search{Query: listing.Query{Limit: 5}})
+	c.Statement(binlog.Query{Text: "CREATE DATABASE _keelson_restore_a"})
+	c.Rows(binlog.Rows{Database: "_keelson_restore_a", Table: "t", Operation: "INSERT", Count: 5000})
+	c.Statement(binlog.Query{Text: "RENAME TABLE _keelson_restore_a.t TO shop.t"})
+	c.end()
+	got := c.listing()
+	if len(got.RowChanges) > 0 || len(got.Statements) != 1 ||
+		!slices.Equal(got.Statements[0].Objects, []listing.Object{{Database: "shop", Name: "t"}}) {
+		t.Errorf("the listing is %+v", got)
+	}
+}

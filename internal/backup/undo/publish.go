@@ -84,9 +84,8 @@ func (l *load) publish(ctx context.Context, db *sql.DB, state string) error {
 // rename publishes all tables at once, and leaves them locked. MySQL cannot move a table with triggers to another
 // database, and without the lock a client could write before they exist.
 func (l *load) rename(ctx context.Context, conn *sql.Conn) error {
-	var statements []string
-	for _, d := range l.databases {
-		statements = append(statements, "CREATE DATABASE IF NOT EXISTS "+identifier.Quote(d.name)+" "+d.defaults)
+	if err := l.createDatabases(ctx, conn); err != nil {
+		return err
 	}
 	marker := l.staging().marker(markerLoading).String()
 	locks, renames := []string{marker + " WRITE"}, []string{marker + " TO " + l.staging().marker(markerPublished).String()}
@@ -105,8 +104,21 @@ func (l *load) rename(ctx context.Context, conn *sql.Conn) error {
 			locks = append(locks, lock)
 		}
 	}
-	return tables.Exec(ctx, conn, append(statements,
-		"LOCK TABLES "+strings.Join(locks, ", "), "RENAME TABLE "+strings.Join(renames, ", "))...)
+	return tables.Exec(ctx, conn, "LOCK TABLES "+strings.Join(locks, ", "), "RENAME TABLE "+strings.Join(renames, ", "))
+}
+
+// createDatabases looks first, because MySQL also logs a CREATE DATABASE that does nothing, and history would list it.
+func (l *load) createDatabases(ctx context.Context, conn *sql.Conn) error {
+	for _, d := range l.databases {
+		found, err := tables.Query(ctx, conn, "SELECT 1 FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ?", d.name)
+		if err == nil && len(found) == 0 {
+			err = tables.Exec(ctx, conn, "CREATE DATABASE IF NOT EXISTS "+identifier.Quote(d.name)+" "+d.defaults)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (l *load) listDefinitions(ctx context.Context, db *sql.DB) (all definitions, err error) {
