@@ -7,9 +7,11 @@ import (
 	"database/sql"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // reference names a foreign key.
@@ -54,13 +56,25 @@ func (l *load) strayKeys(ctx context.Context, db *sql.DB) (pending []definition,
 		}
 		for _, key := range child.Definition.ForeignKeys {
 			if key.Parent = parent; key.Name == ref.key {
-				l.warn(fmt.Sprintf("foreign key %s of %s refers to %s instead of %s", identifier.Quote(ref.key), ref.child, current, parent))
-				drop := "ALTER TABLE " + ref.child.String() + " DROP FOREIGN KEY " + identifier.Quote(ref.key)
-				pending = append(pending, definition{statement: drop + ";\n" + key.Add(ref.child)})
+				l.warn(fmt.Sprintf("foreign key %s of %s refers to %s instead of %s, which needs the later rows before the key can move",
+					identifier.Quote(ref.key), ref.child, current, parent))
+				pending = append(pending, definition{statement: replaceKey(ref.child, key)})
 			}
 		}
 	}
 	return pending, nil
+}
+
+// replaceKey returns a script that replaces the foreign key of the same name, which MySQL cannot do in one statement. A
+// temporary key comes first, so that a row without a parent stops the script while the table still has the old key.
+func replaceKey(child tables.Name, key tables.ForeignKey) string {
+	temporary := key
+	temporary.Name = "moving_" + naming.ShortHash(key.Name)
+	drop := "ALTER TABLE " + child.String() + " DROP FOREIGN KEY "
+	return strings.Join([]string{
+		temporary.Add(child), drop + identifier.Quote(key.Name),
+		"SET foreign_key_checks = 0", key.Add(child), "SET foreign_key_checks = 1", drop + identifier.Quote(temporary.Name),
+	}, ";\n")
 }
 
 // restores reports whether a table gets its own name back.

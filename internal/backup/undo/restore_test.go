@@ -173,7 +173,20 @@ func (e *env) strayKeys(t *testing.T) {
 	if !strings.Contains(result.Warning, "refers to `shop`.`broken` instead of") {
 		t.Errorf("got %+v; want a warning about the child", result)
 	}
-	e.query(t, e.target, result.PendingSQL)
+	e.query(t, e.target, "DELETE FROM shop.customers")
+	first, _, _ := strings.Cut(result.PendingSQL, ";")
+	primary, err := e.attempt(t, 1).Connect(t.Context())
+	must(t, err)
+	defer primary.Close()
+	conn, err := primary.DB.Conn(t.Context())
+	must(t, err)
+	defer tables.Discard(conn)
+	if err := tables.Exec(t.Context(), conn, "SET foreign_key_checks = 1", first); !tables.IsError(err, 1452) {
+		t.Errorf("with missing parents, the first statement ended with %v; want it to fail before a key is dropped", err)
+	}
+	e.query(t, e.target, "INSERT INTO shop.customers TABLE shop.broken;"+result.PendingSQL)
+	e.expectSame(t, `SELECT CONSTRAINT_NAME, REFERENCED_TABLE_NAME, DELETE_RULE FROM information_schema.REFERENTIAL_CONSTRAINTS
+		WHERE CONSTRAINT_SCHEMA = 'shop' AND TABLE_NAME = 'invoices' ORDER BY 1`)
 	e.expect(t, "DELETE FROM shop.broken; SELECT COUNT(*) FROM shop.invoices", "2")
 }
 

@@ -27,7 +27,7 @@ func (l *load) warn(warning string) {
 
 func (l *load) warnIfRenamed(i *item, kind, original, name string) {
 	if i.keepsName() && name != original {
-		l.warn(fmt.Sprintf("%s %s of %s is now named %s, because another table has that name",
+		l.warn(fmt.Sprintf("%s %s of %s is now named %s, because its name is in use",
 			kind, identifier.Quote(original), i.final, identifier.Quote(name)))
 	}
 }
