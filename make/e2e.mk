@@ -128,6 +128,8 @@ BACKUP_MIB ?= 205 2048
 BACKUP_SECONDS ?= 10
 # BACKUP_PAIRS is the number of pairs of latency runs, one with the archiver and one without.
 BACKUP_PAIRS ?= 20
+# SNAPSHOT_MIB lists the sizes for bench-snapshot.
+SNAPSHOT_MIB ?= $(BACKUP_MIB)
 
 .PHONY: bench-backup
 bench-backup: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
@@ -141,8 +143,8 @@ bench-backup: $(TOOL_versitygw) ## Measure backup, restore and replay against my
 	$(MAKE) --no-print-directory bench-snapshot
 
 .PHONY: bench-snapshot
-bench-snapshot: ## Measure a snapshot backup against a physical one, on Kubernetes (BACKUP_MIB=…, RUNS=…).
-	$(call on_cluster,RUNS=$(RUNS) BACKUP_MIB="$(BACKUP_MIB)" go test -tags bench -count=1 -timeout 0 -v -run "^TestSnapshotBackup$$" ./test/bench)
+bench-snapshot: ## Measure a snapshot backup against a physical one, on Kubernetes (SNAPSHOT_MIB=…, RUNS=…).
+	$(call on_cluster,RUNS=$(RUNS) BACKUP_MIB="$(SNAPSHOT_MIB)" go test -tags bench -count=1 -timeout 0 -v -run "^TestSnapshotBackup$$" ./test/bench)
 
 # INSIGHT_SECONDS is the scrape interval and the length of each sysbench run, and INSIGHT_ROUNDS the number of pairs of
 # runs. INSIGHT_TABLES is the size of the schema for the second measurement of the scrape time.
