@@ -3,14 +3,12 @@
 package instancetest
 
 import (
-	"context"
 	"errors"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -195,35 +193,33 @@ func TestServerIsKilledWhenDataIsGone(t *testing.T) {
 // busyDisk: a stopping receiver writes its position, which can take a second on a busy disk; a table lock simulates
 // that. Killing the replica for it would delay the election by minutes of crash recovery.
 func busyDisk(w *world) {
-	others := w.others()
-	name := others[0]
+	w.eventually("the lock delays the end of the receiver", func() bool { return stopReceiverUnderLock(w, w.others()[0]) })
+}
+
+// stopReceiverUnderLock reports whether the lock delayed STOP REPLICA. If the receiver writes its position first, as it
+// does at a Rotate event, the lock blocks SHOW REPLICA STATUS instead, and the manager never gets to that statement.
+func stopReceiverUnderLock(w *world, name string) (delayed bool) {
 	start := w.snapshot(name).GetServer().GetStartId()
 	disk, err := w.admin(name).db.Conn(w.t.Context())
 	w.must(err)
 	defer func() { _ = disk.Close() }() // back to the pool
-	// If the receiver were writing its position now, the lock would also block SHOW REPLICA STATUS, for longer than any
-	// disk does.
-	w.eventually("the table is locked while the receiver does not write to it", func() bool {
-		_, err := disk.ExecContext(w.t.Context(), "UNLOCK TABLES")
-		w.must(err)
-		_, err = disk.ExecContext(w.t.Context(), "LOCK TABLES mysql.slave_master_info READ")
-		w.must(err)
-		ctx, cancel := context.WithTimeout(w.t.Context(), time.Second)
-		defer cancel()
-		_, err = w.admin(name).db.ExecContext(ctx, "SHOW REPLICA STATUS")
-		return err == nil
-	})
+	_, err = disk.ExecContext(w.t.Context(), "LOCK TABLES mysql.slave_master_info READ")
+	w.must(err)
 	w.cas(func(h *ha) { h.epoch++ })
 	w.order(name, &wire.RoleOrder{Order: w.header(), Role: wire.Role_ROLE_REPLICA, InSync: w.members(w.ha.inSync), MinInSync: 1})
-	w.eventually("the receiver has been ending for two seconds", func() bool {
-		var is bool
-		w.must(disk.QueryRowContext(w.t.Context(), `SELECT COUNT(*) FROM performance_schema.processlist WHERE INFO = 'STOP REPLICA IO_THREAD' AND TIME >= 2`).Scan(&is))
-		return is || w.snapshot(name).GetServer().GetStartId() != start
+	w.eventually("the manager has waited for two seconds", func() bool {
+		const longest = `SELECT COALESCE(MAX(IF(INFO = 'STOP REPLICA IO_THREAD', TIME, -1)), -1),
+			COALESCE(MAX(IF(INFO LIKE 'SHOW REPLICA STATUS%', TIME, -1)), -1) FROM performance_schema.processlist`
+		var stop, show int
+		w.must(disk.QueryRowContext(w.t.Context(), longest).Scan(&stop, &show))
+		delayed = stop >= 2
+		return delayed || stop < 0 && show >= 2 || w.snapshot(name).GetServer().GetStartId() != start
 	})
 	_, _ = disk.ExecContext(w.t.Context(), "UNLOCK TABLES") // it may have been killed
 	s := w.await(name, "its receiver is stopped and reports its sets", func(s *wire.Snapshot) bool { return w.applied(s) && s.GetGtid() != nil })
 	if s.GetServer().GetStartId() != start {
-		w.t.Error("it was killed")
+		w.t.Fatal("it was killed")
 	}
 	w.abortElection()
+	return delayed
 }
