@@ -21,6 +21,7 @@ nav:
 - Use:
   - connecting.md
   - users.md
+  - sharing.md
   - tls.md
   - configuration.md
   - high-availability.md

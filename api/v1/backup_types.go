@@ -74,7 +74,8 @@ type ClusterReference struct {
 	// +required
 	Name string `json:"name,omitempty"`
 
-	// namespace of the MySQLCluster. If set, it must be the namespace of the referring object.
+	// namespace of the MySQLCluster. The default is the namespace of the referring object. Only a MySQLUser and a
+	// MySQLDatabase can name another one, if the cluster's spec.allowedNamespaces selects theirs.
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	Namespace string `json:"namespace,omitempty"`

@@ -63,7 +63,7 @@ type NetworkPolicySpec struct {
 	Enabled *bool `json:"enabled,omitempty"`
 
 	// clients lists the peers that may connect to MySQL (port 3306), as in the from field of a NetworkPolicy. If it is
-	// unset, all may.
+	// unset, all may. The pods of allowedNamespaces always may.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=atomic

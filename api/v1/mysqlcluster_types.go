@@ -182,6 +182,19 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Network policy",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	NetworkPolicy NetworkPolicySpec `json:"networkPolicy,omitzero"`
 
+	// allowedNamespaces lets MySQLUsers and MySQLDatabases in other namespaces refer to this cluster. By default none may.
+	// When a namespace is no longer selected, its accounts are locked and their sessions are ended; its data stays.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Allowed namespaces",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	AllowedNamespaces []AllowedNamespaces `json:"allowedNamespaces,omitempty"`
+
+	// secretTemplate adds keys, labels and annotations to the application's Secret, <name>-app.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Secret template",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	SecretTemplate *SecretTemplate `json:"secretTemplate,omitempty"`
+
 	// monitoring configures metrics, alerts and the slow query log.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Monitoring",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}

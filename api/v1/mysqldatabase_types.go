@@ -4,7 +4,8 @@ package v1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// MySQLDatabase is a database in a MySQLCluster. A database that already exists is adopted with its data.
+// MySQLDatabase is a database in a MySQLCluster. A database that already exists is adopted with its data if the
+// cluster is in the same namespace.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -42,13 +43,12 @@ type MySQLDatabaseList struct {
 	Items           []MySQLDatabase `json:"items"`
 }
 
-// DatabaseName is the name of a database. It is literal text: _ and % are not wildcards. It cannot end with a space,
-// contain control characters, or name a MySQL system schema.
+// DatabaseName is the name of a database. It is literal text: _ and % are not wildcards. It cannot end with a space or
+// contain control characters.
 //
 // +kubebuilder:validation:MinLength=1
 // +kubebuilder:validation:MaxLength=64
 // +kubebuilder:validation:Pattern=`^[^\x00-\x1f]*[^\x00-\x20]$`
-// +kubebuilder:validation:XValidation:rule="!(self.lowerAscii() in ['mysql', 'sys', 'information_schema', 'performance_schema'])",message="MySQL system schemas are not allowed; name an application database"
 // +kubebuilder:validation:XValidation:rule="self != '*'",message="* is not a wildcard here; name one database"
 type DatabaseName string
 
@@ -72,7 +72,8 @@ type MySQLDatabaseSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Cluster",order=1
 	MySQLClusterRef ClusterReference `json:"mysqlClusterRef,omitzero"`
 
-	// name of the database in MySQL. The default is the name of this object. It is immutable.
+	// name of the database in MySQL. The default is the name of this object. It is immutable, and cannot be that of a
+	// MySQL system schema.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Database name",order=2,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	Name DatabaseName `json:"name,omitempty"`

@@ -22,6 +22,18 @@ const (
 	// ReasonStatementFailed means that MySQL refused a statement, for example a grant on a table that does not exist yet.
 	// The message has the error. The operator retries.
 	ReasonStatementFailed Reason = "StatementFailed"
+	// ReasonNamespaceNotAllowed means that the cluster, which is in another namespace, does not exist or does not select
+	// the namespace of the object. Ask its owner to add the namespace to spec.allowedNamespaces.
+	ReasonNamespaceNotAllowed Reason = "NamespaceNotAllowed"
+	// ReasonNameTaken means that the name of the account or database belongs to another namespace, or to something that
+	// the namespace of the object did not create. Recreate the object with another spec.name.
+	ReasonNameTaken Reason = "NameTaken"
+	// ReasonGrantNotAllowed means that a MySQLUser asks for privileges outside the databases that its namespace created.
+	// Its other grants work. Create the MySQLDatabase, or ask the cluster's owner to extend allowedGrants.
+	ReasonGrantNotAllowed Reason = "GrantNotAllowed"
+	// ReasonReplicationRevoked means that a client of a MySQLUser acknowledged commits as a semi-sync replica, so the
+	// account has lost REPLICATION SLAVE. Turn semi-sync off in that client, and then make any change to the spec.
+	ReasonReplicationRevoked Reason = "ReplicationRevoked"
 )
 
 // Conditions of a MySQLUser in addition to Ready.

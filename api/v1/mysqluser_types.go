@@ -5,7 +5,8 @@ package v1
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // MySQLUser is an account in a MySQLCluster. The operator writes its connection details to a Secret with the name of
-// this object. An account that already exists is adopted: its password and privileges are replaced.
+// this object. An account that already exists is adopted if the cluster is in the same namespace: its password and
+// privileges are replaced.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -74,7 +75,7 @@ type MySQLUserSpec struct {
 	Host string `json:"host,omitempty"`
 
 	// grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to
-	// the creator of a routine. The first database that they name is the database in the connection Secret.
+	// the creator of a routine. The connection Secret has the first application database that they name.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=128
 	// +optional
@@ -107,21 +108,23 @@ type MySQLUserSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Deletion policy",order=8,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:select:Delete","urn:alm:descriptor:com.tectonic.ui:select:Retain"}
 	DeletionPolicy DropPolicy `json:"deletionPolicy,omitempty"`
+
+	// secretTemplate adds keys, labels and annotations to the connection Secret.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Secret template",order=9,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	SecretTemplate *SecretTemplate `json:"secretTemplate,omitempty"`
 }
 
-// Privilege is a MySQL privilege. ALL stands for every privilege of a database or table, without GRANT OPTION.
-// Administrative privileges are not available, because they can bypass fencing or break replication.
+// Privilege is a MySQL privilege in any letter case, for example SELECT or CREATE VIEW. ALL and ALL PRIVILEGES stand
+// for every privilege of a database or table, without GRANT OPTION. Privileges that can bypass fencing or break
+// replication are not available; docs/users.md lists the others.
 //
-// +kubebuilder:validation:MaxLength=23
-// +kubebuilder:validation:Enum=ALL;SELECT;INSERT;UPDATE;DELETE;CREATE;DROP;REFERENCES;INDEX;ALTER;"CREATE VIEW";"SHOW VIEW";TRIGGER;"CREATE TEMPORARY TABLES";"LOCK TABLES";EXECUTE;"CREATE ROUTINE";"ALTER ROUTINE";EVENT;PROCESS;"REPLICATION CLIENT";"SHOW DATABASES"
+// +kubebuilder:validation:MaxLength=64
 type Privilege string
 
-// Grant gives privileges on a database, on a table, or on the server.
+// Grant gives privileges on a table, on a database, on the databases that match a pattern, or on the server.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.database) || !has(self.table)",message="table requires database"
-// +kubebuilder:validation:XValidation:rule="has(self.database) || self.privileges.all(p, p in ['PROCESS', 'REPLICATION CLIENT', 'SHOW DATABASES'])",message="only PROCESS, REPLICATION CLIENT and SHOW DATABASES can be granted on the whole server; set database"
-// +kubebuilder:validation:XValidation:rule="!has(self.database) || !self.privileges.exists(p, p in ['PROCESS', 'REPLICATION CLIENT', 'SHOW DATABASES'])",message="PROCESS, REPLICATION CLIENT and SHOW DATABASES apply to the whole server; list them in a grant without database"
-// +kubebuilder:validation:XValidation:rule="!has(self.table) || !self.privileges.exists(p, p in ['CREATE TEMPORARY TABLES', 'LOCK TABLES', 'EXECUTE', 'CREATE ROUTINE', 'ALTER ROUTINE', 'EVENT'])",message="CREATE TEMPORARY TABLES, LOCK TABLES, EXECUTE, CREATE ROUTINE, ALTER ROUTINE and EVENT apply to a database; list them in a grant without table"
 type Grant struct {
 	// privileges to grant, for example SELECT.
 	// +listType=set
@@ -130,9 +133,17 @@ type Grant struct {
 	// +required
 	Privileges []Privilege `json:"privileges,omitempty"`
 
-	// database that the privileges apply to. It need not exist yet. Omit it for privileges on the whole server.
+	// database that the privileges apply to. It need not exist yet. Without it and without databasePattern, the
+	// privileges apply to the whole server, and so to every database.
 	// +optional
 	Database DatabaseName `json:"database,omitempty"`
+
+	// databasePattern selects existing and future databases by name, for example tenant_%. Only % is a wildcard. It cannot
+	// be combined with database, and does not work with partial_revokes.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	DatabasePattern string `json:"databasePattern,omitempty"`
 
 	// table limits the privileges to one table or view. MySQL grants them only when the table exists, unless they include
 	// CREATE. Omit it for all tables.

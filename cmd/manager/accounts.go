@@ -12,15 +12,16 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqldatabase"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqluser"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
+	"github.com/keelson-dev/mysql-operator/internal/controller/tenant"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 )
 
 // addAccountControllers adds the controllers of MySQLDatabase and MySQLUser. They share the dependencies of the cluster
 // controller, which alone opens and closes the connections to the instances.
-func addAccountControllers(ctx context.Context, mgr ctrl.Manager, shared *mysqlcluster.Reconciler, pool *instances.Pool) error {
+func addAccountControllers(ctx context.Context, mgr ctrl.Manager, shared *mysqlcluster.Reconciler, pool *instances.Pool, namespaces []string) error {
 	dependencies := sqlobject.Dependencies{
-		Client: shared.Client, Uncached: shared.Uncached, Instances: pool, Events: shared.Events, Clock: shared.Clock,
+		Client: shared.Client, Uncached: shared.Uncached, Instances: pool, Events: shared.Events, Clock: shared.Clock, Namespaces: namespaces,
 	}
 
-	return errors.Join(mysqldatabase.Setup(ctx, mgr, dependencies), mysqluser.Setup(ctx, mgr, dependencies, pool))
+	return errors.Join(mysqldatabase.Setup(ctx, mgr, dependencies), mysqluser.Setup(ctx, mgr, dependencies, pool), tenant.Setup(mgr, dependencies))
 }

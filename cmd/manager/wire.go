@@ -88,7 +88,8 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 	}
 	if err := errors.Join(addBackupControllers(mgr, reconciler, pool), addRouterController(mgr, reconciler, pool),
 		addAutopilot(mgr, reconciler, pool, auditor), addDiagnosis(mgr, reconciler, pool),
-		addAccountControllers(ctx, mgr, reconciler, pool), addReadReplicaController(mgr, reconciler, options.concurrency)); err != nil {
+		addAccountControllers(ctx, mgr, reconciler, pool, options.watchNamespaces),
+		addReadReplicaController(mgr, reconciler, options.concurrency)); err != nil {
 		return err
 	}
 

@@ -28,6 +28,8 @@ func (r Rule) Expression() string {
 	switch {
 	case r.readsSecret:
 		allowed = "!" + after + ".hasValue() || " + getSecret("").check(after+".value().name")
+	case r.writesSecret:
+		allowed = "!" + after + ".hasValue() || " + createSecrets().check("''")
 	case r.pattern != "":
 		allowed = fmt.Sprintf("!%s.orValue('').matches(%q) || %s", after, r.pattern, allowed)
 	}

@@ -19,6 +19,9 @@ type Permission struct{ Verb, Group, Resource, Name string }
 // would not do: an S3 Secret of the author's own can name the endpoint that receives the whole database.
 func createJobs() Permission { return Permission{Verb: "create", Group: "batch", Resource: "jobs"} }
 
+// createSecrets is needed to choose the keys and labels of a Secret, on which backups and other controllers act.
+func createSecrets() Permission { return Permission{Verb: "create", Resource: "secrets"} }
+
 func getSecret(name string) Permission {
 	return Permission{Verb: "get", Resource: "secrets", Name: name}
 }
@@ -33,6 +36,8 @@ type Rule struct {
 	// readsSecret means that the field refers to a Secret that the operator copies. The author must be able to read that
 	// Secret, and may remove the field. Any other rule requires createJobs.
 	readsSecret bool
+	// writesSecret requires createSecrets in place of createJobs, except to remove the field.
+	writesSecret bool
 	// pattern limits the rule to the new values that match it.
 	pattern string
 }
@@ -63,8 +68,10 @@ func Rules() []Rule {
 		fields("mysqltablerestores", "spec", "backupRef"),
 
 		[]Rule{{Resource: "mysqlusers", Path: []string{"spec", "passwordSecretRef"}, readsSecret: true}},
+		[]Rule{{Resource: "mysqlusers", Path: []string{"spec", "secretTemplate"}, writesSecret: true}},
+		[]Rule{{Resource: clusters, Path: []string{"spec", "secretTemplate"}, writesSecret: true}},
 
-		fields(clusters, "spec", "image imagePullSecrets podTemplate"),
+		fields(clusters, "spec", "image imagePullSecrets podTemplate allowedNamespaces"),
 		fields(clusters, "spec.router", "image"),
 		fields(clusters, "spec.bootstrap", "recovery"),
 		fields(clusters, "spec.backup", "storagePath pods"+credentials),
@@ -108,6 +115,9 @@ func (r Rule) Message() string {
 	case r.readsSecret:
 		return fmt.Sprintf("%s: you need permission to get this Secret, because the operator copies its content; "+
 			remedy+"name a Secret that you may read", r.Field())
+	case r.writesSecret:
+		return r.Field() + ": you need permission to create Secrets in this namespace, because this field decides what one contains; " +
+			remedy + "leave the field as it is"
 	case r.pattern != "":
 		return r.Field() + ": the operator gives such names to its own backups; choose another name"
 	}
@@ -143,6 +153,8 @@ func (r Rule) permission(value any) (permission Permission, needed bool) {
 	case r.readsSecret:
 		name, _ := lookUp(value, []string{"name"}).(string)
 		return getSecret(name), value != nil
+	case r.writesSecret:
+		return createSecrets(), value != nil
 	case r.pattern != "":
 		text, _ := value.(string)
 		return createJobs(), regexp.MustCompile(r.pattern).MatchString(text)

@@ -15,6 +15,12 @@ const (
 	ReasonNotDropped      mysqlv1.Reason = "NotDropped"
 )
 
+// Reasons of the events of a cluster that other namespaces use.
+const (
+	ReasonTenantRestricted    mysqlv1.Reason = "TenantRestricted"
+	ReasonTenantNotRestricted mysqlv1.Reason = "TenantNotRestricted"
+)
+
 // SQLApplied is recorded when the spec of a MySQLUser or MySQLDatabase has been applied to MySQL.
 func SQLApplied(changes []string) Event {
 	return normal(mysqlv1.ReasonApplied, "Apply", "Applied the spec: %s", strings.Join(changes, "; "))
@@ -38,4 +44,19 @@ func Dropped(name string) Event {
 // NotDropped is recorded when a MySQLUser or MySQLDatabase is deleted and its deletionPolicy Delete is not carried out.
 func NotDropped(name, cause string) Event {
 	return warning(ReasonNotDropped, "Drop", "Did not drop %s: %s", name, cause)
+}
+
+// TenantRestricted is recorded when accounts of another namespace are locked or lose privileges.
+func TenantRestricted(changes []string) Event {
+	return normal(ReasonTenantRestricted, "Restrict", "Applied spec.allowedNamespaces: %s", strings.Join(changes, "; "))
+}
+
+// TenantNotRestricted is recorded when the accounts or sessions of other namespaces cannot be checked for two minutes.
+func TenantNotRestricted(cause string) Event {
+	return warning(ReasonTenantNotRestricted, "Restrict", "Cannot apply spec.allowedNamespaces, so a withdrawn permission may still work: %s", cause)
+}
+
+// ReplicationRevoked is recorded when a MySQLUser loses REPLICATION SLAVE because its client acknowledged commits.
+func ReplicationRevoked(message string) Event {
+	return warning(mysqlv1.ReasonReplicationRevoked, "Revoke", "The account cannot read the binlog: %s", message)
 }

@@ -3,49 +3,126 @@
 package grants
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 )
 
-// all stands for every privilege of a database or a table.
-const all = "ALL"
+const (
+	// all stands for every privilege of a database or a table.
+	all = "ALL"
+	// ReplicationSlave allows reading the binlog, and acknowledging commits (ADR 0034).
+	ReplicationSlave = "REPLICATION SLAVE"
+)
 
-// Grant is an entry of a MySQLUser's spec.grants. Its names are literal.
+// Grant is an entry of a MySQLUser's spec.grants. Database and Table are literal.
 type Grant struct {
-	Privileges      []string
-	Database, Table string
+	Privileges []string `json:"privileges"`
+	Database   string   `json:"database,omitempty"`
+	Table      string   `json:"table,omitempty"`
+	Pattern    Pattern  `json:"pattern,omitempty"`
 }
 
+// Normalize returns the privilege that is granted for a name in a spec.
+func Normalize(name string) string {
+	switch name = strings.Join(strings.Fields(strings.ToUpper(name)), " "); name {
+	case "ALL PRIVILEGES":
+		return all
+	case "RELOAD": // clients ask for it to lock tables, but it can also delete the binlogs and the relay logs
+		return "FLUSH_TABLES"
+	}
+	return name
+}
+
+func (g Grant) isGlobal() bool { return g.Database == "" && g.Pattern == "" }
+
 // allowed returns the privileges that can be granted at the level of g. This is an allowlist, because administrative
-// privileges bypass read_only, offline_mode or the binlog, and each MySQL release adds more of them.
+// privileges bypass read_only, offline_mode or the binlog, and each MySQL release adds more of them. So does any
+// privilege to write that covers the grant tables.
 func (g Grant) allowed() []string {
 	onTable := []string{
-		"SELECT", "INSERT", "UPDATE", "DELETE", "CREATE", "DROP", "REFERENCES", "INDEX", "ALTER", "CREATE VIEW", "SHOW VIEW", "TRIGGER",
+		all, "SELECT", "INSERT", "UPDATE", "DELETE", "CREATE", "DROP", "REFERENCES", "INDEX", "ALTER", "CREATE VIEW", "SHOW VIEW", "TRIGGER",
 	}
 	switch {
-	case g.Database == "":
-		return []string{"PROCESS", "REPLICATION CLIENT", "SHOW DATABASES"}
+	case g.isGlobal():
+		return []string{"SELECT", "SHOW VIEW", "SHOW_ROUTINE", "SHOW DATABASES", "PROCESS", "REPLICATION CLIENT", ReplicationSlave, "FLUSH_TABLES"}
+	case g.Database == "sys" && g.Table == "":
+		return []string{"SELECT", "SHOW VIEW", "EXECUTE"} // its views call functions, which run with the caller's privileges
+	case IsSystemSchema(g.Database):
+		return []string{"SELECT"}
 	case g.Table == "":
 		return append(onTable, "CREATE TEMPORARY TABLES", "LOCK TABLES", "EXECUTE", "CREATE ROUTINE", "ALTER ROUTINE", "EVENT")
 	}
 	return onTable
 }
 
-// Check returns why a grant is not allowed, or nil.
-func (g Grant) Check() error {
-	if g.Database != "" || g.Table != "" {
-		if err := CheckDatabase(g.Database); err != nil {
-			return err
-		}
+// names returns the privileges with ALL spelled out.
+func (g Grant) names() []string {
+	if slices.Contains(g.Privileges, all) {
+		return slices.DeleteFunc(g.allowed(), func(name string) bool { return name == all })
 	}
+	return g.Privileges
+}
+
+// IsBasic reports whether an instance manager of release 0.3.0 accepts and understands a valid grant.
+func (g Grant) IsBasic() bool {
+	if !g.isGlobal() {
+		return g.Pattern == "" && !IsSystemSchema(g.Database)
+	}
+	return !slices.ContainsFunc(g.Privileges, func(name string) bool {
+		return name != "PROCESS" && name != "REPLICATION CLIENT" && name != "SHOW DATABASES"
+	})
+}
+
+// Check returns why a grant is not allowed, or nil.
+func (g Grant) Check() error { return cmp.Or(g.CheckTarget(), g.CheckPrivileges()) }
+
+// CheckTarget returns why nothing can be granted on the target of g, or nil.
+func (g Grant) CheckTarget() error {
+	switch {
+	case g.Pattern != "" && g.Database+g.Table != "":
+		return errors.New("databasePattern cannot be combined with database or table; use separate grants")
+	case g.Pattern != "":
+		return g.Pattern.check()
+	case strings.EqualFold(g.Database, "information_schema"):
+		return errors.New("every account can read information_schema; remove this grant")
+	case strings.Contains(g.Database, "%"):
+		return fmt.Errorf("database name %q contains %%; use databasePattern to select several databases", g.Database)
+	case g.Database+g.Table == "" || slices.Contains(systemSchemas(), g.Database):
+		return nil
+	}
+	return CheckDatabase(g.Database)
+}
+
+// CheckPrivileges returns why one of the privileges cannot be granted on the target of g, or nil.
+func (g Grant) CheckPrivileges() error {
 	for _, name := range g.Privileges {
-		if !slices.Contains(g.allowed(), name) && (name != all || g.Database == "") {
-			return fmt.Errorf("privilege %q is not allowed here; use %s", name, strings.Join(g.allowed(), ", "))
+		if slices.Contains(g.allowed(), name) {
+			continue
 		}
+		remedy := ""
+		switch onDatabase := slices.Contains(Grant{Database: "d"}.allowed(), name); {
+		case onDatabase && g.isGlobal():
+			remedy = "set database or databasePattern, or "
+		case onDatabase && !IsSystemSchema(g.Database):
+			remedy = "list it in a grant without table, or "
+		case slices.Contains(Grant{}.allowed(), name):
+			remedy = "list it in a grant without database, or "
+		}
+		return fmt.Errorf("privilege %q is not allowed here; %suse %s", name, remedy, strings.Join(g.allowed(), ", "))
 	}
 	return nil
+}
+
+func systemSchemas() []string {
+	return []string{"mysql", "sys", "information_schema", "performance_schema"}
+}
+
+// IsSystemSchema reports whether a name can refer to one of MySQL's own schemas.
+func IsSystemSchema(name string) bool {
+	return slices.Contains(systemSchemas(), strings.ToLower(strings.TrimSpace(name)))
 }
 
 // CheckDatabase returns why a database cannot be managed or granted, or nil.
@@ -57,7 +134,7 @@ func CheckDatabase(name string) error {
 	if strings.Contains(name, "%") {
 		return fmt.Errorf("database name %q contains %%, which MySQL can treat as a wildcard; name one database without it", name)
 	}
-	if slices.Contains([]string{"mysql", "sys", "information_schema", "performance_schema"}, strings.ToLower(strings.TrimSpace(name))) {
+	if IsSystemSchema(name) {
 		return fmt.Errorf("%q is a MySQL system schema; name an application database", name)
 	}
 	return nil

@@ -50,27 +50,39 @@ type Server struct {
 }
 
 // Expand returns the privileges that the grant tables must hold for a list of grants.
+//
+// MySQL uses only one row of mysql.db for a database. Each row therefore also gets the privileges of the patterns that
+// include it, which it would otherwise hide.
 func Expand(list []Grant, server Server) []Privilege {
 	var out []Privilege
 	for _, g := range list {
-		names := g.Privileges
-		if slices.Contains(names, all) {
-			names = g.allowed()
+		target, names := server.target(g), g.names()
+		for _, wider := range list {
+			if wider.Pattern != "" && target.Level == Database && server.includes(wider, target) {
+				names = slices.Concat(names, wider.names())
+			}
 		}
 		for _, name := range names {
-			out = append(out, Privilege{server.target(g), name})
+			out = append(out, Privilege{target, name})
 		}
 	}
 	return out
 }
 
-func (s Server) target(g Grant) Target {
+// fold returns g with its names in the letter case that the server stores.
+func (s Server) fold(g Grant) Grant {
 	if s.LowerCaseNames {
-		g.Database, g.Table = strings.ToLower(g.Database), strings.ToLower(g.Table)
+		g.Database, g.Table, g.Pattern = strings.ToLower(g.Database), strings.ToLower(g.Table), Pattern(strings.ToLower(string(g.Pattern)))
 	}
-	switch {
-	case g.Database == "":
+	return g
+}
+
+func (s Server) target(g Grant) Target {
+	switch g = s.fold(g); {
+	case g.isGlobal():
 		return Target{Level: Global}
+	case g.Pattern != "":
+		return Target{Level: Database, Schema: g.Pattern.stored()}
 	case g.Table != "":
 		return Target{Level: Table, Schema: g.Database, Object: g.Table}
 	case s.PartialRevokes:
@@ -79,13 +91,52 @@ func (s Server) target(g Grant) Target {
 	return Target{Level: Database, Schema: strings.NewReplacer(`\`, `\\`, `_`, `\_`, `%`, `\%`).Replace(g.Database)}
 }
 
+// includes reports whether everything in a target is also in the target of g.
+func (s Server) includes(g Grant, t Target) bool {
+	g = s.fold(g)
+	database := t.Schema
+	if t.Level == Database && !s.PartialRevokes {
+		database = unescape(database)
+	}
+	switch {
+	case g.isGlobal() || t.Level == Global:
+		return g.isGlobal()
+	case g.Pattern != "":
+		return g.Pattern.matches(database)
+	case g.Table != "":
+		return t == s.target(g)
+	}
+	return database == g.Database
+}
+
+// unescape converts a pattern of mysql.db to the text of a Pattern. The wildcard _ becomes the wider %.
+func unescape(stored string) string {
+	text, escaped := make([]byte, 0, len(stored)), false
+	for _, c := range []byte(stored) {
+		if c == '_' && !escaped {
+			c = '%'
+		}
+		if escaped = c == '\\' && !escaped; !escaped {
+			text = append(text, c)
+		}
+	}
+	return string(text)
+}
+
+// Gives reports whether a list of grants gives a privilege, on its target or on a wider one.
+func (s Server) Gives(list []Grant, p Privilege) bool {
+	return slices.ContainsFunc(list, func(g Grant) bool { return s.includes(g, p.Target) && slices.Contains(g.names(), p.Name) })
+}
+
 // OfCreator returns those of the privileges on an account's own routines that it keeps: what MySQL grants to the
 // creator of a routine, for as long as the account may create routines in that database.
-func OfCreator(onOwnRoutines, want []Privilege, server Server) []Privilege {
-	return slices.DeleteFunc(slices.Clone(onOwnRoutines), func(p Privilege) bool {
-		automatic := p.Name == "EXECUTE" || p.Name == "ALTER ROUTINE"
-		return !automatic || !slices.Contains(want, Privilege{server.target(Grant{Database: p.Schema}), "CREATE ROUTINE"})
-	})
+func OfCreator(onOwnRoutines []Privilege, list []Grant, server Server) []Privilege {
+	return slices.DeleteFunc(slices.Clone(onOwnRoutines), func(p Privilege) bool { return !server.givesToCreator(list, p) })
+}
+
+func (s Server) givesToCreator(list []Grant, p Privilege) bool {
+	automatic := (p.Level == Procedure || p.Level == Function) && (p.Name == "EXECUTE" || p.Name == "ALTER ROUTINE")
+	return automatic && s.Gives(list, Privilege{p.Target, "CREATE ROUTINE"})
 }
 
 // Change is one GRANT or REVOKE statement.

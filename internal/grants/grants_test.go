@@ -46,8 +46,11 @@ func TestCheckRefusesUnsafeRequests(t *testing.T) {
 	for _, g := range []Grant{
 		{Privileges: []string{"SUPER"}},
 		{Privileges: []string{"ALL"}},
-		{Privileges: []string{"SELECT"}},
-		{Privileges: []string{"REPLICATION SLAVE"}},
+		{Privileges: []string{"INSERT"}},
+		{Privileges: []string{"RELOAD"}},
+		{Privileges: []string{"CONNECTION_ADMIN"}},
+		{Privileges: []string{"UPDATE"}, Database: "mysql"},
+		{Privileges: []string{"UPDATE"}, Pattern: "%"},
 		{Privileges: []string{"GRANT OPTION"}, Database: "d"},
 		{Privileges: []string{"SELECT"}, Database: "MySQL"},
 		{Privileges: []string{"SELECT"}, Database: "%"},
@@ -97,5 +100,38 @@ func TestPasswordStepsNeverInvalidateThePublishedPassword(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestLimitCoversOnlyNarrowerGrants(t *testing.T) {
+	read, write := []string{"SELECT"}, []string{"INSERT"}
+	limit := LimitOf([]string{"shop_eu"}, []Grant{
+		{Privileges: read, Pattern: "log_%"}, {Privileges: read, Database: "ref", Table: "t"}, {Privileges: []string{"PROCESS"}},
+	})
+	for within, list := range map[bool][]Grant{
+		true: {
+			{Privileges: []string{all}, Database: "shop_eu"}, {Privileges: write, Database: "shop_eu", Table: "t"},
+			{Privileges: read, Pattern: "log_2%"}, {Privileges: read, Database: "log_a"}, {Privileges: read, Database: "ref", Table: "t"},
+			{Privileges: []string{"PROCESS"}},
+		},
+		false: {
+			{Privileges: read}, {Privileges: read, Database: "shopXeu"}, {Privileges: read, Database: `shop\_eu`},
+			{Privileges: read, Pattern: "shop_eu%"}, {Privileges: read, Pattern: "log%"}, {Privileges: read, Pattern: "%log_%"},
+			{Privileges: write, Database: "log_a"}, {Privileges: read, Database: "logs"}, {Privileges: read, Database: "ref"},
+			{Privileges: read, Database: "ref", Table: "u"}, {Privileges: read, Database: "performance_schema"},
+		},
+	} {
+		for _, server := range []Server{{}, {LowerCaseNames: true}} {
+			for _, g := range list {
+				if kept, excess := limit.Split([]Grant{g}, server); (len(excess) == 0) != within || (len(kept) == 1) != within {
+					t.Errorf("%+v, %+v: kept %v and withheld %v", server, g, kept, excess)
+				}
+			}
+		}
+	}
+	// This row was written with partial_revokes, and matches other databases without it.
+	unescaped := []Privilege{{Target{Level: Database, Schema: "shop_eu"}, "SELECT"}}
+	if len(limit.Excess(unescaped, Server{PartialRevokes: true})) != 0 || len(limit.Excess(unescaped, Server{})) != 1 {
+		t.Error("an unescaped _ must be within the limit exactly while partial_revokes is on")
 	}
 }

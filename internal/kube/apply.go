@@ -153,7 +153,7 @@ type Client struct {
 	uncached client.Reader
 	matches  *lru.Cache            // maps owned to the attempt that needed no write
 	attempts *cache.LRUExpireCache // recent attempts
-	// namespaces maps a name to the result of NamespaceAssignsUsers.
+	// namespaces maps a name to the result of Namespace.
 	namespaces *cache.LRUExpireCache
 }
 

@@ -27,17 +27,23 @@ const (
 // NamespaceAssignsUsers reports whether OpenShift assigns a UID to the pods of a namespace. Where it does not, the
 // kubelet refuses a pod that has runAsNonRoot and no UID, because the official MySQL image has no USER.
 func (c *Client) NamespaceAssignsUsers(ctx context.Context, name string) (bool, error) {
+	namespace, err := c.Namespace(ctx, name)
+	return err == nil && assignsUsers(namespace), err
+}
+
+// Namespace returns a namespace as it was at most namespaceTTL ago. It must not be modified.
+func (c *Client) Namespace(ctx context.Context, name string) (*corev1.Namespace, error) {
 	cached, _ := c.namespaces.Get(name)
-	if assigns, ok := cached.(bool); ok {
-		return assigns, nil
+	if namespace, ok := cached.(*corev1.Namespace); ok {
+		return namespace, nil
 	}
 	namespace := &corev1.Namespace{}
 	if err := c.uncached.Get(ctx, client.ObjectKey{Name: name}, namespace); err != nil {
-		return false, fmt.Errorf("get Namespace %s: %w", name, err)
+		return nil, fmt.Errorf("get Namespace %s: %w", name, err)
 	}
-	assigns := assignsUsers(namespace)
-	c.namespaces.Add(name, assigns, namespaceTTL)
-	return assigns, nil
+	namespace.ManagedFields = nil
+	c.namespaces.Add(name, namespace, namespaceTTL)
+	return namespace, nil
 }
 
 // assignsUsers is false for the namespaces in which OpenShift skips SecurityContextConstraints, even if they have a

@@ -8,6 +8,14 @@ import (
 	"slices"
 )
 
+const (
+	// AttributeAcknowledged is the user attribute of an account that has lost REPLICATION SLAVE because it acknowledged
+	// commits. Without it, the operator would grant the privilege to the account of a MySQLUser again.
+	AttributeAcknowledged = "keelson_acknowledged"
+	// AcknowledgedHere is the value of that attribute while only this server has revoked the privilege.
+	AcknowledgedHere = "here"
+)
+
 // Excluded is a semi-sync replica that is not a member.
 type Excluded struct {
 	Session
@@ -114,7 +122,8 @@ func exclusion(user string, accounts []grantee) (statements []string, locked boo
 		case locked:
 			statements = append(statements, `ALTER USER `+name+` ACCOUNT LOCK`)
 		case a.replicates:
-			statements = append(statements, `REVOKE REPLICATION SLAVE ON *.* FROM `+name)
+			statements = append(statements, `ALTER USER `+name+` ATTRIBUTE '{"`+AttributeAcknowledged+`": "`+AcknowledgedHere+`"}'`,
+				`REVOKE REPLICATION SLAVE ON *.* FROM `+name)
 		}
 	}
 	return statements, locked

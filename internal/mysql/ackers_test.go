@@ -17,7 +17,9 @@ func TestExclusionKeepsForeignReplicaOut(t *testing.T) {
 		locked   bool
 	}{
 		"the account has the privilege": {
-			[]grantee{{"%", true}, {"localhost", false}}, []string{`REVOKE REPLICATION SLAVE ON *.* FROM 'dr'@'%'`}, false,
+			[]grantee{{"%", true}, {"localhost", false}},
+			[]string{`ALTER USER 'dr'@'%' ATTRIBUTE '{"keelson_acknowledged": "here"}'`, `REVOKE REPLICATION SLAVE ON *.* FROM 'dr'@'%'`},
+			false,
 		},
 		"a role has the privilege": {
 			[]grantee{{"%", false}, {"10.%", false}}, []string{`ALTER USER 'dr'@'%' ACCOUNT LOCK`, `ALTER USER 'dr'@'10.%' ACCOUNT LOCK`}, true,

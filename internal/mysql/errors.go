@@ -78,6 +78,9 @@ func classOfNumber(number uint16) error {
 // IsLocked reports whether a statement timed out waiting for a lock. For Status, that is a lock on the grant tables.
 func IsLocked(err error) bool { return isNumber(err, erLockWaitTimeout) }
 
+// IsSessionGone reports whether KILL failed because the session had already ended.
+func IsSessionGone(err error) bool { return isNumber(err, erNoSuchThread) }
+
 func isNumber(err error, number uint16) bool {
 	var my *mysql.MySQLError
 	return errors.As(err, &my) && my.Number == number

@@ -47,6 +47,14 @@ func InheritedByPods(cluster *mysqlv1.MySQLCluster) Metadata {
 	return Inherited(cluster)
 }
 
+// With adds the labels and annotations of a template, which may be nil.
+func (m Metadata) With(template *mysqlv1.SecretTemplate) Metadata {
+	if template == nil {
+		return m
+	}
+	return Metadata{union(m.labels, template.Labels), union(m.annotations, template.Annotations)}
+}
+
 func (m Metadata) without(labels, annotations map[string]string) Metadata {
 	remove := func(from, keys map[string]string) map[string]string {
 		from = maps.Clone(from)

@@ -3,8 +3,11 @@
 package resources
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
@@ -45,13 +48,30 @@ type (
 	policyPeer  = networkingv1ac.NetworkPolicyPeerApplyConfiguration
 )
 
+// Clients returns the peers that may connect to MySQL, or nil if all may.
+func Clients(cluster *mysqlv1.MySQLCluster) []networkingv1.NetworkPolicyPeer {
+	clients := slices.Clone(cluster.Spec.NetworkPolicy.Clients)
+	if len(clients) == 0 {
+		return nil
+	}
+	// The cluster's own namespace is no tenant, and stays limited to the given peers even if a selector matches it.
+	others := metav1.LabelSelectorRequirement{Key: labelNamespaceName, Operator: metav1.LabelSelectorOpNotIn, Values: []string{cluster.Namespace}}
+	for _, entry := range cluster.Spec.AllowedNamespaces {
+		if selector := entry.Selector.DeepCopy(); selector != nil {
+			selector.MatchExpressions = append(selector.MatchExpressions, others)
+			clients = append(clients, networkingv1.NetworkPolicyPeer{NamespaceSelector: selector})
+		}
+	}
+	return clients
+}
+
 // publicRules returns the rules for the MySQL and metrics ports. A rule without peers admits every source.
 func publicRules(cluster *mysqlv1.MySQLCluster) ([]*ingressRule, error) {
 	given := cluster.Spec.NetworkPolicy
 	if len(given.Clients)+len(given.Metrics) == 0 {
 		return []*ingressRule{allow(naming.PortMySQL).WithPorts(policyPort(naming.PortMetrics))}, nil
 	}
-	clients, err := convert[[]*policyPeer](given.Clients)
+	clients, err := convert[[]*policyPeer](Clients(cluster))
 	if err != nil {
 		return nil, err
 	}

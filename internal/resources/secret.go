@@ -10,9 +10,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/secrettemplate"
 )
 
 // OwnedSecret returns a Secret that is deleted with the cluster. Use it only for content that can be regenerated.
@@ -69,6 +71,24 @@ func ConnectionData(cluster *mysqlv1.MySQLCluster, db mysqlv1.InitDBSpec, passwo
 		naming.KeyAppGoDSN: fmt.Appendf(nil, "%s:%s@tcp(%s)/%s?tls=skip-verify", db.Owner, password, address, path),
 		naming.KeyCACert:   caCert,
 	}
+}
+
+// TemplateData returns the keys that a template adds to the data of a connection Secret. template may be nil.
+func TemplateData(cluster *mysqlv1.MySQLCluster, template *mysqlv1.SecretTemplate, data map[string][]byte) (map[string][]byte, error) {
+	fields := secrettemplate.FieldsOf(data, naming.ServiceHost(cluster.Namespace, naming.ServiceRO(cluster.Name)))
+	rendered, err := secrettemplate.Render(ptr.Deref(template, mysqlv1.SecretTemplate{}).Data, fields)
+	if err != nil {
+		return nil, fmt.Errorf("spec.secretTemplate.data: %w", err)
+	}
+	return rendered, nil
+}
+
+// AppSecret returns the application's Secret with spec.secretTemplate applied.
+func AppSecret(in Input, data map[string][]byte) (*corev1ac.SecretApplyConfiguration, error) {
+	template := ptr.Deref(in.Cluster.Spec.SecretTemplate, mysqlv1.SecretTemplate{})
+	rendered, err := TemplateData(in.Cluster, &template, data)
+	return RetainedSecret(in, naming.SecretApp(in.Cluster.Name), data).WithData(rendered).
+		WithLabels(template.Labels).WithLabels(Labels(in.Cluster)).WithAnnotations(template.Annotations), err
 }
 
 // jdbcOptions turn on TLS: sslMode for MySQL Connector/J, and the others for MariaDB Connector/J 2.

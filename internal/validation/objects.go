@@ -47,6 +47,8 @@ func validateObjects(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorL
 		validateNetworkPolicy(&s.NetworkPolicy, path.Child("networkPolicy")),
 		validateDNSNames(s.TLS.ExtraDNSNames, path.Child("tls", "extraDNSNames")),
 		validateInherited(s.InheritedMetadata, path.Child("inheritedMetadata")),
+		validateAllowedNamespaces(s.AllowedNamespaces, path.Child("allowedNamespaces")),
+		validateSecretTemplate(s.SecretTemplate, path.Child("secretTemplate")),
 	)
 	if port := s.Services.RO.NodePort; port != 0 && port == s.Services.RW.NodePort {
 		errs = append(errs, field.Invalid(services.Child("ro", "nodePort"), port, messageNodePortTwice))

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/keelson-dev/mysql-operator/internal/grants"
 	"github.com/keelson-dev/mysql-operator/internal/monitoring"
 )
 
@@ -47,7 +48,14 @@ func surfaceOf(t *testing.T, tree fs.FS) []string {
 
 // lost returns the facts of a release that a surface lacks. The tests of cmd/manager check the manager's flags.
 func lost(r Record, surface []string) []string {
-	return Missing(r.Facts, slices.Concat(surface, r.WithPrefix(ManagerPrefix)))
+	return slices.DeleteFunc(Missing(r.Facts, slices.Concat(surface, r.WithPrefix(ManagerPrefix))), isValidPrivilege)
+}
+
+// isValidPrivilege checks a value of the former enum of privileges against the rules that replace it (ADR 0070).
+func isValidPrivilege(fact string) bool {
+	quoted, ok := strings.CutPrefix(fact, "crd MySQLUser v1 .spec.grants[].privileges[] allows ")
+	names := []string{strings.Trim(quoted, `"`)}
+	return ok && (grants.Grant{Privileges: names}.Check() == nil || grants.Grant{Privileges: names, Database: "d"}.Check() == nil)
 }
 
 func TestSurfaceOfEarlierReleasesIsKept(t *testing.T) {

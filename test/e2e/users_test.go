@@ -105,6 +105,7 @@ func TestCoreUserAndDatabase(t *testing.T) {
 	if got := mustLocal(t, c.Namespace, naming.Instance(c.Name, 0), left); got != "0\t1" {
 		t.Errorf("accounts and rows after deletion: %q, want no account and the rows", got)
 	}
+	checkSharing(t, c)
 }
 
 // logins logs in to both hosts with the mounted password until that is $2 and it has worked on both.

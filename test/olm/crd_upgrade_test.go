@@ -150,7 +150,7 @@ func TestCRDUpgradeHasOnlyAcceptedRefusals(t *testing.T) {
 	slices.Sort(want)
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("OLM v1 refuses these CRD changes (-accepted +found):\n%s\nValidate in the webhook and default in code "+
-			"instead. If a change is necessary, add it to %s and to the OLM v1 section of docs/installation.md.", diff, acceptedFile)
+			"instead. If a change is necessary, add it to %s and to the OLM v1 section of docs/upgrades.md.", diff, acceptedFile)
 	}
 }
 

@@ -31,8 +31,8 @@ func (r *Reconciler) reconcileSecrets(ctx context.Context, s *scope) kube.Outcom
 
 func (r *Reconciler) ensureInternalSecret(ctx context.Context, s *scope) error {
 	keys := []string{naming.KeyManagerPassword, naming.KeyClonePassword, naming.KeyCatchupPassword, naming.KeyReplicationKey}
-	data, err := r.ensureSecret(ctx, s, naming.SecretInternal(s.cluster.Name), keys, func(kept map[string][]byte) *corev1ac.SecretApplyConfiguration {
-		return resources.RetainedSecret(s.in, naming.SecretInternal(s.cluster.Name), kept)
+	data, err := r.ensureSecret(ctx, s, naming.SecretInternal(s.cluster.Name), keys, func(kept map[string][]byte) (*corev1ac.SecretApplyConfiguration, error) {
+		return resources.RetainedSecret(s.in, naming.SecretInternal(s.cluster.Name), kept), nil
 	})
 	if err != nil {
 		return err
@@ -51,9 +51,9 @@ func (r *Reconciler) ensureAppSecret(ctx context.Context, s *scope) error {
 	if err != nil {
 		return err
 	}
-	data, err := r.ensureSecret(ctx, s, naming.SecretApp(s.cluster.Name), []string{naming.KeyAppPassword}, func(kept map[string][]byte) *corev1ac.SecretApplyConfiguration {
+	data, err := r.ensureSecret(ctx, s, naming.SecretApp(s.cluster.Name), []string{naming.KeyAppPassword}, func(kept map[string][]byte) (*corev1ac.SecretApplyConfiguration, error) {
 		data := resources.AppData(in, kept[naming.KeyAppPassword], slices.Concat(s.certificates.CA.Bundle, s.certificates.Server.ClientCAs))
-		return resources.RetainedSecret(s.in, naming.SecretApp(s.cluster.Name), data)
+		return resources.AppSecret(s.in, data)
 	})
 	if n := len(data[naming.KeyAppPassword]); n > naming.MaxPassword {
 		return fmt.Errorf("the password in Secret %s has %d bytes, but MySQL accepts at most %d; the previous password stays in use until you set a shorter one",
@@ -64,7 +64,7 @@ func (r *Reconciler) ensureAppSecret(ctx context.Context, s *scope) error {
 
 // ensureSecret keeps the existing values of keys, generates the missing ones, and applies the result of build. It trims
 // whitespace around passwords, because the instances do so when they set the accounts.
-func (r *Reconciler) ensureSecret(ctx context.Context, s *scope, name string, keys []string, build func(map[string][]byte) *corev1ac.SecretApplyConfiguration) (map[string][]byte, error) {
+func (r *Reconciler) ensureSecret(ctx context.Context, s *scope, name string, keys []string, build func(map[string][]byte) (*corev1ac.SecretApplyConfiguration, error)) (map[string][]byte, error) {
 	live, err := r.findSecret(ctx, s, name)
 	if err != nil {
 		return nil, err
@@ -87,7 +87,10 @@ func (r *Reconciler) ensureSecret(ctx context.Context, s *scope, name string, ke
 	if generated && s.ha().Bootstrapped {
 		s.found.events = append(s.found.events, events.SecretRegenerated(name))
 	}
-	_, _, err = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.Secrets(), build(kept))
+	want, err := build(kept)
+	if err == nil {
+		_, _, err = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.Secrets(), want)
+	}
 	return kept, err
 }
 

@@ -66,7 +66,7 @@ func (kind) Apply(ctx context.Context, d *mysqlv1.MySQLDatabase, primary sqlobje
 	ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
 	defer cancel()
 	reply, err := primary.Accounts.ApplyDatabase(ctx, &wire.DatabaseRequest{
-		Term: primary.Term, Name: nameOf(d), CharacterSet: d.Spec.CharacterSet, Collation: d.Spec.Collation,
+		Term: primary.Term, Requester: primary.Requester, Name: nameOf(d), CharacterSet: d.Spec.CharacterSet, Collation: d.Spec.Collation,
 	})
 	if err != nil {
 		return nil, err
@@ -79,7 +79,7 @@ func (kind) Apply(ctx context.Context, d *mysqlv1.MySQLDatabase, primary sqlobje
 func (kind) Drop(ctx context.Context, d *mysqlv1.MySQLDatabase, primary sqlobject.Primary) error {
 	ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
 	defer cancel()
-	_, err := primary.Accounts.DropDatabase(ctx, &wire.DatabaseRequest{Term: primary.Term, Name: nameOf(d)})
+	_, err := primary.Accounts.DropDatabase(ctx, &wire.DatabaseRequest{Term: primary.Term, Requester: primary.Requester, Name: nameOf(d)})
 	return err
 }
 

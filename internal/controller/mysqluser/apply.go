@@ -18,10 +18,12 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
 	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/grants"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/tenancy"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -32,13 +34,16 @@ const (
 	replicaInterval = 100 * time.Millisecond
 )
 
+const messageAcknowledged = "a client of this account acknowledged commits as a semi-sync replica, which can lose writes in a failover, " +
+	"so REPLICATION SLAVE was revoked; set rpl_semi_sync_replica_enabled=OFF on that client, and then make any change to this spec"
+
 // Apply implements sqlobject.Kind.
 func (k kind) Apply(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobject.Primary, claim func() error) ([]string, error) {
 	secrets, err := k.readSecrets(ctx, user)
 	if err != nil {
 		return nil, err
 	}
-	if err := k.refreshCA(ctx, user, &secrets); err != nil {
+	if err := k.refreshCA(ctx, user, primary.Cluster, &secrets); err != nil {
 		return nil, err
 	}
 	if err := k.checkNames(ctx, user, secrets); err != nil {
@@ -46,6 +51,11 @@ func (k kind) Apply(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobj
 	}
 	if err := secrets.check(user); err != nil {
 		return nil, err
+	}
+	if slices.ContainsFunc(tenancy.Grants(user.Spec.Grants), func(g grants.Grant) bool { return !g.IsBasic() }) {
+		if err := primary.CheckRequesters(ctx); err != nil {
+			return nil, err
+		}
 	}
 	if err := claim(); err != nil {
 		return nil, err
@@ -59,43 +69,44 @@ func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary
 		return nil, err
 	}
 	request := requestFor(user, secrets.connection, k.Clock.Now())
-	request.Term, request.Password = primary.Term, password
+	request.Term, request.Requester, request.Password = primary.Term, primary.Requester, password
 	call, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
 	defer cancel()
 	reply, err := primary.Accounts.ApplyUser(call, request)
 	if err != nil {
 		return nil, err
 	}
-	if step := reply.GetRotation(); step != "" {
-		k.Events.Publish(user, []events.Event{events.PasswordChanged(step)})
-	}
+	k.Events.Publish(user, eventsOf(user, reply))
 	if reply.GetPasswordPending() {
 		password = request.GetPublishedPassword()
 	} else if !bytes.Equal(password, request.GetPublishedPassword()) {
 		k.awaitReplicas(ctx, primary.Cluster, reply.GetGtidExecuted())
 	}
 	connection := connectionSecret(user, primary.Cluster, secrets, password, k.Clock.Now())
-	if err := k.writeSecret(ctx, secrets.connection, connection); err != nil {
+	if err := k.writeConnection(ctx, user, primary.Cluster, secrets.connection, connection); err != nil {
 		return reply.GetChanges(), err
 	}
 	reportMissing(user, reply.GetMissingDatabases(), k.Clock.Now())
 	return reply.GetChanges(), report(user, connection, reply)
 }
 
-// requestFor returns the request without its term and password.
+func eventsOf(user *mysqlv1.MySQLUser, reply *wire.UserReply) (list []events.Event) {
+	if step := reply.GetRotation(); step != "" {
+		list = append(list, events.PasswordChanged(step))
+	}
+	if reply.GetReplicationRevoked() && !sqlobject.HasReason(user.Status.Conditions, mysqlv1.ReasonReplicationRevoked) {
+		list = append(list, events.ReplicationRevoked(messageAcknowledged))
+	}
+	return list
+}
+
+// requestFor returns the request without its term, requester and password.
 func requestFor(user *mysqlv1.MySQLUser, connection *corev1.Secret, now time.Time) *wire.UserRequest {
-	request := &wire.UserRequest{
+	return &wire.UserRequest{
 		Name: nameOf(user), Host: hostOf(user), MaxConnections: user.Spec.MaxConnections,
 		PublishedPassword: publishedPassword(user, connection), InGracePeriod: now.Before(gracePeriodEnd(user, connection)),
+		Grants: sqlobject.WireGrants(tenancy.Grants(user.Spec.Grants)), Revision: fmt.Sprintf("%s/%d", user.UID, user.Generation),
 	}
-	for _, g := range user.Spec.Grants {
-		grant := &wire.UserGrant{Database: string(g.Database), Table: g.Table}
-		for _, privilege := range g.Privileges {
-			grant.Privileges = append(grant.Privileges, string(privilege))
-		}
-		request.Grants = append(request.Grants, grant)
-	}
-	return request
 }
 
 // gracePeriodEnd returns when the password before the published one may be discarded.
@@ -115,6 +126,11 @@ func report(user *mysqlv1.MySQLUser, connection *corev1.Secret, reply *wire.User
 		user.Status.OldPasswordExpiryTime = &metav1.Time{Time: end}
 	}
 	switch {
+	case reply.GetReplicationRevoked():
+		return notReady(mysqlv1.ReasonReplicationRevoked, messageAcknowledged)
+	case len(reply.GetWithheld()) > 0:
+		return notReady(mysqlv1.ReasonGrantNotAllowed, "namespace %s may not have %s; a database needs a Ready MySQLDatabase in this namespace, "+
+			"and anything else an entry in the cluster's spec.allowedNamespaces[].allowedGrants", user.Namespace, strings.Join(reply.GetWithheld(), "; "))
 	case len(reply.GetFailures()) > 0:
 		return &sqlobject.NotReadyError{Reason: mysqlv1.ReasonStatementFailed, Message: strings.Join(reply.GetFailures(), "; ")}
 	case reply.GetPasswordPending():
@@ -134,7 +150,7 @@ func reportMissing(user *mysqlv1.MySQLUser, databases []string, now time.Time) {
 	names := strings.Join(databases, ", ")
 	message := "spec.grants names databases that do not exist: " + names + "; correct the names, or create the databases"
 	if strings.ContainsAny(names, "*\\.`'\"") {
-		message += ". Each name is one database, without wildcards, escapes or quotes"
+		message += ". Each name is one database, without wildcards, escapes or quotes; for several, use databasePattern"
 	}
 	user.Status.Conditions = kube.SetCondition(user.Status.Conditions, kube.Condition{
 		Type: mysqlv1.ConditionDatabaseMissing, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonUnknownDatabase, Message: message,
@@ -145,13 +161,7 @@ func reportMissing(user *mysqlv1.MySQLUser, databases []string, now time.Time) {
 // the new password from the Secret and be refused by a replica. The wait is limited, because a replica may lag.
 func (k kind) awaitReplicas(ctx context.Context, cluster *mysqlv1.MySQLCluster, executed string) {
 	want, _ := gtid.Parse(executed) // the empty set waits for nothing
-	var names []string
-	for _, instance := range cluster.Status.Instances {
-		names = append(names, instance.Name)
-	}
-	for _, replica := range cluster.Status.ReadReplicas {
-		names = append(names, replica.Name)
-	}
+	names := sqlobject.InstanceNames(cluster)
 	lacks := func(name string) bool {
 		seen, _ := k.snapshots.Get(instances.Key{Namespace: cluster.Namespace, Cluster: cluster.Name, Instance: name})
 		have, _ := gtid.Parse(seen.Snapshot.GetGtid().GetExecuted())

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -20,6 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/tenancy"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -46,7 +48,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, shared sqlobject.Dependencies,
 	if err == nil {
 		// The cache holds only Secrets with the cluster label. The periodic check reads the others.
 		err = r.Complete(mgr, b.Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, secret client.Object) []ctrl.Request {
-			return r.Requests(ctx, secret.GetNamespace(), client.MatchingFields{bySecret: secret.GetName()})
+			return r.Requests(ctx, metav1.NamespaceAll, client.MatchingFields{bySecret: client.ObjectKeyFromObject(secret).String()})
 		}), builder.WithPredicates(kube.Changed())))
 	}
 	if err != nil {
@@ -60,9 +62,10 @@ func secretNames(object client.Object) []string {
 	if !ok {
 		return nil
 	}
-	names := []string{user.Name, naming.SecretGeneratedPassword(user.Name), naming.SecretApp(user.Spec.MySQLClusterRef.Name)}
+	here, cluster := user.Namespace+"/", clusterOf(user)
+	names := []string{here + user.Name, here + naming.SecretGeneratedPassword(user.Name), cluster.Namespace + "/" + naming.SecretApp(cluster.Name)}
 	if ref := user.Spec.PasswordSecretRef; ref != nil {
-		names = append(names, ref.Name)
+		names = append(names, here+ref.Name)
 	}
 	return names
 }
@@ -90,6 +93,10 @@ func (kind) Describe(user *mysqlv1.MySQLUser) sqlobject.Description {
 
 func nameOf(user *mysqlv1.MySQLUser) string { return cmp.Or(user.Spec.Name, user.Name) }
 
+func clusterOf(user *mysqlv1.MySQLUser) client.ObjectKey {
+	return tenancy.Cluster(user.Spec.MySQLClusterRef, user.Namespace)
+}
+
 func hostOf(user *mysqlv1.MySQLUser) string { return cmp.Or(user.Spec.Host, "%") }
 
 // Validate implements sqlobject.Kind.
@@ -105,7 +112,7 @@ func (kind) Validate(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster) err
 func (kind) Drop(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobject.Primary) error {
 	ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
 	defer cancel()
-	reply, err := primary.Accounts.DropUser(ctx, &wire.UserRequest{Term: primary.Term, Name: nameOf(user), Host: hostOf(user)})
+	reply, err := primary.Accounts.DropUser(ctx, &wire.UserRequest{Term: primary.Term, Requester: primary.Requester, Name: nameOf(user), Host: hostOf(user)})
 	if failures := reply.GetFailures(); len(failures) > 0 {
 		return &sqlobject.RetainedError{Cause: strings.Join(failures, "; ")}
 	}

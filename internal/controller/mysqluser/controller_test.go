@@ -39,6 +39,10 @@ func TestUsersAndDatabases(t *testing.T) {
 		{"stale cluster cache", w.testStaleClusterCache},
 		{"busy primary", w.testBusyPrimary},
 		{"secrets", w.testSecrets},
+		{"secret template", w.testSecretTemplate},
+		{"wide grants", w.testWideGrants},
+		{"acknowledging consumer", w.testAcknowledgingConsumer},
+		{"tenants", w.testTenants},
 		{"unavailable cluster", w.testUnavailableCluster},
 		{"uninstallation", w.testUninstallation}, // deletes a CRD, so it comes last
 	} {
@@ -56,15 +60,14 @@ func (w *world) testAdmission(t *testing.T, g *gomega.WithT) {
 		{"a-name-with-more-than-32-characters", ``, "at most 32"},
 		{"u", `name: Mysql.sys`, "reserved"},
 		{"u", `passwordSecretRef: {name: u}`, "another name"},
-		{"u", `grants: [{privileges: [SUPER]}]`, "Unsupported value"},
-		{"u", `grants: [{privileges: [ALL]}]`, "set database"},
-		{"u", `grants: [{privileges: [SELECT], database: MYSQL}]`, "system schemas"},
-		{"u", `grants: [{privileges: [EVENT], database: d, table: t}]`, "without table"},
 	} {
 		g.Expect(w.tryCreate(t, &mysqlv1.MySQLUser{}, test[0], "{mysqlClusterRef: {name: db}, "+test[1]+"}")).
 			To(gomega.MatchError(gomega.ContainSubstring(test[2])))
 	}
 	g.Expect(w.tryCreate(t, &mysqlv1.MySQLDatabase{}, "sys", "{mysqlClusterRef: {name: db}}")).To(gomega.MatchError(gomega.ContainSubstring("system schema")))
+	super := w.user(t, "super", `grants: [{privileges: [SUPER]}]`) // as if the webhook were down
+	w.reports(t, super, mysqlv1.ReasonInvalidSpec)
+	w.remove(t, super)
 	owner := w.user(t, "app", "")
 	w.reports(t, owner, mysqlv1.ReasonInvalidSpec)
 	for _, spec := range []string{`{"name":"x"}`, `{"host":"10.%"}`, `{"mysqlClusterRef":{"name":"x"}}`} {

@@ -20,7 +20,9 @@ import (
 	mysqldriver "github.com/go-sql-driver/mysql"
 	"github.com/onsi/gomega"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/status"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -38,6 +40,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqldatabase"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqluser"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
+	"github.com/keelson-dev/mysql-operator/internal/controller/tenant"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/instance/accounts"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
@@ -69,6 +72,8 @@ type world struct {
 	refusal, lostReply atomic.Pointer[error]
 	// clusterDeleting makes uncached reads show the cluster as being deleted.
 	clusterDeleting atomic.Bool
+	// release030 makes the service lack the methods that were added later.
+	release030 atomic.Bool
 	// served counts the successful ApplyUser requests by user name and epoch.
 	served sync.Map
 	notes  sync.Map
@@ -126,6 +131,9 @@ func (w *world) intercept(ctx context.Context, request any, _ *grpc.UnaryServerI
 	if err := w.refusal.Load(); err != nil {
 		return nil, *err
 	}
+	if _, later := request.(*wire.TenantsRequest); later && w.release030.Load() {
+		return nil, status.Error(codes.Unimplemented, "unknown method")
+	}
 	reply, err := next(ctx, request)
 	if lost := w.lostReply.Load(); lost != nil {
 		return nil, *lost
@@ -161,6 +169,7 @@ func (w *world) runControllers(t *testing.T) {
 		Events: events.NewRecorder(w, w.clock), Clock: w.clock,
 	}
 	must(t, errors.Join(mysqldatabase.Setup(t.Context(), mgr, shared), mysqluser.Setup(t.Context(), mgr, shared, instances.NewPool(t.Context()))))
+	must(t, tenant.Setup(mgr, shared))
 	done := make(chan error)
 	go func() { done <- mgr.Start(t.Context()) }()
 	t.Cleanup(func() { must(t, <-done) })
@@ -223,6 +232,7 @@ func (w *world) failOver(t *testing.T) {
 	cluster := &mysqlv1.MySQLCluster{}
 	must(t, w.Get(t.Context(), w.key("db"), cluster))
 	cluster.Status.HA = &mysqlv1.HAStatus{Bootstrapped: true, Opened: true, Primary: "db-0", Epoch: w.epoch.Add(1)}
+	cluster.Status.Instances = []mysqlv1.InstanceStatus{{Name: "db-0"}}
 	meta.SetStatusCondition(&cluster.Status.Conditions, metav1.Condition{Type: "Available", Status: metav1.ConditionTrue, Reason: "PrimaryOpen"})
 	must(t, w.Status().Update(t.Context(), cluster))
 }

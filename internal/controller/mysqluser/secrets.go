@@ -10,6 +10,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -19,9 +21,11 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
+	"github.com/keelson-dev/mysql-operator/internal/grants"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/secrettemplate"
 )
 
 // userSecrets holds the Secrets of one user. One that does not exist has only its name and namespace.
@@ -39,7 +43,8 @@ func exists(secret *corev1.Secret) bool { return secret.UID != "" }
 // isOurs reports whether the operator wrote a Secret for this user. The Secrets have no owner reference, because they
 // must outlive the object whenever the account does.
 func isOurs(user *mysqlv1.MySQLUser, secret *corev1.Secret) bool {
-	return secret.Labels[naming.LabelUser] == user.Name && secret.Labels[naming.LabelCluster] == user.Spec.MySQLClusterRef.Name
+	return secret.Labels[naming.LabelUser] == user.Name && secret.Labels[naming.LabelCluster] == user.Spec.MySQLClusterRef.Name &&
+		cmp.Or(secret.Labels[naming.LabelClusterNamespace], user.Namespace) == clusterOf(user).Namespace
 }
 
 func (k kind) findSecret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
@@ -59,21 +64,21 @@ func (k kind) readSecrets(ctx context.Context, user *mysqlv1.MySQLUser) (userSec
 	var errs [3]error
 	s.connection, errs[0] = k.findSecret(ctx, user.Namespace, user.Name)
 	s.source, errs[1] = k.findSecret(ctx, user.Namespace, source)
-	s.app, errs[2] = k.findSecret(ctx, user.Namespace, naming.SecretApp(user.Spec.MySQLClusterRef.Name))
+	s.app, errs[2] = k.findSecret(ctx, clusterOf(user).Namespace, naming.SecretApp(user.Spec.MySQLClusterRef.Name))
 	return s, errors.Join(errs[:]...)
 }
 
 // refreshCA copies the CA certificate to an existing connection Secret. It does not depend on the password or on MySQL,
 // because clients of a user that is not Ready would otherwise reject the server after a CA rotation.
-func (k kind) refreshCA(ctx context.Context, user *mysqlv1.MySQLUser, s *userSecrets) error {
+func (k kind) refreshCA(ctx context.Context, user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, s *userSecrets) error {
 	ca := s.app.Data[naming.KeyCACert]
-	if !isOurs(user, s.connection) || len(ca) == 0 || s.connection.Data == nil {
+	if !isOurs(user, s.connection) || len(ca) == 0 || s.connection.Data == nil || bytes.Equal(ca, s.connection.Data[naming.KeyCACert]) {
 		return nil
 	}
 	live := s.connection
 	s.connection = live.DeepCopy()
 	s.connection.Data[naming.KeyCACert] = ca
-	return k.writeSecret(ctx, live, s.connection)
+	return k.writeConnection(ctx, user, cluster, live, s.connection)
 }
 
 // isReserved reports whether the operator keeps a Secret for anything other than this user. A cluster's Secret that was
@@ -141,7 +146,9 @@ func publishedPassword(user *mysqlv1.MySQLUser, connection *corev1.Secret) []byt
 func connectionSecret(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, s userSecrets, password []byte, now time.Time) *corev1.Secret {
 	login := mysqlv1.InitDBSpec{Owner: nameOf(user)}
 	for _, g := range user.Spec.Grants {
-		login.Database = cmp.Or(login.Database, string(g.Database))
+		if !grants.IsSystemSchema(string(g.Database)) {
+			login.Database = cmp.Or(login.Database, string(g.Database))
+		}
 	}
 	secret := withData(user, cluster, s.connection, resources.ConnectionData(cluster, login, password, s.app.Data[naming.KeyCACert]))
 	if !bytes.Equal(password, publishedPassword(user, s.connection)) {
@@ -153,7 +160,10 @@ func connectionSecret(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, s 
 // withData returns a copy of a Secret with the operator's labels and these keys. Other keys are kept.
 func withData(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, live *corev1.Secret, data map[string][]byte) *corev1.Secret {
 	secret := live.DeepCopy()
-	resources.Inherited(cluster).SetOn(secret)
+	inherited(user, cluster).SetOn(secret)
+	if cluster.Namespace != user.Namespace {
+		metav1.SetMetaDataLabel(&secret.ObjectMeta, naming.LabelClusterNamespace, cluster.Namespace)
+	}
 	for key, value := range resources.Labels(cluster) {
 		metav1.SetMetaDataLabel(&secret.ObjectMeta, key, value)
 	}
@@ -168,6 +178,34 @@ func withData(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, live *core
 		}
 	}
 	return secret
+}
+
+// inherited is empty for a tenant, because the cluster's owner must not label or annotate Secrets in other namespaces.
+func inherited(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster) resources.Metadata {
+	if cluster.Namespace != user.Namespace {
+		return resources.Metadata{}
+	}
+	return resources.Inherited(cluster)
+}
+
+// writeConnection applies spec.secretTemplate to want and writes it, so that all keys change together.
+func (k kind) writeConnection(ctx context.Context, user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, live, want *corev1.Secret) error {
+	rendered, err := resources.TemplateData(cluster, user.Spec.SecretTemplate, want.Data)
+	if err != nil {
+		return notReady(mysqlv1.ReasonInvalidSpec, "%v", err)
+	}
+	for key := range strings.SplitSeq(want.Annotations[naming.AnnotationTemplateKeys], ",") {
+		if !secrettemplate.IsReserved(key) {
+			delete(want.Data, key)
+		}
+	}
+	maps.Copy(want.Data, rendered)
+	inherited(user, cluster).With(user.Spec.SecretTemplate).SetOn(want)
+	delete(want.Annotations, naming.AnnotationTemplateKeys)
+	if len(rendered) > 0 {
+		metav1.SetMetaDataAnnotation(&want.ObjectMeta, naming.AnnotationTemplateKeys, strings.Join(slices.Sorted(maps.Keys(rendered)), ","))
+	}
+	return k.writeSecret(ctx, live, want)
 }
 
 // writeSecret fails if the Secret has changed or was created since it was read.

@@ -10,6 +10,8 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -77,9 +79,11 @@ func explain(err error, cluster string) (state *NotReadyError, temporary bool) {
 		return nil, false
 	case code == codes.Unimplemented:
 		return &NotReadyError{mysqlv1.ReasonRestartRequired, fmt.Sprintf("the primary of MySQLCluster %[1]s runs the instance manager of an "+
-			"earlier release, which cannot manage users and databases; run kubectl mysql restart %[1]s", cluster)}, false
+			"earlier release, which cannot apply this spec; run kubectl mysql restart %[1]s", cluster)}, false
 	case code == codes.InvalidArgument:
 		return &NotReadyError{mysqlv1.ReasonInvalidSpec, rpc.Message()}, false
+	case code == codes.AlreadyExists:
+		return &NotReadyError{mysqlv1.ReasonNameTaken, rpc.Message()}, false
 	case code == codes.Aborted:
 		return &NotReadyError{mysqlv1.ReasonStatementFailed, rpc.Message()}, false
 	case code == codes.FailedPrecondition || isBusy(err):
@@ -91,3 +95,17 @@ func explain(err error, cluster string) (state *NotReadyError, temporary bool) {
 
 // isBusy reports whether the primary refused a request because it is dropping a database.
 func isBusy(err error) bool { return status.Code(err) == codes.ResourceExhausted }
+
+// isOrWasRestricted reports whether spec.allowedNamespaces keeps an object from being Ready, or did so until now.
+func isOrWasRestricted(conditions []metav1.Condition, failed error) bool {
+	if state, ok := errors.AsType[*NotReadyError](failed); ok && state.Reason == mysqlv1.ReasonGrantNotAllowed {
+		return true
+	}
+	return HasReason(conditions, mysqlv1.ReasonGrantNotAllowed) || HasReason(conditions, mysqlv1.ReasonNamespaceNotAllowed)
+}
+
+// HasReason reports whether the condition Ready has a reason.
+func HasReason(conditions []metav1.Condition, reason mysqlv1.Reason) bool {
+	ready := meta.FindStatusCondition(conditions, string(mysqlv1.ConditionReady))
+	return ready != nil && ready.Reason == string(reason)
+}

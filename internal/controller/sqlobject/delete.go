@@ -86,7 +86,7 @@ func (r *Reconciler[T]) dropAndRelease(ctx context.Context, s *scope[T]) (ctrl.R
 		return r.release(ctx, s, events.NotDropped(s.Name, cause))
 	}
 	// The cache may not show yet that the cluster was deleted together with this object.
-	if s.cluster, err = findCluster(ctx, r.Uncached, s.object.GetNamespace(), s.Cluster.Name); err != nil {
+	if err := r.findCluster(ctx, r.Uncached, s); err != nil {
 		return ctrl.Result{}, err
 	}
 	outcome, pending := r.tryDrop(ctx, s)
@@ -117,6 +117,9 @@ func (r *Reconciler[T]) retentionCause(s *scope[T]) string {
 	if other := heir(s.self, s.others); other != "" {
 		return "the object " + other + " also claims it"
 	}
+	if s.requester == nil {
+		return r.notAllowed(s)
+	}
 	if s.cluster == nil || s.cluster.DeletionTimestamp != nil {
 		return unavailable(s.Cluster.Name, s.cluster)
 	}
@@ -131,7 +134,7 @@ func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) (outcome event
 	if cause := r.retentionCause(s); cause != "" {
 		return events.NotDropped(s.Name, cause), nil
 	}
-	primary, err := r.primary(s)
+	primary, err := r.primary(ctx, s)
 	if err == nil {
 		err = r.Kind.Drop(ctx, s.object, primary)
 	}
@@ -143,6 +146,9 @@ func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) (outcome event
 	}
 	if pending, _ = explain(err, s.Cluster.Name); pending == nil {
 		pending = &NotReadyError{mysqlv1.ReasonApplyFailed, err.Error()}
+	}
+	if pending.Reason == mysqlv1.ReasonNameTaken {
+		return events.NotDropped(s.Name, "it does not belong to this namespace"), nil
 	}
 	if r.failingFor(s.object, err) < dropTimeout {
 		return outcome, pending

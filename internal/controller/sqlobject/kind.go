@@ -45,6 +45,8 @@ type Primary struct {
 	Cluster  *mysqlv1.MySQLCluster
 	Term     *wire.PrimaryTerm
 	Accounts wire.AccountsClient
+	// Requester is the namespace of the object.
+	Requester *wire.Requester
 }
 
 // Instances reaches the instance managers. instances.Pool implements it.

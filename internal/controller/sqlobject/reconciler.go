@@ -19,8 +19,8 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/events"
-	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/tenancy"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -45,6 +45,8 @@ type Dependencies struct {
 	Instances Instances
 	Events    *events.Recorder
 	Clock     clock.PassiveClock
+	// Namespaces are those that the operator watches. Empty means all.
+	Namespaces []string
 }
 
 // Reconciler reconciles the objects of one kind.
@@ -69,8 +71,10 @@ type scope[T client.Object] struct {
 	object T
 	// cluster is nil if it does not exist.
 	cluster *mysqlv1.MySQLCluster
-	self    claimant
-	others  []claimant
+	// requester is nil if the object's namespace may not use the cluster.
+	requester *wire.Requester
+	self      claimant
+	others    []claimant
 }
 
 // Reconcile reconciles one object.
@@ -91,15 +95,14 @@ func (r *Reconciler[T]) Reconcile(ctx context.Context, request ctrl.Request) (ct
 	}
 	stored := r.clone(object)
 	changes, failed := r.apply(ctx, s)
-	r.reportChanges(s, changes)
+	r.reportChanges(s, changes, failed)
 	delay := r.reportResult(ctx, s, failed)
 	return ctrl.Result{RequeueAfter: kube.Jitter(delay)}, r.writeStatus(ctx, stored, object)
 }
 
 func (r *Reconciler[T]) load(ctx context.Context, object T) (*scope[T], error) {
 	s := &scope[T]{Description: r.Kind.Describe(object), object: object, self: r.claimant(object)}
-	var err error
-	if s.cluster, err = findCluster(ctx, r.Client, object.GetNamespace(), s.Cluster.Name); err != nil {
+	if err := r.findCluster(ctx, r.Client, s); err != nil {
 		return nil, err
 	}
 	claimants, err := r.list(ctx, client.InNamespace(object.GetNamespace()), client.MatchingFields{byClaim: r.claimKey(object)})
@@ -111,17 +114,37 @@ func (r *Reconciler[T]) load(ctx context.Context, object T) (*scope[T], error) {
 	return s, err
 }
 
-// findCluster returns nil if the cluster does not exist.
-func findCluster(ctx context.Context, reader client.Reader, namespace, name string) (*mysqlv1.MySQLCluster, error) {
+func (s *scope[T]) clusterKey() client.ObjectKey {
+	return tenancy.Cluster(s.Cluster, s.object.GetNamespace())
+}
+
+// findCluster sets the cluster and the requester.
+func (r *Reconciler[T]) findCluster(ctx context.Context, reader client.Reader, s *scope[T]) (err error) {
+	key, namespace := s.clusterKey(), s.object.GetNamespace()
+	s.cluster, s.requester = nil, nil
+	if key.Namespace == namespace {
+		s.requester = &wire.Requester{Namespace: namespace}
+	}
+	if !r.watches(key.Namespace) {
+		return nil
+	}
 	cluster := &mysqlv1.MySQLCluster{}
-	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, cluster)
-	if err != nil {
-		cluster = nil
+	if err := reader.Get(ctx, key, cluster); apierrors.IsNotFound(err) {
+		return nil
+	} else if err != nil {
+		return fmt.Errorf("get MySQLCluster %s: %w", key, err)
 	}
-	if client.IgnoreNotFound(err) != nil {
-		return nil, fmt.Errorf("get MySQLCluster %s: %w", name, err)
+	s.cluster = cluster
+	s.requester, err = r.RequesterOf(ctx, cluster, namespace)
+	return err
+}
+
+// notAllowed explains why there is no requester.
+func (r *Reconciler[T]) notAllowed(s *scope[T]) string {
+	if key := s.clusterKey(); !r.watches(key.Namespace) {
+		return "this operator does not watch namespace " + key.Namespace + "; one operator must watch the namespaces of the cluster and of this object"
 	}
-	return cluster, nil
+	return tenancy.NotAllowed(s.clusterKey(), s.object.GetNamespace())
 }
 
 func (r *Reconciler[T]) claimant(object T) claimant {
@@ -147,30 +170,33 @@ func (r *Reconciler[T]) apply(ctx context.Context, s *scope[T]) ([]string, error
 		return nil, &NotReadyError{mysqlv1.ReasonAlreadyClaimed, fmt.Sprintf(
 			"the older object %s already manages %s in MySQLCluster %s; delete one of the two", older, s.Name, s.Cluster.Name)}
 	}
+	if s.requester == nil {
+		return nil, &NotReadyError{mysqlv1.ReasonNamespaceNotAllowed, r.notAllowed(s)}
+	}
 	if err := r.Kind.Validate(s.object, s.cluster); err != nil {
 		return nil, &NotReadyError{mysqlv1.ReasonInvalidSpec, err.Error()}
 	}
-	primary, err := r.primary(s)
+	primary, err := r.primary(ctx, s)
 	if err != nil {
 		return nil, err
 	}
 	return r.Kind.Apply(ctx, s.object, primary, claim)
 }
 
-func (r *Reconciler[T]) primary(s *scope[T]) (Primary, error) {
-	if cause := unavailable(s.Cluster.Name, s.cluster); cause != "" {
-		return Primary{}, &NotReadyError{mysqlv1.ReasonWaitingForCluster, cause}
+func (r *Reconciler[T]) primary(ctx context.Context, s *scope[T]) (Primary, error) {
+	primary, err := r.PrimaryOf(s.Cluster.Name, s.cluster)
+	if primary.Requester = s.requester; err == nil && s.requester.GetTenant() {
+		err = primary.CheckRequesters(ctx)
 	}
-	ha := s.cluster.Status.HA
-	accounts, err := r.Instances.Accounts(instances.Key{Namespace: s.cluster.Namespace, Cluster: s.cluster.Name, Instance: ha.Primary})
-	return Primary{Cluster: s.cluster, Term: &wire.PrimaryTerm{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch}, Accounts: accounts}, err
+	return primary, err
 }
 
-// reportChanges reports a change as drift if this generation had been applied before.
-func (r *Reconciler[T]) reportChanges(s *scope[T], changes []string) {
+// reportChanges reports a change as drift if this generation had been applied before, unless it follows from a change
+// of what the cluster allows.
+func (r *Reconciler[T]) reportChanges(s *scope[T], changes []string, failed error) {
 	switch {
 	case len(changes) == 0:
-	case s.Status.AppliedGeneration != s.object.GetGeneration():
+	case s.Status.AppliedGeneration != s.object.GetGeneration() || isOrWasRestricted(s.Status.Conditions, failed):
 		r.Events.Publish(s.object, []events.Event{events.SQLApplied(changes)})
 	default:
 		r.Events.Publish(s.object, []events.Event{events.SQLDriftReverted(changes)})

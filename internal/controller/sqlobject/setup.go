@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -21,6 +22,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
+	"github.com/keelson-dev/mysql-operator/internal/tenancy"
 )
 
 // concurrency keeps a few unresponsive primaries from delaying the other clusters. Each primary serializes its own
@@ -41,12 +43,11 @@ func (r *Reconciler[T]) Builder(ctx context.Context, mgr ctrl.Manager) (*builder
 			return []string{key(typed)}
 		})
 	}
-	cluster := func(object T) string { return r.Kind.Describe(object).Cluster.Name }
-	if err := errors.Join(index(byCluster, cluster), index(byClaim, r.claimKey)); err != nil {
+	if err := errors.Join(index(byCluster, r.clusterKey), index(byClaim, r.claimKey)); err != nil {
 		return nil, fmt.Errorf("index %T: %w", r.Kind.New(), err)
 	}
 	ofCluster := func(ctx context.Context, cluster client.Object) []ctrl.Request {
-		return r.Requests(ctx, cluster.GetNamespace(), client.MatchingFields{byCluster: cluster.GetName()})
+		return r.Requests(ctx, metav1.NamespaceAll, client.MatchingFields{byCluster: client.ObjectKeyFromObject(cluster).String()})
 	}
 	withSameClaim := func(ctx context.Context, object client.Object) []ctrl.Request {
 		typed, _ := object.(T)
@@ -55,7 +56,7 @@ func (r *Reconciler[T]) Builder(ctx context.Context, mgr ctrl.Manager) (*builder
 	return ctrl.NewControllerManagedBy(mgr).
 		For(r.Kind.New(), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(r.Kind.New(), handler.EnqueueRequestsFromMapFunc(withSameClaim), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		Watches(&mysqlv1.MySQLCluster{}, handler.EnqueueRequestsFromMapFunc(ofCluster), builder.WithPredicates(predicate.Funcs{UpdateFunc: primaryChanged})), nil
+		Watches(&mysqlv1.MySQLCluster{}, handler.EnqueueRequestsFromMapFunc(ofCluster), builder.WithPredicates(PrimaryChanged())), nil
 }
 
 // Complete adds the controller that Builder returned to the manager.
@@ -90,14 +91,17 @@ func (r *Reconciler[T]) list(ctx context.Context, options ...client.ListOption) 
 	return objects, err
 }
 
-// claimKey includes the referenced namespace, so that an object with an invalid reference blocks no other.
-func (r *Reconciler[T]) claimKey(object T) string {
-	d := r.Kind.Describe(object)
-	if d.Cluster.Namespace == object.GetNamespace() {
-		d.Cluster.Namespace = ""
-	}
-	return d.Cluster.Namespace + "/" + d.Cluster.Name + "/" + d.Identity
+func (r *Reconciler[T]) clusterKey(object T) string {
+	return tenancy.Cluster(r.Kind.Describe(object).Cluster, object.GetNamespace()).String()
 }
+
+// claimKey is compared only within a namespace. Between namespaces, the primary decides.
+func (r *Reconciler[T]) claimKey(object T) string {
+	return r.clusterKey(object) + "/" + r.Kind.Describe(object).Identity
+}
+
+// PrimaryChanged passes the changes of a cluster's spec, of its primary, and of whether that accepts requests.
+func PrimaryChanged() predicate.Predicate { return predicate.Funcs{UpdateFunc: primaryChanged} }
 
 func primaryChanged(e event.UpdateEvent) bool {
 	state := func(object client.Object) string {

@@ -7,7 +7,9 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -24,12 +26,15 @@ import (
 // NewService returns the component that serves the Accounts service. db returns a pool of one connection, which
 // serializes the requests, or nil if there is none yet.
 func NewService(paths layout.Paths, db func() *sql.DB) component.Registration {
-	s, operator := &service{paths: paths, db: db}, []string{naming.IdentityOperator}
+	s, operator := &service{paths: paths, db: db, restrictions: admin.Restrictions{Since: time.Now()}}, []string{naming.IdentityOperator}
 	return component.Registration{
 		Name: "accounts", Component: s,
 		Services: []server.Service{{
 			Desc: &wire.Accounts_ServiceDesc, Impl: s,
-			Callers: map[string][]string{"ApplyDatabase": operator, "DropDatabase": operator, "ApplyUser": operator, "DropUser": operator},
+			Callers: map[string][]string{
+				"ApplyDatabase": operator, "DropDatabase": operator, "ApplyUser": operator, "DropUser": operator,
+				"CheckRequesters": operator, "ListTenants": operator, "RestrictTenants": operator, "EndTenantSessions": operator,
+			},
 		}},
 	}
 }
@@ -41,6 +46,9 @@ type service struct {
 	env   atomic.Pointer[component.Env]
 	// dropping counts the sessions that are dropping a database, which can outlast the request by minutes.
 	dropping atomic.Int32
+
+	ending       sync.Mutex // guards restrictions
+	restrictions admin.Restrictions
 }
 
 // Run implements component.Component. All work is done in the handlers.
@@ -52,7 +60,7 @@ func (s *service) Run(_ context.Context, env component.Env) error {
 // ApplyDatabase implements wire.AccountsServer.
 func (s *service) ApplyDatabase(ctx context.Context, r *wire.DatabaseRequest) (*wire.DatabaseReply, error) {
 	reply := &wire.DatabaseReply{}
-	return reply, s.run(ctx, r.GetTerm(), grants.CheckDatabase(r.GetName()), func(session *admin.Session) error {
+	return reply, s.apply(ctx, r, admin.KindDatabase, grants.CheckDatabase(r.GetName()), func(session *admin.Session) error {
 		want := admin.Database{Name: r.GetName(), CharacterSet: r.GetCharacterSet(), Collation: r.GetCollation()}
 		have, changes, err := session.ApplyDatabase(ctx, want)
 		reply.Changes, reply.CharacterSet, reply.Collation = changes, have.CharacterSet, have.Collation
@@ -62,7 +70,7 @@ func (s *service) ApplyDatabase(ctx context.Context, r *wire.DatabaseRequest) (*
 
 // DropDatabase implements wire.AccountsServer.
 func (s *service) DropDatabase(ctx context.Context, r *wire.DatabaseRequest) (*wire.DatabaseReply, error) {
-	return &wire.DatabaseReply{}, s.run(ctx, r.GetTerm(), grants.CheckDatabase(r.GetName()), func(session *admin.Session) error {
+	return &wire.DatabaseReply{}, s.drop(ctx, r, admin.KindDatabase, grants.CheckDatabase(r.GetName()), func(session *admin.Session) error {
 		s.dropping.Add(1)
 		defer s.dropping.Add(-1)
 		return session.DropDatabase(ctx, r.GetName())
@@ -76,13 +84,16 @@ func (s *service) ApplyUser(ctx context.Context, r *wire.UserRequest) (*wire.Use
 		return nil, err
 	}
 	want, reply := userOf(r), &wire.UserReply{}
-	return reply, s.run(ctx, r.GetTerm(), checkUser(want, owner), func(session *admin.Session) error {
+	return reply, s.apply(ctx, r, admin.KindUser, checkUser(want, owner), func(session *admin.Session) (err error) {
+		if want.Grants, reply.Withheld, err = session.LimitGrants(ctx, requesterOf(r.GetRequester()), want.Grants); err != nil {
+			return err
+		}
 		result, err := session.ApplyUser(ctx, want)
 		if err != nil {
 			return err
 		}
 		reply.Changes, reply.Failures, reply.Rotation = result.Changes, result.Failures, result.Rotation
-		reply.PasswordPending, reply.HasOldPassword = result.PasswordPending, result.HasOldPassword
+		reply.PasswordPending, reply.HasOldPassword, reply.ReplicationRevoked = result.PasswordPending, result.HasOldPassword, result.ReplicationRevoked
 		if reply.MissingDatabases, err = session.MissingDatabases(ctx, want.Grants); err != nil {
 			return err
 		}
@@ -98,7 +109,7 @@ func (s *service) DropUser(ctx context.Context, r *wire.UserRequest) (*wire.User
 		return nil, err
 	}
 	reply := &wire.UserReply{}
-	return reply, s.run(ctx, r.GetTerm(), grants.CheckUser(r.GetName(), owner), func(session *admin.Session) error {
+	return reply, s.drop(ctx, r, admin.KindUser, grants.CheckUser(r.GetName(), owner), func(session *admin.Session) error {
 		defined, err := session.DropUser(ctx, userOf(r).Account)
 		if defined != "" {
 			reply.Failures = []string{"the account was locked instead, because it is the definer of " + defined +
@@ -120,15 +131,21 @@ func (s *service) owner() (string, error) {
 func userOf(r *wire.UserRequest) admin.User {
 	user := admin.User{
 		Account: admin.Account{Name: r.GetName(), Host: r.GetHost()}, MaxConnections: r.GetMaxConnections(),
-		Password: string(r.GetPassword()), InGracePeriod: r.GetInGracePeriod(),
+		Password: string(r.GetPassword()), InGracePeriod: r.GetInGracePeriod(), Revision: r.GetRevision(), Grants: grantsOf(r.GetGrants()),
 	}
 	if published := r.GetPublishedPassword(); len(published) <= naming.MaxPassword {
 		user.Published = string(published) // a longer one cannot be valid, and hashing cost is quadratic in the length
 	}
-	for _, g := range r.GetGrants() {
-		user.Grants = append(user.Grants, grants.Grant{Privileges: g.GetPrivileges(), Database: g.GetDatabase(), Table: g.GetTable()})
-	}
 	return user
+}
+
+func grantsOf(list []*wire.UserGrant) (out []grants.Grant) {
+	for _, g := range list {
+		out = append(out, grants.Grant{
+			Privileges: g.GetPrivileges(), Database: g.GetDatabase(), Table: g.GetTable(), Pattern: grants.Pattern(g.GetDatabasePattern()),
+		})
+	}
+	return out
 }
 
 func checkUser(user admin.User, owner string) error {
@@ -138,6 +155,10 @@ func checkUser(user admin.User, owner string) error {
 	errs := []error{grants.CheckUser(user.Name, owner)}
 	for _, g := range user.Grants {
 		errs = append(errs, g.Check())
+		// An operator of release 0.3.0 sends no revision. It ignores databasePattern, and would ask for the whole server.
+		if user.Revision == "" && !g.IsBasic() {
+			return errors.New("one of the grants requires an operator of release 0.4.0 or later")
+		}
 	}
 	return errors.Join(errs...)
 }
@@ -152,7 +173,10 @@ func (s *service) run(ctx context.Context, term *wire.PrimaryTerm, invalid error
 		return status.Error(codes.ResourceExhausted, "the primary is busy dropping a database")
 	}
 	err := s.inSession(ctx, term, work)
+	_, taken := errors.AsType[*admin.TakenError](err)
 	switch _, refused := errors.AsType[*admin.RefusedError](err); {
+	case taken:
+		return status.Error(codes.AlreadyExists, err.Error())
 	case refused:
 		return status.Error(codes.Aborted, err.Error())
 	case err != nil:

@@ -282,7 +282,7 @@ func (p *pass) excludeNonMembers(want Primary) {
 
 // whyExcluded explains to the user what happened to the replica's account and how to restore it.
 func whyExcluded(one mysql.Excluded) string {
-	became, undo := "lost the REPLICATION SLAVE privilege", "grant it again"
+	became, undo := "lost the REPLICATION SLAVE privilege", "grant it again, or change the spec of its MySQLUser"
 	if one.Locked {
 		became, undo = "was locked on this instance", "unlock it"
 	}

@@ -24,8 +24,12 @@ func (s *Session) applyPrivileges(ctx context.Context, want User, result *UserRe
 	if err != nil {
 		return err
 	}
-	declared := grants.Expand(want.Grants, s.server)
-	for _, c := range grants.Diff(have, append(grants.OfCreator(own, declared, s.server), declared...)) {
+	list := s.withoutUnusablePatterns(want.Grants, result)
+	declared := append(grants.OfCreator(own, list, s.server), grants.Expand(list, s.server)...)
+	if declared, err = s.withholdReplication(ctx, want, declared, result); err != nil {
+		return err
+	}
+	for _, c := range grants.Diff(have, declared) {
 		change, err := s.changePrivileges(ctx, want.Account, c)
 		switch _, refused := errors.AsType[*RefusedError](err); {
 		case refused:
@@ -37,6 +41,15 @@ func (s *Session) applyPrivileges(ctx context.Context, want User, result *UserRe
 		}
 	}
 	return nil
+}
+
+// withoutUnusablePatterns reports the patterns that MySQL would accept as the literal name of a database.
+func (s *Session) withoutUnusablePatterns(list []grants.Grant, result *UserResult) []grants.Grant {
+	usable := slices.DeleteFunc(slices.Clone(list), func(g grants.Grant) bool { return g.Pattern != "" && s.server.PartialRevokes })
+	if len(usable) < len(list) {
+		result.Failures = append(result.Failures, "databasePattern does not work with partial_revokes; name each database, or turn that setting off")
+	}
+	return usable
 }
 
 // onOwnRoutines returns those of an account's privileges that apply to a routine whose definer it is.
@@ -160,25 +173,24 @@ func (s *Session) readPrivileges(ctx context.Context, a Account) ([]grants.Privi
 }
 
 func (s *Session) readLevel(ctx context.Context, level grants.Level, query string) ([]grants.Privilege, error) {
-	rows, err := s.conn.QueryContext(ctx, query)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = rows.Close() }() // Err reports a failure
+	rows, err := s.query(ctx, query)
 	var out []grants.Privilege
-	for rows.Next() {
-		target, names := grants.Target{Level: level}, ""
-		if err := rows.Scan(&target.Schema, &target.Object, &target.Column, &names); err != nil {
-			return nil, err
+	for _, row := range rows {
+		out = append(out, privilegesOf(level, row)...)
+	}
+	return out, err
+}
+
+// privilegesOf converts a schema, an object, a column and a list of privileges.
+func privilegesOf(level grants.Level, row []string) (out []grants.Privilege) {
+	target := grants.Target{Level: level, Schema: row[0], Object: row[1], Column: row[2]}
+	for name := range strings.SplitSeq(strings.ToUpper(row[3]), ",") {
+		if name == "GRANT" {
+			name = "GRANT OPTION"
 		}
-		for name := range strings.SplitSeq(strings.ToUpper(names), ",") {
-			if name == "GRANT" {
-				name = "GRANT OPTION"
-			}
-			if name != "USAGE" {
-				out = append(out, grants.Privilege{Target: target, Name: name})
-			}
+		if name != "USAGE" {
+			out = append(out, grants.Privilege{Target: target, Name: name})
 		}
 	}
-	return out, rows.Err()
+	return out
 }

@@ -37,7 +37,7 @@ type RefusedError struct {
 // Error names the change and quotes MySQL.
 func (e *RefusedError) Error() string { return e.Change + ": " + e.Cause.Error() }
 
-// Session is one connection to the primary.
+// Session is one connection to mysqld.
 type Session struct {
 	conn   *sql.Conn
 	gate   func() error
@@ -75,6 +75,25 @@ func (s *Session) Executed(ctx context.Context) (set string, err error) {
 		return "", fmt.Errorf("read gtid_executed: %w", err)
 	}
 	return set, nil
+}
+
+// query returns all rows of a result that has no NULL.
+func (s *Session) query(ctx context.Context, query string, args ...any) (all [][]string, _ error) {
+	rows, err := s.conn.QueryContext(ctx, query, args...)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = rows.Close() }() // Err reports a failure
+	columns, err := rows.Columns()
+	for err == nil && rows.Next() {
+		row, fields := make([]string, len(columns)), make([]any, len(columns))
+		for i := range row {
+			fields[i] = &row[i]
+		}
+		err = rows.Scan(fields...)
+		all = append(all, row)
+	}
+	return all, errors.Join(err, rows.Err())
 }
 
 // write runs a replicated statement. change is what errors say about it.

@@ -31,6 +31,8 @@ type User struct {
 	Password, Published string
 	// InGracePeriod is true while the password before Published must stay valid.
 	InGracePeriod bool
+	// Revision differs for each change of the MySQLUser's spec.
+	Revision string
 }
 
 // UserResult describes what ApplyUser did. It holds no credentials.
@@ -40,6 +42,8 @@ type UserResult struct {
 	// Rotation is the step of a password change that was taken, if any.
 	Rotation                        string
 	PasswordPending, HasOldPassword bool
+	// ReplicationRevoked is true if REPLICATION SLAVE is withheld, because the account has acknowledged commits.
+	ReplicationRevoked bool
 }
 
 // storedUser is a row of mysql.user.

@@ -24,7 +24,7 @@ type (
 // NetworkPolicies returns two policies. The first applies spec.networkPolicy to the router pods, through which any
 // client could otherwise reach the instances. The second admits those pods to the instances.
 func NetworkPolicies(c *mysqlv1.MySQLCluster) ([]*networkingv1ac.NetworkPolicyApplyConfiguration, error) {
-	clients, badClients := convert[peers](c.Spec.NetworkPolicy.Clients)
+	clients, badClients := convert[peers](resources.Clients(c))
 	scrapers, badScrapers := convert[peers](c.Spec.NetworkPolicy.Metrics)
 	if err := errors.Join(badClients, badScrapers); err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/tenancy"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
@@ -23,9 +24,9 @@ import (
 // SetupAccountKinds registers the validating webhooks of MySQLDatabase and MySQLUser.
 func SetupAccountKinds(mgr ctrl.Manager) error {
 	err := errors.Join(
-		ctrl.NewWebhookManagedBy(mgr, &mysqlv1.MySQLDatabase{}).WithValidator(rules[*mysqlv1.MySQLDatabase]{
+		ctrl.NewWebhookManagedBy(mgr, &mysqlv1.MySQLDatabase{}).WithValidator(databaseValidator{rules[*mysqlv1.MySQLDatabase]{
 			kind: "MySQLDatabase", validate: validation.ValidateDatabase, warn: func(*mysqlv1.MySQLDatabase) []string { return nil },
-		}).Complete(),
+		}}).Complete(),
 		ctrl.NewWebhookManagedBy(mgr, &mysqlv1.MySQLUser{}).WithValidator(userValidator{userRules(), mgr.GetAPIReader()}).Complete(),
 	)
 	if err != nil {
@@ -38,8 +39,19 @@ func userRules() rules[*mysqlv1.MySQLUser] {
 	return rules[*mysqlv1.MySQLUser]{
 		kind:     "MySQLUser",
 		validate: func(user *mysqlv1.MySQLUser) field.ErrorList { return validation.ValidateUser(user, "") },
-		warn:     func(*mysqlv1.MySQLUser) []string { return nil },
+		warn:     validation.UserWarnings,
 	}
+}
+
+type databaseValidator struct{ rules[*mysqlv1.MySQLDatabase] }
+
+// ValidateUpdate lets the namespace of the cluster be corrected until the database has been applied.
+func (v databaseValidator) ValidateUpdate(ctx context.Context, old, updated *mysqlv1.MySQLDatabase) (admission.Warnings, error) {
+	moved := validation.ValidateClusterChange(old.Spec.MySQLClusterRef, updated.Spec.MySQLClusterRef, old.Namespace)
+	if len(moved) > 0 && old.Status.CharacterSet != "" {
+		return nil, v.reject(updated, moved)
+	}
+	return v.rules.ValidateUpdate(ctx, old, updated)
 }
 
 // userValidator also compares a new user with the application's account, and its Secrets with those of other objects.
@@ -53,8 +65,19 @@ type userValidator struct {
 // controller checks again.
 func (v userValidator) ValidateCreate(ctx context.Context, user *mysqlv1.MySQLUser) (admission.Warnings, error) {
 	cluster, owner := &mysqlv1.MySQLCluster{}, ""
-	if v.reader.Get(ctx, client.ObjectKey{Namespace: user.Namespace, Name: user.Spec.MySQLClusterRef.Name}, cluster) == nil {
+	// A namespace that the cluster does not allow must learn nothing about it.
+	local := !tenancy.IsTenant(user.Spec.MySQLClusterRef, user.Namespace)
+	if local && v.reader.Get(ctx, client.ObjectKey{Namespace: user.Namespace, Name: user.Spec.MySQLClusterRef.Name}, cluster) == nil {
 		owner = resources.InitDB(cluster).Owner
 	}
-	return nil, v.reject(user, append(validation.ValidateUser(user, owner), validateUserSecretNames(ctx, v.reader, user)...))
+	return v.warn(user), v.reject(user, append(validation.ValidateUser(user, owner), validateUserSecretNames(ctx, v.reader, user)...))
+}
+
+// ValidateUpdate lets the namespace of the cluster be corrected until the user has been applied.
+func (v userValidator) ValidateUpdate(ctx context.Context, old, updated *mysqlv1.MySQLUser) (admission.Warnings, error) {
+	moved := validation.ValidateClusterChange(old.Spec.MySQLClusterRef, updated.Spec.MySQLClusterRef, old.Namespace)
+	if len(moved) > 0 && old.Status.SecretName != "" {
+		return nil, v.reject(updated, moved)
+	}
+	return v.rules.ValidateUpdate(ctx, old, updated)
 }

@@ -14,6 +14,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/secretname"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/tenancy"
 )
 
 // lookupTimeout keeps a slow API server from using up the webhook's 3 s, after which all its rules would be skipped.
@@ -43,7 +44,7 @@ func validateSecretNames(
 // validateUserSecretNames also reserves the names of the user's own cluster, which may not exist yet.
 func validateUserSecretNames(ctx context.Context, reader client.Reader, user *mysqlv1.MySQLUser) field.ErrorList {
 	switch cluster := secretname.Cluster(user.Spec.MySQLClusterRef.Name); {
-	case slices.Contains(cluster.Secrets(), user.Name):
+	case slices.Contains(cluster.Secrets(), user.Name) && !tenancy.IsTenant(user.Spec.MySQLClusterRef, user.Namespace):
 		return secretCollision(user, user.Name, cluster.String(), remedyUser)
 	case user.Name == naming.WebhookSecret:
 		return secretCollision(user, user.Name, "the operator", remedyUser)

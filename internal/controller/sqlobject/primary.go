@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package sqlobject
+
+import (
+	"context"
+	"slices"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/grants"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/tenancy"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// PrimaryOf returns the primary of a cluster, which is nil if it does not exist.
+func (d Dependencies) PrimaryOf(name string, cluster *mysqlv1.MySQLCluster) (Primary, error) {
+	if cause := unavailable(name, cluster); cause != "" {
+		return Primary{}, &NotReadyError{mysqlv1.ReasonWaitingForCluster, cause}
+	}
+	ha := cluster.Status.HA
+	accounts, err := d.Instances.Accounts(instances.Key{Namespace: cluster.Namespace, Cluster: cluster.Name, Instance: ha.Primary})
+	return Primary{Cluster: cluster, Term: &wire.PrimaryTerm{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch}, Accounts: accounts}, err
+}
+
+// CheckRequesters fails for the instance manager of release 0.3.0, which would let a tenant adopt anything.
+func (p Primary) CheckRequesters(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
+	defer cancel()
+	_, err := p.Accounts.CheckRequesters(ctx, &wire.TenantsRequest{})
+	return err
+}
+
+// InstanceNames returns the instances and the read replicas of a cluster.
+func InstanceNames(cluster *mysqlv1.MySQLCluster) (names []string) {
+	for _, instance := range cluster.Status.Instances {
+		names = append(names, instance.Name)
+	}
+	for _, replica := range cluster.Status.ReadReplicas {
+		names = append(names, replica.Name)
+	}
+	return names
+}
+
+func (d Dependencies) watches(namespace string) bool {
+	return len(d.Namespaces) == 0 || slices.Contains(d.Namespaces, namespace)
+}
+
+// RequesterOf returns what a namespace may do in a cluster, or nil if it may not use the cluster or does not exist.
+func (d Dependencies) RequesterOf(ctx context.Context, cluster *mysqlv1.MySQLCluster, name string) (requester *wire.Requester, _ error) {
+	if name == cluster.Namespace {
+		return &wire.Requester{Namespace: name}, nil
+	}
+	namespace, err := d.Client.Namespace(ctx, name)
+	if err != nil {
+		return nil, client.IgnoreNotFound(err)
+	}
+	if allowed, selected := tenancy.Allowed(cluster, namespace.Labels); selected {
+		requester = &wire.Requester{Namespace: name, Tenant: true, AllowedGrants: WireGrants(allowed)}
+	}
+	return requester, nil
+}
+
+// WireGrants converts grants for a request.
+func WireGrants(list []grants.Grant) (out []*wire.UserGrant) {
+	for _, g := range list {
+		out = append(out, &wire.UserGrant{Privileges: g.Privileges, Database: g.Database, Table: g.Table, DatabasePattern: string(g.Pattern)})
+	}
+	return out
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/grants"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+)
+
+// owners is the replicated table of the names that tenants have taken (ADR 0070). It is created with its first row.
+const owners = "mysql.keelson_owners"
+
+// createOwners has two columns that apply only to users. allowed_grants is what their open sessions may have, and
+// restricted_at is when that was last reduced, in Unix microseconds.
+const createOwners = `CREATE TABLE IF NOT EXISTS ` + owners + ` (
+	kind ENUM('database', 'user') NOT NULL, name VARCHAR(64) NOT NULL, namespace VARCHAR(63) NOT NULL,
+	allowed_grants MEDIUMTEXT, restricted_at BIGINT NOT NULL DEFAULT 0, PRIMARY KEY (kind, name), KEY (namespace)
+	) ENGINE = InnoDB, ROW_FORMAT = DYNAMIC, CHARSET = utf8mb4, COLLATE = utf8mb4_0900_as_ci,
+	COMMENT = 'Databases and user names of other namespaces; maintained by the MySQL operator'`
+
+// The kinds of Name.
+const (
+	KindDatabase = "database"
+	KindUser     = "user"
+)
+
+// Name is the name of a database, or of the accounts of one user under all hosts.
+type Name struct{ Kind, Text string }
+
+// Requester is the namespace of a MySQLUser or MySQLDatabase.
+type Requester struct {
+	Namespace string
+	// Tenant is true if the cluster is in another namespace.
+	Tenant bool
+	// Allowed is what a tenant may have outside its own databases.
+	Allowed []grants.Grant
+}
+
+// TakenError means that a name is not the requester's.
+type TakenError struct {
+	Name
+	// Owner is the namespace that has the name. Tenants are not told.
+	Owner string
+}
+
+// Error names the cause and the remedy.
+func (e *TakenError) Error() string {
+	if e.Owner != "" {
+		return fmt.Sprintf("the %s name %s belongs to namespace %s; use another spec.name, or release the name as docs/sharing.md describes",
+			e.Kind, e.Text, e.Owner)
+	}
+	return fmt.Sprintf("the %s name %s is in use in this cluster, possibly in another letter case, and this namespace "+
+		"did not create it; use another spec.name", e.Kind, e.Text)
+}
+
+// queryOwners runs a query that reads the table of owners. It returns no rows if the table does not exist.
+func (s *Session) queryOwners(ctx context.Context, query string, args ...any) ([][]string, error) {
+	rows, err := s.query(ctx, `SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME = 'keelson_owners'`)
+	if len(rows) > 0 {
+		rows, err = s.query(ctx, query, args...)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", owners, err)
+	}
+	return rows, nil
+}
+
+// Owns reports whether the requester may change and drop what has this name. It returns a *TakenError if a tenant other
+// than the requester has the name. The cluster's own namespace has every name that no tenant has.
+func (s *Session) Owns(ctx context.Context, r Requester, name Name) (bool, error) {
+	rows, err := s.queryOwners(ctx, `SELECT name, namespace FROM `+owners+` WHERE kind = ? AND name = ?`, name.Kind, name.Text)
+	if err != nil || len(rows) == 0 {
+		return !r.Tenant && err == nil, err
+	}
+	switch text, owner := rows[0][0], rows[0][1]; {
+	case owner == r.Namespace && text == name.Text:
+		return true, nil
+	case r.Tenant:
+		return false, &TakenError{Name: name}
+	default:
+		return false, &TakenError{name, owner}
+	}
+}
+
+// WithName calls apply if the name is the requester's or unused. A tenant's name is recorded before it is created, so
+// that a failover in between leaves nothing without an owner.
+func (s *Session) WithName(ctx context.Context, r Requester, name Name, apply func() error) error {
+	switch owns, err := s.Owns(ctx, r, name); {
+	case err != nil:
+		return err
+	case owns:
+		return apply()
+	}
+	if err := s.checkUnused(ctx, name); err != nil {
+		return err
+	}
+	if err := s.record(ctx, r, name); err != nil {
+		return err
+	}
+	err := apply()
+	if _, refused := errors.AsType[*RefusedError](err); refused {
+		// The tenant has not created it, and must not get what someone else creates under this name.
+		return errors.Join(err, s.write(ctx, "release the name", `DELETE FROM `+owners+
+			` WHERE kind = `+mysql.Quote(name.Kind)+` AND name = `+mysql.Quote(name.Text)))
+	}
+	return err
+}
+
+func (s *Session) record(ctx context.Context, r Requester, name Name) error {
+	const change = "record the owner of the name"
+	allowed, err := json.Marshal(r.Allowed)
+	if err != nil {
+		return fmt.Errorf("%s: %w", change, err)
+	}
+	exists, err := s.queryOwners(ctx, `SELECT 1`)
+	if err == nil && len(exists) == 0 {
+		err = s.write(ctx, change, createOwners)
+	}
+	if err != nil {
+		return err
+	}
+	return s.write(ctx, change, fmt.Sprintf(`INSERT INTO %s (kind, name, namespace, allowed_grants) VALUES (%s, %s, %s, %s)`,
+		owners, mysql.Quote(name.Kind), mysql.Quote(name.Text), mysql.Quote(r.Namespace), mysql.Quote(string(allowed))))
+}
+
+// checkUnused also counts names that are only referred to. An application that may create a database would put its
+// data into the tenant's, and a new account would become the definer of others' stored objects.
+func (s *Session) checkUnused(ctx context.Context, name Name) error {
+	is := " = " + mysql.Quote(strings.ToLower(name.Text))
+	uses := []string{
+		`information_schema.SCHEMATA WHERE LOWER(SCHEMA_NAME)` + is,
+		`mysql.db WHERE Create_priv = 'Y' AND LOWER(REPLACE(Db, '\\', ''))` + is,
+	}
+	if name.Kind == KindUser {
+		uses = []string{`mysql.user WHERE LOWER(User)` + is}
+		for _, table := range []string{"TRIGGERS", "VIEWS", "ROUTINES", "EVENTS"} {
+			uses = append(uses, `information_schema.`+table+` WHERE LOWER(SUBSTRING_INDEX(DEFINER, '@', 1))`+is)
+		}
+	}
+	rows, err := s.query(ctx, "SELECT 1 FROM "+strings.Join(uses, " UNION SELECT 1 FROM "))
+	if err != nil {
+		return fmt.Errorf("check whether the name is in use: %w", err)
+	}
+	if len(rows) > 0 {
+		return &TakenError{Name: name}
+	}
+	return nil
+}
