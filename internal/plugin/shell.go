@@ -16,12 +16,17 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/innodb"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // clientScript starts the mysql client with the password in the file $0. The password never leaves the pod and is on
 // no command line.
 const clientScript = `MYSQL_PWD=$(cat "$0") && export MYSQL_PWD MYSQL_HISTFILE=/dev/null && exec mysql "$@"`
+
+// promptEnd ends the prompt of an interactive session.
+const promptEnd = "]> "
 
 // shellOptions are the flags of `shell`. A nil pointer means that the flag was not given.
 type shellOptions struct {
@@ -35,6 +40,8 @@ type shellTarget struct {
 	account, database string
 	// disablesCommands is true if the client needs an option to accept its own commands, such as \G.
 	disablesCommands bool
+	// sqlMode is the mode that the spec sets, if any.
+	sqlMode string
 }
 
 func shellCommand(open opener) *cobra.Command {
@@ -46,7 +53,9 @@ func shellCommand(open opener) *cobra.Command {
 or from standard input.
 
 On the primary the session can manage data and accounts. It cannot change global variables, turn off the binlog or write
-to the mysql schema, so everything that it writes reaches the replicas.`,
+to the mysql schema, so everything that it writes reaches the replicas.
+
+MyISAM, MEMORY, ARCHIVE and CSV tables in standard input are converted to InnoDB, and a note lists them.`,
 		Example: `  kubectl mysql shell my-cluster
   kubectl mysql shell my-cluster --replica -e 'SELECT COUNT(*) FROM orders'
   kubectl mysql shell my-cluster --skip-gtids < dump.sql`,
@@ -94,7 +103,7 @@ func (o shellOptions) target(c *mysqlv1.MySQLCluster, args []string) (shellTarge
 	}
 	t := shellTarget{
 		pod: types.NamespacedName{Namespace: c.Namespace, Name: instance}, account: naming.AccountShellReader, database: applicationDatabase(c),
-		disablesCommands: strings.HasPrefix(i.Version, "9."),
+		disablesCommands: strings.HasPrefix(i.Version, "9."), sqlMode: configuredSQLMode(c),
 	}
 	if instance == haStatus(c).Primary && !o.replica {
 		t.account = naming.AccountShell
@@ -151,6 +160,11 @@ func applicationDatabase(c *mysqlv1.MySQLCluster) string {
 	return byDefault
 }
 
+func configuredSQLMode(c *mysqlv1.MySQLCluster) string {
+	mode, _ := mycnf.Value(mycnf.Merge(c.Spec.MySQL.Config, c.Spec.MySQL.MyCnf), "sql_mode")
+	return mode
+}
+
 // client returns the command that runs the mysql client in the pod. It does not reconnect, because it would continue
 // without the session's transaction and variables, possibly on an instance that has changed its role.
 func (t shellTarget) client(options ...string) []string {
@@ -180,7 +194,7 @@ func (s session) clientOptions(t shellTarget, o shellOptions) []string {
 func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error {
 	options := s.clientOptions(t, o)
 	if o.execute == nil && isTerminal(s.Streams.In) {
-		return s.interact(ctx, t, t.client(append(options, "--prompt="+t.pod.Name+` [\d]> `)...))
+		return s.interact(ctx, t, t.client(append(options, "--prompt="+t.pod.Name+` [\d`+promptEnd)...))
 	}
 	if isTerminal(s.Streams.Out) {
 		options = append(options, "--table")
@@ -192,6 +206,9 @@ func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error
 	} else {
 		// Without this, the client would rewrite line endings in the data and run commands such as `system` in the pod.
 		options = append(options, "--binary-mode")
+		converter := innodb.NewConverter(input, t.sqlMode)
+		defer s.noteConversions(converter) // also after an error, because earlier statements stay committed
+		input = converter
 	}
 	if o.skipGTIDs {
 		input = withoutGTIDStatements(input)
@@ -211,7 +228,7 @@ func (s session) runStatements(ctx context.Context, t shellTarget, input io.Read
 	err := s.Exec(ctx, s.flags, t.pod, Process{
 		Command: t.client(options...), In: in, Out: s.Streams.Out, ErrOut: io.MultiWriter(s.Streams.ErrOut, failure),
 	})
-	if remedy := remedyFor(failure.number(), t); err != nil && remedy != "" {
+	if remedy := failure.remedy(t); err != nil && remedy != "" {
 		return errors.New(remedy)
 	}
 	if err == nil {

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/innodb"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
@@ -109,15 +110,30 @@ func (e *errorTail) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// number returns the number of the MySQL error at which the client stopped, or "".
-func (e *errorTail) number() string {
-	if text := e.text.Load(); text != nil {
-		if match := regexp.MustCompile(`(?m)^ERROR (\d+) `).FindStringSubmatch(*text); match != nil {
-			return match[1]
-		}
+// remedy explains the MySQL error at which the client stopped, or returns "".
+func (e *errorTail) remedy(t shellTarget) string {
+	text := e.text.Load()
+	if text == nil {
+		return ""
 	}
-	return ""
+	match := regexp.MustCompile(`(?m)^ERROR (\d+) (\(\w+\) at line )?`).FindStringSubmatch(*text)
+	if match == nil {
+		return ""
+	}
+	// A refused login and a refused GRANT have the same error. Only a statement has a line number or follows a prompt.
+	if loggedIn := match[2] != "" || strings.Contains(*text, promptEnd); match[1] == accessDenied && !loggedIn {
+		return "the login was denied. " + t.pod.Name + " may still run the instance manager of release 0.2.0, " +
+			"which lacks the shell's accounts; run `kubectl mysql restart` for it"
+	}
+	return remedyFor(match[1], t)
 }
+
+const accessDenied = "1045"
+
+// grantRemedy follows every error that a refused GRANT can have.
+const grantRemedy = `
+The shell can grant only its own privileges. For others, such as those for change data capture, declare a MySQLUser;
+docs/users.md#privileges lists what it can have.`
 
 // privilegeRemedy covers the statements in a mysqldump file that fail with error 1227.
 const privilegeRemedy = `the shell cannot read or turn off the binlog, or administer the server; docs/maintenance.md names an account that can.
@@ -129,28 +145,37 @@ If you are loading a dump, check the line that failed:
 // remedyFor explains the MySQL errors that the operator's setup causes. It returns "" for any other error.
 func remedyFor(number string, t shellTarget) string {
 	const (
-		databaseDenied, loginDenied, unknownDatabase, tableDenied, privilegeDenied = "1044", "1045", "1049", "1142", "1227"
-		readOnly, readOnlyTransaction, noSocket, offline                           = "1290", "1792", "2002", "3032"
+		databaseDenied, unknownDatabase, tableDenied, privilegeDenied = "1044", "1049", "1142", "1227"
+		readOnly, readOnlyTransaction, noSocket, offline              = "1290", "1792", "2002", "3032"
+		engineDisabled                                                = "3161"
 	)
 	switch number {
-	case loginDenied:
-		return "access was denied. If the login failed, " + t.pod.Name + " may still run the instance manager of release 0.2.0, " +
-			"which lacks the shell's accounts; run `kubectl mysql restart` for it"
+	case engineDisabled:
+		return "the cluster has only InnoDB tables, and this statement was not converted; use ENGINE=InnoDB, or omit the table"
 	case unknownDatabase:
 		return "the database does not exist; select another one with --database, or none with --database="
 	case noSocket, offline, readOnly, readOnlyTransaction:
 		return t.pod.Name + " refused the session or the statement; run `kubectl mysql status` to check whether it is stopped or its role is changing"
-	case databaseDenied, tableDenied, privilegeDenied:
+	case accessDenied, databaseDenied, tableDenied, privilegeDenied:
 		if t.account == naming.AccountShellReader {
 			return "a session on a replica can only read; run the statement on the primary"
 		}
 		if number == privilegeDenied {
-			return privilegeRemedy
+			return privilegeRemedy + grantRemedy
+		}
+		if number == accessDenied {
+			return "the shell lacks a global privilege that the statement needs or grants." + grantRemedy
 		}
 		return "the shell cannot change the system schemas. Create a dump with --databases instead of --all-databases, " +
-			"and create accounts with CREATE USER. With partial_revokes=ON it cannot change any schema; log in as a MySQLUser instead"
+			"and create accounts with CREATE USER. With partial_revokes=ON it cannot change any schema; log in as a MySQLUser instead." + grantRemedy
 	}
 	return ""
+}
+
+func (s session) noteConversions(c *innodb.Converter) {
+	if note := c.Note(); note != "" {
+		s.progress("Note: " + note)
+	}
 }
 
 // missingDefiners lists the accounts that stored objects run as and that do not exist.

@@ -98,7 +98,7 @@ func (s session) interact(ctx context.Context, t shellTarget, command []string) 
 	if err == nil {
 		return nil
 	}
-	if remedy := remedyFor(output.number(), t); remedy != "" {
+	if remedy := output.remedy(t); remedy != "" {
 		return fmt.Errorf("%w: %s", err, remedy)
 	}
 	return fmt.Errorf("run mysql in %s: %w", t.pod.Name, err)

@@ -111,11 +111,12 @@ type shellServer struct {
 	accounts string
 }
 
-func startShellServer(t *testing.T) shellServer {
+func startShellServer(t *testing.T, flags ...string) shellServer {
 	t.Helper()
 	const password = `s3cret '"$x`
-	s := shellServer{Server: mysqld.StartBare(t, "--server-id=1", "--log-bin=binlog", "--gtid-mode=ON", "--enforce-gtid-consistency=ON",
-		"--log-bin-trust-function-creators=ON")}
+	flags = append(flags, "--server-id=1", "--log-bin=binlog", "--gtid-mode=ON", "--enforce-gtid-consistency=ON",
+		"--log-bin-trust-function-creators=ON")
+	s := shellServer{Server: mysqld.StartBare(t, flags...)}
 	s.accounts = mysql.InitFile(mysql.Accounts{
 		ManagerUser: naming.AccountManager, ManagerPassword: password, CloneUser: naming.AccountClone, CatchupUser: naming.AccountCatchup,
 		ShellUser: naming.AccountShell, ShellReader: naming.AccountShellReader,
@@ -239,4 +240,47 @@ func loadsDump(t *testing.T, s shellServer) {
 	if events := s.Query(t, "SHOW BINLOG EVENTS"); strings.Count(events, "(shop.item)") < 2 {
 		t.Errorf("the imported row is not in the binlog:\n%s", events)
 	}
+}
+
+func TestShellConvertsEnginesUnderTraditionalMode(t *testing.T) {
+	s := startShellServer(t, "--disabled-storage-engines=MyISAM,MRG_MyISAM,BLACKHOLE,ARCHIVE,MEMORY,CSV")
+	const text = ";\nCREATE TABLE x (a INT) ENGINE=MyISAM;"
+	r := s.succeeds(t, `SET @OLD_SQL_MODE=@@SQL_MODE, SQL_MODE='TRADITIONAL';
+CREATE TABLE article (id INT PRIMARY KEY, body TEXT, FULLTEXT (body))ENGINE=MyISAM ROW_FORMAT=FIXED;
+INSERT INTO article VALUES (1, '\'`+text+`');
+ALTER TABLE article ENGINE 'ARCHIVE';
+CREATE TABLE part (a INT) ENGINE=MyISAM /*!50100 PARTITION BY HASH (a) (PARTITION p ENGINE = MyISAM) */;
+SET @@default_storage_engine = 'MyISAM';
+CREATE TABLE implied (a INT);
+DELIMITER $$
+CREATE PROCEDURE report() BEGIN CREATE TEMPORARY TABLE totals (a INT) ENGINE=MEMORY; END$$
+DELIMITER ;
+CALL report();
+SET sql_mode = 'NO_BACKSLASH_ESCAPES';
+INSERT INTO article VALUES (2, '\'), (3, '`+text+`');
+`)
+	mustContain(t, r.reported, `line 2: "article" from MyISAM to InnoDB`)
+	mustContain(t, r.reported, `"totals" from MEMORY to InnoDB`)
+	got := s.Query(t, `SELECT GROUP_CONCAT(ENGINE) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'app';
+		SELECT body FROM app.article ORDER BY id`)
+	if want := "InnoDB,InnoDB,InnoDB\n'" + text + "\n\\\n" + text; got != want {
+		t.Errorf("the server has %q, want %q", got, want)
+	}
+	s.refuses(t, "use ENGINE=InnoDB", "SET sql_mode = TRADITIONAL; CREATE TABLE sink (a INT) ENGINE=BLACKHOLE")
+}
+
+func TestShellAdvisesRestartOnlyForRefusedLogin(t *testing.T) {
+	s := startShellServer(t)
+	s.Query(t, "CREATE USER cdc")
+	for _, grant := range []string{
+		"RELOAD, REPLICATION SLAVE ON *.*", "ALL ON *.*", "BACKUP_ADMIN ON *.*", "ALL ON mysql.*", "UPDATE ON mysql.user",
+	} {
+		r := s.shell(t, "", "-e", "GRANT "+grant+" TO cdc")
+		if r.err == nil || strings.Contains(r.reported, "restart") || !strings.Contains(r.reported, "docs/users.md#privileges") {
+			t.Errorf("GRANT %s: %s", grant, r.reported)
+		}
+	}
+	s.refuses(t, "can only read", "GRANT RELOAD ON *.* TO cdc", "--replica")
+	s.Query(t, "DROP USER `keelson-admin`@localhost")
+	s.refuses(t, "kubectl mysql restart", "SELECT 1")
 }
