@@ -36,7 +36,8 @@ func whyCommand(open opener) *cobra.Command {
 		Short: "Explain what the operator is doing, what it is waiting for, and what you can do",
 		Long: `Explain what the operator is doing, what it is waiting for, and what you can do.
 
-The output is based on the cluster's conditions, the step in progress, and the latest decisions and events.`,
+The output is based on the cluster's conditions, the step in progress, and the latest decisions and events.
+It also counts the logins that the instances have refused, such as those without TLS.`,
 		Example:           "  kubectl mysql why my-cluster",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: complete(open, false),
@@ -46,6 +47,9 @@ The output is based on the cluster's conditions, the step in progress, and the l
 				s.progress("Events cannot be shown: " + err.Error())
 			}
 			s.print(paragraphs(s.staleNotice(ctx, cluster), renderWhy(cluster, events, s.Clock.Now())))
+			if logins := s.refusedLogins(ctx, cluster); logins != "" {
+				s.print("\n" + logins)
+			}
 			return nil
 		}),
 	}

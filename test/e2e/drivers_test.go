@@ -78,6 +78,7 @@ func TestClientAccess(t *testing.T) {
 		eventually(t, time.Minute, func() error { return a.withGoDriver(t, dsn, "CREATE TABLE IF NOT EXISTS t (id INT PRIMARY KEY)") })
 	})
 	t.Run("TLS becomes optional and required again", func(t *testing.T) { changeTLSRequirement(t, c, a, dsn) })
+	t.Run("why counts the refused logins", func(t *testing.T) { p.shows(t, []string{"Refused logins since", "error 1045"}, "why") })
 	t.Run("an import reaches the replica", func(t *testing.T) { importDump(t, c, p) })
 	t.Run("the logs are readable", func(t *testing.T) {
 		p.shows(t, []string{"two-0 INFO  mysqld: ", "two-1 INFO  manager: "}, "logs", "--since=1h")
@@ -110,7 +111,7 @@ func importDump(t *testing.T, c *mysqlv1.MySQLCluster, p plugin) {
 	const rows = 200
 	var dump strings.Builder
 	dump.WriteString("SET @@SESSION.SQL_LOG_BIN= 0;\nSET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ '3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5';\n")
-	dump.WriteString("CREATE TABLE imported (id INT PRIMARY KEY, v TEXT);\n")
+	dump.WriteString("SET sql_mode = TRADITIONAL;\nCREATE TABLE imported (id INT PRIMARY KEY, v TEXT) ENGINE=MyISAM;\n")
 	for id := range rows {
 		fmt.Fprintf(&dump, "INSERT INTO imported VALUES (%d, '%s');\n", id, strings.Repeat("x", 50000))
 	}
@@ -124,7 +125,7 @@ func importDump(t *testing.T, c *mysqlv1.MySQLCluster, p plugin) {
 	if out, err := load(); err == nil || !strings.Contains(out, "add --skip-gtids") {
 		t.Fatalf("a dump with GTIDs = %v: %s", err, out)
 	}
-	if out, err := load("--skip-gtids"); err != nil || out != "" {
+	if out, err := load("--skip-gtids"); err != nil || !strings.HasSuffix(out, "from MyISAM to InnoDB\n") {
 		t.Fatalf("with --skip-gtids = %v: %s", err, out)
 	}
 	equalSets(t, c)

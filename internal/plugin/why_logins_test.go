@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plugin
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
+)
+
+func TestWhyCountsRefusedLogins(t *testing.T) {
+	port := "--port=" + strconv.Itoa(mysqld.FreePort(t))
+	s := startShellServer(t, port, "--skip-networking=OFF", "--bind-address=127.0.0.1", "--skip-name-resolve",
+		"--require-secure-transport=ON", "--default-time-zone=+09:00")
+	s.Query(t, "CREATE USER app IDENTIFIED BY 'right' REQUIRE SSL; CREATE USER wiki IDENTIFIED BY 'right'")
+	login := func(user, password, mode, want string) {
+		out, _ := s.Client(t, "SELECT 'accepted'", "--host=127.0.0.1", port, "--get-server-public-key",
+			"--user="+user, "--password="+password, "--ssl-mode="+mode)
+		mustContain(t, out, want)
+	}
+	why := func() ran { return runTool(t, s.tool, healthy(), nil, "why", "orders") }
+
+	login("app", "right", "REQUIRED", "accepted")
+	login("keelson_clone", "wrong", "REQUIRED", "ERROR")
+	s.refuses(t, "ERROR 1045", "GRANT RELOAD ON *.* TO app")
+	if r := why(); strings.Contains(r.out+r.reported, "Refused logins") {
+		t.Errorf("no application was refused:\n%s%s", r.out, r.reported)
+	}
+	login("wiki", "wrong", "REQUIRED", "ERROR 1045")
+	if out := why().out; strings.Contains(out, "3159") || !strings.Contains(out, " 1 with a wrong user or password") {
+		t.Errorf("after a wrong password:\n%s", out)
+	}
+	login("app", "right", "DISABLED", "ERROR 1045")
+	s.Query(t, "CREATE USER 'no one\t' IDENTIFIED BY 'right'")
+	login("no one\t", "wrong", "REQUIRED", "ERROR 1045")
+	for range 3 {
+		login("wiki", "right", "DISABLED", "ERROR 3159")
+	}
+	out := why().out
+	mustContain(t, out, `"wiki": 3 without TLS (error 3159)`)
+	mustContain(t, out, `"app": 1 without the required TLS, or with a wrong password`)
+	mustContain(t, out, `"no one\t": 1 with a wrong user`)
+
+	s.Query(t, "DROP USER `keelson-reader`@localhost") // as in a pod of release 0.2.0
+	r := why()
+	if r.err != nil {
+		t.Fatal(r.err)
+	}
+	mustContain(t, r.out, "orders is Running")
+	mustContain(t, r.reported, "Refused logins cannot be shown for orders-0, orders-1, orders-2")
+}
