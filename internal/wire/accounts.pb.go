@@ -25,6 +25,179 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Requester is the namespace of a MySQLUser or MySQLDatabase. An operator of release 0.3.0 sends none.
+type Requester struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Tenant        bool                   `protobuf:"varint,2,opt,name=tenant,proto3" json:"tenant,omitempty"`                                   // the cluster is in another namespace
+	AllowedGrants []*UserGrant           `protobuf:"bytes,3,rep,name=allowed_grants,json=allowedGrants,proto3" json:"allowed_grants,omitempty"` // what a tenant may have outside its own databases
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Requester) Reset() {
+	*x = Requester{}
+	mi := &file_accounts_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Requester) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Requester) ProtoMessage() {}
+
+func (x *Requester) ProtoReflect() protoreflect.Message {
+	mi := &file_accounts_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Requester.ProtoReflect.Descriptor instead.
+func (*Requester) Descriptor() ([]byte, []int) {
+	return file_accounts_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *Requester) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Requester) GetTenant() bool {
+	if x != nil {
+		return x.Tenant
+	}
+	return false
+}
+
+func (x *Requester) GetAllowedGrants() []*UserGrant {
+	if x != nil {
+		return x.AllowedGrants
+	}
+	return nil
+}
+
+type TenantsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Term          *PrimaryTerm           `protobuf:"bytes,1,opt,name=term,proto3" json:"term,omitempty"`
+	Allowed       []*Requester           `protobuf:"bytes,2,rep,name=allowed,proto3" json:"allowed,omitempty"`
+	Withdrawn     []string               `protobuf:"bytes,3,rep,name=withdrawn,proto3" json:"withdrawn,omitempty"` // namespaces
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TenantsRequest) Reset() {
+	*x = TenantsRequest{}
+	mi := &file_accounts_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TenantsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TenantsRequest) ProtoMessage() {}
+
+func (x *TenantsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_accounts_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TenantsRequest.ProtoReflect.Descriptor instead.
+func (*TenantsRequest) Descriptor() ([]byte, []int) {
+	return file_accounts_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *TenantsRequest) GetTerm() *PrimaryTerm {
+	if x != nil {
+		return x.Term
+	}
+	return nil
+}
+
+func (x *TenantsRequest) GetAllowed() []*Requester {
+	if x != nil {
+		return x.Allowed
+	}
+	return nil
+}
+
+func (x *TenantsRequest) GetWithdrawn() []string {
+	if x != nil {
+		return x.Withdrawn
+	}
+	return nil
+}
+
+type TenantsReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespaces    []string               `protobuf:"bytes,1,rep,name=namespaces,proto3" json:"namespaces,omitempty"`
+	Changes       []string               `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"` // what was changed, for users
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TenantsReply) Reset() {
+	*x = TenantsReply{}
+	mi := &file_accounts_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TenantsReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TenantsReply) ProtoMessage() {}
+
+func (x *TenantsReply) ProtoReflect() protoreflect.Message {
+	mi := &file_accounts_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TenantsReply.ProtoReflect.Descriptor instead.
+func (*TenantsReply) Descriptor() ([]byte, []int) {
+	return file_accounts_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *TenantsReply) GetNamespaces() []string {
+	if x != nil {
+		return x.Namespaces
+	}
+	return nil
+}
+
+func (x *TenantsReply) GetChanges() []string {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
+}
+
 // PrimaryTerm identifies the primary that the operator addresses. Any other instance refuses the request.
 type PrimaryTerm struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -36,7 +209,7 @@ type PrimaryTerm struct {
 
 func (x *PrimaryTerm) Reset() {
 	*x = PrimaryTerm{}
-	mi := &file_accounts_proto_msgTypes[0]
+	mi := &file_accounts_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -48,7 +221,7 @@ func (x *PrimaryTerm) String() string {
 func (*PrimaryTerm) ProtoMessage() {}
 
 func (x *PrimaryTerm) ProtoReflect() protoreflect.Message {
-	mi := &file_accounts_proto_msgTypes[0]
+	mi := &file_accounts_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -61,7 +234,7 @@ func (x *PrimaryTerm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrimaryTerm.ProtoReflect.Descriptor instead.
 func (*PrimaryTerm) Descriptor() ([]byte, []int) {
-	return file_accounts_proto_rawDescGZIP(), []int{0}
+	return file_accounts_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *PrimaryTerm) GetClusterUid() string {
@@ -84,13 +257,14 @@ type DatabaseRequest struct {
 	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	CharacterSet  string                 `protobuf:"bytes,3,opt,name=character_set,json=characterSet,proto3" json:"character_set,omitempty"` // empty leaves it unchanged
 	Collation     string                 `protobuf:"bytes,4,opt,name=collation,proto3" json:"collation,omitempty"`                           // empty leaves it unchanged
+	Requester     *Requester             `protobuf:"bytes,5,opt,name=requester,proto3" json:"requester,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DatabaseRequest) Reset() {
 	*x = DatabaseRequest{}
-	mi := &file_accounts_proto_msgTypes[1]
+	mi := &file_accounts_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -102,7 +276,7 @@ func (x *DatabaseRequest) String() string {
 func (*DatabaseRequest) ProtoMessage() {}
 
 func (x *DatabaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_accounts_proto_msgTypes[1]
+	mi := &file_accounts_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -115,7 +289,7 @@ func (x *DatabaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatabaseRequest.ProtoReflect.Descriptor instead.
 func (*DatabaseRequest) Descriptor() ([]byte, []int) {
-	return file_accounts_proto_rawDescGZIP(), []int{1}
+	return file_accounts_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *DatabaseRequest) GetTerm() *PrimaryTerm {
@@ -146,6 +320,13 @@ func (x *DatabaseRequest) GetCollation() string {
 	return ""
 }
 
+func (x *DatabaseRequest) GetRequester() *Requester {
+	if x != nil {
+		return x.Requester
+	}
+	return nil
+}
+
 type DatabaseReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Changes       []string               `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"` // what was changed, for users
@@ -157,7 +338,7 @@ type DatabaseReply struct {
 
 func (x *DatabaseReply) Reset() {
 	*x = DatabaseReply{}
-	mi := &file_accounts_proto_msgTypes[2]
+	mi := &file_accounts_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -169,7 +350,7 @@ func (x *DatabaseReply) String() string {
 func (*DatabaseReply) ProtoMessage() {}
 
 func (x *DatabaseReply) ProtoReflect() protoreflect.Message {
-	mi := &file_accounts_proto_msgTypes[2]
+	mi := &file_accounts_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -182,7 +363,7 @@ func (x *DatabaseReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatabaseReply.ProtoReflect.Descriptor instead.
 func (*DatabaseReply) Descriptor() ([]byte, []int) {
-	return file_accounts_proto_rawDescGZIP(), []int{2}
+	return file_accounts_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *DatabaseReply) GetChanges() []string {
@@ -207,17 +388,18 @@ func (x *DatabaseReply) GetCollation() string {
 }
 
 type UserGrant struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Privileges    []string               `protobuf:"bytes,1,rep,name=privileges,proto3" json:"privileges,omitempty"`
-	Database      string                 `protobuf:"bytes,2,opt,name=database,proto3" json:"database,omitempty"` // literal; empty for the whole server
-	Table         string                 `protobuf:"bytes,3,opt,name=table,proto3" json:"table,omitempty"`       // empty for all tables
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Privileges      []string               `protobuf:"bytes,1,rep,name=privileges,proto3" json:"privileges,omitempty"`
+	Database        string                 `protobuf:"bytes,2,opt,name=database,proto3" json:"database,omitempty"`                                      // literal; empty for the whole server
+	Table           string                 `protobuf:"bytes,3,opt,name=table,proto3" json:"table,omitempty"`                                            // empty for all tables
+	DatabasePattern string                 `protobuf:"bytes,4,opt,name=database_pattern,json=databasePattern,proto3" json:"database_pattern,omitempty"` // in place of database
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *UserGrant) Reset() {
 	*x = UserGrant{}
-	mi := &file_accounts_proto_msgTypes[3]
+	mi := &file_accounts_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -229,7 +411,7 @@ func (x *UserGrant) String() string {
 func (*UserGrant) ProtoMessage() {}
 
 func (x *UserGrant) ProtoReflect() protoreflect.Message {
-	mi := &file_accounts_proto_msgTypes[3]
+	mi := &file_accounts_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -242,7 +424,7 @@ func (x *UserGrant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserGrant.ProtoReflect.Descriptor instead.
 func (*UserGrant) Descriptor() ([]byte, []int) {
-	return file_accounts_proto_rawDescGZIP(), []int{3}
+	return file_accounts_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *UserGrant) GetPrivileges() []string {
@@ -266,6 +448,13 @@ func (x *UserGrant) GetTable() string {
 	return ""
 }
 
+func (x *UserGrant) GetDatabasePattern() string {
+	if x != nil {
+		return x.DatabasePattern
+	}
+	return ""
+}
+
 // UserRequest holds passwords, so it must never be logged.
 type UserRequest struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
@@ -278,14 +467,16 @@ type UserRequest struct {
 	// published_password is the password in the connection Secret, if there is one.
 	PublishedPassword []byte `protobuf:"bytes,7,opt,name=published_password,json=publishedPassword,proto3" json:"published_password,omitempty"`
 	// in_grace_period is true while the password before published_password must stay valid.
-	InGracePeriod bool `protobuf:"varint,8,opt,name=in_grace_period,json=inGracePeriod,proto3" json:"in_grace_period,omitempty"`
+	InGracePeriod bool       `protobuf:"varint,8,opt,name=in_grace_period,json=inGracePeriod,proto3" json:"in_grace_period,omitempty"`
+	Requester     *Requester `protobuf:"bytes,9,opt,name=requester,proto3" json:"requester,omitempty"`
+	Revision      string     `protobuf:"bytes,10,opt,name=revision,proto3" json:"revision,omitempty"` // differs for each change of the spec
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *UserRequest) Reset() {
 	*x = UserRequest{}
-	mi := &file_accounts_proto_msgTypes[4]
+	mi := &file_accounts_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -297,7 +488,7 @@ func (x *UserRequest) String() string {
 func (*UserRequest) ProtoMessage() {}
 
 func (x *UserRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_accounts_proto_msgTypes[4]
+	mi := &file_accounts_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -310,7 +501,7 @@ func (x *UserRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserRequest.ProtoReflect.Descriptor instead.
 func (*UserRequest) Descriptor() ([]byte, []int) {
-	return file_accounts_proto_rawDescGZIP(), []int{4}
+	return file_accounts_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *UserRequest) GetTerm() *PrimaryTerm {
@@ -369,6 +560,20 @@ func (x *UserRequest) GetInGracePeriod() bool {
 	return false
 }
 
+func (x *UserRequest) GetRequester() *Requester {
+	if x != nil {
+		return x.Requester
+	}
+	return nil
+}
+
+func (x *UserRequest) GetRevision() string {
+	if x != nil {
+		return x.Revision
+	}
+	return ""
+}
+
 type UserReply struct {
 	state           protoimpl.MessageState `protogen:"open.v1"`
 	Changes         []string               `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"`                                         // the differences that were removed, for users
@@ -378,14 +583,16 @@ type UserReply struct {
 	HasOldPassword  bool                   `protobuf:"varint,5,opt,name=has_old_password,json=hasOldPassword,proto3" json:"has_old_password,omitempty"`
 	GtidExecuted    string                 `protobuf:"bytes,6,opt,name=gtid_executed,json=gtidExecuted,proto3" json:"gtid_executed,omitempty"` // contains all of these changes
 	// missing_databases are named by grants but do not exist. Release 0.3.0 does not report them.
-	MissingDatabases []string `protobuf:"bytes,7,rep,name=missing_databases,json=missingDatabases,proto3" json:"missing_databases,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	MissingDatabases   []string `protobuf:"bytes,7,rep,name=missing_databases,json=missingDatabases,proto3" json:"missing_databases,omitempty"`
+	Withheld           []string `protobuf:"bytes,8,rep,name=withheld,proto3" json:"withheld,omitempty"`                                                // the grants that the tenant may not have, for users
+	ReplicationRevoked bool     `protobuf:"varint,9,opt,name=replication_revoked,json=replicationRevoked,proto3" json:"replication_revoked,omitempty"` // a client of the account has acknowledged commits at this revision
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *UserReply) Reset() {
 	*x = UserReply{}
-	mi := &file_accounts_proto_msgTypes[5]
+	mi := &file_accounts_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -397,7 +604,7 @@ func (x *UserReply) String() string {
 func (*UserReply) ProtoMessage() {}
 
 func (x *UserReply) ProtoReflect() protoreflect.Message {
-	mi := &file_accounts_proto_msgTypes[5]
+	mi := &file_accounts_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -410,7 +617,7 @@ func (x *UserReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserReply.ProtoReflect.Descriptor instead.
 func (*UserReply) Descriptor() ([]byte, []int) {
-	return file_accounts_proto_rawDescGZIP(), []int{5}
+	return file_accounts_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *UserReply) GetChanges() []string {
@@ -462,30 +669,59 @@ func (x *UserReply) GetMissingDatabases() []string {
 	return nil
 }
 
+func (x *UserReply) GetWithheld() []string {
+	if x != nil {
+		return x.Withheld
+	}
+	return nil
+}
+
+func (x *UserReply) GetReplicationRevoked() bool {
+	if x != nil {
+		return x.ReplicationRevoked
+	}
+	return false
+}
+
 var File_accounts_proto protoreflect.FileDescriptor
 
 const file_accounts_proto_rawDesc = "" +
 	"\n" +
-	"\x0eaccounts.proto\x12\x0fkeelson.wire.v1\"D\n" +
+	"\x0eaccounts.proto\x12\x0fkeelson.wire.v1\"\x84\x01\n" +
+	"\tRequester\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
+	"\x06tenant\x18\x02 \x01(\bR\x06tenant\x12A\n" +
+	"\x0eallowed_grants\x18\x03 \x03(\v2\x1a.keelson.wire.v1.UserGrantR\rallowedGrants\"\x96\x01\n" +
+	"\x0eTenantsRequest\x120\n" +
+	"\x04term\x18\x01 \x01(\v2\x1c.keelson.wire.v1.PrimaryTermR\x04term\x124\n" +
+	"\aallowed\x18\x02 \x03(\v2\x1a.keelson.wire.v1.RequesterR\aallowed\x12\x1c\n" +
+	"\twithdrawn\x18\x03 \x03(\tR\twithdrawn\"H\n" +
+	"\fTenantsReply\x12\x1e\n" +
+	"\n" +
+	"namespaces\x18\x01 \x03(\tR\n" +
+	"namespaces\x12\x18\n" +
+	"\achanges\x18\x02 \x03(\tR\achanges\"D\n" +
 	"\vPrimaryTerm\x12\x1f\n" +
 	"\vcluster_uid\x18\x01 \x01(\tR\n" +
 	"clusterUid\x12\x14\n" +
-	"\x05epoch\x18\x02 \x01(\x03R\x05epoch\"\x9a\x01\n" +
+	"\x05epoch\x18\x02 \x01(\x03R\x05epoch\"\xd4\x01\n" +
 	"\x0fDatabaseRequest\x120\n" +
 	"\x04term\x18\x01 \x01(\v2\x1c.keelson.wire.v1.PrimaryTermR\x04term\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12#\n" +
 	"\rcharacter_set\x18\x03 \x01(\tR\fcharacterSet\x12\x1c\n" +
-	"\tcollation\x18\x04 \x01(\tR\tcollation\"l\n" +
+	"\tcollation\x18\x04 \x01(\tR\tcollation\x128\n" +
+	"\trequester\x18\x05 \x01(\v2\x1a.keelson.wire.v1.RequesterR\trequester\"l\n" +
 	"\rDatabaseReply\x12\x18\n" +
 	"\achanges\x18\x01 \x03(\tR\achanges\x12#\n" +
 	"\rcharacter_set\x18\x02 \x01(\tR\fcharacterSet\x12\x1c\n" +
-	"\tcollation\x18\x03 \x01(\tR\tcollation\"]\n" +
+	"\tcollation\x18\x03 \x01(\tR\tcollation\"\x88\x01\n" +
 	"\tUserGrant\x12\x1e\n" +
 	"\n" +
 	"privileges\x18\x01 \x03(\tR\n" +
 	"privileges\x12\x1a\n" +
 	"\bdatabase\x18\x02 \x01(\tR\bdatabase\x12\x14\n" +
-	"\x05table\x18\x03 \x01(\tR\x05table\"\xb7\x02\n" +
+	"\x05table\x18\x03 \x01(\tR\x05table\x12)\n" +
+	"\x10database_pattern\x18\x04 \x01(\tR\x0fdatabasePattern\"\x8d\x03\n" +
 	"\vUserRequest\x120\n" +
 	"\x04term\x18\x01 \x01(\v2\x1c.keelson.wire.v1.PrimaryTermR\x04term\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -494,7 +730,10 @@ const file_accounts_proto_rawDesc = "" +
 	"\x0fmax_connections\x18\x05 \x01(\x05R\x0emaxConnections\x12\x1a\n" +
 	"\bpassword\x18\x06 \x01(\fR\bpassword\x12-\n" +
 	"\x12published_password\x18\a \x01(\fR\x11publishedPassword\x12&\n" +
-	"\x0fin_grace_period\x18\b \x01(\bR\rinGracePeriod\"\x84\x02\n" +
+	"\x0fin_grace_period\x18\b \x01(\bR\rinGracePeriod\x128\n" +
+	"\trequester\x18\t \x01(\v2\x1a.keelson.wire.v1.RequesterR\trequester\x12\x1a\n" +
+	"\brevision\x18\n" +
+	" \x01(\tR\brevision\"\xd1\x02\n" +
 	"\tUserReply\x12\x18\n" +
 	"\achanges\x18\x01 \x03(\tR\achanges\x12\x1a\n" +
 	"\bfailures\x18\x02 \x03(\tR\bfailures\x12\x1a\n" +
@@ -502,12 +741,18 @@ const file_accounts_proto_rawDesc = "" +
 	"\x10password_pending\x18\x04 \x01(\bR\x0fpasswordPending\x12(\n" +
 	"\x10has_old_password\x18\x05 \x01(\bR\x0ehasOldPassword\x12#\n" +
 	"\rgtid_executed\x18\x06 \x01(\tR\fgtidExecuted\x12+\n" +
-	"\x11missing_databases\x18\a \x03(\tR\x10missingDatabases2\xbc\x02\n" +
+	"\x11missing_databases\x18\a \x03(\tR\x10missingDatabases\x12\x1a\n" +
+	"\bwithheld\x18\b \x03(\tR\bwithheld\x12/\n" +
+	"\x13replication_revoked\x18\t \x01(\bR\x12replicationRevoked2\x86\x05\n" +
 	"\bAccounts\x12Q\n" +
 	"\rApplyDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12P\n" +
 	"\fDropDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12E\n" +
 	"\tApplyUser\x12\x1c.keelson.wire.v1.UserRequest\x1a\x1a.keelson.wire.v1.UserReply\x12D\n" +
-	"\bDropUser\x12\x1c.keelson.wire.v1.UserRequest\x1a\x1a.keelson.wire.v1.UserReplyB:Z8github.com/keelson-dev/mysql-operator/internal/wire;wireb\x06proto3"
+	"\bDropUser\x12\x1c.keelson.wire.v1.UserRequest\x1a\x1a.keelson.wire.v1.UserReply\x12Q\n" +
+	"\x0fCheckRequesters\x12\x1f.keelson.wire.v1.TenantsRequest\x1a\x1d.keelson.wire.v1.TenantsReply\x12M\n" +
+	"\vListTenants\x12\x1f.keelson.wire.v1.TenantsRequest\x1a\x1d.keelson.wire.v1.TenantsReply\x12Q\n" +
+	"\x0fRestrictTenants\x12\x1f.keelson.wire.v1.TenantsRequest\x1a\x1d.keelson.wire.v1.TenantsReply\x12S\n" +
+	"\x11EndTenantSessions\x12\x1f.keelson.wire.v1.TenantsRequest\x1a\x1d.keelson.wire.v1.TenantsReplyB:Z8github.com/keelson-dev/mysql-operator/internal/wire;wireb\x06proto3"
 
 var (
 	file_accounts_proto_rawDescOnce sync.Once
@@ -521,32 +766,48 @@ func file_accounts_proto_rawDescGZIP() []byte {
 	return file_accounts_proto_rawDescData
 }
 
-var file_accounts_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_accounts_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_accounts_proto_goTypes = []any{
-	(*PrimaryTerm)(nil),     // 0: keelson.wire.v1.PrimaryTerm
-	(*DatabaseRequest)(nil), // 1: keelson.wire.v1.DatabaseRequest
-	(*DatabaseReply)(nil),   // 2: keelson.wire.v1.DatabaseReply
-	(*UserGrant)(nil),       // 3: keelson.wire.v1.UserGrant
-	(*UserRequest)(nil),     // 4: keelson.wire.v1.UserRequest
-	(*UserReply)(nil),       // 5: keelson.wire.v1.UserReply
+	(*Requester)(nil),       // 0: keelson.wire.v1.Requester
+	(*TenantsRequest)(nil),  // 1: keelson.wire.v1.TenantsRequest
+	(*TenantsReply)(nil),    // 2: keelson.wire.v1.TenantsReply
+	(*PrimaryTerm)(nil),     // 3: keelson.wire.v1.PrimaryTerm
+	(*DatabaseRequest)(nil), // 4: keelson.wire.v1.DatabaseRequest
+	(*DatabaseReply)(nil),   // 5: keelson.wire.v1.DatabaseReply
+	(*UserGrant)(nil),       // 6: keelson.wire.v1.UserGrant
+	(*UserRequest)(nil),     // 7: keelson.wire.v1.UserRequest
+	(*UserReply)(nil),       // 8: keelson.wire.v1.UserReply
 }
 var file_accounts_proto_depIdxs = []int32{
-	0, // 0: keelson.wire.v1.DatabaseRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
-	0, // 1: keelson.wire.v1.UserRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
-	3, // 2: keelson.wire.v1.UserRequest.grants:type_name -> keelson.wire.v1.UserGrant
-	1, // 3: keelson.wire.v1.Accounts.ApplyDatabase:input_type -> keelson.wire.v1.DatabaseRequest
-	1, // 4: keelson.wire.v1.Accounts.DropDatabase:input_type -> keelson.wire.v1.DatabaseRequest
-	4, // 5: keelson.wire.v1.Accounts.ApplyUser:input_type -> keelson.wire.v1.UserRequest
-	4, // 6: keelson.wire.v1.Accounts.DropUser:input_type -> keelson.wire.v1.UserRequest
-	2, // 7: keelson.wire.v1.Accounts.ApplyDatabase:output_type -> keelson.wire.v1.DatabaseReply
-	2, // 8: keelson.wire.v1.Accounts.DropDatabase:output_type -> keelson.wire.v1.DatabaseReply
-	5, // 9: keelson.wire.v1.Accounts.ApplyUser:output_type -> keelson.wire.v1.UserReply
-	5, // 10: keelson.wire.v1.Accounts.DropUser:output_type -> keelson.wire.v1.UserReply
-	7, // [7:11] is the sub-list for method output_type
-	3, // [3:7] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	6,  // 0: keelson.wire.v1.Requester.allowed_grants:type_name -> keelson.wire.v1.UserGrant
+	3,  // 1: keelson.wire.v1.TenantsRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
+	0,  // 2: keelson.wire.v1.TenantsRequest.allowed:type_name -> keelson.wire.v1.Requester
+	3,  // 3: keelson.wire.v1.DatabaseRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
+	0,  // 4: keelson.wire.v1.DatabaseRequest.requester:type_name -> keelson.wire.v1.Requester
+	3,  // 5: keelson.wire.v1.UserRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
+	6,  // 6: keelson.wire.v1.UserRequest.grants:type_name -> keelson.wire.v1.UserGrant
+	0,  // 7: keelson.wire.v1.UserRequest.requester:type_name -> keelson.wire.v1.Requester
+	4,  // 8: keelson.wire.v1.Accounts.ApplyDatabase:input_type -> keelson.wire.v1.DatabaseRequest
+	4,  // 9: keelson.wire.v1.Accounts.DropDatabase:input_type -> keelson.wire.v1.DatabaseRequest
+	7,  // 10: keelson.wire.v1.Accounts.ApplyUser:input_type -> keelson.wire.v1.UserRequest
+	7,  // 11: keelson.wire.v1.Accounts.DropUser:input_type -> keelson.wire.v1.UserRequest
+	1,  // 12: keelson.wire.v1.Accounts.CheckRequesters:input_type -> keelson.wire.v1.TenantsRequest
+	1,  // 13: keelson.wire.v1.Accounts.ListTenants:input_type -> keelson.wire.v1.TenantsRequest
+	1,  // 14: keelson.wire.v1.Accounts.RestrictTenants:input_type -> keelson.wire.v1.TenantsRequest
+	1,  // 15: keelson.wire.v1.Accounts.EndTenantSessions:input_type -> keelson.wire.v1.TenantsRequest
+	5,  // 16: keelson.wire.v1.Accounts.ApplyDatabase:output_type -> keelson.wire.v1.DatabaseReply
+	5,  // 17: keelson.wire.v1.Accounts.DropDatabase:output_type -> keelson.wire.v1.DatabaseReply
+	8,  // 18: keelson.wire.v1.Accounts.ApplyUser:output_type -> keelson.wire.v1.UserReply
+	8,  // 19: keelson.wire.v1.Accounts.DropUser:output_type -> keelson.wire.v1.UserReply
+	2,  // 20: keelson.wire.v1.Accounts.CheckRequesters:output_type -> keelson.wire.v1.TenantsReply
+	2,  // 21: keelson.wire.v1.Accounts.ListTenants:output_type -> keelson.wire.v1.TenantsReply
+	2,  // 22: keelson.wire.v1.Accounts.RestrictTenants:output_type -> keelson.wire.v1.TenantsReply
+	2,  // 23: keelson.wire.v1.Accounts.EndTenantSessions:output_type -> keelson.wire.v1.TenantsReply
+	16, // [16:24] is the sub-list for method output_type
+	8,  // [8:16] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_accounts_proto_init() }
@@ -560,7 +821,7 @@ func file_accounts_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_accounts_proto_rawDesc), len(file_accounts_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   9,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -23,10 +23,14 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Accounts_ApplyDatabase_FullMethodName = "/keelson.wire.v1.Accounts/ApplyDatabase"
-	Accounts_DropDatabase_FullMethodName  = "/keelson.wire.v1.Accounts/DropDatabase"
-	Accounts_ApplyUser_FullMethodName     = "/keelson.wire.v1.Accounts/ApplyUser"
-	Accounts_DropUser_FullMethodName      = "/keelson.wire.v1.Accounts/DropUser"
+	Accounts_ApplyDatabase_FullMethodName     = "/keelson.wire.v1.Accounts/ApplyDatabase"
+	Accounts_DropDatabase_FullMethodName      = "/keelson.wire.v1.Accounts/DropDatabase"
+	Accounts_ApplyUser_FullMethodName         = "/keelson.wire.v1.Accounts/ApplyUser"
+	Accounts_DropUser_FullMethodName          = "/keelson.wire.v1.Accounts/DropUser"
+	Accounts_CheckRequesters_FullMethodName   = "/keelson.wire.v1.Accounts/CheckRequesters"
+	Accounts_ListTenants_FullMethodName       = "/keelson.wire.v1.Accounts/ListTenants"
+	Accounts_RestrictTenants_FullMethodName   = "/keelson.wire.v1.Accounts/RestrictTenants"
+	Accounts_EndTenantSessions_FullMethodName = "/keelson.wire.v1.Accounts/EndTenantSessions"
 )
 
 // AccountsClient is the client API for Accounts service.
@@ -36,15 +40,23 @@ const (
 // Accounts is served by the manager of each instance, from release 0.3.0. Only the open primary accepts requests, one
 // at a time. Each request is idempotent, and runs no statement if nothing differs. Caller: operator.
 //
-// Errors: InvalidArgument if the request is not allowed, FailedPrecondition if it cannot be run now, and Aborted if
-// MySQL refused a statement.
+// Errors: InvalidArgument if the request is not allowed, FailedPrecondition if it cannot be run now, Aborted if
+// MySQL refused a statement, and AlreadyExists if the name is not the requester's.
 type AccountsClient interface {
 	ApplyDatabase(ctx context.Context, in *DatabaseRequest, opts ...grpc.CallOption) (*DatabaseReply, error)
-	// DropDatabase uses only term and name.
+	// DropDatabase uses only term, requester and name.
 	DropDatabase(ctx context.Context, in *DatabaseRequest, opts ...grpc.CallOption) (*DatabaseReply, error)
 	ApplyUser(ctx context.Context, in *UserRequest, opts ...grpc.CallOption) (*UserReply, error)
-	// DropUser uses only term, name and host.
+	// DropUser uses only term, requester, name and host.
 	DropUser(ctx context.Context, in *UserRequest, opts ...grpc.CallOption) (*UserReply, error)
+	// CheckRequesters does nothing. It shows that the manager does not ignore requester and database_pattern.
+	CheckRequesters(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
+	// ListTenants returns the namespaces that have created accounts as tenants. It uses only term.
+	ListTenants(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
+	// RestrictTenants locks the accounts of withdrawn namespaces, and revokes what the others may not have.
+	RestrictTenants(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
+	// EndTenantSessions ends the sessions that RestrictTenants has made invalid. Every instance accepts it.
+	EndTenantSessions(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
 }
 
 type accountsClient struct {
@@ -95,6 +107,46 @@ func (c *accountsClient) DropUser(ctx context.Context, in *UserRequest, opts ...
 	return out, nil
 }
 
+func (c *accountsClient) CheckRequesters(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TenantsReply)
+	err := c.cc.Invoke(ctx, Accounts_CheckRequesters_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *accountsClient) ListTenants(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TenantsReply)
+	err := c.cc.Invoke(ctx, Accounts_ListTenants_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *accountsClient) RestrictTenants(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TenantsReply)
+	err := c.cc.Invoke(ctx, Accounts_RestrictTenants_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *accountsClient) EndTenantSessions(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TenantsReply)
+	err := c.cc.Invoke(ctx, Accounts_EndTenantSessions_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // AccountsServer is the server API for Accounts service.
 // All implementations must embed UnimplementedAccountsServer
 // for forward compatibility.
@@ -102,15 +154,23 @@ func (c *accountsClient) DropUser(ctx context.Context, in *UserRequest, opts ...
 // Accounts is served by the manager of each instance, from release 0.3.0. Only the open primary accepts requests, one
 // at a time. Each request is idempotent, and runs no statement if nothing differs. Caller: operator.
 //
-// Errors: InvalidArgument if the request is not allowed, FailedPrecondition if it cannot be run now, and Aborted if
-// MySQL refused a statement.
+// Errors: InvalidArgument if the request is not allowed, FailedPrecondition if it cannot be run now, Aborted if
+// MySQL refused a statement, and AlreadyExists if the name is not the requester's.
 type AccountsServer interface {
 	ApplyDatabase(context.Context, *DatabaseRequest) (*DatabaseReply, error)
-	// DropDatabase uses only term and name.
+	// DropDatabase uses only term, requester and name.
 	DropDatabase(context.Context, *DatabaseRequest) (*DatabaseReply, error)
 	ApplyUser(context.Context, *UserRequest) (*UserReply, error)
-	// DropUser uses only term, name and host.
+	// DropUser uses only term, requester, name and host.
 	DropUser(context.Context, *UserRequest) (*UserReply, error)
+	// CheckRequesters does nothing. It shows that the manager does not ignore requester and database_pattern.
+	CheckRequesters(context.Context, *TenantsRequest) (*TenantsReply, error)
+	// ListTenants returns the namespaces that have created accounts as tenants. It uses only term.
+	ListTenants(context.Context, *TenantsRequest) (*TenantsReply, error)
+	// RestrictTenants locks the accounts of withdrawn namespaces, and revokes what the others may not have.
+	RestrictTenants(context.Context, *TenantsRequest) (*TenantsReply, error)
+	// EndTenantSessions ends the sessions that RestrictTenants has made invalid. Every instance accepts it.
+	EndTenantSessions(context.Context, *TenantsRequest) (*TenantsReply, error)
 	mustEmbedUnimplementedAccountsServer()
 }
 
@@ -132,6 +192,18 @@ func (UnimplementedAccountsServer) ApplyUser(context.Context, *UserRequest) (*Us
 }
 func (UnimplementedAccountsServer) DropUser(context.Context, *UserRequest) (*UserReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method DropUser not implemented")
+}
+func (UnimplementedAccountsServer) CheckRequesters(context.Context, *TenantsRequest) (*TenantsReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method CheckRequesters not implemented")
+}
+func (UnimplementedAccountsServer) ListTenants(context.Context, *TenantsRequest) (*TenantsReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListTenants not implemented")
+}
+func (UnimplementedAccountsServer) RestrictTenants(context.Context, *TenantsRequest) (*TenantsReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method RestrictTenants not implemented")
+}
+func (UnimplementedAccountsServer) EndTenantSessions(context.Context, *TenantsRequest) (*TenantsReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method EndTenantSessions not implemented")
 }
 func (UnimplementedAccountsServer) mustEmbedUnimplementedAccountsServer() {}
 func (UnimplementedAccountsServer) testEmbeddedByValue()                  {}
@@ -226,6 +298,78 @@ func _Accounts_DropUser_Handler(srv interface{}, ctx context.Context, dec func(i
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Accounts_CheckRequesters_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TenantsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AccountsServer).CheckRequesters(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Accounts_CheckRequesters_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AccountsServer).CheckRequesters(ctx, req.(*TenantsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Accounts_ListTenants_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TenantsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AccountsServer).ListTenants(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Accounts_ListTenants_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AccountsServer).ListTenants(ctx, req.(*TenantsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Accounts_RestrictTenants_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TenantsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AccountsServer).RestrictTenants(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Accounts_RestrictTenants_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AccountsServer).RestrictTenants(ctx, req.(*TenantsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Accounts_EndTenantSessions_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TenantsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AccountsServer).EndTenantSessions(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Accounts_EndTenantSessions_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AccountsServer).EndTenantSessions(ctx, req.(*TenantsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Accounts_ServiceDesc is the grpc.ServiceDesc for Accounts service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -248,6 +392,22 @@ var Accounts_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "DropUser",
 			Handler:    _Accounts_DropUser_Handler,
+		},
+		{
+			MethodName: "CheckRequesters",
+			Handler:    _Accounts_CheckRequesters_Handler,
+		},
+		{
+			MethodName: "ListTenants",
+			Handler:    _Accounts_ListTenants_Handler,
+		},
+		{
+			MethodName: "RestrictTenants",
+			Handler:    _Accounts_RestrictTenants_Handler,
+		},
+		{
+			MethodName: "EndTenantSessions",
+			Handler:    _Accounts_EndTenantSessions_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -18,6 +18,8 @@ import (
 func ForKind(kind schema.GroupVersionKind) interface{} {
 	switch kind {
 	// Group=mysql.keelson.dev, Version=v1
+	case v1.SchemeGroupVersion.WithKind("AllowedNamespaces"):
+		return &apiv1.AllowedNamespacesApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("AutopilotAction"):
 		return &apiv1.AutopilotActionApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("AutopilotChange"):
@@ -162,6 +164,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.ScalingStorageStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("SecretKeyReference"):
 		return &apiv1.SecretKeyReferenceApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SecretTemplate"):
+		return &apiv1.SecretTemplateApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ServiceSpec"):
 		return &apiv1.ServiceSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ServicesSpec"):

@@ -25,6 +25,18 @@ func Parser() *typed.Parser {
 var parserOnce sync.Once
 var parser *typed.Parser
 var schemaYAML = typed.YAMLObject(`types:
+- name: com.github.keelson-dev.mysql-operator.api.v1.AllowedNamespaces
+  map:
+    fields:
+    - name: allowedGrants
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.Grant
+          elementRelationship: atomic
+    - name: selector
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector
 - name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotAction
   map:
     fields:
@@ -501,6 +513,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: database
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.DatabaseName
+    - name: databasePattern
+      type:
+        scalar: string
     - name: privileges
       type:
         list:
@@ -962,6 +977,12 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLClusterSpec
   map:
     fields:
+    - name: allowedNamespaces
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.AllowedNamespaces
+          elementRelationship: atomic
     - name: autopilot
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotSpec
@@ -1029,6 +1050,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: router
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.RouterSpec
+    - name: secretTemplate
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SecretTemplate
     - name: services
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ServicesSpec
@@ -1401,6 +1425,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: passwordSecretRef
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.SecretKeyReference
+    - name: secretTemplate
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SecretTemplate
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLUserStatus
   map:
     fields:
@@ -1852,6 +1879,24 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.SecretTemplate
+  map:
+    fields:
+    - name: annotations
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: data
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: labels
+      type:
+        map:
+          elementType:
+            scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.ServiceSpec
   map:
     fields:

@@ -11,7 +11,8 @@ package v1
 type ClusterReferenceApplyConfiguration struct {
 	// name of the MySQLCluster.
 	Name *string `json:"name,omitempty"`
-	// namespace of the MySQLCluster. If set, it must be the namespace of the referring object.
+	// namespace of the MySQLCluster. The default is the namespace of the referring object. Only a MySQLUser and a
+	// MySQLDatabase can name another one, if the cluster's spec.allowedNamespaces selects theirs.
 	Namespace *string `json:"namespace,omitempty"`
 }
 

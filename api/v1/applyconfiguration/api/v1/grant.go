@@ -11,12 +11,16 @@ import (
 // GrantApplyConfiguration represents a declarative configuration of the Grant type for use
 // with apply.
 //
-// Grant gives privileges on a database, on a table, or on the server.
+// Grant gives privileges on a table, on a database, on the databases that match a pattern, or on the server.
 type GrantApplyConfiguration struct {
 	// privileges to grant, for example SELECT.
 	Privileges []apiv1.Privilege `json:"privileges,omitempty"`
-	// database that the privileges apply to. It need not exist yet. Omit it for privileges on the whole server.
+	// database that the privileges apply to. It need not exist yet. Without it and without databasePattern, the
+	// privileges apply to the whole server, and so to every database.
 	Database *apiv1.DatabaseName `json:"database,omitempty"`
+	// databasePattern selects existing and future databases by name, for example tenant_%. Only % is a wildcard. It cannot
+	// be combined with database, and does not work with partial_revokes.
+	DatabasePattern *string `json:"databasePattern,omitempty"`
 	// table limits the privileges to one table or view. MySQL grants them only when the table exists, unless they include
 	// CREATE. Omit it for all tables.
 	Table *string `json:"table,omitempty"`
@@ -43,6 +47,14 @@ func (b *GrantApplyConfiguration) WithPrivileges(values ...apiv1.Privilege) *Gra
 // If called multiple times, the Database field is set to the value of the last call.
 func (b *GrantApplyConfiguration) WithDatabase(value apiv1.DatabaseName) *GrantApplyConfiguration {
 	b.Database = &value
+	return b
+}
+
+// WithDatabasePattern sets the DatabasePattern field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DatabasePattern field is set to the value of the last call.
+func (b *GrantApplyConfiguration) WithDatabasePattern(value string) *GrantApplyConfiguration {
+	b.DatabasePattern = &value
 	return b
 }
 

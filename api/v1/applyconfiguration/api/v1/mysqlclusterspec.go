@@ -63,6 +63,11 @@ type MySQLClusterSpecApplyConfiguration struct {
 	Router *RouterSpecApplyConfiguration `json:"router,omitempty"`
 	// networkPolicy configures who may connect to the instances.
 	NetworkPolicy *NetworkPolicySpecApplyConfiguration `json:"networkPolicy,omitempty"`
+	// allowedNamespaces lets MySQLUsers and MySQLDatabases in other namespaces refer to this cluster. By default none may.
+	// When a namespace is no longer selected, its accounts are locked and their sessions are ended; its data stays.
+	AllowedNamespaces []AllowedNamespacesApplyConfiguration `json:"allowedNamespaces,omitempty"`
+	// secretTemplate adds keys, labels and annotations to the application's Secret, <name>-app.
+	SecretTemplate *SecretTemplateApplyConfiguration `json:"secretTemplate,omitempty"`
 	// monitoring configures metrics, alerts and the slow query log.
 	Monitoring *MonitoringSpecApplyConfiguration `json:"monitoring,omitempty"`
 	// inheritedMetadata is added to every object that the operator creates for the cluster.
@@ -238,6 +243,27 @@ func (b *MySQLClusterSpecApplyConfiguration) WithRouter(value *RouterSpecApplyCo
 // If called multiple times, the NetworkPolicy field is set to the value of the last call.
 func (b *MySQLClusterSpecApplyConfiguration) WithNetworkPolicy(value *NetworkPolicySpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
 	b.NetworkPolicy = value
+	return b
+}
+
+// WithAllowedNamespaces adds the given value to the AllowedNamespaces field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the AllowedNamespaces field.
+func (b *MySQLClusterSpecApplyConfiguration) WithAllowedNamespaces(values ...*AllowedNamespacesApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithAllowedNamespaces")
+		}
+		b.AllowedNamespaces = append(b.AllowedNamespaces, *values[i])
+	}
+	return b
+}
+
+// WithSecretTemplate sets the SecretTemplate field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SecretTemplate field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithSecretTemplate(value *SecretTemplateApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.SecretTemplate = value
 	return b
 }
 

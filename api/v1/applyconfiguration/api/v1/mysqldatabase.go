@@ -16,7 +16,8 @@ import (
 // MySQLDatabaseApplyConfiguration represents a declarative configuration of the MySQLDatabase type for use
 // with apply.
 //
-// MySQLDatabase is a database in a MySQLCluster. A database that already exists is adopted with its data.
+// MySQLDatabase is a database in a MySQLCluster. A database that already exists is adopted with its data if the
+// cluster is in the same namespace.
 type MySQLDatabaseApplyConfiguration struct {
 	metav1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object's metadata.

@@ -15,7 +15,8 @@ import (
 type MySQLDatabaseSpecApplyConfiguration struct {
 	// mysqlClusterRef names the cluster. It is immutable.
 	MySQLClusterRef *ClusterReferenceApplyConfiguration `json:"mysqlClusterRef,omitempty"`
-	// name of the database in MySQL. The default is the name of this object. It is immutable.
+	// name of the database in MySQL. The default is the name of this object. It is immutable, and cannot be that of a
+	// MySQL system schema.
 	Name *apiv1.DatabaseName `json:"name,omitempty"`
 	// characterSet is the default character set of new tables, for example utf8mb4. A change does not convert existing
 	// tables. If neither it nor collation is set, a new database gets the server's default.

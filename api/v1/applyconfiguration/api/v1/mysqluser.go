@@ -17,7 +17,8 @@ import (
 // with apply.
 //
 // MySQLUser is an account in a MySQLCluster. The operator writes its connection details to a Secret with the name of
-// this object. An account that already exists is adopted: its password and privileges are replaced.
+// this object. An account that already exists is adopted if the cluster is in the same namespace: its password and
+// privileges are replaced.
 type MySQLUserApplyConfiguration struct {
 	metav1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object's metadata.

@@ -22,7 +22,7 @@ type MySQLUserSpecApplyConfiguration struct {
 	// host is the host part of the account, for example 10.0.0.0/8 or 10.1.%. The default is %, any host. It is immutable.
 	Host *string `json:"host,omitempty"`
 	// grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to
-	// the creator of a routine. The first database that they name is the database in the connection Secret.
+	// the creator of a routine. The connection Secret has the first application database that they name.
 	Grants []GrantApplyConfiguration `json:"grants,omitempty"`
 	// maxConnections limits the simultaneous connections of the account on each instance. The default, 0, applies the
 	// server's max_user_connections.
@@ -36,6 +36,8 @@ type MySQLUserSpecApplyConfiguration struct {
 	// deletionPolicy determines whether deleting this object drops the account and deletes the Secrets that the operator
 	// wrote for it. The default is Delete.
 	DeletionPolicy *apiv1.DropPolicy `json:"deletionPolicy,omitempty"`
+	// secretTemplate adds keys, labels and annotations to the connection Secret.
+	SecretTemplate *SecretTemplateApplyConfiguration `json:"secretTemplate,omitempty"`
 }
 
 // MySQLUserSpecApplyConfiguration constructs a declarative configuration of the MySQLUserSpec type for use with
@@ -110,5 +112,13 @@ func (b *MySQLUserSpecApplyConfiguration) WithPasswordGracePeriod(value metav1.D
 // If called multiple times, the DeletionPolicy field is set to the value of the last call.
 func (b *MySQLUserSpecApplyConfiguration) WithDeletionPolicy(value apiv1.DropPolicy) *MySQLUserSpecApplyConfiguration {
 	b.DeletionPolicy = &value
+	return b
+}
+
+// WithSecretTemplate sets the SecretTemplate field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SecretTemplate field is set to the value of the last call.
+func (b *MySQLUserSpecApplyConfiguration) WithSecretTemplate(value *SecretTemplateApplyConfiguration) *MySQLUserSpecApplyConfiguration {
+	b.SecretTemplate = value
 	return b
 }
