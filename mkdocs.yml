@@ -22,6 +22,7 @@ nav:
   - connecting.md
   - users.md
   - sharing.md
+  - initial-sql.md
   - tls.md
   - configuration.md
   - high-availability.md

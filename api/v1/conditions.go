@@ -8,7 +8,7 @@ type ConditionType string
 const (
 	// ConditionReady summarizes the cluster's health, for `kubectl wait --for=condition=Ready`.
 	//   - True: the cluster is Available and Durable, and all desired instances are Ready. A single instance need not be
-	//     Durable. Reason AllInstancesReady.
+	//     Durable. With spec.initialSQL, InitialSQLApplied is also True. Reason AllInstancesReady.
 	//   - False: one of these does not hold. Deleting takes precedence, then pod startup failures (ImagePullFailed,
 	//     PodRefused, PodUnschedulable, ContainerFailing), because they need user action, then the planner's reasons.
 	//   - Unknown: never.

@@ -146,6 +146,11 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Bootstrap",order=6,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Bootstrap *BootstrapSpec `json:"bootstrap,omitempty"`
 
+	// initialSQL names SQL files that run once in the application's database, if it is empty.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Initial SQL",order=6,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	InitialSQL *InitialSQL `json:"initialSQL,omitempty"`
+
 	// backup configures scheduled backups and the binlog archive for point-in-time recovery.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Backup",order=6

@@ -97,6 +97,11 @@ type MySQLDatabaseSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Deletion policy",order=5,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:select:Retain","urn:alm:descriptor:com.tectonic.ui:select:Delete"}
 	DeletionPolicy DropPolicy `json:"deletionPolicy,omitempty"`
+
+	// initialSQL names SQL files that run once in the database, if it is empty.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Initial SQL",order=6,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	InitialSQL *InitialSQL `json:"initialSQL,omitempty"`
 }
 
 // MySQLDatabaseStatus is the observed state of a database.
@@ -141,7 +146,7 @@ type SQLObjectStatus struct {
 	// +optional
 	LastDrift string `json:"lastDrift,omitempty"`
 
-	// conditions holds the condition Ready, and for a MySQLUser possibly DatabaseMissing.
+	// conditions holds the condition Ready, and possibly DatabaseMissing or InitialSQLApplied.
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=8

@@ -61,6 +61,7 @@ func newAccessWorld(t *testing.T) *accessWorld {
 		}), "")
 	}
 	// No controller aggregates the role edit here, so its parts are bound.
+	bind(rbacv1.GroupKind, "editors", "ClusterRole", "system:aggregate-to-view") // edit includes view
 	var parts rbacv1.ClusterRoleList
 	wantAnswer(t, w.List(t.Context(), &parts, client.MatchingLabels{"rbac.authorization.k8s.io/aggregate-to-edit": "true"}), "")
 	for _, part := range parts.Items {
@@ -144,6 +145,12 @@ func accessCases() []accessCase {
 	const backup, schedule, cluster, key = "MySQLBackup", "MySQLBackupSchedule", "MySQLCluster", naming.Group + "/"
 	cases := []accessCase{
 		{backup, ``, accessRef + `method: Logical, retentionDays: 1`, ""},
+		{cluster, ``, accessCluster + `initialSQL: {secretRef: {name: mine}}`, ""},
+		{cluster, ``, accessCluster + `initialSQL: {secretRef: {name: other}}`, "spec.initialSQL.secretRef"},
+		{cluster, ``, accessCluster + `initialSQL: {configMapRef: {name: mine}}`, "spec.initialSQL.configMapRef"},
+		{"MySQLDatabase", ``, accessRef + `initialSQL: {secretRef: {name: mine}}`, ""},
+		{"MySQLDatabase", ``, accessRef + `initialSQL: {secretRef: {name: other}}`, "spec.initialSQL.secretRef"},
+		{"MySQLDatabase", ``, accessRef + `initialSQL: {configMapRef: {name: mine}}`, "spec.initialSQL.configMapRef"},
 		{backup, `labels: {team: a}, annotations: {note: b}`, accessRef, ""},
 		{backup, ``, accessRef + `backupPath: nfs://elsewhere/x`, "spec.backupPath"},
 		{backup, ``, accessRef + `additionalPaths: ["local://another"]`, "spec.additionalPaths"},

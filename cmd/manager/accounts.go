@@ -8,6 +8,7 @@ import (
 
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/keelson-dev/mysql-operator/internal/controller/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqldatabase"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqluser"
@@ -23,5 +24,6 @@ func addAccountControllers(ctx context.Context, mgr ctrl.Manager, shared *mysqlc
 		Client: shared.Client, Uncached: shared.Uncached, Instances: pool, Events: shared.Events, Clock: shared.Clock, Namespaces: namespaces,
 	}
 
-	return errors.Join(mysqldatabase.Setup(ctx, mgr, dependencies), mysqluser.Setup(ctx, mgr, dependencies, pool), tenant.Setup(mgr, dependencies))
+	return errors.Join(mysqldatabase.Setup(ctx, mgr, dependencies), mysqluser.Setup(ctx, mgr, dependencies, pool),
+		tenant.Setup(mgr, dependencies), initialsql.Setup(mgr, dependencies))
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
 	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
@@ -72,6 +73,7 @@ func instanceComponents(cfg instance.Config) component.Set {
 		accounts.NewService(paths, shared.DB),
 		binloghold.New(paths),
 		collector.New(paths),
+		initialsql.New(paths.Socket(), shared.DB),
 		numbering.New(paths),
 		shared.From(online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit})),
 		querylog.New(paths),

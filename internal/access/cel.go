@@ -26,6 +26,8 @@ func (r Rule) Expression() string {
 	before, after := optional("before", r.Path), optional("after", r.Path)
 	allowed := "variables.mayCreateJobs"
 	switch {
+	case r.readsConfigMap:
+		allowed = "!" + after + ".hasValue() || " + getConfigMap("").check(after+".value().name")
 	case r.readsSecret:
 		allowed = "!" + after + ".hasValue() || " + getSecret("").check(after+".value().name")
 	case r.writesSecret:

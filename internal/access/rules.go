@@ -26,6 +26,10 @@ func getSecret(name string) Permission {
 	return Permission{Verb: "get", Resource: "secrets", Name: name}
 }
 
+func getConfigMap(name string) Permission {
+	return Permission{Verb: "get", Resource: "configmaps", Name: name}
+}
+
 // Rule guards one field. It applies when a request sets, changes or removes the field. Removal counts, because the
 // default may be another Secret or location.
 type Rule struct {
@@ -40,6 +44,8 @@ type Rule struct {
 	writesSecret bool
 	// pattern limits the rule to the new values that match it.
 	pattern string
+	// readsConfigMap is readsSecret for a ConfigMap.
+	readsConfigMap bool
 }
 
 // operatorBackupName matches the names of the MySQLBackups that the operator creates. The names are predictable, and
@@ -77,7 +83,16 @@ func Rules() []Rule {
 		fields(clusters, "spec.backup", "storagePath pods"+credentials),
 		fields(clusters, annotations, naming.AnnotationV1Alpha1Backup+" "+naming.AnnotationPruneTimelines),
 		[]Rule{{Resource: clusters, Path: []string{"spec", "tls", "secretRef"}, readsSecret: true}},
+
+		initialSQL(clusters), initialSQL("mysqldatabases"),
 	)
+}
+
+func initialSQL(resource string) []Rule {
+	return []Rule{
+		{Resource: resource, Path: []string{"spec", "initialSQL", "configMapRef"}, readsConfigMap: true},
+		{Resource: resource, Path: []string{"spec", "initialSQL", "secretRef"}, readsSecret: true},
+	}
 }
 
 // Resources returns the resources that have rules, sorted.
@@ -112,6 +127,9 @@ func (r Rule) Field() string {
 func (r Rule) Message() string {
 	const remedy = "ask for that permission, which the role edit includes, or "
 	switch {
+	case r.readsConfigMap:
+		return r.Field() + ": you need permission to get this ConfigMap, because the operator copies its content; " +
+			remedy + "name a ConfigMap that you may read"
 	case r.readsSecret:
 		return fmt.Sprintf("%s: you need permission to get this Secret, because the operator copies its content; "+
 			remedy+"name a Secret that you may read", r.Field())
@@ -150,6 +168,9 @@ func Required(resource string, old, updated map[string]any) []Requirement {
 // permission returns what is needed to give the field a new value, which is nil if the field is removed.
 func (r Rule) permission(value any) (permission Permission, needed bool) {
 	switch {
+	case r.readsConfigMap:
+		name, _ := lookUp(value, []string{"name"}).(string)
+		return getConfigMap(name), value != nil
 	case r.readsSecret:
 		name, _ := lookUp(value, []string{"name"}).(string)
 		return getSecret(name), value != nil

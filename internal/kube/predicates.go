@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -30,12 +31,17 @@ func ClusterChanged() predicate.Predicate {
 			before.Generation != after.Generation ||
 			!before.DeletionTimestamp.Equal(after.DeletionTimestamp) ||
 			!equality.Semantic.DeepEqual(before.Annotations, after.Annotations) ||
-			!equality.Semantic.DeepEqual(restoreState(before), restoreState(after)) ||
+			!equality.Semantic.DeepEqual(statusOfOthers(before), statusOfOthers(after)) ||
 			!equality.Semantic.DeepEqual(before.Status.Rollout, after.Status.Rollout) ||
 			!equality.Semantic.DeepEqual(before.Status.Scaling, after.Status.Scaling) ||
 			!equality.Semantic.DeepEqual(before.Status.ReadReplicas, after.Status.ReadReplicas) ||
 			!equality.Semantic.DeepEqual(before.Status.HA, after.Status.HA)
 	}}
+}
+
+// statusOfOthers returns what other controllers report and the cluster controller depends on.
+func statusOfOthers(cluster *mysqlv1.MySQLCluster) []any {
+	return []any{restoreState(cluster), meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionInitialSQLApplied))}
 }
 
 // restoreState omits the progress. It differs each time it is read, so reacting to it would make the restore controller

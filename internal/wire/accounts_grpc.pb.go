@@ -51,7 +51,7 @@ type AccountsClient interface {
 	DropUser(ctx context.Context, in *UserRequest, opts ...grpc.CallOption) (*UserReply, error)
 	// CheckRequesters does nothing. It shows that the manager does not ignore requester and database_pattern.
 	CheckRequesters(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
-	// ListTenants returns the namespaces that have created accounts as tenants. It uses only term.
+	// ListTenants returns the namespaces that have taken names as tenants. It uses only term.
 	ListTenants(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
 	// RestrictTenants locks the accounts of withdrawn namespaces, and revokes what the others may not have.
 	RestrictTenants(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
@@ -165,7 +165,7 @@ type AccountsServer interface {
 	DropUser(context.Context, *UserRequest) (*UserReply, error)
 	// CheckRequesters does nothing. It shows that the manager does not ignore requester and database_pattern.
 	CheckRequesters(context.Context, *TenantsRequest) (*TenantsReply, error)
-	// ListTenants returns the namespaces that have created accounts as tenants. It uses only term.
+	// ListTenants returns the namespaces that have taken names as tenants. It uses only term.
 	ListTenants(context.Context, *TenantsRequest) (*TenantsReply, error)
 	// RestrictTenants locks the accounts of withdrawn namespaces, and revokes what the others may not have.
 	RestrictTenants(context.Context, *TenantsRequest) (*TenantsReply, error)

@@ -72,6 +72,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.InheritedMetadataApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("InitDBSpec"):
 		return &apiv1.InitDBSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("InitialSQL"):
+		return &apiv1.InitialSQLApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("InstanceStatus"):
 		return &apiv1.InstanceStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("MaintenanceWindow"):

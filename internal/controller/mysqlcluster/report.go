@@ -104,7 +104,8 @@ func conditionEvent(was, is metav1.Condition) []events.Event {
 }
 
 func hasNoEvent(reason mysqlv1.Reason) bool {
-	return reason == mysqlv1.ReasonWaitingForStatefulSet || isRequested(reason)
+	return reason == mysqlv1.ReasonWaitingForStatefulSet || isRequested(reason) ||
+		reason == mysqlv1.ReasonInitialSQLPending || reason == mysqlv1.ReasonInitialSQLRunning
 }
 
 func equalStatus(a, b mysqlv1.MySQLClusterStatus) bool { return equality.Semantic.DeepEqual(a, b) }
@@ -127,8 +128,9 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 			WithGTID(i.GTID).WithWhy(i.Why).WithReasons(i.Reasons...))
 	}
 	for _, c := range slices.DeleteFunc(slices.Clone(status.Conditions), spec.IsClusterCondition) {
-		if c.Type == string(mysqlv1.ConditionRouterReady) || c.Type == string(mysqlv1.ConditionPerformanceNormal) {
-			continue // the router controller and the autopilot own these
+		if c.Type == string(mysqlv1.ConditionRouterReady) || c.Type == string(mysqlv1.ConditionPerformanceNormal) ||
+			c.Type == string(mysqlv1.ConditionInitialSQLApplied) {
+			continue // other controllers own these
 		}
 		out.WithConditions(metav1ac.Condition().
 			WithType(c.Type).WithStatus(c.Status).WithObservedGeneration(c.ObservedGeneration).

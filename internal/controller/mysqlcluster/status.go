@@ -36,7 +36,7 @@ const stateUnreachable = "Unreachable"
 // buildStatus computes the whole status except ha.
 func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 	f := gatherFacts(s)
-	list := s.withScaling(status.Conditions(f))
+	list := status.WithInitialSQL(s.withScaling(status.Conditions(f)), s.cluster)
 	out := mysqlv1.MySQLClusterStatus{
 		ObservedGeneration: s.cluster.Generation,
 		Phase:              s.scalingPhase(status.Phase(f, list)),

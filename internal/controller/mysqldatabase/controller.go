@@ -22,7 +22,7 @@ import (
 
 // Setup adds the controller to the manager.
 func Setup(ctx context.Context, mgr ctrl.Manager, shared sqlobject.Dependencies) error {
-	r := &sqlobject.Reconciler[*mysqlv1.MySQLDatabase]{Dependencies: shared, Kind: kind{}}
+	r := &sqlobject.Reconciler[*mysqlv1.MySQLDatabase]{Dependencies: shared, Kind: withInitialSQL{shared: shared}}
 	b, err := r.Builder(ctx, mgr)
 	if err == nil {
 		err = r.Complete(mgr, b)

@@ -37,6 +37,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqldatabase"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqluser"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
@@ -66,6 +67,7 @@ type world struct {
 	mysqld    *mysqld.Server
 	clock     *clocktesting.FakePassiveClock
 	accounts  wire.AccountsClient
+	initial   wire.InitialSQLClient
 
 	epoch, writes atomic.Int64
 	// refusal is returned in place of running a request, and lostReply after running it.
@@ -115,6 +117,7 @@ func (w *world) serve(t *testing.T) {
 	}}))
 	rpc := grpc.NewServer(grpc.UnaryInterceptor(w.intercept))
 	rpc.RegisterService(registration.Services[0].Desc, registration.Services[0].Impl)
+	w.serveInitialSQL(t, rpc, db)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	go func() { _ = rpc.Serve(listener) }()
@@ -125,6 +128,7 @@ func (w *world) serve(t *testing.T) {
 		must(t, errors.Join(conn.Close(), db.Close()))
 	})
 	w.accounts = wire.NewAccountsClient(conn)
+	w.initial = wire.NewInitialSQLClient(conn)
 }
 
 func (w *world) intercept(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
@@ -170,6 +174,7 @@ func (w *world) runControllers(t *testing.T) {
 	}
 	must(t, errors.Join(mysqldatabase.Setup(t.Context(), mgr, shared), mysqluser.Setup(t.Context(), mgr, shared, instances.NewPool(t.Context()))))
 	must(t, tenant.Setup(mgr, shared))
+	must(t, initialsql.Setup(mgr, shared))
 	done := make(chan error)
 	go func() { done <- mgr.Start(t.Context()) }()
 	t.Cleanup(func() { must(t, <-done) })

@@ -52,6 +52,7 @@ type Primary struct {
 // Instances reaches the instance managers. instances.Pool implements it.
 type Instances interface {
 	Accounts(key instances.Key) (wire.AccountsClient, error)
+	InitialSQL(key instances.Key) (wire.InitialSQLClient, error)
 }
 
 // NotReadyError is a state that the Ready condition reports.

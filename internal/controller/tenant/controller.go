@@ -89,7 +89,7 @@ func (r *reconciler) warn(cluster *mysqlv1.MySQLCluster, applied any, err error)
 	r.Events.Publish(cluster, []events.Event{events.TenantNotRestricted(cause)})
 }
 
-// restrict returns the number of namespaces that have accounts.
+// restrict returns the number of namespaces that have taken names.
 func (r *reconciler) restrict(ctx context.Context, cluster *mysqlv1.MySQLCluster) (int, error) {
 	primary, err := r.PrimaryOf(cluster.Name, cluster)
 	if err != nil {

@@ -78,7 +78,7 @@ func (s *service) RestrictTenants(ctx context.Context, r *wire.TenantsRequest) (
 		for _, tenant := range r.GetAllowed() {
 			add(session.RestrictTenant(ctx, requesterOf(tenant)))
 		}
-		return first
+		return cmp.Or(first, session.SyncTenantDefiners(ctx))
 	})
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
 	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
@@ -91,7 +92,9 @@ func runManager(file string) error {
 		scheduler.New(cfg.Paths, cmp.Or(s.EventsOwner, s.Namespace+"/"+s.Cluster)),
 	}
 	if s.PodUID != "" {
-		cfg.Components = append(cfg.Components, online.New(online.Config{Paths: s.Paths, PodUID: s.PodUID, MemoryLimit: cfg.MemoryLimit}))
+		shared := &component.SharedPool{}
+		cfg.Components = append(cfg.Components, initialsql.New(s.Paths.Socket(), shared.DB),
+			shared.From(online.New(online.Config{Paths: s.Paths, PodUID: s.PodUID, MemoryLimit: cfg.MemoryLimit})))
 		if err := online.Restore(s.Paths, s.PodUID); err != nil {
 			return err
 		}

@@ -49,11 +49,15 @@ func satisfies(have, want string) bool {
 
 // DropDatabase drops a database if it exists.
 func (s *Session) DropDatabase(ctx context.Context, name string) error {
-	if have, err := s.readDatabase(ctx, name); err != nil || have.Name == "" {
+	have, err := s.readDatabase(ctx, name)
+	if err == nil && have.Name != "" {
+		statement := "DROP DATABASE " + mysql.QuoteName(name)
+		err = s.write(ctx, statement, statement)
+	}
+	if err != nil {
 		return err
 	}
-	statement := "DROP DATABASE " + mysql.QuoteName(name)
-	return s.write(ctx, statement, statement)
+	return s.InitialSQL(name).forget(ctx)
 }
 
 // MissingDatabases returns the databases that grants name but that do not exist. MySQL accepts such grants.

@@ -3,6 +3,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,10 +17,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
-// Tenants returns the namespaces that have taken user names.
+// Tenants returns the namespaces that have taken names.
 func (s *Session) Tenants(ctx context.Context) ([]string, error) {
-	rows, err := s.queryOwners(ctx, `SELECT DISTINCT namespace FROM `+owners+` WHERE kind = 'user'`)
+	rows, err := s.queryOwners(ctx, `SELECT DISTINCT namespace FROM `+owners)
 	return slices.Concat(rows...), err
+}
+
+// SyncTenantDefiners keeps the accounts that remain from tenants' initial SQL limited to their databases. They outlive
+// the MySQLDatabase, and their routines would reach other databases once partial_revokes is turned off.
+func (s *Session) SyncTenantDefiners(ctx context.Context) error {
+	rows, err := s.queryOwners(ctx, `SELECT name FROM `+owners+` WHERE kind = 'database' AND LOCATE('_', name)`)
+	for _, row := range rows {
+		err = cmp.Or(err, s.InitialSQL(row[0]).SyncGrant(ctx))
+	}
+	return err
 }
 
 func (s *Session) limitOf(ctx context.Context, r Requester) (grants.Limit, error) {

@@ -17,7 +17,7 @@ import (
 
 // While this webhook is down, the policy of controller/accesspolicy applies the same rules (ADR 0064).
 //
-// +kubebuilder:webhook:path=/access-mysql-keelson-dev-v1,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlbackups;mysqlbackupschedules;mysqlclusters;mysqlrestores;mysqltablerestores;mysqlusers,verbs=create;update,versions=v1,name=access.mysql.keelson.dev,admissionReviewVersions=v1
+// +kubebuilder:webhook:path=/access-mysql-keelson-dev-v1,mutating=false,failurePolicy=ignore,matchPolicy=Equivalent,sideEffects=None,timeoutSeconds=3,groups=mysql.keelson.dev,resources=mysqlbackups;mysqlbackupschedules;mysqlclusters;mysqldatabases;mysqlrestores;mysqltablerestores;mysqlusers,verbs=create;update,versions=v1,name=access.mysql.keelson.dev,admissionReviewVersions=v1
 // +kubebuilder:rbac:groups=authorization.k8s.io,resources=subjectaccessreviews,verbs=create
 
 const accessPath = "/access-mysql-keelson-dev-v1"

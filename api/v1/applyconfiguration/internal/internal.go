@@ -629,6 +629,18 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
       default: app
+- name: com.github.keelson-dev.mysql-operator.api.v1.InitialSQL
+  map:
+    fields:
+    - name: attempt
+      type:
+        scalar: numeric
+    - name: configMapRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: secretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
 - name: com.github.keelson-dev.mysql-operator.api.v1.InstanceStatus
   map:
     fields:
@@ -1019,6 +1031,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: inheritedMetadata
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.InheritedMetadata
+    - name: initialSQL
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.InitialSQL
     - name: monitoring
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.MonitoringSpec
@@ -1178,6 +1193,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: deletionPolicy
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.DropPolicy
+    - name: initialSQL
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.InitialSQL
     - name: mysqlClusterRef
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ClusterReference

@@ -231,6 +231,8 @@ func Phase(f Facts, list []kube.Condition) string {
 		return PhaseDeleting
 	case is(mysqlv1.ConditionReady):
 		return PhaseRunning
+	case slices.ContainsFunc(list, awaitsInitialSQL):
+		return PhaseInitializing
 	case is(mysqlv1.ConditionAvailable):
 		return PhaseDegraded
 	case f.HA.Bootstrapping == "" && !f.HA.Bootstrapped:

@@ -48,6 +48,8 @@ type MySQLClusterSpecApplyConfiguration struct {
 	Switchover *SwitchoverSpecApplyConfiguration `json:"switchover,omitempty"`
 	// bootstrap configures the initial data of a new cluster. It cannot be changed later.
 	Bootstrap *BootstrapSpecApplyConfiguration `json:"bootstrap,omitempty"`
+	// initialSQL names SQL files that run once in the application's database, if it is empty.
+	InitialSQL *InitialSQLApplyConfiguration `json:"initialSQL,omitempty"`
 	// backup configures scheduled backups and the binlog archive for point-in-time recovery.
 	Backup *BackupSpecApplyConfiguration `json:"backup,omitempty"`
 	// podTemplate overrides parts of the instances' pods.
@@ -187,6 +189,14 @@ func (b *MySQLClusterSpecApplyConfiguration) WithSwitchover(value *SwitchoverSpe
 // If called multiple times, the Bootstrap field is set to the value of the last call.
 func (b *MySQLClusterSpecApplyConfiguration) WithBootstrap(value *BootstrapSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
 	b.Bootstrap = value
+	return b
+}
+
+// WithInitialSQL sets the InitialSQL field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the InitialSQL field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithInitialSQL(value *InitialSQLApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.InitialSQL = value
 	return b
 }
 

@@ -25,6 +25,8 @@ type MySQLDatabaseSpecApplyConfiguration struct {
 	Collation *string `json:"collation,omitempty"`
 	// deletionPolicy determines whether deleting this object drops the database and its data. The default is Retain.
 	DeletionPolicy *apiv1.DropPolicy `json:"deletionPolicy,omitempty"`
+	// initialSQL names SQL files that run once in the database, if it is empty.
+	InitialSQL *InitialSQLApplyConfiguration `json:"initialSQL,omitempty"`
 }
 
 // MySQLDatabaseSpecApplyConfiguration constructs a declarative configuration of the MySQLDatabaseSpec type for use with
@@ -70,5 +72,13 @@ func (b *MySQLDatabaseSpecApplyConfiguration) WithCollation(value string) *MySQL
 // If called multiple times, the DeletionPolicy field is set to the value of the last call.
 func (b *MySQLDatabaseSpecApplyConfiguration) WithDeletionPolicy(value apiv1.DropPolicy) *MySQLDatabaseSpecApplyConfiguration {
 	b.DeletionPolicy = &value
+	return b
+}
+
+// WithInitialSQL sets the InitialSQL field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the InitialSQL field is set to the value of the last call.
+func (b *MySQLDatabaseSpecApplyConfiguration) WithInitialSQL(value *InitialSQLApplyConfiguration) *MySQLDatabaseSpecApplyConfiguration {
+	b.InitialSQL = value
 	return b
 }

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package script
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/keelson-dev/mysql-operator/internal/textfile"
+)
+
+// File is one SQL file. It is compressed if its name ends in .gz.
+type File struct {
+	Name    string
+	Content []byte
+	// Confidential keeps MySQL's messages out of errors, because they quote statements and values. That includes the
+	// errors of later files, which can quote the rows of this one.
+	Confidential bool
+}
+
+// Runner runs files as one account.
+type Runner struct {
+	Socket, User, Password, Database string
+	// StatementTimeout limits the wait for each statement. The caller must kill the session after a timeout.
+	StatementTimeout time.Duration
+
+	confidential bool
+}
+
+// Run runs each file in its own session, and stops at the first error. The error names the file and the line.
+func (r Runner) Run(ctx context.Context, files []File) error {
+	cfg := mysql.NewConfig() // without AllowAllFiles, the driver sends no file for LOAD DATA LOCAL
+	cfg.Net, cfg.Addr, cfg.User, cfg.Passwd, cfg.DBName = "unix", r.Socket, r.User, r.Password, r.Database
+	cfg.MultiStatements, cfg.Logger = true, &mysql.NopLogger{}
+	// Views and routines would keep the driver's collation, which cannot be compared with the server's default.
+	cfg.Collation = "utf8mb4_0900_ai_ci"
+	connector, err := mysql.NewConnector(cfg)
+	if err != nil {
+		return fmt.Errorf("configure connection: %w", err)
+	}
+	db := sql.OpenDB(connector)
+	defer func() { _ = db.Close() }() // it has no connection left
+	db.SetMaxIdleConns(0)
+	for _, file := range files {
+		r.confidential = r.confidential || file.Confidential
+		text, err := file.open()
+		if err != nil {
+			return fmt.Errorf("%s: %w", file.Name, err)
+		}
+		statements := newScanner(text)
+		if err := r.runSession(ctx, db, statements); err != nil {
+			return fmt.Errorf("%s, line %d: %w", file.Name, max(statements.start, 1), err)
+		}
+	}
+	return nil
+}
+
+func (f File) open() (text io.Reader, err error) {
+	text = bytes.NewReader(f.Content)
+	if strings.HasSuffix(f.Name, ".gz") {
+		if text, err = gzip.NewReader(text); err != nil {
+			return nil, fmt.Errorf("decompress: %w", err)
+		}
+	}
+	return textfile.NewReader(text), nil
+}
+
+// runSession holds one connection, because a pool would repeat a statement on a new one. It ends with COMMIT; with
+// autocommit off, a file would otherwise succeed without its rows.
+func (r Runner) runSession(ctx context.Context, db *sql.DB, statements *scanner) error {
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		return fmt.Errorf("connect to mysqld: %w", err)
+	}
+	defer func() { _ = conn.Close() }() // the server may have closed it
+	for readMode := true; ; {
+		if readMode {
+			if err := conn.QueryRowContext(ctx, `SELECT @@SESSION.sql_mode LIMIT 1`).Scan(&statements.sqlMode); err != nil {
+				return r.explain(ctx, err)
+			}
+		}
+		statement, err := statements.next()
+		if errors.Is(err, io.EOF) {
+			return r.exec(ctx, conn, "COMMIT")
+		}
+		if err == nil {
+			err = r.exec(ctx, conn, adapt(statement))
+		}
+		if err != nil {
+			return err
+		}
+		const longestSet = 4096
+		readMode = len(statement) < longestSet && strings.Contains(strings.ToLower(statement), "sql_mode")
+	}
+}
+
+func (r Runner) exec(ctx context.Context, conn *sql.Conn, statement string) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, r.StatementTimeout, fmt.Errorf("the statement did not finish within %s", r.StatementTimeout))
+	defer cancel()
+	if _, err := conn.ExecContext(ctx, statement); err != nil {
+		return r.explain(ctx, err)
+	}
+	return nil
+}
+
+// explain returns the error to show to users.
+func (r Runner) explain(ctx context.Context, err error) error {
+	const withheld = "the message is withheld, because it could quote the Secret"
+	switch refusal, refused := errors.AsType[*mysql.MySQLError](err); {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case errors.Is(err, mysql.ErrInvalidConn), errors.Is(err, driver.ErrBadConn):
+		return errors.New("the session was interrupted, for example by a switchover or a restart")
+	case !r.confidential:
+		return err
+	case refused:
+		return fmt.Errorf("MySQL error %d; %s", refusal.Number, withheld)
+	}
+	return errors.New("the statement failed; " + withheld)
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package script
+
+import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
+)
+
+func TestScannerSplitsLikeTheClient(t *testing.T) {
+	for text, want := range map[string]string{
+		"":                                 "",
+		"a;;\r\n\r\nb":                     "1:a|3:b|",
+		"---- it's\n# ;\n/* ;\n*/ a; -- x": "4:a|",
+		"a -- it's;\n, 1--1 /*/;*/;":       "1:a -- it's;\n, 1--1 /*/;*/|",
+		`a ';\';''' ";";b`:                 `1:a ';\';''' ";"|1:b|`,
+		"a `;\\`;b":                        "1:a `;\\`|1:b|",
+		"/*!1 a '*/;' */;":                 "1:/*!1 a '*/;' */|",
+		"a;\uFEFFb '\uFEFF'":               "1:a|1:b '\uFEFF'|",
+		"a (\ndelimiter INT);":             "1:a (\ndelimiter INT)|",
+		"a;\nb 'c;":                        "1:a|2:" + errUnclosed.Error(),
+		"/* a;":                            "1:" + errUnclosed.Error(),
+		"DELIMITER\na":                     "1:" + errDelimiter.Error(),
+
+		"delimiter $$\r\na; END$$\nDELIMITER ;\nb;\nDELIMITER ;": "2:a; END|4:b|",
+		"'" + strings.Repeat("a", maxStatement):                  "1:" + errTooLong.Error(),
+	} {
+		var got strings.Builder
+		s := newScanner(strings.NewReader(text))
+		statement, err := s.next()
+		for ; err == nil; statement, err = s.next() {
+			fmt.Fprintf(&got, "%d:%s|", s.start, statement)
+		}
+		if !errors.Is(err, io.EOF) {
+			fmt.Fprintf(&got, "%d:%v", s.start, err)
+		}
+		if got.String() != want {
+			t.Errorf("%.80q: got %.80q, want %q", text, got.String(), want)
+		}
+	}
+}
+
+func compress(t *testing.T, text []byte) []byte {
+	t.Helper()
+	var out bytes.Buffer
+	w := gzip.NewWriter(&out)
+	_, err := w.Write(text)
+	if err := errors.Join(err, w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return out.Bytes()
+}
+
+const programs = `CREATE TABLE t (id INT PRIMARY KEY, b BLOB, s TEXT);
+INSERT INTO t VALUES (1, 0xEFBBBF00FF275C0D0A3B, 'é; CREATE DEFINER=a@b');
+CREATE VIEW v AS SELECT id, 'x' AS x FROM t;
+CREATE FUNCTION f() RETURNS INT RETURN (SELECT MAX(id) FROM v);
+CREATE EVENT e ON SCHEDULE EVERY 1 DAY DISABLE DO DELETE FROM t;
+DELIMITER //
+CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW BEGIN SET NEW.id = NEW.id * 2; SET NEW.s = ';'; END//`
+
+func TestRunner(t *testing.T) {
+	server := mysqld.StartBare(t, "--log-bin=binlog", "--sync-binlog=0", "--gtid-mode=ON", "--enforce-gtid-consistency=ON",
+		"--log-bin-trust-function-creators", "--local-infile")
+	server.Query(t, "CREATE DATABASE a; CREATE DATABASE b; CREATE USER u@localhost; GRANT ALL ON b.* TO u@localhost")
+	run := func(t *testing.T, user, database string, files ...File) string {
+		t.Helper()
+		return fmt.Sprint(Runner{Socket: server.Socket, User: user, Database: database, StatementTimeout: time.Minute}.Run(t.Context(), files))
+	}
+	file := func(text string) File { return File{Name: "f.sql", Content: []byte(text)} }
+	expect := func(t *testing.T, got, prefix string) {
+		t.Helper()
+		if !strings.HasPrefix(got, prefix) {
+			t.Errorf("got %q, want %q", got, prefix)
+		}
+	}
+	const success = "<nil>"
+
+	t.Run("loads the output of mysqldump", func(t *testing.T) {
+		expect(t, run(t, "root", "a", file(programs)), success)
+		dump, err := exec.CommandContext(t.Context(), filepath.Join(mysqld.Bin(t), "mysqldump"),
+			"--no-defaults", "-uroot", "--socket="+server.Socket, "--routines", "--events", "a").Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		expect(t, run(t, "u", "b", File{Name: "dump.sql.gz", Content: compress(t, dump)}), success)
+		expect(t, server.Query(t, "INSERT INTO b.t (id) VALUES (2); SELECT b.f(), COUNT(*) FROM a.t NATURAL JOIN b.t"), "4\t1")
+	})
+	t.Run("names the line of a failure", func(t *testing.T) {
+		local := filepath.Join(t.TempDir(), "rows")
+		if err := os.WriteFile(local, []byte("1\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		server.Query(t, "CREATE TABLE b.n (id INT PRIMARY KEY)")
+		for _, c := range [][2]string{
+			{"\xff\xfeD\x00O\x00 \x001\x00", success},
+			{"\uFEFFSET autocommit = 0; INSERT INTO n VALUES (7); SELECT 1", success},
+			{`SET sql_mode = NO_BACKSLASH_ESCAPES; DO '\'; DO 1`, success},
+			{"/*!50003 SET sql_mode  = 'STRICT_TRANS_TABLES,NO_AUTO_CREATE_USER' */ ;", success},
+			{"DELIMITER //\nDO 1; SELECT * FROM missing//", "f.sql, line 2: Error 1146"},
+			{"DO 1;\n\\! true", "f.sql, line 2: Error 1064"},
+			{"source " + local, "f.sql, line 1: Error 1064"},
+			{"LOAD DATA LOCAL INFILE '" + local + "' INTO TABLE n", "f.sql, line 1: local file"},
+		} {
+			expect(t, run(t, "u", "b", file(c[0])), c[1])
+		}
+		cut := compress(t, []byte("DELETE FROM n"))
+		expect(t, run(t, "u", "b", File{Name: "f.sql.gz", Content: cut[:len(cut)-4]}), "f.sql.gz, line 1: unexpected EOF")
+		expect(t, server.Query(t, "SELECT SUM(id) FROM b.n"), "7")
+	})
+	t.Run("withholds messages after a confidential file", func(t *testing.T) {
+		expect(t, run(t, "u", "b", File{Confidential: true}, file("hunter2")), "f.sql, line 1: MySQL error 1064; the message is withheld")
+	})
+	t.Run("limits the time of a statement", func(t *testing.T) {
+		r := Runner{Socket: server.Socket, User: "u", StatementTimeout: time.Millisecond}
+		expect(t, fmt.Sprint(r.Run(t.Context(), []File{file("DO SLEEP(600)")})), "f.sql, line 1: the statement did not finish within 1ms")
+	})
+}
