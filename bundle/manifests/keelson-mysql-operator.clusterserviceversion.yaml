@@ -649,6 +649,12 @@ spec:
         path: bootstrap
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: initialSQL names SQL files that run once in the application's
+          database, if it is empty.
+        displayName: Initial SQL
+        path: initialSQL
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: autopilot configures automatic scaling and tuning. By default
           it only recommends. See docs/autopilot.md.
         displayName: Autopilot
@@ -707,6 +713,13 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
+          allowedNamespaces lets MySQLUsers and MySQLDatabases in other namespaces refer to this cluster. By default none may.
+          When a namespace is no longer selected, its accounts are locked and their sessions are ended; its data stays.
+        displayName: Allowed namespaces
+        path: allowedNamespaces
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
           deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
           MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
           Delete deletes them. BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
@@ -750,6 +763,12 @@ spec:
           primary, and balance reads. Removing it deletes them.
         displayName: Router
         path: router
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: secretTemplate adds keys, labels and annotations to the application's
+          Secret, <name>-app.
+        displayName: Secret template
+        path: secretTemplate
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: services configures the Services <name>-rw and <name>-ro.
@@ -977,8 +996,9 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
       version: v1alpha1
-    - description: MySQLDatabase is a database in a MySQLCluster. A database that
-        already exists is adopted with its data.
+    - description: |-
+        MySQLDatabase is a database in a MySQLCluster. A database that already exists is adopted with its data if the
+        cluster is in the same namespace.
       displayName: MySQL Database
       kind: MySQLDatabase
       name: mysqldatabases.mysql.keelson.dev
@@ -994,8 +1014,9 @@ spec:
         path: mysqlClusterRef.name
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLCluster
-      - description: name of the database in MySQL. The default is the name of this
-          object. It is immutable.
+      - description: |-
+          name of the database in MySQL. The default is the name of this object. It is immutable, and cannot be that of a
+          MySQL system schema.
         displayName: Database name
         path: name
         x-descriptors:
@@ -1020,14 +1041,20 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:select:Retain
         - urn:alm:descriptor:com.tectonic.ui:select:Delete
+      - description: initialSQL names SQL files that run once in the database, if
+          it is empty.
+        displayName: Initial SQL
+        path: initialSQL
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
       - description: name of the database or user in MySQL.
         displayName: Name in MySQL
         path: name
         x-descriptors:
         - urn:alm:descriptor:text
-      - description: conditions holds the condition Ready, and for a MySQLUser possibly
-          DatabaseMissing.
+      - description: conditions holds the condition Ready, and possibly DatabaseMissing
+          or InitialSQLApplied.
         displayName: Conditions
         path: conditions
         x-descriptors:
@@ -1159,7 +1186,8 @@ spec:
       version: v1
     - description: |-
         MySQLUser is an account in a MySQLCluster. The operator writes its connection details to a Secret with the name of
-        this object. An account that already exists is adopted: its password and privileges are replaced.
+        this object. An account that already exists is adopted if the cluster is in the same namespace: its password and
+        privileges are replaced.
       displayName: MySQL User
       kind: MySQLUser
       name: mysqlusers.mysql.keelson.dev
@@ -1193,7 +1221,7 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
           grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to
-          the creator of a routine. The first database that they name is the database in the connection Secret.
+          the creator of a routine. The connection Secret has the first application database that they name.
         displayName: Grants
         path: grants
       - description: |-
@@ -1227,14 +1255,20 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:select:Delete
         - urn:alm:descriptor:com.tectonic.ui:select:Retain
+      - description: secretTemplate adds keys, labels and annotations to the connection
+          Secret.
+        displayName: Secret template
+        path: secretTemplate
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
       - description: name of the database or user in MySQL.
         displayName: Name in MySQL
         path: name
         x-descriptors:
         - urn:alm:descriptor:text
-      - description: conditions holds the condition Ready, and for a MySQLUser possibly
-          DatabaseMissing.
+      - description: conditions holds the condition Ready, and possibly DatabaseMissing
+          or InitialSQLApplied.
         displayName: Conditions
         path: conditions
         x-descriptors:
@@ -1844,6 +1878,7 @@ spec:
       - mysqlbackups
       - mysqlbackupschedules
       - mysqlclusters
+      - mysqldatabases
       - mysqlrestores
       - mysqltablerestores
       - mysqlusers

@@ -88,8 +88,9 @@ spec:
                     pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                     type: string
                   namespace:
-                    description: namespace of the MySQLCluster. If set, it must be
-                      the namespace of the referring object.
+                    description: |-
+                      namespace of the MySQLCluster. The default is the namespace of the referring object. Only a MySQLUser and a
+                      MySQLDatabase can name another one, if the cluster's spec.allowedNamespaces selects theirs.
                     maxLength: 63
                     type: string
                 required:

@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d46abcbd0212b838f1e9baee0a64da6d60c491bb9a4598069687825f3232f025
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:767a15c20e6ca7bc568cf6669310b3ba72362dee413d9afa0f92095d2b49ffdc
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -2628,6 +2628,12 @@ properties:
           path: bootstrap
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: initialSQL names SQL files that run once in the application's
+            database, if it is empty.
+          displayName: Initial SQL
+          path: initialSQL
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: autopilot configures automatic scaling and tuning. By default
             it only recommends. See docs/autopilot.md.
           displayName: Autopilot
@@ -2686,6 +2692,13 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:Secret
         - description: |-
+            allowedNamespaces lets MySQLUsers and MySQLDatabases in other namespaces refer to this cluster. By default none may.
+            When a namespace is no longer selected, its accounts are locked and their sessions are ended; its data stays.
+          displayName: Allowed namespaces
+          path: allowedNamespaces
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: |-
             deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
             MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
             Delete deletes them. BackupThenDelete takes a final backup first, and falls back to Retain if that fails.
@@ -2729,6 +2742,12 @@ properties:
             primary, and balance reads. Removing it deletes them.
           displayName: Router
           path: router
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: secretTemplate adds keys, labels and annotations to the application's
+            Secret, <name>-app.
+          displayName: Secret template
+          path: secretTemplate
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: services configures the Services <name>-rw and <name>-ro.
@@ -2956,8 +2975,9 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes.conditions
         version: v1alpha1
-      - description: MySQLDatabase is a database in a MySQLCluster. A database that
-          already exists is adopted with its data.
+      - description: |-
+          MySQLDatabase is a database in a MySQLCluster. A database that already exists is adopted with its data if the
+          cluster is in the same namespace.
         displayName: MySQL Database
         kind: MySQLDatabase
         name: mysqldatabases.mysql.keelson.dev
@@ -2973,8 +2993,9 @@ properties:
           path: mysqlClusterRef.name
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLCluster
-        - description: name of the database in MySQL. The default is the name of this
-            object. It is immutable.
+        - description: |-
+            name of the database in MySQL. The default is the name of this object. It is immutable, and cannot be that of a
+            MySQL system schema.
           displayName: Database name
           path: name
           x-descriptors:
@@ -2999,14 +3020,20 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:select:Retain
           - urn:alm:descriptor:com.tectonic.ui:select:Delete
+        - description: initialSQL names SQL files that run once in the database, if
+            it is empty.
+          displayName: Initial SQL
+          path: initialSQL
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         statusDescriptors:
         - description: name of the database or user in MySQL.
           displayName: Name in MySQL
           path: name
           x-descriptors:
           - urn:alm:descriptor:text
-        - description: conditions holds the condition Ready, and for a MySQLUser possibly
-            DatabaseMissing.
+        - description: conditions holds the condition Ready, and possibly DatabaseMissing
+            or InitialSQLApplied.
           displayName: Conditions
           path: conditions
           x-descriptors:
@@ -3138,7 +3165,8 @@ properties:
         version: v1
       - description: |-
           MySQLUser is an account in a MySQLCluster. The operator writes its connection details to a Secret with the name of
-          this object. An account that already exists is adopted: its password and privileges are replaced.
+          this object. An account that already exists is adopted if the cluster is in the same namespace: its password and
+          privileges are replaced.
         displayName: MySQL User
         kind: MySQLUser
         name: mysqlusers.mysql.keelson.dev
@@ -3172,7 +3200,7 @@ properties:
           - urn:alm:descriptor:com.tectonic.ui:text
         - description: |-
             grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to
-            the creator of a routine. The first database that they name is the database in the connection Secret.
+            the creator of a routine. The connection Secret has the first application database that they name.
           displayName: Grants
           path: grants
         - description: |-
@@ -3206,14 +3234,20 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:select:Delete
           - urn:alm:descriptor:com.tectonic.ui:select:Retain
+        - description: secretTemplate adds keys, labels and annotations to the connection
+            Secret.
+          displayName: Secret template
+          path: secretTemplate
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         statusDescriptors:
         - description: name of the database or user in MySQL.
           displayName: Name in MySQL
           path: name
           x-descriptors:
           - urn:alm:descriptor:text
-        - description: conditions holds the condition Ready, and for a MySQLUser possibly
-            DatabaseMissing.
+        - description: conditions holds the condition Ready, and possibly DatabaseMissing
+            or InitialSQLApplied.
           displayName: Conditions
           path: conditions
           x-descriptors:
@@ -3374,7 +3408,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d46abcbd0212b838f1e9baee0a64da6d60c491bb9a4598069687825f3232f025
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:767a15c20e6ca7bc568cf6669310b3ba72362dee413d9afa0f92095d2b49ffdc
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

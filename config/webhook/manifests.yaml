@@ -79,6 +79,7 @@ webhooks:
     - mysqlbackups
     - mysqlbackupschedules
     - mysqlclusters
+    - mysqldatabases
     - mysqlrestores
     - mysqltablerestores
     - mysqlusers

@@ -27,6 +27,8 @@ func TestUsersAndDatabases(t *testing.T) {
 		run  func(*testing.T, *gomega.WithT)
 	}{
 		{"admission", w.testAdmission},
+		{"initial SQL of a database", w.testInitialSQLOfDatabase},
+		{"initial SQL of a cluster", w.testInitialSQLOfCluster},
 		{"names stay text", w.testNamesStayText},
 		{"drift", w.testDrift},
 		{"missing databases", w.testMissingDatabases},

@@ -46,9 +46,9 @@ func initialSQLState(conditions []metav1.Condition) string {
 	return "none"
 }
 
-func TestInitialSQLOfDatabase(t *testing.T) {
+func (w *world) testInitialSQLOfDatabase(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	const spec = "name: shop_eu, initialSQL: {configMapRef: {name: files}, secretRef: {name: files}}"
-	w, g := newWorld(t), gomega.NewWithT(t)
 	shop := w.database(t, "shop", spec)
 	expect := func(ready mysqlv1.Reason, state string) {
 		t.Helper()
@@ -90,7 +90,9 @@ func TestInitialSQLOfDatabase(t *testing.T) {
 	w.setSecret(t, "files", "2.sql", "DO SLEEP(3600)")
 	shop = w.database(t, "shop", "deletionPolicy: Delete, "+spec)
 	expect(mysqlv1.ReasonInitialSQLRunning, "running")
-	w.reports(t, w.user(t, "meanwhile", "grants: [{privileges: [SELECT], database: shop_eu}]"), mysqlv1.ReasonApplied)
+	meanwhile := w.user(t, "meanwhile", "grants: [{privileges: [SELECT], database: shop_eu}]")
+	w.reports(t, meanwhile, mysqlv1.ReasonApplied)
+	w.remove(t, meanwhile)
 	w.remove(t, shop)
 	eventually(t, func() string {
 		return w.mysqld.Query(t, `SHOW DATABASES LIKE 'shop%'; TABLE mysql.keelson_initial_sql;
@@ -99,8 +101,8 @@ func TestInitialSQLOfDatabase(t *testing.T) {
 	}).Should(gomega.BeEmpty())
 }
 
-func TestInitialSQLOfCluster(t *testing.T) {
-	w := newWorld(t)
+func (w *world) testInitialSQLOfCluster(t *testing.T, g *gomega.WithT) {
+	t.Helper()
 	cluster := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "db"}}
 	change := func(spec, want string) {
 		t.Helper()
@@ -120,11 +122,12 @@ func TestInitialSQLOfCluster(t *testing.T) {
 	change(`{"secretRef": {"name": "db-app"}}`, "InitialSQLSourceInvalid.*has no key")
 	change(`{"secretRef": {"name": "shell"}}`, "InitialSQLSourceInvalid.*cannot run a.sh")
 	change(`{"secretRef": {"name": "files"}}`, "InitialSQLCompleted")
-	gomega.NewWithT(t).Expect(w.mysqld.Query(t, "SHOW TABLES FROM app; SELECT User FROM mysql.user WHERE User LIKE 'keelson-init%'")).
+	g.Expect(w.mysqld.Query(t, "SHOW TABLES FROM app; SELECT User FROM mysql.user WHERE User LIKE 'keelson-init%'")).
 		To(gomega.Equal("t"))
 
 	change(`{"secretRef": {"name": "missing"}}`, fmt.Sprint(cluster.Generation+1, " InitialSQLCompleted"))
 	w.refusal.Store(new(status.Error(codes.Unavailable, "down")))
 	change(`{"attempt": 2}`, fmt.Sprint(cluster.Generation+1, " InitialSQLCompleted"))
 	change(`null`, "none")
+	w.refusal.Store(nil)
 }

@@ -113,7 +113,7 @@ func (w *world) testTenants(t *testing.T, g *gomega.WithT) {
 	eventually(t, func() string { return red.secret(t, "red", "ca.crt") }).Should(gomega.Equal("the tenants' CA"))
 
 	for _, step := range []func(*testing.T, *gomega.WithT, *team){
-		red.cannotAdopt, red.cannotBeGranted, red.losesAllowedGrants, red.cannotTakeFormerNames, red.isWithdrawn,
+		red.cannotAdopt, red.cannotBeGranted, red.cannotUseInitialSQL, red.losesAllowedGrants, red.cannotTakeFormerNames, red.isWithdrawn,
 	} {
 		step(t, g, blue)
 	}
@@ -184,6 +184,32 @@ func (m *team) cannotBeGranted(t *testing.T, g *gomega.WithT, _ *team) {
 	user = m.newUser(t, "copier", `passwordSecretRef: {name: platform-password}`)
 	w.reports(t, user, mysqlv1.ReasonSecretMissing)
 	w.remove(t, user)
+}
+
+func (m *team) cannotUseInitialSQL(t *testing.T, g *gomega.WithT, _ *team) {
+	t.Helper()
+	w := m.w
+	must(t, w.Create(t.Context(), &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: m.namespace, Name: "copy"},
+		Data:       map[string]string{"1.sql": "CREATE DEFINER = blue PROCEDURE p() TABLE blue_db.t;\nCALL p()"},
+	}))
+	w.setSecret(t, "platform-files", "1.sql", "DO 1")
+	w.mysqld.Query(t, "SET GLOBAL partial_revokes = ON")
+	for spec, reason := range map[string]mysqlv1.Reason{
+		`name: blue_db, initialSQL: {configMapRef: {name: copy}}`:       mysqlv1.ReasonNameTaken,
+		`name: bl_e_db, initialSQL: {configMapRef: {name: copy}}`:       mysqlv1.ReasonInitialSQLFailed,
+		`name: seeded, initialSQL: {secretRef: {name: platform-files}}`: mysqlv1.ReasonInitialSQLSourceInvalid,
+	} {
+		database := m.newDatabase(t, "initial", spec)
+		w.reports(t, database, reason)
+		w.remove(t, database)
+	}
+	// The procedure's definer remains, and its grant must not become a pattern.
+	w.mysqld.Query(t, "SET GLOBAL partial_revokes = OFF")
+	w.check(t, "red")
+	w.check(t, "blue")
+	eventually(t, func() error { return w.as(t, naming.AccountManager, "", "CALL bl_e_db.p()") }).Should(isDenied())
+	g.Expect(m.as(t, "red", "TABLE red_db.t")).To(gomega.Succeed())
 }
 
 // losesAllowedGrants uses an account whose object was deleted, so that only the record in MySQL leads to it.

@@ -88,6 +88,128 @@ spec:
           spec:
             description: spec is the desired state of the cluster.
             properties:
+              allowedNamespaces:
+                description: |-
+                  allowedNamespaces lets MySQLUsers and MySQLDatabases in other namespaces refer to this cluster. By default none may.
+                  When a namespace is no longer selected, its accounts are locked and their sessions are ended; its data stays.
+                items:
+                  description: AllowedNamespaces selects namespaces that may create
+                    their own databases and accounts in a cluster.
+                  properties:
+                    allowedGrants:
+                      description: |-
+                        allowedGrants are what the MySQLUsers of these namespaces may have in addition to privileges on the databases that
+                        their namespace created. Removing one ends the sessions of these namespaces once.
+                      items:
+                        description: Grant gives privileges on a table, on a database,
+                          on the databases that match a pattern, or on the server.
+                        properties:
+                          database:
+                            description: |-
+                              database that the privileges apply to. It need not exist yet. Without it and without databasePattern, the
+                              privileges apply to the whole server, and so to every database.
+                            maxLength: 64
+                            minLength: 1
+                            pattern: ^[^\x00-\x1f]*[^\x00-\x20]$
+                            type: string
+                            x-kubernetes-validations:
+                            - message: '* is not a wildcard here; name one database'
+                              rule: self != '*'
+                          databasePattern:
+                            description: |-
+                              databasePattern selects existing and future databases by name, for example tenant_%. Only % is a wildcard. It cannot
+                              be combined with database, and does not work with partial_revokes.
+                            maxLength: 64
+                            minLength: 1
+                            type: string
+                          privileges:
+                            description: privileges to grant, for example SELECT.
+                            items:
+                              description: |-
+                                Privilege is a MySQL privilege in any letter case, for example SELECT or CREATE VIEW. ALL and ALL PRIVILEGES stand
+                                for every privilege of a database or table, without GRANT OPTION. Privileges that can bypass fencing or break
+                                replication are not available; docs/users.md lists the others.
+                              maxLength: 64
+                              type: string
+                            maxItems: 22
+                            minItems: 1
+                            type: array
+                            x-kubernetes-list-type: set
+                          table:
+                            description: |-
+                              table limits the privileges to one table or view. MySQL grants them only when the table exists, unless they include
+                              CREATE. Omit it for all tables.
+                            maxLength: 64
+                            minLength: 1
+                            pattern: ^[^\x00-\x1f]*[^\x00-\x20]$
+                            type: string
+                            x-kubernetes-validations:
+                            - message: '* is not a wildcard here; omit table to grant
+                                on all tables'
+                              rule: self != '*'
+                        required:
+                        - privileges
+                        type: object
+                        x-kubernetes-validations:
+                        - message: table requires database
+                          rule: has(self.database) || !has(self.table)
+                      maxItems: 32
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    selector:
+                      description: |-
+                        selector selects namespaces by their labels. The empty selector, {}, selects all. The label
+                        kubernetes.io/metadata.name holds the name of a namespace.
+                      properties:
+                        matchExpressions:
+                          description: matchExpressions is a list of label selector
+                            requirements. The requirements are ANDed.
+                          items:
+                            description: |-
+                              A label selector requirement is a selector that contains values, a key, and an operator that
+                              relates the key and values.
+                            properties:
+                              key:
+                                description: key is the label key that the selector
+                                  applies to.
+                                type: string
+                              operator:
+                                description: |-
+                                  operator represents a key's relationship to a set of values.
+                                  Valid operators are In, NotIn, Exists and DoesNotExist.
+                                type: string
+                              values:
+                                description: |-
+                                  values is an array of string values. If the operator is In or NotIn,
+                                  the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                  the values array must be empty. This array is replaced during a strategic
+                                  merge patch.
+                                items:
+                                  type: string
+                                type: array
+                                x-kubernetes-list-type: atomic
+                            required:
+                            - key
+                            - operator
+                            type: object
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        matchLabels:
+                          additionalProperties:
+                            type: string
+                          description: |-
+                            matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                            map is equivalent to an element of matchExpressions, whose key field is "key", the
+                            operator is "In", and the values array contains only "value". The requirements are ANDed.
+                          type: object
+                      type: object
+                      x-kubernetes-map-type: atomic
+                  required:
+                  - selector
+                  type: object
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               autopilot:
                 description: autopilot configures automatic scaling and tuning. By
                   default it only recommends. See docs/autopilot.md.
@@ -731,6 +853,47 @@ spec:
                         ''controller-revision-hash'', ''pod-template-hash'', ''controller-uid'',
                         ''job-name''])'
                 type: object
+              initialSQL:
+                description: initialSQL names SQL files that run once in the application's
+                  database, if it is empty.
+                properties:
+                  attempt:
+                    description: |-
+                      attempt requests another run after a failure. Raise it, and all files run again once the database is empty. The
+                      default is 1.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                  configMapRef:
+                    description: configMapRef names a ConfigMap with files, in the
+                      namespace of this object.
+                    properties:
+                      name:
+                        description: name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  secretRef:
+                    description: secretRef names a Secret with files, in the namespace
+                      of this object.
+                    properties:
+                      name:
+                        description: name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                type: object
+                x-kubernetes-validations:
+                - message: set configMapRef, secretRef or both
+                  rule: has(self.configMapRef) || has(self.secretRef)
               monitoring:
                 description: monitoring configures metrics, alerts and the slow query
                   log.
@@ -1040,7 +1203,7 @@ spec:
                   clients:
                     description: |-
                       clients lists the peers that may connect to MySQL (port 3306), as in the from field of a NetworkPolicy. If it is
-                      unset, all may.
+                      unset, all may. The pods of allowedNamespaces always may.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -2781,6 +2944,32 @@ spec:
                   message: 'targetCPU has no effect without an autoscaler: set maxReplicas,
                     or remove targetCPU'
                   rule: '!has(self.targetCPU) || has(self.maxReplicas)'
+              secretTemplate:
+                description: secretTemplate adds keys, labels and annotations to the
+                  application's Secret, <name>-app.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: annotations are added to the Secret as they are.
+                    maxProperties: 32
+                    type: object
+                  data:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      data maps further keys to templates of their values, for example "{{ "{{ .password | urlescape }}" }}". The fields are
+                      .host, .readHost, .port, .database, .username, .password, .sslMode and .ca. The functions are urlescape, json and
+                      base64. The operator's own keys cannot be replaced.
+                    maxProperties: 32
+                    type: object
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: labels are added to the Secret as they are.
+                    maxProperties: 32
+                    type: object
+                type: object
               services:
                 description: services configures the Services <name>-rw and <name>-ro.
                 properties:

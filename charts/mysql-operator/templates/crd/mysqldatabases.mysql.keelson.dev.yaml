@@ -44,8 +44,9 @@ spec:
     name: v1
     schema:
       openAPIV3Schema:
-        description: MySQLDatabase is a database in a MySQLCluster. A database that
-          already exists is adopted with its data.
+        description: |-
+          MySQLDatabase is a database in a MySQLCluster. A database that already exists is adopted with its data if the
+          cluster is in the same namespace.
         properties:
           apiVersion:
             description: |-
@@ -87,6 +88,47 @@ spec:
                 - Retain
                 - Delete
                 type: string
+              initialSQL:
+                description: initialSQL names SQL files that run once in the database,
+                  if it is empty.
+                properties:
+                  attempt:
+                    description: |-
+                      attempt requests another run after a failure. Raise it, and all files run again once the database is empty. The
+                      default is 1.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                  configMapRef:
+                    description: configMapRef names a ConfigMap with files, in the
+                      namespace of this object.
+                    properties:
+                      name:
+                        description: name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  secretRef:
+                    description: secretRef names a Secret with files, in the namespace
+                      of this object.
+                    properties:
+                      name:
+                        description: name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                type: object
+                x-kubernetes-validations:
+                - message: set configMapRef, secretRef or both
+                  rule: has(self.configMapRef) || has(self.secretRef)
               mysqlClusterRef:
                 description: mysqlClusterRef names the cluster. It is immutable.
                 properties:
@@ -97,8 +139,9 @@ spec:
                     pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                     type: string
                   namespace:
-                    description: namespace of the MySQLCluster. If set, it must be
-                      the namespace of the referring object.
+                    description: |-
+                      namespace of the MySQLCluster. The default is the namespace of the referring object. Only a MySQLUser and a
+                      MySQLDatabase can name another one, if the cluster's spec.allowedNamespaces selects theirs.
                     maxLength: 63
                     type: string
                 required:
@@ -108,17 +151,14 @@ spec:
                 - message: mysqlClusterRef is immutable; create another MySQLDatabase
                   rule: self.name == oldSelf.name
               name:
-                description: name of the database in MySQL. The default is the name
-                  of this object. It is immutable.
+                description: |-
+                  name of the database in MySQL. The default is the name of this object. It is immutable, and cannot be that of a
+                  MySQL system schema.
                 maxLength: 64
                 minLength: 1
                 pattern: ^[^\x00-\x1f]*[^\x00-\x20]$
                 type: string
                 x-kubernetes-validations:
-                - message: MySQL system schemas are not allowed; name an application
-                    database
-                  rule: '!(self.lowerAscii() in [''mysql'', ''sys'', ''information_schema'',
-                    ''performance_schema''])'
                 - message: '* is not a wildcard here; name one database'
                   rule: self != '*'
             required:
@@ -144,8 +184,8 @@ spec:
                 maxLength: 64
                 type: string
               conditions:
-                description: conditions holds the condition Ready, and for a MySQLUser
-                  possibly DatabaseMissing.
+                description: conditions holds the condition Ready, and possibly DatabaseMissing
+                  or InitialSQLApplied.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

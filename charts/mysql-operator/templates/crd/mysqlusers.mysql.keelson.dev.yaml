@@ -46,7 +46,8 @@ spec:
       openAPIV3Schema:
         description: |-
           MySQLUser is an account in a MySQLCluster. The operator writes its connection details to a Secret with the name of
-          this object. An account that already exists is adopted: its password and privileges are replaced.
+          this object. An account that already exists is adopted if the cluster is in the same namespace: its password and
+          privileges are replaced.
         properties:
           apiVersion:
             description: |-
@@ -79,55 +80,37 @@ spec:
               grants:
                 description: |-
                   grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to
-                  the creator of a routine. The first database that they name is the database in the connection Secret.
+                  the creator of a routine. The connection Secret has the first application database that they name.
                 items:
-                  description: Grant gives privileges on a database, on a table, or
-                    on the server.
+                  description: Grant gives privileges on a table, on a database, on
+                    the databases that match a pattern, or on the server.
                   properties:
                     database:
-                      description: database that the privileges apply to. It need
-                        not exist yet. Omit it for privileges on the whole server.
+                      description: |-
+                        database that the privileges apply to. It need not exist yet. Without it and without databasePattern, the
+                        privileges apply to the whole server, and so to every database.
                       maxLength: 64
                       minLength: 1
                       pattern: ^[^\x00-\x1f]*[^\x00-\x20]$
                       type: string
                       x-kubernetes-validations:
-                      - message: MySQL system schemas are not allowed; name an application
-                          database
-                        rule: '!(self.lowerAscii() in [''mysql'', ''sys'', ''information_schema'',
-                          ''performance_schema''])'
                       - message: '* is not a wildcard here; name one database'
                         rule: self != '*'
+                    databasePattern:
+                      description: |-
+                        databasePattern selects existing and future databases by name, for example tenant_%. Only % is a wildcard. It cannot
+                        be combined with database, and does not work with partial_revokes.
+                      maxLength: 64
+                      minLength: 1
+                      type: string
                     privileges:
                       description: privileges to grant, for example SELECT.
                       items:
                         description: |-
-                          Privilege is a MySQL privilege. ALL stands for every privilege of a database or table, without GRANT OPTION.
-                          Administrative privileges are not available, because they can bypass fencing or break replication.
-                        enum:
-                        - ALL
-                        - SELECT
-                        - INSERT
-                        - UPDATE
-                        - DELETE
-                        - CREATE
-                        - DROP
-                        - REFERENCES
-                        - INDEX
-                        - ALTER
-                        - CREATE VIEW
-                        - SHOW VIEW
-                        - TRIGGER
-                        - CREATE TEMPORARY TABLES
-                        - LOCK TABLES
-                        - EXECUTE
-                        - CREATE ROUTINE
-                        - ALTER ROUTINE
-                        - EVENT
-                        - PROCESS
-                        - REPLICATION CLIENT
-                        - SHOW DATABASES
-                        maxLength: 23
+                          Privilege is a MySQL privilege in any letter case, for example SELECT or CREATE VIEW. ALL and ALL PRIVILEGES stand
+                          for every privilege of a database or table, without GRANT OPTION. Privileges that can bypass fencing or break
+                          replication are not available; docs/users.md lists the others.
+                        maxLength: 64
                         type: string
                       maxItems: 22
                       minItems: 1
@@ -151,20 +134,6 @@ spec:
                   x-kubernetes-validations:
                   - message: table requires database
                     rule: has(self.database) || !has(self.table)
-                  - message: only PROCESS, REPLICATION CLIENT and SHOW DATABASES can
-                      be granted on the whole server; set database
-                    rule: has(self.database) || self.privileges.all(p, p in ['PROCESS',
-                      'REPLICATION CLIENT', 'SHOW DATABASES'])
-                  - message: PROCESS, REPLICATION CLIENT and SHOW DATABASES apply
-                      to the whole server; list them in a grant without database
-                    rule: '!has(self.database) || !self.privileges.exists(p, p in
-                      [''PROCESS'', ''REPLICATION CLIENT'', ''SHOW DATABASES''])'
-                  - message: CREATE TEMPORARY TABLES, LOCK TABLES, EXECUTE, CREATE
-                      ROUTINE, ALTER ROUTINE and EVENT apply to a database; list them
-                      in a grant without table
-                    rule: '!has(self.table) || !self.privileges.exists(p, p in [''CREATE
-                      TEMPORARY TABLES'', ''LOCK TABLES'', ''EXECUTE'', ''CREATE ROUTINE'',
-                      ''ALTER ROUTINE'', ''EVENT''])'
                 maxItems: 128
                 type: array
                 x-kubernetes-list-type: atomic
@@ -193,8 +162,9 @@ spec:
                     pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                     type: string
                   namespace:
-                    description: namespace of the MySQLCluster. If set, it must be
-                      the namespace of the referring object.
+                    description: |-
+                      namespace of the MySQLCluster. The default is the namespace of the referring object. Only a MySQLUser and a
+                      MySQLDatabase can name another one, if the cluster's spec.allowedNamespaces selects theirs.
                     maxLength: 63
                     type: string
                 required:
@@ -244,6 +214,32 @@ spec:
                 required:
                 - name
                 type: object
+              secretTemplate:
+                description: secretTemplate adds keys, labels and annotations to the
+                  connection Secret.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: annotations are added to the Secret as they are.
+                    maxProperties: 32
+                    type: object
+                  data:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      data maps further keys to templates of their values, for example "{{ "{{ .password | urlescape }}" }}". The fields are
+                      .host, .readHost, .port, .database, .username, .password, .sslMode and .ca. The functions are urlescape, json and
+                      base64. The operator's own keys cannot be replaced.
+                    maxProperties: 32
+                    type: object
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: labels are added to the Secret as they are.
+                    maxProperties: 32
+                    type: object
+                type: object
             required:
             - mysqlClusterRef
             type: object
@@ -263,8 +259,8 @@ spec:
                 format: int64
                 type: integer
               conditions:
-                description: conditions holds the condition Ready, and for a MySQLUser
-                  possibly DatabaseMissing.
+                description: conditions holds the condition Ready, and possibly DatabaseMissing
+                  or InitialSQLApplied.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

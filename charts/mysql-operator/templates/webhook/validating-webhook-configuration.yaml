@@ -25,6 +25,7 @@ webhooks:
     - mysqlbackups
     - mysqlbackupschedules
     - mysqlclusters
+    - mysqldatabases
     - mysqlrestores
     - mysqltablerestores
     - mysqlusers
