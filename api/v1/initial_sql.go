@@ -13,6 +13,7 @@ type InitialSQL struct {
 
 	// secretRef names a Secret with files, in the namespace of this object.
 	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Secret with SQL files",order=20
 	SecretRef *ObjectReference `json:"secretRef,omitempty"`
 
 	// attempt requests another run after a failure. Raise it, and all files run again once the database is empty. The

@@ -807,6 +807,14 @@ spec:
         path: bootstrap.recovery.s3SecretRef.name
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:Secret
+      - description: secretRef names a Secret with files, in the namespace of this
+          object.
+        displayName: Secret with SQL files
+        path: initialSQL.secretRef
+      - displayName: Secret
+        path: initialSQL.secretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
           with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
@@ -1047,6 +1055,14 @@ spec:
         path: initialSQL
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: secretRef names a Secret with files, in the namespace of this
+          object.
+        displayName: Secret with SQL files
+        path: initialSQL.secretRef
+      - displayName: Secret
+        path: initialSQL.secretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       statusDescriptors:
       - description: name of the database or user in MySQL.
         displayName: Name in MySQL

@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:767a15c20e6ca7bc568cf6669310b3ba72362dee413d9afa0f92095d2b49ffdc
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:608f10bc88f9862e7c32bddadae8ed5cd2bf9ea53d4d65df03e4315150efabcb
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -2786,6 +2786,14 @@ properties:
           path: bootstrap.recovery.s3SecretRef.name
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:Secret
+        - description: secretRef names a Secret with files, in the namespace of this
+            object.
+          displayName: Secret with SQL files
+          path: initialSQL.secretRef
+        - displayName: Secret
+          path: initialSQL.secretRef.name
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:Secret
         - description: |-
             encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
             with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
@@ -3026,6 +3034,14 @@ properties:
           path: initialSQL
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: secretRef names a Secret with files, in the namespace of this
+            object.
+          displayName: Secret with SQL files
+          path: initialSQL.secretRef
+        - displayName: Secret
+          path: initialSQL.secretRef.name
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:Secret
         statusDescriptors:
         - description: name of the database or user in MySQL.
           displayName: Name in MySQL
@@ -3408,7 +3424,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:767a15c20e6ca7bc568cf6669310b3ba72362dee413d9afa0f92095d2b49ffdc
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:608f10bc88f9862e7c32bddadae8ed5cd2bf9ea53d4d65df03e4315150efabcb
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -110,15 +110,25 @@ func TestLimitCoversOnlyNarrowerGrants(t *testing.T) {
 	})
 	for within, list := range map[bool][]Grant{
 		true: {
-			{Privileges: []string{all}, Database: "shop_eu"}, {Privileges: write, Database: "shop_eu", Table: "t"},
-			{Privileges: read, Pattern: "log_2%"}, {Privileges: read, Database: "log_a"}, {Privileges: read, Database: "ref", Table: "t"},
+			{Privileges: []string{all}, Database: "shop_eu"},
+			{Privileges: write, Database: "shop_eu", Table: "t"},
+			{Privileges: read, Pattern: "log_2%"},
+			{Privileges: read, Database: "log_a"},
+			{Privileges: read, Database: "ref", Table: "t"},
 			{Privileges: []string{"PROCESS"}},
 		},
 		false: {
-			{Privileges: read}, {Privileges: read, Database: "shopXeu"}, {Privileges: read, Database: `shop\_eu`},
-			{Privileges: read, Pattern: "shop_eu%"}, {Privileges: read, Pattern: "log%"}, {Privileges: read, Pattern: "%log_%"},
-			{Privileges: write, Database: "log_a"}, {Privileges: read, Database: "logs"}, {Privileges: read, Database: "ref"},
-			{Privileges: read, Database: "ref", Table: "u"}, {Privileges: read, Database: "performance_schema"},
+			{Privileges: read},
+			{Privileges: read, Database: "shopXeu"},
+			{Privileges: read, Database: `shop\_eu`},
+			{Privileges: read, Pattern: "shop_eu%"},
+			{Privileges: read, Pattern: "log%"},
+			{Privileges: read, Pattern: "%log_%"},
+			{Privileges: write, Database: "log_a"},
+			{Privileges: read, Database: "logs"},
+			{Privileges: read, Database: "ref"},
+			{Privileges: read, Database: "ref", Table: "u"},
+			{Privileges: read, Database: "performance_schema"},
 		},
 	} {
 		for _, server := range []Server{{}, {LowerCaseNames: true}} {

@@ -66,7 +66,7 @@ func TestExclusionIgnoresKilledSession(t *testing.T) {
 		if err != nil || len(excluded) != 1 || excluded[0].Locked != (c.locked > 0) {
 			t.Errorf("%s: excluded %+v, %v", c.name, excluded, err)
 		}
-		if revoked, locked := f.withPrefix("REVOKE"), f.withPrefix("ALTER USER"); len(revoked) != c.revoked || len(locked) != c.locked {
+		if revoked, locked := f.withPrefix("REVOKE"), f.withPrefix("ALTER USER 'dr'@'%' ACCOUNT LOCK"); len(revoked) != c.revoked || len(locked) != c.locked {
 			t.Errorf("%s: statements = %q and %q", c.name, revoked, locked)
 		}
 		replicates, made = false, max(made, c.session)

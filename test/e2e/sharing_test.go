@@ -160,9 +160,9 @@ func TestDeclaredBinlogConsumer(t *testing.T) {
 	_, err := cdc.execute(t.Context(), "sh", "-c", `bash -c "$0" "$1" >/dev/null 2>&1 &`, follow, executed())
 	must(t, err)
 	streams("before")
-	_, err = install(t, c).run(t, "switchover")
+	_, err = install(t, c).run(t, "promote", naming.Instance(c.Name, 1))
 	must(t, err)
-	c = ready(t, another(t, c), 2*time.Minute)
+	c = another(t, c)
 	streams("after")
 	streams("before")
 

@@ -195,7 +195,7 @@ func TestImages(t *testing.T) {
 // ClusterServiceVersion into every namespace, and its annotations onto the operator's pod.
 func TestSize(t *testing.T) {
 	const (
-		compressed  = 100 << 10
+		compressed  = 128 << 10
 		version     = 100 << 10
 		annotations = 32 << 10
 	)

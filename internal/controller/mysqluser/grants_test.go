@@ -32,7 +32,8 @@ func (w *world) testWideGrants(t *testing.T, g *gomega.WithT) {
 		"reader": {`grants: [{privileges: [select, show view]}]`, []string{"TABLE tenantry.t"}, []string{"DELETE FROM tenantry.t"}},
 		"pattern": {
 			`grants: [{privileges: [SELECT], databasePattern: tenant_%}, {privileges: [DELETE], database: tenant_b}]`,
-			[]string{"TABLE tenant_a.t", "TABLE tenant_b.t", "DELETE FROM tenant_b.t"}, []string{"TABLE tenantry.t", "DELETE FROM tenant_a.t"},
+			[]string{"TABLE tenant_a.t", "TABLE tenant_b.t", "DELETE FROM tenant_b.t"},
+			[]string{"TABLE tenantry.t", "DELETE FROM tenant_a.t"},
 		},
 		"exporter": {
 			`grants: [{privileges: [PROCESS, REPLICATION CLIENT]}, {privileges: [SELECT], database: performance_schema}, ` +
@@ -41,7 +42,8 @@ func (w *world) testWideGrants(t *testing.T, g *gomega.WithT) {
 			[]string{"TABLE tenantry.t", "TABLE mysql.user", "UPDATE performance_schema.setup_consumers SET ENABLED = 'NO'"},
 		},
 		"debezium": {
-			debeziumGrants, []string{"FLUSH TABLES WITH READ LOCK", "SHOW BINARY LOGS", "SHOW BINLOG EVENTS LIMIT 1", "TABLE tenantry.t"},
+			debeziumGrants,
+			[]string{"FLUSH TABLES WITH READ LOCK", "SHOW BINARY LOGS", "SHOW BINLOG EVENTS LIMIT 1", "TABLE tenantry.t"},
 			[]string{"RESET REPLICA", "FLUSH LOGS", "SET sql_log_bin = 0", "SET GLOBAL read_only = 0"},
 		},
 	} {
