@@ -9,12 +9,12 @@ package v1
 type InitialSQL struct {
 	// configMapRef names a ConfigMap with files, in the namespace of this object.
 	// +optional
-	ConfigMapRef *ObjectReference `json:"configMapRef,omitempty"`
+	ConfigMapRef *ObjectReference `json:"configMapRef,omitzero"`
 
 	// secretRef names a Secret with files, in the namespace of this object.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Secret with SQL files",order=20
-	SecretRef *ObjectReference `json:"secretRef,omitempty"`
+	SecretRef *ObjectReference `json:"secretRef,omitzero"`
 
 	// attempt requests another run after a failure. Raise it, and all files run again once the database is empty. The
 	// default is 1.
