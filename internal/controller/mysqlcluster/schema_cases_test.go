@@ -27,6 +27,13 @@ func fieldEdits() map[string]fieldEdit {
 	}
 	const backups, clusters = "internal/controller/backup/cluster_test.go:", "internal/controller/mysqlcluster/"
 	maps.Copy(edits, map[string]fieldEdit{
+		"allowedNamespaces": {value: "[{selector: {}}]", test: "test/e2e/sharing_test.go:TestDeclaredBinlogConsumer", uses: "allowTenant"},
+		"initialSQL":        {value: "{configMapRef: {name: a}}", test: "test/e2e/initialsql_test.go:TestInitialSQLRunsBeforeReady", uses: "Spec.InitialSQL"},
+
+		"secretTemplate.annotations": {value: "{a: b}", changes: "connection Secret"},
+		"secretTemplate.data":        {value: "{a: b}", changes: "connection Secret"},
+		"secretTemplate.labels":      {value: "{a: b}", changes: "connection Secret"},
+
 		"bootstrap":               {value: "{initdb: {database: other, owner: app}}", refused: true},
 		"router.resources.claims": {value: "[{name: device}]", refused: true},
 		"backup.resources.claims": {value: "[{name: device}]", refused: true},
