@@ -25,6 +25,7 @@ spec:
     - podSelector:
         matchLabels: {app: shop}
   updateStrategy:
+    operatorUpgrade: Automatic
     soak: 5m
     window: {schedule: "0 5 * * 0", duration: 2h}
   backup:

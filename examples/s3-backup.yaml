@@ -8,6 +8,7 @@ spec:
   replicas: 3
   version: 9.7.4
   storage: {size: 10Gi}
+  updateStrategy: {operatorUpgrade: Automatic}
   resources:
     requests: {cpu: "1", memory: 2Gi}
     limits: {memory: 2Gi}

@@ -8,9 +8,11 @@ type ConditionType string
 const (
 	// ConditionReady summarizes the cluster's health, for `kubectl wait --for=condition=Ready`.
 	//   - True: the cluster is Available and Durable, and all desired instances are Ready. A single instance need not be
-	//     Durable. With spec.initialSQL, InitialSQLApplied is also True. Reason AllInstancesReady.
+	//     Durable. Reason AllInstancesReady. Or it is Available, and only a requested change keeps instances from being
+	//     Ready or in sync. Reason ChangeInProgress. With spec.initialSQL, InitialSQLApplied is True in both cases.
 	//   - False: one of these does not hold. Deleting takes precedence, then pod startup failures (ImagePullFailed,
-	//     PodRefused, PodUnschedulable, ContainerFailing), because they need user action, then the planner's reasons.
+	//     PodRefused, PodUnschedulable, ContainerFailing), because they need user action, then ChangeInProgress if a
+	//     requested change interrupts writes, then the planner's reasons.
 	//   - Unknown: never.
 	ConditionReady ConditionType = "Ready"
 	// ConditionAvailable indicates whether the cluster accepts writes.
@@ -36,6 +38,7 @@ const (
 	//     PreflightFailed); the instances named in the message need a restart (RestartPending), volumes are being expanded
 	//     (StorageGrowing) or cannot be (StorageGrowRefused), the image or spec has another MySQL series than the data
 	//     (SeriesRefused), the spec is invalid (InvalidSpec), or a child object could not be written (ApplyFailed).
+	//     Or an instance is being added or restarted on request (ChangeInProgress).
 	//   - Unknown: the StatefulSet controller has not observed the latest pod template (WaitingForStatefulSet), or the
 	//     cluster is paused (PausedByUser).
 	ConditionUpToDate ConditionType = "UpToDate"
@@ -63,7 +66,7 @@ const (
 	//     instances is not Durable (that condition's reason); an instance is not Ready (InstancesNotReady); mysqld is hung
 	//     (InstanceHangs); a volume is almost full (VolumeAlmostFull); a disk is slow (DiskSlow); an instance ran out of
 	//     memory in the last hour (OutOfMemory).
-	//   - False: none of these applies. Reason AllInstancesReady.
+	//   - False: none of these applies (AllInstancesReady), or only because of a requested change (ChangeInProgress).
 	ConditionDegraded ConditionType = "Degraded"
 	// ConditionPerformanceNormal indicates whether queries are as fast as their learned baselines. It never affects Ready,
 	// and is absent if spec.autopilot.mode is Off.
@@ -82,6 +85,9 @@ const (
 	ReasonAllInstancesReady Reason = "AllInstancesReady"
 	// ReasonInstancesNotReady means that some instances are not Ready. The message names them and the cause.
 	ReasonInstancesNotReady Reason = "InstancesNotReady"
+	// ReasonChangeInProgress means that an update, a restart, scaling or a switchover is in progress, and that nothing has
+	// failed. The conditions Available and Durable show its effect on writes.
+	ReasonChangeInProgress Reason = "ChangeInProgress"
 	// ReasonPrimaryOpen means that the primary accepts writes.
 	ReasonPrimaryOpen Reason = "PrimaryOpen"
 	// ReasonPrimaryUnreachable means that the operator cannot reach the primary's instance manager. Clients may be
@@ -128,7 +134,7 @@ const (
 	ReasonRollingOut Reason = "RollingOut"
 	// ReasonRolledBack means that a change failed on an instance, and the instances run the last good revision or are
 	// returning to it. The message gives the cause. Correct or revert the spec. If the cause was outside the spec, fix it
-	// and run `kubectl mysql restart --retry`.
+	// and run `kubectl mysql restart --retry`. If the change was an operator upgrade, omit `--retry`.
 	ReasonRolledBack Reason = "RolledBack"
 	// ReasonPreflightFailed means that a check rejected a change before any instance was restarted. Fix the cause in the
 	// message, or revert the spec. The check is repeated automatically.

@@ -98,11 +98,49 @@ type RolloutStatus struct {
 	// +optional
 	RestartPods []string `json:"restartPods,omitempty"`
 
+	// operatorUpgrade is set while the automatic update after an operator upgrade is unfinished or rolled back.
+	// +optional
+	OperatorUpgrade *OperatorUpgradeStatus `json:"operatorUpgrade,omitempty"`
+
 	// revisions holds the content of the revisions that this status or a pod refers to.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	// +optional
 	Revisions []RevisionStatus `json:"revisions,omitempty"`
+}
+
+// OperatorUpgradeStatus is the progress of the update that gives the instances the manager of a new operator.
+type OperatorUpgradeStatus struct {
+	// image is the image of the new operator.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	Image string `json:"image,omitempty"`
+
+	// previousImage is the operator image that a rollback takes the instance manager from.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	PreviousImage string `json:"previousImage,omitempty"`
+
+	// pods are the UIDs of the pods that the update or its rollback recreates.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MaxLength=64
+	// +optional
+	Pods []string `json:"pods,omitempty"`
+
+	// failure is the cause of the rollback. While it is set, no other cluster is updated automatically to image.
+	// +kubebuilder:validation:MaxLength=2048
+	// +optional
+	Failure string `json:"failure,omitempty"`
+
+	// admittedUntil is the time until which the cluster may begin restarts. It is extended while the update advances.
+	// +optional
+	AdmittedUntil metav1.Time `json:"admittedUntil,omitzero"`
+
+	// stoppedBy is the namespace and name of the cluster whose rollback has stopped this update.
+	// +kubebuilder:validation:MaxLength=320
+	// +optional
+	StoppedBy string `json:"stoppedBy,omitempty"`
 }
 
 // RevisionStatus is the content of one revision.
@@ -150,6 +188,8 @@ const (
 	WaitingForRestart RolloutWait = "Restart"
 	// WaitingForWindow means that the maintenance window is closed.
 	WaitingForWindow RolloutWait = "Window"
+	// WaitingForFleet means that other clusters are being updated after an operator upgrade, or that one was rolled back.
+	WaitingForFleet RolloutWait = "Fleet"
 	// WaitingForCluster means that the cluster is not healthy.
 	WaitingForCluster RolloutWait = "Cluster"
 	// WaitingForOperation means that another operation, such as a backup or a restore, is in progress.

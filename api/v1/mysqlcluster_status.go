@@ -209,6 +209,7 @@ type InstanceStatus struct {
 
 	// reasons lists problems of the instance in machine-readable form: SeriesRefused if its image has another MySQL
 	// series than its data, VolumeClaimDeleted if its PVC will be removed with its pod, and VolumeAlmostFull.
+	// ChangeInProgress means that the instance is being added, restarted or removed on request.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8
 	// +kubebuilder:validation:items:MaxLength=64

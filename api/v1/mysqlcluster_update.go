@@ -11,6 +11,11 @@ type UpdateStrategySpec struct {
 	// +optional
 	Mode UpdateMode `json:"mode,omitempty"`
 
+	// operatorUpgrade is Manual (the default), which leaves the restart after an operator upgrade to the user, or
+	// Automatic, which makes it a rolling update, for a few clusters at a time. See docs/upgrades.md.
+	// +optional
+	OperatorUpgrade UpdateMode `json:"operatorUpgrade,omitempty"`
+
 	// primary is Switchover (the default), which moves the primary role to an updated replica, or Supervised, which
 	// waits for the user to promote one.
 	// +optional

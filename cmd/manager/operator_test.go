@@ -37,6 +37,7 @@ func TestOperatorRefusesBadFlags(t *testing.T) {
 		args []string
 		want string
 	}{
+		"no upgrades":                    {args: []string{"--max-concurrent-upgrades=0"}, want: "--max-concurrent-upgrades"},
 		"no workers":                     {args: []string{"--max-concurrent-reconciles=0"}, want: "--max-concurrent-reconciles"},
 		"a base delay above the longest": {args: []string{"--rate-limit-base-delay=2s", "--rate-limit-max-delay=1s"}, want: "--rate-limit-max-delay"},
 		"a rate of nothing":              {args: []string{"--rate-limit-qps=0"}, want: "--rate-limit-qps"},

@@ -39,6 +39,7 @@ type operatorOptions struct {
 	webhookPort     int
 	webhookCertPath string
 	concurrency     int
+	upgradeLimit    int
 	retryBaseDelay  time.Duration
 	retryMaxDelay   time.Duration
 	retryPerSecond  float64
@@ -107,6 +108,12 @@ func (o *operatorOptions) bindInfrastructureFlags(flags *flag.FlagSet, getenv fu
 	flags.DurationVar(&o.lease.renewDeadline, "leader-elect-renew-deadline", lease.renewDeadline, "How long the leader tries to renew the Lease before it stops acting. Defaults to LEADER_ELECT_RENEW_DEADLINE.")
 	flags.DurationVar(&o.lease.retryPeriod, "leader-elect-retry-period", lease.retryPeriod, "Interval between attempts to acquire or renew the Lease. Defaults to LEADER_ELECT_RETRY_PERIOD.")
 	flags.StringVar(&o.clusterDomain, "cluster-domain", pki.DefaultClusterDomain, "DNS domain of the Kubernetes cluster, for the names in server certificates. Defaults to CLUSTER_DOMAIN.")
+	flags.IntVar(&o.upgradeLimit, "max-concurrent-upgrades", 3, "Maximum number of clusters that are restarted automatically at a time after an operator upgrade. Defaults to MAX_CONCURRENT_UPGRADES.")
+	if value := getenv("MAX_CONCURRENT_UPGRADES"); value != "" {
+		if err := flags.Set("max-concurrent-upgrades", value); err != nil {
+			return fmt.Errorf("MAX_CONCURRENT_UPGRADES=%s must be a number: %w", value, err)
+		}
+	}
 	for _, name := range []string{"leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period", "cluster-domain"} {
 		variable := strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
 		if value := getenv(variable); value != "" {
@@ -141,6 +148,8 @@ func (o *operatorOptions) validate() error {
 	switch {
 	case o.concurrency < 1:
 		return errors.New("--max-concurrent-reconciles must be at least 1")
+	case o.upgradeLimit < 1:
+		return errors.New("--max-concurrent-upgrades must be at least 1")
 	case o.retryBaseDelay <= 0 || o.retryMaxDelay < o.retryBaseDelay:
 		return errors.New("--rate-limit-base-delay must be positive and not above --rate-limit-max-delay")
 	case o.webhookPort != -1 && (o.webhookPort < 1 || o.webhookPort > 65535):

@@ -18,6 +18,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/controller/audittrail"
+	"github.com/keelson-dev/mysql-operator/internal/controller/fleetupgrade"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/controller/storageversion"
 	"github.com/keelson-dev/mysql-operator/internal/controller/upgradeable"
@@ -87,7 +88,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		Retries:    options.rateLimiter(),
 	}
 	if err := errors.Join(addBackupControllers(mgr, reconciler, pool), addRouterController(mgr, reconciler, pool),
-		addAutopilot(mgr, reconciler, pool, auditor), addDiagnosis(mgr, reconciler, pool),
+		addAutopilot(mgr, reconciler, pool, auditor), addDiagnosis(mgr, reconciler, pool), addFleetUpgrade(mgr, image, options.upgradeLimit),
 		addAccountControllers(ctx, mgr, reconciler, pool, options.watchNamespaces),
 		addReadReplicaController(mgr, reconciler, options.concurrency)); err != nil {
 		return err
@@ -97,6 +98,12 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 		Concurrency: options.concurrency,
 		RateLimiter: options.rateLimiter(),
 	})
+}
+
+func addFleetUpgrade(mgr ctrl.Manager, image string, limit int) error {
+	reconciler := &fleetupgrade.Reconciler{Client: mgr.GetClient(), Clock: clock.RealClock{}, Image: image, Limit: limit}
+
+	return reconciler.SetupWithManager(mgr)
 }
 
 func addFeatures(mgr ctrl.Manager) (*kube.Features, error) {

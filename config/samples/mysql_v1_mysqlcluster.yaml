@@ -13,6 +13,9 @@ spec:
       memory: 2Gi
     limits:
       memory: 2Gi
+  # After an operator upgrade, the instances are restarted one at a time (docs/upgrades.md).
+  updateStrategy:
+    operatorUpgrade: Automatic
   # Backups go to the PVC my-cluster-backups, which needs no setup but is lost with the namespace. For disaster recovery,
   # set storagePath to an S3 bucket (docs/backup.md).
   backup:

@@ -81,7 +81,7 @@ func failedOn(all []mysqlv1.ReadReplicaStatus, revision string) string {
 func (p Pod) isLive() bool { return p.Exists && !p.Terminating }
 
 func (v View) isOutdated(r Replica) bool {
-	return r.Pod.isLive() && (r.Pod.Revision != v.Update.Target || r.Pod.Applying)
+	return r.Pod.isLive() && (r.Pod.Revision != v.Update.Target || r.Pod.Applying || r.Pod.OldManager)
 }
 
 // update continues the update of one read replica, or begins the next.

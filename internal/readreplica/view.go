@@ -69,6 +69,8 @@ type Pod struct {
 	Revision string
 	// Applying is true if a revision was only partly applied without a restart.
 	Applying bool
+	// OldManager is true if the pod must be recreated to get the instance manager that the members run.
+	OldManager bool
 	// Online is true if the pod can reach the target revision without a restart.
 	Online bool
 	// Failure is why the pod or one of its containers cannot start.

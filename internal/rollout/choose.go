@@ -25,15 +25,15 @@ func choose(v View, p Progress) Progress {
 	if what, message := blocker(v, p, i); what != "" {
 		return p.waiting(what, message)
 	}
-	if p.Phase == PhasePending && v.Update.Checks.Gate != "" {
-		return p.waiting(WaitPrerequisite, v.Update.Checks.Gate)
+	if what, message := lastBlocker(v, p, i); what != "" {
+		return p.waiting(what, message)
 	}
 	return begin(v, p, i)
 }
 
 func finish(p Progress) Progress {
 	p.LastGood, p.Phase, p.Current = p.Goal(), PhaseComplete, Current{}
-	p.Requested, p.RestartPods = false, nil
+	p.Requested, p.RestartPods, p.Manager = false, nil, p.Manager.ended()
 	if p.Failed != "" {
 		p.Phase = PhaseRolledBack
 	}
@@ -81,7 +81,7 @@ func hold(v View, p Progress) (Progress, bool) {
 
 // isManual reports whether the user restarts the instances. A rollback is always automatic.
 func (v View) isManual(p Progress) bool {
-	return v.Update.Strategy.Manual && !p.Requested && p.Failed == ""
+	return v.Update.Strategy.Manual && !p.Requested && p.Failed == "" && p.Phase != PhaseRollingBack
 }
 
 // candidate returns the next instance: a broken one, then one that needs only to be verified, then the replicas from
@@ -110,7 +110,7 @@ func needsVerification(v View, p Progress, i Instance) bool {
 func begin(v View, p Progress, i Instance) Progress {
 	if p.Phase == PhasePending {
 		p.Phase = PhaseCanary
-		if p.isProven() && !p.Requested {
+		if p.isProven() && !p.Requested && !p.Manager.advances() {
 			p.Phase = PhaseUpdating // a return to the last good revision needs no canary
 		}
 	}

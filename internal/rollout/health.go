@@ -28,12 +28,13 @@ func isDown(v View, i Instance) bool {
 }
 
 // needsRepair reports whether an instance is updated without waiting for a healthy cluster or the maintenance window.
-// Without this exemption, a spec change could never reach the pods that it is meant to fix.
+// Without this exemption, a spec change could never reach the pods that it is meant to fix. An operator upgrade is
+// not exempt, because an instance that was broken before would stop it for all clusters.
 func needsRepair(v View, p Progress, i Instance) bool {
 	if !i.Pod.Exists {
 		return !p.isProven() && i.PodAge >= creationGrace
 	}
-	if !p.needsUpdate(i) || !isDown(v, i) || i.Cloning || mayBeLastCandidate(v, i) {
+	if p.Manager.advances() || !p.needsUpdate(i) || !isDown(v, i) || i.Cloning || mayBeLastCandidate(v, i) {
 		return false
 	}
 	return isAbandoned(v, p, i) || isFailing(i)
@@ -46,7 +47,8 @@ func isFailing(i Instance) bool {
 
 // isAbandoned reports whether an instance is down with a revision that has failed or was replaced before it was proven.
 func isAbandoned(v View, p Progress, i Instance) bool {
-	return i.Pod.Exists && isDown(v, i) && p.RevisionOf(i.Pod) != p.LastGood && p.RevisionOf(i.Pod) != p.Goal()
+	unwanted := p.RevisionOf(i.Pod) != p.LastGood && p.RevisionOf(i.Pod) != p.Goal() || p.Manager.reverts(i.Pod)
+	return i.Pod.Exists && isDown(v, i) && unwanted
 }
 
 // failureOf returns the evidence that an updated instance has failed, or "". A pod that cannot be scheduled is given
@@ -60,7 +62,7 @@ func failureOf(i Instance) string {
 
 // isOnline reports whether an instance can reach the goal without a restart.
 func isOnline(v View, p Progress, i Instance) bool {
-	return i.Pod.Online && !isDown(v, i) && !slices.Contains(p.RestartPods, i.Pod.UID)
+	return i.Pod.Online && !isDown(v, i) && !p.mustRecreate(i.Pod)
 }
 
 // needsSwitchover reports whether the primary role must be moved before an instance is restarted.

@@ -30,6 +30,7 @@ const (
 	WaitPreflight    Wait = "Preflight"
 	WaitRestart      Wait = "Restart"
 	WaitWindow       Wait = "Window"
+	WaitFleet        Wait = "Fleet"
 	WaitCluster      Wait = "Cluster"
 	WaitOperation    Wait = "Operation"
 	WaitPrerequisite Wait = "Prerequisite"
@@ -54,6 +55,7 @@ type Progress struct {
 	Requested                           bool
 	RestartPods                         []string
 	Pending                             []string
+	Manager                             ManagerUpdate
 	Current
 }
 
@@ -80,7 +82,7 @@ func (p Progress) Equal(o Progress) bool {
 		return []string{p.Revision, p.LastGood, p.Failed, p.Adopted, p.Failure, p.Warning, string(p.Phase), p.RestartRequest}
 	}
 	return slices.Equal(names(p), names(o)) && p.Requested == o.Requested && p.inUTC() == o.inUTC() &&
-		slices.Equal(p.RestartPods, o.RestartPods) && slices.Equal(p.Pending, o.Pending)
+		slices.Equal(p.RestartPods, o.RestartPods) && slices.Equal(p.Pending, o.Pending) && p.Manager.equal(o.Manager)
 }
 
 func (c Current) inUTC() Current {
@@ -98,7 +100,12 @@ func (p Progress) RevisionOf(pod Pod) string {
 
 // needsUpdate reports whether an instance has a pod that is not at the goal, or that must be recreated anyway.
 func (p Progress) needsUpdate(i Instance) bool {
-	return i.Pod.Exists && (p.RevisionOf(i.Pod) != p.Goal() || i.Pod.Applying || slices.Contains(p.RestartPods, i.Pod.UID))
+	return i.Pod.Exists && (p.RevisionOf(i.Pod) != p.Goal() || i.Pod.Applying || p.mustRecreate(i.Pod))
+}
+
+// mustRecreate reports whether a pod must be recreated whatever its revision.
+func (p Progress) mustRecreate(pod Pod) bool {
+	return slices.Contains(p.RestartPods, pod.UID) || slices.Contains(p.Manager.Pods, pod.UID)
 }
 
 // isProven reports whether any pod may be created with the goal.
@@ -137,14 +144,18 @@ func (p Progress) at(step Wait, message string) Progress {
 	return p
 }
 
-// failing starts the rollback. If the goal is the last good revision there is nothing to return to, and the update
-// stalls until the instance recovers or the spec changes.
+// failing starts the rollback. If there is no other revision or instance manager to return to, the update stalls
+// until the instance recovers or the spec changes.
 func (p Progress) failing(cause string) Progress {
-	if p.Goal() == p.LastGood {
+	switch {
+	case p.Manager.advances():
+		p.Manager.Failure = cause
+	case p.Goal() == p.LastGood:
 		p.Stalled, p.Message = true, cause
 		return p
+	default:
+		p.Failed, p.Failure = p.Revision, cause
 	}
-	p.Failed, p.Failure, p.Phase = p.Revision, cause, PhaseRollingBack
-	p.Requested, p.RestartPods = false, nil
+	p.Phase, p.Requested, p.RestartPods = PhaseRollingBack, false, nil
 	return p.released()
 }

@@ -41,6 +41,7 @@ func acceptRestartAll(v View, p Progress) Progress {
 			p.RestartPods = append(p.RestartPods, i.Pod.UID)
 		}
 	}
+	p.Manager = requestedManagerUpdate(p)
 	switch {
 	case p.Failed != "":
 		p.Phase = PhaseUpdating

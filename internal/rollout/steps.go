@@ -42,7 +42,7 @@ func replacePod(v View, p Progress, i Instance) (Progress, Step) {
 		p.Stalled = true
 		p.Message = "the pod of " + i.Name + " could not be deleted yet; check the StatefulSet and the operator's log"
 	}
-	if v.Update.Template != p.Goal() {
+	if v.Update.Template != p.Goal() || p.Manager.awaitsTemplate(i.Pod) {
 		return p, Step{}
 	}
 	return p, Step{Action: ActionUpdate, Instance: i.Name, Reason: ReasonUpdate}

@@ -21,6 +21,8 @@ type Update struct {
 	Progress      Progress
 	Strategy      Strategy
 	Checks        Checks
+	// ManagerImage is the operator's image if the cluster is updated automatically after an operator upgrade.
+	ManagerImage string
 	// Superseding is the revision of the primary if new pods could not use its data with the last good revision.
 	Superseding string
 	// Healthy is true if the planner has nothing to do.
@@ -90,9 +92,12 @@ func nextUpdate(v View) Step {
 		return Step{}
 	}
 	stored := v.Update.Progress
-	p, step := track(v), Step{}
+	p, step := trackManager(v, track(v)), Step{}
 	if p.Equal(stored) && p.LastGood != "" {
 		p, step = advance(v, p)
+	}
+	if stored.Manager.advances() && p.Manager.Failure != "" {
+		p.Manager.Pods = updatedPods(v, stored.Manager)
 	}
 	if p.Pending = pendingNames(v, p); !p.Equal(stored) {
 		return Step{Action: ActionStore, Progress: &p}
@@ -166,7 +171,7 @@ func retarget(v View, p Progress) Progress {
 	if p.Requested {
 		next.Requested, next.RestartPods = true, p.RestartPods
 	}
-	next.Phase = PhasePending
+	next.Phase, next.Manager = PhasePending, p.Manager.ended()
 	return next
 }
 

@@ -77,6 +77,8 @@ type Pod struct {
 	PastGracePeriod time.Duration
 	// Outdated is true if the pod was created from an older template.
 	Outdated bool
+	// ManagerImage is the operator image that the pod takes its instance manager from.
+	ManagerImage string
 	// Revision is the revision that the pod runs. It is empty for a pod of release 0.2.0.
 	Revision string
 	// Recorded is true if the content of that revision is stored, so that a rollback could return to it.

@@ -20,6 +20,8 @@ type world struct {
 	// log has one entry for each action of the operator that affects an instance.
 	log  []string
 	uids int
+	// operator is the operator's image, and manager the one in the pod template.
+	operator, manager string
 }
 
 // newWorld returns n healthy instances with revision a and c-0 as the primary.
@@ -72,15 +74,17 @@ func (w *world) kubernetes() {
 		case !i.Pod.Exists && w.v.Update.Stopped == "":
 			w.uids++
 			*i = Instance{Name: i.Name, Pod: Pod{Exists: true, UID: fmt.Sprint(w.uids), Revision: w.v.Update.Template, Recorded: true}}
+			i.Pod.ManagerImage = w.manager
 		case i.Pod.Exists && i.PodAge > 2*time.Second:
 			w.start(i)
 		}
+		i.Pod.Outdated = i.Pod.Exists && i.Pod.ManagerImage != w.manager
 		i.Pod.Online = w.online != nil
 	}
 }
 
 func (w *world) start(i *Instance) {
-	up := !w.crashes(i.Name, i.Pod.Revision) && !i.Unschedulable
+	up := !w.crashes(i.Name, i.Pod.Revision) && !i.Unschedulable && i.Pod.ManagerImage != "bad"
 	i.Reachable, i.Working, i.Crash = !i.Unschedulable, true, ""
 	i.Pod.Ready, i.InSync, i.ReportsReady, i.MySQLRunning = up, up, up, up
 	i.Pod.WasReady = i.Pod.WasReady || up
@@ -108,6 +112,10 @@ func (w *world) plan() {
 func (w *world) operate() {
 	w.t.Helper()
 	w.v.Update.Template = TemplateRevision(w.v)
+	w.manager = w.operator
+	if m := w.v.Update.Progress.Manager; m.Failure != "" {
+		w.manager = m.Previous
+	}
 	step := Next(w.v)
 	if err := Check(w.v, step); err != nil {
 		w.t.Fatalf("%+v: %v\n%+v", step, err, w.v)

@@ -37,10 +37,30 @@ func TestUpgradeOfTheOperatorDuringAnOperation(t *testing.T) {
 	d, err := operator(t.Context())
 	must(t, err)
 	images.current = d.Spec.Template.Spec.Containers[0].Image
+	t.Run("clusters that have opted in restart", images.restartsOptedInClusters)
 	t.Run("binlog archiving", images.duringArchiving)
 	t.Run("a rolling update", images.duringARollingUpdate)
 	for _, step := range []mysqlv1.RestoreStep{mysqlv1.RestorePreparing, mysqlv1.RestoreStopping, mysqlv1.RestoreLoading} {
 		t.Run("a restore in the step "+string(step), func(t *testing.T) { images.duringARestore(t, step) })
+	}
+}
+
+// The previous release ignores the field. The second cluster has the default, and keeps its pod.
+func (images operatorImages) restartsOptedInClusters(t *testing.T) {
+	images.installPrevious(t)
+	other := create(t, namespace(t), "one_instance")
+	c := rolloutCluster(t, "two_instances", time.Second)
+	primary := ready(t, other, upgradeTimeout).Status.HA.Primary
+	before, err := processIdentityOf(t.Context(), other, primary)
+	must(t, err)
+	changeSpec(t, c, func(s *mysqlv1.MySQLClusterSpec) { s.UpdateStrategy.OperatorUpgrade = mysqlv1.UpdateAutomatic })
+	expectOneRestartEach(t, c, followRollout(t, c, mysqlv1.ReasonAllUpToDate, func() {
+		must(t, runOperator(t.Context(), images.current, 1))
+		becomes(t, c, upgradeTimeout, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRollingOut})
+	}))
+	becomes(t, other, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending})
+	if after, err := processIdentityOf(t.Context(), other, primary); err != nil || after != before {
+		t.Errorf("the cluster that has not opted in was restarted: it ran %s and runs %s (%v)", before, after, err)
 	}
 }
 

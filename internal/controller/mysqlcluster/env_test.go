@@ -519,7 +519,7 @@ func (e *env) runPod(name string) bool {
 	at := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == naming.ContainerMySQL })
 	container := corev1.ContainerStatus{Name: naming.ContainerMySQL, Image: pod.Spec.Containers[at].Image}
 	state := corev1.ConditionFalse
-	if container.Image == e.unpullable {
+	if container.Image == e.unpullable || slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Image == e.unpullable }) {
 		container.State.Waiting = &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "not found"}
 	} else {
 		e.sim.runPod(name, cmp.Or(e.holds[container.Image], "9.7.4"))

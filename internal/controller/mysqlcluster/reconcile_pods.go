@@ -114,6 +114,7 @@ func rolloutPod(s *scope, pod *corev1.Pod) rollout.Pod {
 		Exists:           true,
 		UID:              string(pod.UID),
 		Outdated:         isOutdated(s.set, pod),
+		ManagerImage:     clusterstate.ManagerImage(&pod.Spec),
 		Revision:         pod.Annotations[naming.AnnotationRevision],
 		Applying:         pod.Annotations[naming.AnnotationApplying] != "",
 		Running:          pod.Status.Phase == corev1.PodRunning,

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -32,6 +33,7 @@ const (
 
 // selectRevision sets the effective spec, from which the child objects are built.
 func (r *Reconciler) selectRevision(_ context.Context, s *scope) kube.Outcome {
+	s.in.Platform.OperatorImage = clusterstate.DesiredManagerImage(s.cluster, r.Platform.OperatorImage)
 	view := rolloutView(s)
 	view.Update = rollout.Update{Desired: revision.Of(s.cluster).Name, Progress: s.progress()}
 	view.Update.Restoring = restoreOf(s.cluster).Step == mysqlv1.RestoreStopping || restoreOf(s.cluster).Step == mysqlv1.RestoreLoading
@@ -141,7 +143,7 @@ func requeueUpdate(p rollout.Progress) kube.Outcome {
 	case p.WaitingFor == "":
 		return kube.Done()
 	case p.Stalled || slices.Contains([]rollout.Wait{rollout.WaitRestart, rollout.WaitWindow, rollout.WaitPromotion}, p.WaitingFor),
-		p.Phase == rollout.PhasePreflightFailed, p.WaitingFor == rollout.WaitOperation:
+		p.Phase == rollout.PhasePreflightFailed, p.WaitingFor == rollout.WaitOperation, p.WaitingFor == rollout.WaitFleet:
 		return kube.Wait(updateIdleInterval, mysqlv1.ReasonRestartPending)
 	}
 	return kube.Wait(updateInterval, mysqlv1.ReasonRollingOut)

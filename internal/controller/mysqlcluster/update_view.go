@@ -40,6 +40,9 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 	if clusterstate.IsStatusCurrent(s.set) {
 		view.Update.Template = s.set.Spec.Template.Annotations[naming.AnnotationRevision]
 	}
+	if clusterstate.FollowsOperator(s.cluster) {
+		view.Update.ManagerImage = r.Platform.OperatorImage
+	}
 	running := s.operations()
 	convert.AddUpdateWaits(&view, running)
 	view.Update.Busy = cmp.Or(view.Update.Busy, readReplicasFirst(s))

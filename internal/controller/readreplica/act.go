@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -137,6 +138,7 @@ func (r *Reconciler) writeReadReplicaSet(ctx context.Context, s *scope, pods int
 		return nil
 	}
 	in := resources.Input{Cluster: s.target.Apply(s.Cluster), Platform: r.Platform, Replicas: &pods}
+	in.Platform.OperatorImage = clusterstate.DesiredManagerImage(s.Cluster, r.Platform.OperatorImage)
 	if in.Platform.AssignsUsers {
 		var err error
 		if in.Platform.AssignsUsers, err = r.Client.NamespaceAssignsUsers(ctx, s.Cluster.Namespace); err != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -121,6 +122,7 @@ func (r *Reconciler) viewReadReplica(s *scope, name string) readreplica.Replica 
 		Selected: pod.Labels[naming.LabelTraffic] == naming.TrafficRO,
 		Revision: pod.Annotations[naming.AnnotationRevision], Applying: pod.Annotations[naming.AnnotationApplying] != "",
 		Online: r.isOnline(s, pod), Failure: clusterstate.ReportingFailure(pod).Message,
+		OldManager: s.needsNewManager(pod),
 	}
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue {
@@ -134,6 +136,26 @@ func (r *Reconciler) viewReadReplica(s *scope, name string) readreplica.Replica 
 		out.Report = s.readReplicaReport(name)
 	}
 	return out
+}
+
+// needsNewManager reports whether a read replica follows the members after an operator upgrade. It does so once they
+// have all proven the new instance manager.
+func (s *scope) needsNewManager(pod *corev1.Pod) bool {
+	automatic := clusterstate.FollowsOperator(s.Cluster) && s.Cluster.Spec.UpdateStrategy.Mode != mysqlv1.UpdateManual
+	if !automatic || s.Progress().Manager.Image != "" || !clusterstate.IsStatusCurrent(s.readSet) {
+		return false
+	}
+	image := clusterstate.ManagerImage(&s.readSet.Spec.Template.Spec)
+	return !hasManagerOf(s.readSet, pod) && s.Set != nil && clusterstate.ManagerImage(&s.Set.Spec.Template.Spec) == image &&
+		!slices.ContainsFunc(s.Names(), func(name string) bool { return !hasManagerOf(s.Set, s.Pods[name]) })
+}
+
+// hasManagerOf reports whether a pod has the instance manager of a StatefulSet's template. Without the hash, an
+// admission webhook that rewrites image names would cause endless restarts.
+func hasManagerOf(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
+	template := &set.Spec.Template
+	return pod != nil && (clusterstate.ManagerImage(&pod.Spec) == clusterstate.ManagerImage(&template.Spec) ||
+		pod.Annotations[naming.AnnotationTemplateHash] == template.Annotations[naming.AnnotationTemplateHash])
 }
 
 // podBlocker explains why the pod of a read replica may not be created yet, or returns "".

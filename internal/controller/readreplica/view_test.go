@@ -6,6 +6,9 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -39,6 +42,33 @@ func TestReadReplicaVolumeIsReplacedOnlyIfUnusable(t *testing.T) {
 	} {
 		if why := whyUnusable(ha, c.reported); (why != "") != c.unusable {
 			t.Errorf("%s: got %q, want unusable = %t", name, why, c.unusable)
+		}
+	}
+}
+
+func TestReadReplicaGetsTheNewManagerAfterTheMembers(t *testing.T) {
+	pod := func(image string) *corev1.Pod {
+		out := &corev1.Pod{Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: naming.ContainerInstall, Image: image}}}}
+		out.Annotations = map[string]string{naming.AnnotationTemplateHash: image}
+		return out
+	}
+	set := &appsv1.StatefulSet{Status: appsv1.StatefulSetStatus{UpdateRevision: "1"}}
+	set.Spec.Template = corev1.PodTemplateSpec{ObjectMeta: pod("new").ObjectMeta, Spec: pod("new").Spec}
+	for _, test := range []struct {
+		mode            mysqlv1.UpdateMode
+		member, replica string
+		want            bool
+	}{
+		{mysqlv1.UpdateAutomatic, "new", "old", true},
+		{mysqlv1.UpdateAutomatic, "old", "older", false},
+		{mysqlv1.UpdateAutomatic, "new", "new", false},
+		{"", "new", "old", false},
+	} {
+		c := &mysqlv1.MySQLCluster{}
+		c.Name, c.Spec.Replicas, c.Spec.UpdateStrategy.OperatorUpgrade = "c", new(int32(1)), test.mode
+		s := &scope{State: clusterstate.State{Cluster: c, Set: set, Pods: map[string]*corev1.Pod{"c-0": pod(test.member)}}, readSet: set}
+		if got := s.needsNewManager(pod(test.replica)); got != test.want {
+			t.Errorf("%+v: got %t", test, got)
 		}
 	}
 }

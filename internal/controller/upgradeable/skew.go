@@ -29,6 +29,14 @@ func versionSkew(cluster *mysqlv1.MySQLCluster) metav1.Condition {
 	if !old || cluster.DeletionTimestamp != nil {
 		return metav1.Condition{}
 	}
+	return skewCondition(cluster)
+}
+
+func skewCondition(cluster *mysqlv1.MySQLCluster) metav1.Condition {
+	if rollout := cluster.Status.Rollout; rollout != nil && rollout.OperatorUpgrade != nil {
+		return no(reasonVersionSkew, "The automatic restart of MySQLCluster %s/%s after the last operator upgrade has not finished; "+
+			"its UpToDate condition says what it waits for", cluster)
+	}
 	return no(reasonVersionSkew, "Instances of MySQLCluster %[1]s/%[2]s run the instance manager of an earlier release; "+
 		"restart them with kubectl mysql restart -n %[1]s %[2]s", cluster)
 }

@@ -22,6 +22,7 @@ func Progress(s *mysqlv1.RolloutStatus) rollout.Progress {
 		Revision: s.Revision, LastGood: s.LastGoodRevision, Failed: s.FailedRevision, Adopted: s.AdoptedRevision,
 		Failure: s.Failure, Warning: s.Warning, Phase: rollout.Phase(s.Phase), Pending: s.PendingInstances,
 		RestartRequest: s.RestartRequest, Requested: s.Requested, RestartPods: s.RestartPods,
+		Manager: managerUpdate(s.OperatorUpgrade),
 		Current: rollout.Current{
 			WaitingFor: rollout.Wait(s.WaitingFor), Message: s.Message, Stalled: s.Stalled,
 			Instance: s.Instance, PodUID: s.PodUID, Deadline: s.Deadline.Time, SoakEnd: s.SoakEnd.Time,
@@ -38,5 +39,26 @@ func RolloutStatus(p rollout.Progress) *mysqlv1.RolloutStatus {
 		Warning:    kube.Truncate(p.Warning, MaxRolloutText),
 		WaitingFor: mysqlv1.RolloutWait(p.WaitingFor), Message: kube.Truncate(p.Message, MaxRolloutText), Stalled: p.Stalled,
 		Instance: p.Instance, PodUID: p.PodUID, Deadline: metav1.NewTime(p.Deadline), SoakEnd: metav1.NewTime(p.SoakEnd),
+		OperatorUpgrade: operatorUpgradeStatus(p.Manager),
+	}
+}
+
+func managerUpdate(s *mysqlv1.OperatorUpgradeStatus) rollout.ManagerUpdate {
+	if s == nil {
+		return rollout.ManagerUpdate{}
+	}
+	return rollout.ManagerUpdate{
+		Image: s.Image, Previous: s.PreviousImage, Pods: s.Pods, Failure: s.Failure,
+		AdmittedUntil: s.AdmittedUntil.Time, StoppedBy: s.StoppedBy,
+	}
+}
+
+func operatorUpgradeStatus(m rollout.ManagerUpdate) *mysqlv1.OperatorUpgradeStatus {
+	if m.Image == "" {
+		return nil
+	}
+	return &mysqlv1.OperatorUpgradeStatus{
+		Image: m.Image, PreviousImage: m.Previous, Pods: m.Pods, Failure: kube.Truncate(m.Failure, MaxRolloutText),
+		AdmittedUntil: metav1.NewTime(m.AdmittedUntil), StoppedBy: m.StoppedBy,
 	}
 }

@@ -36,6 +36,8 @@ func rolloutProblem(r mysqlv1.RolloutStatus) Problem {
 	switch {
 	case r.FailedRevision != "":
 		return Problem{mysqlv1.ReasonRolledBack, rollbackMessage(r)}
+	case isManagerRolledBack(r):
+		return Problem{mysqlv1.ReasonRolledBack, managerRollbackMessage(r)}
 	case r.Phase == "" || r.Phase == mysqlv1.RolloutComplete:
 		return Problem{}
 	case r.Phase == mysqlv1.RolloutPreflightFailed:
@@ -55,10 +57,26 @@ func rollbackMessage(r mysqlv1.RolloutStatus) string {
 	return fmt.Sprintf("%s; the instances run revision %s until the spec is changed", r.Failure, r.LastGoodRevision)
 }
 
+// isManagerRolledBack reports whether the update after an operator upgrade has failed, and no other is in progress.
+func isManagerRolledBack(r mysqlv1.RolloutStatus) bool {
+	return r.OperatorUpgrade != nil && r.OperatorUpgrade.Failure != "" &&
+		(r.Phase == mysqlv1.RolloutComplete || r.Phase == mysqlv1.RolloutRollingBack)
+}
+
+func managerRollbackMessage(r mysqlv1.RolloutStatus) string {
+	upgrade := r.OperatorUpgrade
+	if r.Phase == mysqlv1.RolloutRollingBack {
+		return fmt.Sprintf("%s; rolling back to the instance manager of %s: %s", upgrade.Failure, upgrade.PreviousImage, r.Message)
+	}
+	return fmt.Sprintf("the restart after the operator upgrade was rolled back to the instance manager of %s, which stops it "+
+		"for all clusters; fix the cause and run kubectl mysql restart, or set updateStrategy.operatorUpgrade to Manual. "+
+		"The cause: %s", upgrade.PreviousImage, upgrade.Failure)
+}
+
 // waitsForUser reports whether updateStrategy holds the update back.
 func waitsForUser(r mysqlv1.RolloutStatus) bool {
 	return slices.Contains([]mysqlv1.RolloutWait{
-		mysqlv1.WaitingForRestart, mysqlv1.WaitingForWindow, mysqlv1.WaitingForPromotion,
+		mysqlv1.WaitingForRestart, mysqlv1.WaitingForWindow, mysqlv1.WaitingForPromotion, mysqlv1.WaitingForFleet,
 	}, r.WaitingFor)
 }
 
