@@ -77,12 +77,16 @@ func Opened(primary string, epoch int64) Event {
 }
 
 // InSyncChanged is recorded when an instance joins or leaves the in-sync set.
-func InSyncChanged(joined, left []string) []Event {
+func InSyncChanged(joined, left []string, requested func(instance string) bool) []Event {
 	var out []Event
 	for _, name := range slices.Sorted(slices.Values(joined)) {
 		out = append(out, normal(ReasonJoinedInSync, "Grow", "%s joined the in-sync set", name))
 	}
 	for _, name := range slices.Sorted(slices.Values(left)) {
+		if requested(name) {
+			out = append(out, normal(ReasonLeftInSync, "Shrink", "%s left the in-sync set for a requested change", name))
+			continue
+		}
 		out = append(out, warning(ReasonLeftInSync, "Shrink", "%s left the in-sync set", name))
 	}
 	return out
@@ -138,6 +142,11 @@ func OrderRefused(instance, kind string, err error) Event {
 	return warning(ReasonOrderRefused, "Order", "%s rejected the %s command: %v", instance, kind, err)
 }
 
+// OrderPostponed is recorded when an instance rejects a command during a requested change.
+func OrderPostponed(instance, kind string, err error) Event {
+	return normal(ReasonOrderRefused, "Order", "%s cannot accept the %s command yet: %v", instance, kind, err)
+}
+
 // RequestDone is recorded when the instance named in a promote request has become the primary. The ID identifies the
 // request.
 func RequestDone(id, instance string) Event {
@@ -167,6 +176,11 @@ func ConditionFalse(condition mysqlv1.ConditionType, reason mysqlv1.Reason, mess
 // ConditionUnknown is recorded when a condition changes from True to Unknown.
 func ConditionUnknown(condition mysqlv1.ConditionType, reason mysqlv1.Reason, message string) Event {
 	return warning(reason, "Observe", "%s is unknown: %s", condition, message)
+}
+
+// ConditionChanging is recorded when a condition stops being True because of a requested change.
+func ConditionChanging(condition mysqlv1.ConditionType, reason mysqlv1.Reason, message string) Event {
+	return normal(reason, "Observe", "Not %s for now: %s", condition, message)
 }
 
 // ConditionTrue is recorded when a condition becomes True again.

@@ -49,6 +49,7 @@ func TestCoreThreeInstances(t *testing.T) {
 			t.Errorf("a write to a replica = %v, want that it is read-only", err)
 		}
 	})
+	expectNoWarnings(t, c)
 	t.Run("a reconcile of a steady cluster writes nothing, and an operator restart restarts nothing", func(t *testing.T) {
 		operatorRestartChangesNothing(t, now)
 	})

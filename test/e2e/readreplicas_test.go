@@ -91,6 +91,7 @@ func TestCoreReadReplica(t *testing.T) {
 		}
 		return errors.Join(err, claimsErr)
 	})
+	expectNoWarnings(t, c)
 }
 
 func TestReadReplicasUnderLoad(t *testing.T) {

@@ -104,6 +104,7 @@ func TestCoreRollingUpdate(t *testing.T) {
 	c := rolloutCluster(t, "one_instance", time.Second)
 	expectOneRestartEach(t, c, followRollout(t, c, mysqlv1.ReasonAllUpToDate, func() { changeSpec(t, c, withVariable("back_log", "77")) }))
 	expectVariable(t, c, "back_log", "77")
+	expectNoWarnings(t, c)
 	t.Run("spec.monitoring changes without a restart", func(t *testing.T) { monitoringChangesOnline(t, read(t, c)) })
 	t.Run("top shows queries and lock waits", func(t *testing.T) { topShowsQueriesAndLockWaits(t, read(t, c)) })
 }
@@ -144,6 +145,7 @@ func TestRollingRestartOfTwoInstances(t *testing.T) {
 			p.shows(t, []string{"Writes block", "All instances are restarted"}, "restart")
 		}))
 	}, "-pause", thinkTime)
+	expectNoWarnings(t, c)
 	if now := read(t, c); now.Status.HA.Primary == c.Status.HA.Primary {
 		t.Errorf("%s is still the primary", now.Status.HA.Primary)
 	}
@@ -152,6 +154,7 @@ func TestRollingRestartOfTwoInstances(t *testing.T) {
 func staticVariableRollsOut(t *testing.T, c *mysqlv1.MySQLCluster) {
 	expectOneRestartEach(t, c, followRollout(t, c, mysqlv1.ReasonAllUpToDate, func() { changeSpec(t, c, withVariable("back_log", "77")) }))
 	expectVariable(t, c, "back_log", "77")
+	expectNoWarnings(t, c)
 	if got := read(t, c).Status.HA.Epoch - c.Status.HA.Epoch; got != 1 {
 		t.Errorf("the primary changed %d times, want 1", got)
 	}

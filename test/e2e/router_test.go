@@ -145,6 +145,7 @@ func TestRouter(t *testing.T) {
 	c, r := withRouter(t, "three_instances", framework.Router())
 	hasRouters(t, c, 2, time.Minute)
 	t.Run("switchover under load", func(t *testing.T) { routedSwitchover(t, c, r) })
+	expectNoWarnings(t, c)
 	t.Run("frozen primary", func(t *testing.T) {
 		now := ready(t, c, time.Minute)
 		r.recoversFrom(t, now, func() { signal(t, now, now.Status.HA.Primary, "STOP") })

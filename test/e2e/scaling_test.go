@@ -159,6 +159,8 @@ func TestScalingKeepsAcknowledgedWrites(t *testing.T) {
 	underLightLoad(t, "hibernate and wake", a, func(t *testing.T) { hibernateAndWake(t, c, func() {}) })
 	underLightLoad(t, "another StorageClass", a, func(t *testing.T) { changeStorage(t, c, "1Gi", 1) })
 	equalSets(t, read(t, c))
+	// Promote repeats its request while the new instance is lagging.
+	expectNoWarnings(t, c, "RequestRefused")
 }
 
 func TestScalingOfProtectedSingleInstanceWithBackups(t *testing.T) {
@@ -171,6 +173,7 @@ func TestScalingOfProtectedSingleInstanceWithBackups(t *testing.T) {
 	must(t, env.LetCreateUsers(t.Context(), c))
 	a := application(t, c)
 	underLightLoad(t, "a smaller volume", a, func(t *testing.T) { changeStorage(t, c, "1Gi", 2) })
+	expectNoWarnings(t, c)
 	underLightLoad(t, "hibernate with a complete archive", a, func(t *testing.T) {
 		becomes(t, c, scalingTimeout, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionTrue, mysqlv1.ReasonArchiving})
 		hibernateAndWake(t, c, func() {

@@ -51,6 +51,7 @@ func TestServerCertificateFromSecret(t *testing.T) {
 		must(t, env.Update(t.Context(), secret))
 		a.awaitCA(t, c, other)
 	})
+	expectNoWarnings(t, c, mysqlv1.ReasonCertificateRejected)
 
 	primaryKilled(t, read(t, c), a)
 	must(t, a.verifies(t, other))

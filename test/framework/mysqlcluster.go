@@ -41,7 +41,7 @@ func Is(c *mysqlv1.MySQLCluster, condition mysqlv1.ConditionType, status metav1.
 
 // Healthy returns an error unless the cluster is Ready with all of its instances in sync.
 func Healthy(c *mysqlv1.MySQLCluster) error {
-	if err := Is(c, mysqlv1.ConditionReady, metav1.ConditionTrue, ""); err != nil {
+	if err := Is(c, mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady); err != nil {
 		return err
 	}
 	if want := int(*c.Spec.Replicas); c.Status.HA == nil || len(c.Status.HA.InSync) != want {

@@ -115,12 +115,14 @@ func (s *state) archiverCondition() kube.Condition {
 		return archiverUnavailable(s.archiver.Waiting)
 	}
 	wasArchiving := s.condition(t).Status == metav1.ConditionTrue
-	failure, _ := s.archiveFailure()
+	failure, storeCause := s.archiveFailure()
 	switch {
 	case s.hasGap():
 		return isFalse(t, mysqlv1.ReasonArchiveGap,
 			"binlogs were purged before they were archived, or stored objects are missing; the next full backup starts a "+
 				"new recoverable range")
+	case failure != "" && storeCause == "" && s.awaitsPrimary():
+		return archiverUnavailable("it is waiting for the primary to start")
 	case failure != "":
 		return isFalse(t, mysqlv1.ReasonArchiveFailed, failure)
 	case archive.LagSeconds > maxLagSeconds:
@@ -132,6 +134,17 @@ func (s *state) archiverCondition() kube.Condition {
 		Type: t, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonArchiving,
 		Message: fmt.Sprintf("committed transactions are archived to %s", s.settings.StoragePath),
 	}
+}
+
+// awaitsPrimary reports whether the primary is down for a requested change, or has only just returned. The archiver's
+// connection errors are no failure then.
+func (s *state) awaitsPrimary() bool {
+	ready := s.condition(mysqlv1.ConditionReady)
+	if ready.Status != metav1.ConditionTrue {
+		return ready.Reason == string(mysqlv1.ReasonChangeInProgress)
+	}
+	return s.condition(mysqlv1.ConditionBinlogsArchived).Status != metav1.ConditionFalse &&
+		s.now.Sub(ready.LastTransitionTime.Time) < errorGraceSeconds*time.Second
 }
 
 // archiveFailure returns the error that keeps the archiver from working, or "". storeCause is set if the error is the

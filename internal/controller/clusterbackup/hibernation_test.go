@@ -48,3 +48,27 @@ func TestWakingDoesNotReportArchiverErrorAsFailure(t *testing.T) {
 		t.Errorf("BinlogsArchived is %+v, want Unknown", got)
 	}
 }
+
+func TestRequestedRestartDoesNotReportArchiverErrorAsFailure(t *testing.T) {
+	for name, test := range map[string]struct {
+		ready  metav1.ConditionStatus
+		reason mysqlv1.Reason
+		since  time.Duration
+		want   metav1.ConditionStatus
+	}{
+		"the primary restarts": {metav1.ConditionFalse, mysqlv1.ReasonChangeInProgress, time.Minute, metav1.ConditionUnknown},
+		"it has just returned": {metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady, time.Second, metav1.ConditionUnknown},
+		"the error lasts":      {metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady, time.Minute, metav1.ConditionFalse},
+		"the primary has gone": {metav1.ConditionFalse, mysqlv1.ReasonPrimaryUnreachable, time.Second, metav1.ConditionFalse},
+	} {
+		s := stateWith()
+		s.cluster.Status.Conditions = []metav1.Condition{{
+			Type: string(mysqlv1.ConditionReady), Status: test.ready, Reason: string(test.reason),
+			LastTransitionTime: metav1.NewTime(now.Add(-test.since)),
+		}}
+		s.archiver.Status.Archive = &task.ArchiveStatus{Error: "connection refused"}
+		if got := s.binlogsArchived(); got.Status != test.want {
+			t.Errorf("%s: BinlogsArchived is %+v, want %s", name, got, test.want)
+		}
+	}
+}

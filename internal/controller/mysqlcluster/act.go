@@ -64,7 +64,9 @@ func (r *Reconciler) act(ctx context.Context, s *scope) kube.Outcome {
 // persist stores the HA state of the decision.
 func (r *Reconciler) persist(ctx context.Context, s *scope) kube.Outcome {
 	d := s.found.decision
-	before := s.ha()
+	before, change := s.ha(), requestedChange(s)
+	// In a switchover, only the step that opens the new primary removes replicas that have no fault.
+	change.Switchover = change.Switchover && d.Reason == planner.ReasonOpening
 	stored, err := kube.UpdateHA(ctx, r.Client, r.Uncached, s.cluster, kube.Decided{HA: convert.HAFromPlanner(*d.Persist), Entry: journalEntry(s.view, d)})
 	if err != nil {
 		return kube.Retry(err)
@@ -77,7 +79,7 @@ func (r *Reconciler) persist(ctx context.Context, s *scope) kube.Outcome {
 	if before.Primary != "" && before.Primary != stored.Primary {
 		r.Metrics.PrimaryChanged(metrics.Cluster{Namespace: s.cluster.Namespace, Name: s.cluster.Name})
 	}
-	s.found.events = append(s.found.events, haEvents(before, *stored, d.Because)...)
+	s.found.events = append(s.found.events, haEvents(before, *stored, d.Because, change.Affects)...)
 	s.found.events = append(s.found.events, answerEvents(before, *stored, s.view.Request, d.Because)...)
 	return kube.Done()
 }
@@ -94,8 +96,9 @@ func answerEvents(before, after mysqlv1.HAStatus, r planner.Request, because []s
 	return []events.Event{events.RequestRefused(r.ID, r.Promote, because)}
 }
 
-// haEvents returns the events for the differences between two stored HA states.
-func haEvents(before, after mysqlv1.HAStatus, because []string) []events.Event {
+// haEvents returns the events for the differences between two stored HA states. requested reports whether an instance
+// is expected to leave the in-sync set.
+func haEvents(before, after mysqlv1.HAStatus, because []string, requested func(string) bool) []events.Event {
 	var out []events.Event
 	if after.Bootstrapping != "" && before.Bootstrapping == "" {
 		out = append(out, events.Bootstrapping(after.Bootstrapping))
@@ -107,7 +110,7 @@ func haEvents(before, after mysqlv1.HAStatus, because []string) []events.Event {
 		out = append(out, events.PrimaryChanged(before.Primary, after.Primary, after.Epoch, because))
 	}
 	joined, left := memberChanges(before.InSync, after.InSync)
-	out = append(out, events.InSyncChanged(joined, left)...)
+	out = append(out, events.InSyncChanged(joined, left, requested)...)
 	if after.Opened && (!before.Opened || after.Epoch != before.Epoch) {
 		out = append(out, events.Opened(after.Primary, after.Epoch))
 	}
@@ -179,7 +182,11 @@ func (r *Reconciler) recordOrderResult(ctx context.Context, s *scope, o planner.
 	}
 	log.Info("Command failed", naming.LogReason, err.Error())
 	if code := status.Code(err); code == codes.FailedPrecondition || code == codes.Aborted {
-		s.found.events = append(s.found.events, events.OrderRefused(o.Instance, string(o.Kind), errors.New(status.Convert(err).Message())))
+		event := events.OrderRefused
+		if requestedChange(s).Affects(o.Instance) {
+			event = events.OrderPostponed
+		}
+		s.found.events = append(s.found.events, event(o.Instance, string(o.Kind), errors.New(status.Convert(err).Message())))
 	}
 	return kube.Wait(kube.OrderRetryInterval, mysqlv1.Reason(s.found.decision.Reason))
 }

@@ -41,7 +41,7 @@ func (s *scope) whyNoReads(name string) string {
 // recordLagEvent adds an event if a replica was just removed from the -ro Service because of lag.
 func (s *scope) recordLagEvent(name string, labels map[string]string) {
 	served := s.pods[name].Labels[naming.LabelTraffic] != ""
-	if served && labels[naming.LabelTraffic] == "" && s.whyNoReads(name) != "" {
+	if served && labels[naming.LabelTraffic] == "" && s.whyNoReads(name) != "" && !requestedChange(s).Affects(name) {
 		s.found.events = append(s.found.events, events.ReplicaLagging(name, naming.ServiceRO(s.cluster.Name), rejoinLag(s.cluster)))
 	}
 }

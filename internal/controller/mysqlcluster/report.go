@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -69,6 +70,10 @@ func conditionEvents(before, after []metav1.Condition) []events.Event {
 		mysqlv1.ConditionServerCertificateReady,
 	}
 	var out []events.Event
+	if ready := meta.FindStatusCondition(after, string(mysqlv1.ConditionReady)); ready != nil && isInterrupted(*ready) {
+		// The event of Ready quotes Available, whose reason does not tell a requested change from a fault.
+		recorded = slices.DeleteFunc(recorded, func(t mysqlv1.ConditionType) bool { return t == mysqlv1.ConditionAvailable })
+	}
 	for _, c := range after {
 		if !slices.Contains(recorded, mysqlv1.ConditionType(c.Type)) {
 			continue
@@ -95,12 +100,32 @@ func conditionEvent(was, is metav1.Condition) []events.Event {
 		return nil
 	case is.Status == metav1.ConditionTrue && !wasTrue && was.Status != "":
 		return []events.Event{events.ConditionTrue(t, reason, is.Message)}
-	case is.Status == metav1.ConditionUnknown && wasTrue:
-		return []events.Event{events.ConditionUnknown(t, reason, is.Message)}
-	case is.Status == metav1.ConditionFalse && (wasTrue || needsUserAction(reason)):
-		return []events.Event{events.ConditionFalse(t, reason, is.Message)}
+	case is.Status != metav1.ConditionTrue && (wasTrue || isInterrupted(was) || needsUserAction(reason)):
+		return []events.Event{lossEvent(is)}
 	}
 	return nil
+}
+
+// isInterrupted reports whether a condition says that a requested change interrupts writes. That causes no warning, so
+// a fault that follows must cause one although the condition stays False.
+func isInterrupted(c metav1.Condition) bool {
+	return c.Type == string(mysqlv1.ConditionReady) && c.Status == metav1.ConditionFalse && c.Reason == string(mysqlv1.ReasonChangeInProgress)
+}
+
+// lossEvent returns the event for a condition that is not True. It is a warning unless the user asked for the cause.
+func lossEvent(c metav1.Condition) events.Event {
+	requested := []mysqlv1.Reason{
+		mysqlv1.ReasonChangeInProgress, mysqlv1.ReasonRollingOut, mysqlv1.ReasonRestartPending, mysqlv1.ReasonStorageGrowing,
+		mysqlv1.ReasonCertificateLoading, mysqlv1.ReasonPausedByUser, mysqlv1.ReasonRestoring, mysqlv1.ReasonDeleting,
+	}
+	t, reason := mysqlv1.ConditionType(c.Type), mysqlv1.Reason(c.Reason)
+	switch {
+	case slices.Contains(requested, reason):
+		return events.ConditionChanging(t, reason, c.Message)
+	case c.Status == metav1.ConditionUnknown:
+		return events.ConditionUnknown(t, reason, c.Message)
+	}
+	return events.ConditionFalse(t, reason, c.Message)
 }
 
 func hasNoEvent(reason mysqlv1.Reason) bool {

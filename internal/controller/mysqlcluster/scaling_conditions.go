@@ -35,7 +35,7 @@ func withScalingProgress(c kube.Condition, step scaling.Step) kube.Condition {
 	}
 	out := kube.Condition{Type: c.Type, Status: metav1.ConditionFalse, Reason: mysqlv1.Reason(step.Reason), Message: step.Message}
 	switch {
-	case c.Type == mysqlv1.ConditionUpToDate && (c.Status != metav1.ConditionFalse || c.Reason == mysqlv1.ReasonRestartPending):
+	case c.Type == mysqlv1.ConditionUpToDate && givesWayToScaling(c):
 		return out
 	case c.Type == mysqlv1.ConditionProgressing && moves &&
 		(c.Reason == mysqlv1.ReasonSteady || c.Reason == mysqlv1.Reason(planner.ReasonInstanceFenced)):
@@ -43,6 +43,11 @@ func withScalingProgress(c kube.Condition, step scaling.Step) kube.Condition {
 		return out
 	}
 	return c
+}
+
+func givesWayToScaling(upToDate kube.Condition) bool {
+	return upToDate.Status != metav1.ConditionFalse ||
+		upToDate.Reason == mysqlv1.ReasonRestartPending || upToDate.Reason == mysqlv1.ReasonChangeInProgress
 }
 
 // hibernationReason returns the reason for a phase of hibernation, or "" for any other phase.

@@ -44,7 +44,7 @@ func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 		ReadyReplicas:      int32(f.Ready),     //nolint:gosec // a handful
 		Selector:           s.scaleSelector(),
 		Primary:            f.HA.Primary,
-		Instances:          instanceStatuses(s),
+		Instances:          instanceStatuses(s, f.Change),
 		MySQL:              mysqlStatus(s),
 		Conditions:         s.certificates.Server.SetCondition(s.cluster.Status.Conditions, s.cluster.Generation, s.now),
 	}
@@ -76,6 +76,7 @@ func gatherFacts(s *scope) status.Facts {
 		Deleting:         s.found.deleting,
 		Rollout:          ptr.Deref(s.cluster.Status.Rollout, mysqlv1.RolloutStatus{}),
 		RolloutStale:     isRolloutStale(s),
+		Change:           requestedChange(s),
 		TerminatingPVCs:  s.withTerminatingPVC(),
 	}
 	f.HA.InSync = s.inSyncWithData()
@@ -219,7 +220,7 @@ func rootCause(err error) string {
 	return strings.Trim(text, `"`)
 }
 
-func instanceStatuses(s *scope) []mysqlv1.InstanceStatus {
+func instanceStatuses(s *scope, change status.Change) []mysqlv1.InstanceStatus {
 	ha := s.ha()
 	primary, known := clusterstate.Executed(s.observations[ha.Primary].Snapshot)
 	var out []mysqlv1.InstanceStatus
@@ -236,6 +237,9 @@ func instanceStatuses(s *scope) []mysqlv1.InstanceStatus {
 			Node:           s.nodeOf(name),
 			Why:            kube.Truncate(instanceWhy(s, name), maxWhy),
 			Reasons:        instanceReasons(s, name),
+		}
+		if slices.Contains(change.Instances, name) {
+			instance.Reasons = append(instance.Reasons, string(mysqlv1.ReasonChangeInProgress))
 		}
 		if own, ok := clusterstate.Executed(reported); ok {
 			text := own.String()

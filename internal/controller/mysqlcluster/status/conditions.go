@@ -57,14 +57,20 @@ func readyCondition(f Facts, available, durable kube.Condition) kube.Condition {
 		return no(t, mysqlv1.ReasonDeleting, f.Deleting)
 	case f.PodFailure.Message != "":
 		return no(t, f.PodFailure.Reason, f.PodFailure.Message)
+	case isExplained(f) && (!isTrue(available) || lacksCopies(durable) || len(f.NotReady) > 0):
+		return readyDuringChange(f, available)
 	case !isTrue(available):
 		return no(t, available.Reason, available.Message)
-	case !isTrue(durable) && durable.Reason != mysqlv1.ReasonSingleInstance:
+	case lacksCopies(durable):
 		return no(t, durable.Reason, durable.Message)
 	case len(f.NotReady) > 0:
 		return no(t, mysqlv1.ReasonInstancesNotReady, notReadyMessage(f))
 	}
 	return yes(t, mysqlv1.ReasonAllInstancesReady, fmt.Sprintf("%d of %d instances are Ready", f.Ready, max(f.Ready, f.Replicas)))
+}
+
+func lacksCopies(durable kube.Condition) bool {
+	return !isTrue(durable) && durable.Reason != mysqlv1.ReasonSingleInstance
 }
 
 func notReadyMessage(f Facts) string {
@@ -167,13 +173,19 @@ func pausedCondition(f Facts) kube.Condition {
 
 func degradedCondition(f Facts, durable kube.Condition) kube.Condition {
 	const t = mysqlv1.ConditionDegraded
+	healthy := no(t, mysqlv1.ReasonAllInstancesReady, "all instances are healthy")
 	switch {
 	case len(f.TerminatingPVCs) > 0:
 		return yes(t, mysqlv1.ReasonVolumeClaimDeleted, terminatingPVCMessage(f))
-	case !isTrue(durable) && durable.Reason != mysqlv1.ReasonSingleInstance:
+	case !lacksCopies(durable) && f.Ready >= f.Replicas:
+	case isExplained(f):
+		healthy = no(t, mysqlv1.ReasonChangeInProgress, changeMessage(f.Change))
+	case lacksCopies(durable):
 		return yes(t, durable.Reason, durable.Message)
 	case f.Ready < f.Replicas:
 		return yes(t, mysqlv1.ReasonInstancesNotReady, notReadyMessage(f))
+	}
+	switch {
 	case len(f.Hanging) > 0:
 		return yes(t, mysqlv1.ReasonInstanceHangs, strings.Join(f.Hanging, "; "))
 	case len(f.AlmostFull) > 0:
@@ -184,7 +196,7 @@ func degradedCondition(f Facts, durable kube.Condition) kube.Condition {
 	case len(f.OutOfMemory) > 0:
 		return yes(t, mysqlv1.ReasonOutOfMemory, strings.Join(f.OutOfMemory, "; "))
 	}
-	return no(t, mysqlv1.ReasonAllInstancesReady, "all instances are healthy")
+	return healthy
 }
 
 func reasonOf(d planner.Decision) mysqlv1.Reason {

@@ -32,6 +32,7 @@ type Facts struct {
 	Rollout                    mysqlv1.RolloutStatus
 	RolloutStale               bool // Rollout does not describe the latest spec yet
 	Certificates               Problem
+	Change                     Change
 	Paused                     bool
 	Deleting                   string // what the deletion is waiting for; empty unless the cluster is being deleted
 }

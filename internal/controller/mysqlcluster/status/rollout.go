@@ -24,6 +24,8 @@ func revisionCondition(f Facts) kube.Condition {
 	case len(f.Outdated) > 0:
 		return no(t, mysqlv1.ReasonRestartPending,
 			"restart required to apply the new settings or pod template: "+strings.Join(f.Outdated, ", "))
+	case len(f.Change.Instances) > 0:
+		return no(t, mysqlv1.ReasonChangeInProgress, changeMessage(f.Change))
 	case f.Paused:
 		// Pods are compared with the objects from before the pause, so a later spec change would appear to be applied.
 		return unknown(t, mysqlv1.ReasonPausedByUser, "the cluster is paused; it will be compared with its spec when it is resumed")

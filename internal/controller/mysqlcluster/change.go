@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqlcluster
+
+import (
+	"slices"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+// requestedChange tells requested changes from faults. It affects only conditions and events.
+func requestedChange(s *scope) status.Change {
+	if !isInService(s) {
+		return status.Change{}
+	}
+	change := status.Change{Switchover: status.IsSwitchingOver(s.cluster.Status.Decisions, s.now)}
+	for ordinal := range s.instanceCount() {
+		switch name := naming.Instance(s.cluster.Name, ordinal); {
+		case hasFailed(s, name):
+			change.Faulty = true
+		case isChanging(s, name):
+			change.Instances = append(change.Instances, name)
+		case !isRunning(s, name) || !change.Switchover && !isInSync(s, name):
+			change.Faulty = true
+		}
+	}
+	return change
+}
+
+// isInService is false for a cluster that is new, paused or hibernating, which the conditions report as such.
+func isInService(s *scope) bool {
+	return !s.paused && s.ha().Bootstrapped && s.progress().LastGood != "" && hibernationReason(s.scalingState()) == ""
+}
+
+// isChanging reports whether an instance is being added, restarted or removed on request. A request is gone before the
+// instance is back, so its status remembers that until the cluster is healthy or the timeout has passed.
+func isChanging(s *scope, name string) bool {
+	stored := s.cluster.Status.Instances
+	at := slices.IndexFunc(stored, func(i mysqlv1.InstanceStatus) bool { return i.Name == name })
+	if at < 0 {
+		return len(stored) > 0
+	}
+	remembered := slices.Contains(stored[at].Reasons, string(mysqlv1.ReasonChangeInProgress))
+	if isTakenOutOfService(s, name) {
+		return remembered || stored[at].Ready
+	}
+	return remembered && !isSettled(s) && !isOverdue(s, name)
+}
+
+// isTakenOutOfService reports whether an operation is about to stop an instance, or is stopping it.
+func isTakenOutOfService(s *scope, name string) bool {
+	p := s.progress()
+	return p.Instance == name && p.WaitingFor == rollout.WaitPod && !p.Stalled ||
+		s.scalingState().Instance == name || readRestartRequest(s.cluster, s.now).Instance == name
+}
+
+// isSettled reports whether the cluster accepts writes, and all instances are Ready and in sync.
+func isSettled(s *scope) bool {
+	for ordinal := range s.instanceCount() {
+		name := naming.Instance(s.cluster.Name, ordinal)
+		if !clusterstate.IsReady(s.pods[name]) || !isRunning(s, name) || !isInSync(s, name) {
+			return false
+		}
+	}
+	available, _ := s.found.decision.Available.Get()
+	return available && writesBlocked(s).Reason == ""
+}
+
+// isOverdue reports whether an instance has taken too long to return. A clone and catching up have no time limit.
+func isOverdue(s *scope, name string) bool {
+	if pod := s.pods[name]; pod != nil && pod.DeletionTimestamp != nil {
+		return s.now.Sub(pod.DeletionTimestamp.Time) >= rollout.StuckAfter
+	}
+	observed := s.observations[name]
+	empty := observed.Snapshot.GetState() == wire.State_STATE_EMPTY
+	if observed.IsRecent(s.now) && s.found.decision.Progressing && !isInSync(s, name) && (!empty || isCloningAny(s)) {
+		return false
+	}
+	return s.now.Sub(s.seen[name].since) >= clusterstate.UpdateStrategy(s.cluster.Spec.UpdateStrategy, s.now).Timeout
+}
+
+func isCloningAny(s *scope) bool {
+	return slices.ContainsFunc(s.names(), func(name string) bool {
+		return s.observations[name].Snapshot.GetState() == wire.State_STATE_CLONING
+	})
+}
+
+// hasFailed reports whether an instance has a problem that no requested change causes.
+func hasFailed(s *scope, name string) bool {
+	pod, reported := s.pods[name], s.observations[name].Snapshot
+	switch {
+	case pod != nil && pod.DeletionTimestamp != nil:
+		return false
+	case s.startupFailure(name).Message != "":
+		return true
+	case pod == nil || !clusterstate.IsReportOf(reported, pod):
+		return false
+	}
+	down := reported.GetState() == wire.State_STATE_DOWN || reported.GetState() == wire.State_STATE_QUARANTINED
+	return hangMessage(reported) != "" || down && reported.GetWhy() != "" && !s.awaitsVersionCommand(name)
+}
+
+func isRunning(s *scope, name string) bool {
+	pod, observed := s.pods[name], s.observations[name]
+	return pod != nil && pod.DeletionTimestamp == nil && observed.IsLive(s.now) && observed.Snapshot.GetState() == wire.State_STATE_RUNNING
+}
+
+func isInSync(s *scope, name string) bool {
+	return clusterstate.IsMember(s.ha().InSync, name, s.observations[name].Snapshot)
+}
