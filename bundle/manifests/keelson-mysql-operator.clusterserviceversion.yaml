@@ -38,6 +38,9 @@ metadata:
             "storage": {
               "size": "10Gi"
             },
+            "updateStrategy": {
+              "operatorUpgrade": "Automatic"
+            },
             "version": "9.7.4"
           }
         },
@@ -189,7 +192,7 @@ metadata:
       deletionPolicy, and are used again when you reinstall the operator and apply
       the same manifests.
     operatorframework.io/initialization-resource: '{"apiVersion":"mysql.keelson.dev/v1","kind":"MySQLCluster","metadata":{"name":"my-cluster"},"spec":{"autopilot":{"mode":"Auto","resources":{"max":{"cpu":"2","memory":"4Gi"}},"tuning":{}},"backup":{"retentionDays":7,"schedule":"0
-      2 * * *"},"replicas":3,"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}},"storage":{"size":"10Gi"},"version":"9.7.4"}}'
+      2 * * *"},"replicas":3,"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}},"storage":{"size":"10Gi"},"updateStrategy":{"operatorUpgrade":"Automatic"},"version":"9.7.4"}}'
     operatorframework.io/suggested-namespace: mysql-operator-system
     operators.operatorframework.io/builder: operator-sdk-v1.42.2
     operators.operatorframework.io/operator-type: standalone

@@ -3187,6 +3187,14 @@ spec:
                     - Automatic
                     - Manual
                     type: string
+                  operatorUpgrade:
+                    description: |-
+                      operatorUpgrade is Manual (the default), which leaves the restart after an operator upgrade to the user, or
+                      Automatic, which makes it a rolling update, for a few clusters at a time. See docs/upgrades.md.
+                    enum:
+                    - Automatic
+                    - Manual
+                    type: string
                   primary:
                     description: |-
                       primary is Switchover (the default), which moves the primary role to an updated replica, or Supervised, which
@@ -4055,6 +4063,7 @@ spec:
                       description: |-
                         reasons lists problems of the instance in machine-readable form: SeriesRefused if its image has another MySQL
                         series than its data, VolumeClaimDeleted if its PVC will be removed with its pod, and VolumeAlmostFull.
+                        ChangeInProgress means that the instance is being added, restarted or removed on request.
                       items:
                         maxLength: 64
                         type: string
@@ -4480,6 +4489,44 @@ spec:
                     description: message describes the current step.
                     maxLength: 2048
                     type: string
+                  operatorUpgrade:
+                    description: operatorUpgrade is set while the automatic update
+                      after an operator upgrade is unfinished or rolled back.
+                    properties:
+                      admittedUntil:
+                        description: admittedUntil is the time until which the cluster
+                          may begin restarts. It is extended while the update advances.
+                        format: date-time
+                        type: string
+                      failure:
+                        description: failure is the cause of the rollback. While it
+                          is set, no other cluster is updated automatically to image.
+                        maxLength: 2048
+                        type: string
+                      image:
+                        description: image is the image of the new operator.
+                        maxLength: 1024
+                        type: string
+                      pods:
+                        description: pods are the UIDs of the pods that the update
+                          or its rollback recreates.
+                        items:
+                          maxLength: 64
+                          type: string
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      previousImage:
+                        description: previousImage is the operator image that a rollback
+                          takes the instance manager from.
+                        maxLength: 1024
+                        type: string
+                      stoppedBy:
+                        description: stoppedBy is the namespace and name of the cluster
+                          whose rollback has stopped this update.
+                        maxLength: 320
+                        type: string
+                    type: object
                   pendingInstances:
                     description: pendingInstances are the instances that have not
                       been updated yet.

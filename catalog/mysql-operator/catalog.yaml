@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:608f10bc88f9862e7c32bddadae8ed5cd2bf9ea53d4d65df03e4315150efabcb
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:55b2c13b8110418d9284d42535a5ab655f709f8c959478f8581b99f4a3d50603
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -2021,6 +2021,9 @@ properties:
               },
               "storage": {
                 "size": "10Gi"
+              },
+              "updateStrategy": {
+                "operatorUpgrade": "Automatic"
               },
               "version": "9.7.4"
             }
@@ -2173,7 +2176,7 @@ properties:
         kept regardless of deletionPolicy, and are used again when you reinstall the
         operator and apply the same manifests.
       operatorframework.io/initialization-resource: '{"apiVersion":"mysql.keelson.dev/v1","kind":"MySQLCluster","metadata":{"name":"my-cluster"},"spec":{"autopilot":{"mode":"Auto","resources":{"max":{"cpu":"2","memory":"4Gi"}},"tuning":{}},"backup":{"retentionDays":7,"schedule":"0
-        2 * * *"},"replicas":3,"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}},"storage":{"size":"10Gi"},"version":"9.7.4"}}'
+        2 * * *"},"replicas":3,"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}},"storage":{"size":"10Gi"},"updateStrategy":{"operatorUpgrade":"Automatic"},"version":"9.7.4"}}'
       operatorframework.io/suggested-namespace: mysql-operator-system
       operators.operatorframework.io/builder: operator-sdk-v1.42.2
       operators.operatorframework.io/operator-type: standalone
@@ -3424,7 +3427,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:608f10bc88f9862e7c32bddadae8ed5cd2bf9ea53d4d65df03e4315150efabcb
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:55b2c13b8110418d9284d42535a5ab655f709f8c959478f8581b99f4a3d50603
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

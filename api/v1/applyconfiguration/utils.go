@@ -132,6 +132,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.NetworkPolicySpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ObjectReference"):
 		return &apiv1.ObjectReferenceApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("OperatorUpgradeStatus"):
+		return &apiv1.OperatorUpgradeStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("OriginStatus"):
 		return &apiv1.OriginStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("PlacementSpec"):

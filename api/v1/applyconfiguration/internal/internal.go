@@ -1507,6 +1507,30 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.OperationPhase
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.OperatorUpgradeStatus
+  map:
+    fields:
+    - name: admittedUntil
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: failure
+      type:
+        scalar: string
+    - name: image
+      type:
+        scalar: string
+    - name: pods
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: previousImage
+      type:
+        scalar: string
+    - name: stoppedBy
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.OriginStatus
   map:
     fields:
@@ -1773,6 +1797,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: message
       type:
         scalar: string
+    - name: operatorUpgrade
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.OperatorUpgradeStatus
     - name: pendingInstances
       type:
         list:
@@ -1999,6 +2026,9 @@ var schemaYAML = typed.YAMLObject(`types:
   map:
     fields:
     - name: mode
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.UpdateMode
+    - name: operatorUpgrade
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.UpdateMode
     - name: primary

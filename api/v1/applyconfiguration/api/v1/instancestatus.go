@@ -34,6 +34,7 @@ type InstanceStatusApplyConfiguration struct {
 	Why *string `json:"why,omitempty"`
 	// reasons lists problems of the instance in machine-readable form: SeriesRefused if its image has another MySQL
 	// series than its data, VolumeClaimDeleted if its PVC will be removed with its pod, and VolumeAlmostFull.
+	// ChangeInProgress means that the instance is being added, restarted or removed on request.
 	Reasons []string `json:"reasons,omitempty"`
 }
 

@@ -52,6 +52,8 @@ type RolloutStatusApplyConfiguration struct {
 	Requested *bool `json:"requested,omitempty"`
 	// restartPods are the UIDs of the pods that must be recreated whatever their revision.
 	RestartPods []string `json:"restartPods,omitempty"`
+	// operatorUpgrade is set while the automatic update after an operator upgrade is unfinished or rolled back.
+	OperatorUpgrade *OperatorUpgradeStatusApplyConfiguration `json:"operatorUpgrade,omitempty"`
 	// revisions holds the content of the revisions that this status or a pod refers to.
 	Revisions []RevisionStatusApplyConfiguration `json:"revisions,omitempty"`
 }
@@ -207,6 +209,14 @@ func (b *RolloutStatusApplyConfiguration) WithRestartPods(values ...string) *Rol
 	for i := range values {
 		b.RestartPods = append(b.RestartPods, values[i])
 	}
+	return b
+}
+
+// WithOperatorUpgrade sets the OperatorUpgrade field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the OperatorUpgrade field is set to the value of the last call.
+func (b *RolloutStatusApplyConfiguration) WithOperatorUpgrade(value *OperatorUpgradeStatusApplyConfiguration) *RolloutStatusApplyConfiguration {
+	b.OperatorUpgrade = value
 	return b
 }
 

@@ -17,6 +17,9 @@ type UpdateStrategySpecApplyConfiguration struct {
 	// mode is Automatic (the default), which updates the instances one at a time and rolls back a change that fails, or
 	// Manual, which applies a change only when the user restarts the instances. See docs/updates.md.
 	Mode *apiv1.UpdateMode `json:"mode,omitempty"`
+	// operatorUpgrade is Manual (the default), which leaves the restart after an operator upgrade to the user, or
+	// Automatic, which makes it a rolling update, for a few clusters at a time. See docs/upgrades.md.
+	OperatorUpgrade *apiv1.UpdateMode `json:"operatorUpgrade,omitempty"`
 	// primary is Switchover (the default), which moves the primary role to an updated replica, or Supervised, which
 	// waits for the user to promote one.
 	Primary *apiv1.PrimaryUpdate `json:"primary,omitempty"`
@@ -41,6 +44,14 @@ func UpdateStrategySpec() *UpdateStrategySpecApplyConfiguration {
 // If called multiple times, the Mode field is set to the value of the last call.
 func (b *UpdateStrategySpecApplyConfiguration) WithMode(value apiv1.UpdateMode) *UpdateStrategySpecApplyConfiguration {
 	b.Mode = &value
+	return b
+}
+
+// WithOperatorUpgrade sets the OperatorUpgrade field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the OperatorUpgrade field is set to the value of the last call.
+func (b *UpdateStrategySpecApplyConfiguration) WithOperatorUpgrade(value apiv1.UpdateMode) *UpdateStrategySpecApplyConfiguration {
+	b.OperatorUpgrade = &value
 	return b
 }
 
