@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
@@ -70,9 +71,7 @@ func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary
 	}
 	request := requestFor(user, secrets.connection, k.Clock.Now())
 	request.Term, request.Requester, request.Password = primary.Term, primary.Requester, password
-	call, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
-	defer cancel()
-	reply, err := primary.Accounts.ApplyUser(call, request)
+	reply, err := k.send(ctx, primary, request)
 	if err != nil {
 		return nil, err
 	}
@@ -88,6 +87,27 @@ func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary
 	}
 	reportMissing(user, reply.GetMissingDatabases(), k.Clock.Now())
 	return reply.GetChanges(), report(user, connection, reply)
+}
+
+// send gives a tenant's request the permissions that the tenant has now.
+func (k kind) send(ctx context.Context, primary sqlobject.Primary, request *wire.UserRequest) (reply *wire.UserReply, err error) {
+	ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
+	defer cancel()
+	if !primary.Requester.GetTenant() {
+		return primary.Accounts.ApplyUser(ctx, request)
+	}
+	namespace := primary.Requester.GetNamespace()
+	err = k.WithLatestPermissions(ctx, primary.Cluster, func(latest *mysqlv1.MySQLCluster) (err error) {
+		if request.Requester, err = k.RequesterOf(ctx, latest, namespace); err != nil {
+			return err
+		}
+		if request.GetRequester() == nil {
+			return notReady(mysqlv1.ReasonNamespaceNotAllowed, "%s", tenancy.NotAllowed(client.ObjectKeyFromObject(latest), namespace))
+		}
+		reply, err = primary.Accounts.ApplyUser(ctx, request)
+		return err
+	})
+	return reply, err
 }
 
 func eventsOf(user *mysqlv1.MySQLUser, reply *wire.UserReply) (list []events.Event) {

@@ -30,6 +30,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	clocktesting "k8s.io/utils/clock/testing"
+	"k8s.io/utils/keymutex"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/config"
@@ -76,6 +77,8 @@ type world struct {
 	clusterDeleting atomic.Bool
 	// release030 makes the service lack the methods that were added later.
 	release030 atomic.Bool
+	// beforeListing is called once, when the next check of the tenants has read the cluster.
+	beforeListing atomic.Pointer[func()]
 	// served counts the successful ApplyUser requests by user name and epoch.
 	served sync.Map
 	notes  sync.Map
@@ -131,7 +134,12 @@ func (w *world) serve(t *testing.T) {
 	w.initial = wire.NewInitialSQLClient(conn)
 }
 
-func (w *world) intercept(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+func (w *world) intercept(ctx context.Context, request any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+	if info.FullMethod == wire.Accounts_ListTenants_FullMethodName {
+		if hook := w.beforeListing.Swap(nil); hook != nil {
+			(*hook)()
+		}
+	}
 	if err := w.refusal.Load(); err != nil {
 		return nil, *err
 	}
@@ -170,7 +178,7 @@ func (w *world) runControllers(t *testing.T) {
 	must(t, err)
 	shared := sqlobject.Dependencies{
 		Client: kube.NewClient(mgr.GetClient(), mgr.GetAPIReader()), Uncached: aheadOfCache{mgr.GetAPIReader(), &w.clusterDeleting}, Instances: w,
-		Events: events.NewRecorder(w, w.clock), Clock: w.clock,
+		Events: events.NewRecorder(w, w.clock), Clock: w.clock, Permissions: keymutex.NewHashed(1),
 	}
 	must(t, errors.Join(mysqldatabase.Setup(t.Context(), mgr, shared), mysqluser.Setup(t.Context(), mgr, shared, instances.NewPool(t.Context()))))
 	must(t, tenant.Setup(mgr, shared))

@@ -3,6 +3,7 @@
 package mysqluser_test
 
 import (
+	"context"
 	"database/sql"
 	"fmt"
 	"testing"
@@ -219,13 +220,20 @@ func (m *team) losesAllowedGrants(t *testing.T, g *gomega.WithT, blue *team) {
 	const wide = `{privileges: [PROCESS, RELOAD]}, {privileges: [SELECT], databasePattern: blue_%}`
 	user := m.newUser(t, "orphan", `deletionPolicy: Retain, grants: [{privileges: [SELECT], database: red_db}, `+wide+`]`)
 	earlier, other := m.session(t, "red"), blue.session(t, "blue")
+	// A check that began before the permission was given must not take it away.
+	held, release := context.WithCancel(t.Context())
+	defer release()
+	w.beforeListing.Store(new(func() { <-held.Done() }))
+	w.allow(t, allTeams+", "+allTeams)
+	eventually(t, w.beforeListing.Load).Should(gomega.BeNil())
 	w.allow(t, allTeams+`, {selector: {matchLabels: {team: red}}, allowedGrants: [`+wide+`]}`)
 	w.reports(t, user, mysqlv1.ReasonApplied)
+	w.remove(t, user)
+	release()
 	eventually(t, func() string {
 		return w.mysqld.Query(t, "SELECT allowed_grants FROM mysql.keelson_owners WHERE name = 'red'")
 	}).
 		Should(gomega.ContainSubstring("PROCESS"))
-	w.remove(t, user)
 	must(t, m.as(t, "orphan", "TABLE blue_db.t"))
 	g.Expect(earlier()).To(gomega.Succeed(), "allowing more ends no session")
 

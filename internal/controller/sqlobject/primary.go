@@ -4,6 +4,7 @@ package sqlobject
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -61,6 +62,19 @@ func (d Dependencies) RequesterOf(ctx context.Context, cluster *mysqlv1.MySQLClu
 		requester = &wire.Requester{Namespace: name, Tenant: true, AllowedGrants: WireGrants(allowed)}
 	}
 	return requester, nil
+}
+
+// WithLatestPermissions reads a cluster again and calls send, for one caller at a time. The primary then gets what
+// tenants may do in the order in which it was read. Otherwise a late request could revoke what has just been allowed,
+// or unlock an account that has just been locked.
+func (d Dependencies) WithLatestPermissions(ctx context.Context, cluster *mysqlv1.MySQLCluster, send func(*mysqlv1.MySQLCluster) error) error {
+	key, latest := client.ObjectKeyFromObject(cluster), &mysqlv1.MySQLCluster{}
+	d.Permissions.LockKey(key.String())
+	defer func() { _ = d.Permissions.UnlockKey(key.String()) }() // it never fails
+	if err := d.Client.Get(ctx, key, latest); err != nil {
+		return fmt.Errorf("get MySQLCluster %s: %w", key, err)
+	}
+	return send(latest)
 }
 
 // WireGrants converts grants for a request.

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
+	"k8s.io/utils/keymutex"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -47,6 +48,8 @@ type Dependencies struct {
 	Clock     clock.PassiveClock
 	// Namespaces are those that the operator watches. Empty means all.
 	Namespaces []string
+	// Permissions is shared by all controllers. See WithLatestPermissions.
+	Permissions keymutex.KeyMutex
 }
 
 // Reconciler reconciles the objects of one kind.

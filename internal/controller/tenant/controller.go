@@ -102,10 +102,22 @@ func (r *reconciler) restrict(ctx context.Context, cluster *mysqlv1.MySQLCluster
 	if len(found.GetNamespaces()) == 0 {
 		return 0, err
 	}
-	var unread error
-	for _, namespace := range found.GetNamespaces() {
-		switch requester, err := r.RequesterOf(call, cluster, namespace); {
-		case err != nil: // a namespace that cannot be read is left as it is
+	err = r.WithLatestPermissions(call, cluster, func(latest *mysqlv1.MySQLCluster) error {
+		unread := r.addPermissions(call, latest, found.GetNamespaces(), request)
+		reply, err := primary.Accounts.RestrictTenants(call, request)
+		if changes := reply.GetChanges(); len(changes) > 0 {
+			r.Events.Publish(cluster, []events.Event{events.TenantRestricted(changes)})
+		}
+		return cmp.Or(err, unread)
+	})
+	return len(found.GetNamespaces()), cmp.Or(err, r.endSessions(ctx, cluster, request.GetWithdrawn()))
+}
+
+// addPermissions adds what each namespace may do to a request. A namespace that cannot be read is left out.
+func (r *reconciler) addPermissions(ctx context.Context, cluster *mysqlv1.MySQLCluster, namespaces []string, request *wire.TenantsRequest) (unread error) {
+	for _, namespace := range namespaces {
+		switch requester, err := r.RequesterOf(ctx, cluster, namespace); {
+		case err != nil:
 			unread = err
 		case requester == nil:
 			request.Withdrawn = append(request.Withdrawn, namespace)
@@ -113,11 +125,7 @@ func (r *reconciler) restrict(ctx context.Context, cluster *mysqlv1.MySQLCluster
 			request.Allowed = append(request.Allowed, requester)
 		}
 	}
-	reply, err := primary.Accounts.RestrictTenants(call, request)
-	if changes := reply.GetChanges(); len(changes) > 0 {
-		r.Events.Publish(cluster, []events.Event{events.TenantRestricted(changes)})
-	}
-	return len(found.GetNamespaces()), cmp.Or(err, unread, r.endSessions(ctx, cluster, request.GetWithdrawn()))
+	return unread
 }
 
 // endSessions is repeated at each check, because a replica admits a locked account until it has applied the lock. An
