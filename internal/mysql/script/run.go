@@ -16,8 +16,11 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/keelson-dev/mysql-operator/internal/innodb"
 	"github.com/keelson-dev/mysql-operator/internal/textfile"
 )
+
+const readSQLMode = `SELECT @@SESSION.sql_mode LIMIT 1`
 
 // File is one SQL file. It is compressed if its name ends in .gz.
 type File struct {
@@ -51,13 +54,17 @@ func (r Runner) Run(ctx context.Context, files []File) error {
 	db := sql.OpenDB(connector)
 	defer func() { _ = db.Close() }() // it has no connection left
 	db.SetMaxIdleConns(0)
+	var mode string
+	if err := db.QueryRowContext(ctx, readSQLMode).Scan(&mode); err != nil {
+		return fmt.Errorf("connect to mysqld: %w", err)
+	}
 	for _, file := range files {
 		r.confidential = r.confidential || file.Confidential
 		text, err := file.open()
 		if err != nil {
 			return fmt.Errorf("%s: %w", file.Name, err)
 		}
-		statements := newScanner(text)
+		statements := newScanner(innodb.NewConverter(text, mode))
 		if err := r.runSession(ctx, db, statements); err != nil {
 			return fmt.Errorf("%s, line %d: %w", file.Name, max(statements.start, 1), err)
 		}
@@ -85,7 +92,7 @@ func (r Runner) runSession(ctx context.Context, db *sql.DB, statements *scanner)
 	defer func() { _ = conn.Close() }() // the server may have closed it
 	for readMode := true; ; {
 		if readMode {
-			if err := conn.QueryRowContext(ctx, `SELECT @@SESSION.sql_mode LIMIT 1`).Scan(&statements.sqlMode); err != nil {
+			if err := conn.QueryRowContext(ctx, readSQLMode).Scan(&statements.sqlMode); err != nil {
 				return r.explain(ctx, err)
 			}
 		}

@@ -72,7 +72,7 @@ CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW BEGIN SET NEW.id = NEW.id * 2; 
 
 func TestRunner(t *testing.T) {
 	server := mysqld.StartBare(t, "--log-bin=binlog", "--sync-binlog=0", "--gtid-mode=ON", "--enforce-gtid-consistency=ON",
-		"--log-bin-trust-function-creators", "--local-infile")
+		"--log-bin-trust-function-creators", "--local-infile", "--disabled-storage-engines=MyISAM")
 	server.Query(t, "CREATE DATABASE a; CREATE DATABASE b; CREATE USER u@localhost; GRANT ALL ON b.* TO u@localhost")
 	run := func(t *testing.T, user, database string, files ...File) string {
 		t.Helper()
@@ -108,6 +108,7 @@ func TestRunner(t *testing.T) {
 			{"\uFEFFSET autocommit = 0; INSERT INTO n VALUES (7); SELECT 1", success},
 			{`SET sql_mode = NO_BACKSLASH_ESCAPES; DO '\'; DO 1`, success},
 			{"/*!50003 SET sql_mode  = 'STRICT_TRANS_TABLES,NO_AUTO_CREATE_USER' */ ;", success},
+			{"SET sql_mode = TRADITIONAL; CREATE TABLE m (id INT) ENGINE=MyISAM ROW_FORMAT=FIXED", success},
 			{"DELIMITER //\nDO 1; SELECT * FROM missing//", "f.sql, line 2: Error 1146"},
 			{"DO 1;\n\\! true", "f.sql, line 2: Error 1064"},
 			{"source " + local, "f.sql, line 1: Error 1064"},
