@@ -4,6 +4,7 @@ package mysqlcluster
 
 import (
 	"slices"
+	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
@@ -12,6 +13,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
+
+// schedulingGrace is how long a pod of a requested change may wait for its volume, or for an autoscaler to add a node.
+const schedulingGrace = 3 * time.Minute
 
 // requestedChange tells requested changes from faults. It affects only conditions and events.
 func requestedChange(s *scope) status.Change {
@@ -97,12 +101,17 @@ func hasFailed(s *scope, name string) bool {
 	case pod != nil && pod.DeletionTimestamp != nil:
 		return false
 	case s.startupFailure(name).Message != "":
-		return true
+		return !awaitsNode(s, name)
 	case pod == nil || !clusterstate.IsReportOf(reported, pod):
 		return false
 	}
 	down := reported.GetState() == wire.State_STATE_DOWN || reported.GetState() == wire.State_STATE_QUARANTINED
 	return hangMessage(reported) != "" || down && reported.GetWhy() != "" && !s.awaitsVersionCommand(name)
+}
+
+// awaitsNode reports whether a pod is unschedulable, but too new for that to be a fault.
+func awaitsNode(s *scope, name string) bool {
+	return s.startupFailure(name).Reason == mysqlv1.ReasonPodUnschedulable && s.now.Sub(s.seen[name].since) < schedulingGrace
 }
 
 func isRunning(s *scope, name string) bool {

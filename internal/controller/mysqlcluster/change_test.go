@@ -7,9 +7,11 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -109,4 +111,23 @@ func TestFaultDuringARequestedOperationWarns(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestNewPodMayWaitForANode(t *testing.T) {
+	t.Parallel()
+	e := readyCluster(t, 3)
+	e.unschedulable = "c-1"
+	e.requestRestart(e.restartRequest("r", "c-1"))
+	e.mustSettle()
+	pod := &corev1.Pod{}
+	e.must(e.api.Get(t.Context(), client.ObjectKey{Namespace: e.key.Namespace, Name: "c-1"}, pod))
+	pod.Status.Conditions = []corev1.PodCondition{{
+		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "0/3 nodes are available",
+	}}
+	e.must(e.api.Status().Update(t.Context(), pod))
+	e.mustSettle()
+	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonChangeInProgress)
+	e.clock.SetTime(e.clock.Now().Add(schedulingGrace))
+	e.mustSettle()
+	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionFalse, mysqlv1.ReasonPodUnschedulable)
 }

@@ -90,7 +90,7 @@ func gatherFacts(s *scope) status.Facts {
 		} else if i < f.Replicas {
 			f.NotReady = append(f.NotReady, name)
 		}
-		if o := s.startupFailure(name); o.Message != "" && f.PodFailure.Message == "" {
+		if o := s.startupFailure(name); o.Message != "" && f.PodFailure.Message == "" && !slices.Contains(f.Change.Instances, name) {
 			f.PodFailure = status.Problem{Reason: o.Reason, Message: name + ": " + o.Message}
 		}
 		if pod != nil && isOutdated(s.set, pod) {
