@@ -20,6 +20,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
@@ -45,22 +46,55 @@ func TestUpgradeOfTheOperatorDuringAnOperation(t *testing.T) {
 	}
 }
 
-// The previous release ignores the field. The second cluster has the default, and keeps its pod.
+// The previous release ignores the field. A canary that crashes returns to the previous instance manager, which must
+// start on what the new one has written. The second cluster has the default, and keeps its pod.
 func (images operatorImages) restartsOptedInClusters(t *testing.T) {
 	images.installPrevious(t)
 	other := create(t, namespace(t), "one_instance")
-	c := rolloutCluster(t, "two_instances", time.Second)
+	c := rolloutCluster(t, "two_instances", 15*time.Second)
 	primary := ready(t, other, upgradeTimeout).Status.HA.Primary
 	before, err := processIdentityOf(t.Context(), other, primary)
 	must(t, err)
-	changeSpec(t, c, func(s *mysqlv1.MySQLClusterSpec) { s.UpdateStrategy.OperatorUpgrade = mysqlv1.UpdateAutomatic })
-	expectOneRestartEach(t, c, followRollout(t, c, mysqlv1.ReasonAllUpToDate, func() {
-		must(t, runOperator(t.Context(), images.current, 1))
-		becomes(t, c, upgradeTimeout, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRollingOut})
-	}))
+	optIn := func(mode mysqlv1.UpdateMode) {
+		changeSpec(t, c, func(s *mysqlv1.MySQLClusterSpec) { s.UpdateStrategy.OperatorUpgrade = mode })
+	}
+	optIn(mysqlv1.UpdateAutomatic)
+	must(t, runOperator(t.Context(), images.current, 1))
+	kill(t, c, awaitPhase(t, c, mysqlv1.RolloutSoaking).Instance)
+	becomes(t, c, upgradeTimeout, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRolledBack})
+	awaitPhase(t, c, mysqlv1.RolloutComplete)
+	expectManager(t, c, images.previous)
+
+	optIn(mysqlv1.UpdateManual)
+	becomes(t, c, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending})
+	expectOneRestartEach(t, c, followRollout(t, c, mysqlv1.ReasonAllUpToDate, func() { optIn(mysqlv1.UpdateAutomatic) }))
+	expectManager(t, c, images.current)
 	becomes(t, other, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending})
 	if after, err := processIdentityOf(t.Context(), other, primary); err != nil || after != before {
 		t.Errorf("the cluster that has not opted in was restarted: it ran %s and runs %s (%v)", before, after, err)
+	}
+}
+
+func awaitPhase(t *testing.T, c *mysqlv1.MySQLCluster, phase mysqlv1.RolloutPhase) (rollout *mysqlv1.RolloutStatus) {
+	t.Helper()
+	eventually(t, 5*time.Minute, func() error {
+		if rollout = read(t, c).Status.Rollout; rollout.Phase != phase {
+			return fmt.Errorf("the update is at %+v, want the phase %s", rollout, phase)
+		}
+		return nil
+	})
+	return rollout
+}
+
+// expectManager checks that a cluster is healthy with the instance manager of an operator image.
+func expectManager(t *testing.T, c *mysqlv1.MySQLCluster, image string) {
+	t.Helper()
+	list, err := pods(t.Context(), ready(t, c, upgradeTimeout))
+	must(t, err)
+	for name, pod := range list {
+		if got := clusterstate.ManagerImage(&pod.Spec); got != image {
+			t.Errorf("%s has the instance manager of %s, want %s", name, got, image)
+		}
 	}
 }
 
