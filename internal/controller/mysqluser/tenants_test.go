@@ -270,6 +270,10 @@ func (m *team) cannotTakeFormerNames(t *testing.T, g *gomega.WithT, blue *team) 
 func (m *team) isWithdrawn(t *testing.T, g *gomega.WithT, blue *team) {
 	t.Helper()
 	w := m.w
+	const wide = `[{privileges: [INSERT], database: manual_db}]`
+	w.allow(t, allTeams+`, {selector: {matchLabels: {team: red}}, allowedGrants: `+wide+`}`)
+	definer := m.newUser(t, "job", "grants: "+wide)
+	w.reports(t, definer, mysqlv1.ReasonApplied)
 	sessions, other := map[string]func() error{"red": m.session(t, "red"), "orphan": m.session(t, "orphan")}, blue.session(t, "blue")
 	w.allow(t, `{selector: {matchLabels: {team: blue}}}`)
 	for user, session := range sessions {
@@ -277,6 +281,8 @@ func (m *team) isWithdrawn(t *testing.T, g *gomega.WithT, blue *team) {
 		eventually(t, func() error { return m.as(t, user, "DO 1") }).Should(gomega.MatchError(gomega.ContainSubstring("locked")))
 	}
 	w.reports(t, m.user, mysqlv1.ReasonNamespaceNotAllowed)
+	g.Expect(w.mysqld.Query(t, "SHOW GRANTS FOR job")).NotTo(gomega.ContainSubstring("manual"), "its events would still run")
+	w.remove(t, definer)
 	w.remove(t, m.database)
 	g.Expect(other()).To(gomega.Succeed())
 

@@ -74,6 +74,8 @@ func (s *service) RestrictTenants(ctx context.Context, r *wire.TenantsRequest) (
 		}
 		for _, namespace := range r.GetWithdrawn() {
 			add(session.LockTenant(ctx, namespace))
+			// The events of a locked account still run with its privileges.
+			add(session.RestrictTenant(ctx, admin.Requester{Namespace: namespace, Tenant: true}))
 		}
 		for _, tenant := range r.GetAllowed() {
 			add(session.RestrictTenant(ctx, requesterOf(tenant)))
