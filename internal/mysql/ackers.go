@@ -57,11 +57,11 @@ func (s *Server) ExcludeSemiSyncNonMembers(ctx context.Context, members []string
 }
 
 // ackers returns the sessions of semi-sync replicas, identified by the user variable that the plugin sets before it
-// requests the binlog.
+// requests the binlog. The source counts the acknowledgements for any value but zero.
 func (s *Server) ackers(ctx context.Context) (list []Session, err error) {
 	rows, err := s.db.QueryContext(ctx, `SELECT DISTINCT t.PROCESSLIST_ID, t.PROCESSLIST_USER, t.PROCESSLIST_HOST FROM performance_schema.threads t
 		JOIN performance_schema.user_variables_by_thread v USING (THREAD_ID)
-		WHERE t.PROCESSLIST_COMMAND LIKE 'Binlog Dump%' AND v.VARIABLE_NAME IN ('rpl_semi_sync_replica', 'rpl_semi_sync_slave') AND v.VARIABLE_VALUE = '1'`)
+		WHERE t.PROCESSLIST_COMMAND LIKE 'Binlog Dump%' AND v.VARIABLE_NAME IN ('rpl_semi_sync_replica', 'rpl_semi_sync_slave') AND v.VARIABLE_VALUE <> '0'`)
 	err = each(rows, err, func() error {
 		one := Session{IsDumpThread: true}
 		err := rows.Scan(&one.ID, &one.User, &one.Host)
