@@ -81,11 +81,20 @@ func isOverdue(s *scope, name string) bool {
 		return s.now.Sub(pod.DeletionTimestamp.Time) >= rollout.StuckAfter
 	}
 	observed := s.observations[name]
-	empty := observed.Snapshot.GetState() == wire.State_STATE_EMPTY
-	if observed.IsRecent(s.now) && s.found.decision.Progressing && !isInSync(s, name) && (!empty || isCloningAny(s)) {
+	if observed.IsRecent(s.now) && s.found.decision.Progressing && !isInSync(s, name) && mayCatchUp(observed.Snapshot, isCloningAny(s)) {
 		return false
 	}
 	return s.now.Sub(s.seen[name].since) >= clusterstate.UpdateStrategy(s.cluster.Spec.UpdateStrategy, s.now).Timeout
+}
+
+// mayCatchUp is false for an empty instance that has no other clone to wait for, and for one that does not replicate.
+func mayCatchUp(reported *wire.Snapshot, cloning bool) bool {
+	if reported.GetState() == wire.State_STATE_EMPTY {
+		return cloning
+	}
+	server := reported.GetServer()
+	return server.GetReceiverError() == "" && server.GetApplierError() == "" &&
+		clusterstate.Milliseconds(server.GetReceiverDownMilliseconds()) < time.Minute
 }
 
 func isCloningAny(s *scope) bool {

@@ -15,6 +15,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // finishQuietly runs an operation to its end. Ready must follow Available, and there must be no warning.
@@ -130,4 +131,20 @@ func TestNewPodMayWaitForANode(t *testing.T) {
 	e.clock.SetTime(e.clock.Now().Add(schedulingGrace))
 	e.mustSettle()
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionFalse, mysqlv1.ReasonPodUnschedulable)
+}
+
+func TestOnlyAnInstanceThatAdvancesMayExceedTheTimeout(t *testing.T) {
+	t.Parallel()
+	for reported, want := range map[*wire.Snapshot]bool{
+		{State: wire.State_STATE_CLONING}:                        true,
+		{State: wire.State_STATE_EMPTY}:                          false,
+		{Server: &wire.Server{LagMilliseconds: 3_600_000}}:       true,
+		{Server: &wire.Server{ReceiverError: "bad certificate"}}: false,
+		{Server: &wire.Server{ApplierError: "duplicate key"}}:    false,
+		{Server: &wire.Server{ReceiverDownMilliseconds: 60_000}}: false,
+	} {
+		if got := mayCatchUp(reported, false); got != want {
+			t.Errorf("mayCatchUp(%v) = %t", reported, got)
+		}
+	}
 }
