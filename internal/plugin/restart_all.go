@@ -111,6 +111,8 @@ func (s session) reportRestartAll(status mysqlv1.RolloutStatus) error {
 	switch {
 	case status.Requested:
 		return errors.New("the restart cannot continue yet: " + status.Message)
+	case status.OperatorUpgrade != nil && status.OperatorUpgrade.Failure != "":
+		return errors.New("the restart failed, and the instances return to the previous instance manager: " + status.OperatorUpgrade.Failure)
 	case status.Phase == mysqlv1.RolloutComplete:
 		s.print("All instances are restarted, Ready and in sync.")
 	case status.Phase == mysqlv1.RolloutRolledBack:

@@ -49,6 +49,9 @@ func TestRestartAllReportsTheResult(t *testing.T) {
 		"the restart continues":        {acceptsRestartAll(mysqlv1.RolloutStatus{Requested: true, Phase: mysqlv1.RolloutSoaking}), true},
 		"orders-1 is fenced":           {refuses, true},
 		"has not answered yet":         {interceptor.Funcs{}, true},
+		"previous instance manager: crash": {acceptsRestartAll(mysqlv1.RolloutStatus{
+			Phase: mysqlv1.RolloutComplete, OperatorUpgrade: &mysqlv1.OperatorUpgradeStatus{Failure: "crash"},
+		}), true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			r := run(t, test.reacts, pods(withRollout(mysqlv1.RolloutStatus{Phase: mysqlv1.RolloutComplete})), "", "restart", "orders", "--timeout=5s")

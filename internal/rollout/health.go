@@ -34,7 +34,7 @@ func needsRepair(v View, p Progress, i Instance) bool {
 	if !i.Pod.Exists {
 		return !p.isProven() && i.PodAge >= creationGrace
 	}
-	if p.Manager.advances() || !p.needsUpdate(i) || !isDown(v, i) || i.Cloning || mayBeLastCandidate(v, i) {
+	if p.changesOnlyManager() || !p.needsUpdate(i) || !isDown(v, i) || i.Cloning || mayBeLastCandidate(v, i) {
 		return false
 	}
 	return isAbandoned(v, p, i) || isFailing(i)

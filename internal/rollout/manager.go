@@ -26,6 +26,9 @@ func (m ManagerUpdate) equal(o ManagerUpdate) bool {
 // advances reports whether the instances are being moved to the new manager.
 func (m ManagerUpdate) advances() bool { return m.Image != "" && m.Failure == "" }
 
+// changesOnlyManager is false once the spec has been changed too. That change does not wait for other clusters.
+func (p Progress) changesOnlyManager() bool { return p.Manager.advances() && p.Goal() == p.LastGood }
+
 // reverts reports whether a pod must return to the previous manager.
 func (m ManagerUpdate) reverts(pod Pod) bool {
 	return m.Failure != "" && slices.Contains(m.Pods, pod.UID)
@@ -102,7 +105,7 @@ func lastBlocker(v View, p Progress, i Instance) (what Wait, message string) {
 	switch m := p.Manager; {
 	case p.Phase == PhasePending && v.Update.Checks.Gate != "":
 		return WaitPrerequisite, v.Update.Checks.Gate
-	case !m.advances() || p.Requested || !p.needsUpdate(i):
+	case !p.changesOnlyManager() || p.Requested || !p.needsUpdate(i):
 	case m.StoppedBy != "":
 		return WaitFleet, "the restart after the operator upgrade is stopped, because it was rolled back in MySQLCluster " +
 			m.StoppedBy + "; follow the UpToDate condition of that cluster, or restart this one with kubectl mysql restart"

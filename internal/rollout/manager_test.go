@@ -73,3 +73,24 @@ func TestManagerUpdateIsNotContinuedByAnEarlierOperator(t *testing.T) {
 	w.v.Update.ManagerImage, w.v.Update.Progress.Manager = "", ManagerUpdate{}
 	w.expect(PhaseComplete, "")
 }
+
+func TestManagerIsRolledBackDespiteAChangeOfTheSpec(t *testing.T) {
+	w := queuedWorld(t, "bad")
+	w.admit()
+	w.runUntil(PhaseCanary)
+	w.v.Update.Desired = "b"
+	w.expect(PhaseRolledBack, "", "c-2=b", "c-2=a")
+	if w.v.Update.Progress.Manager.Failure == "" {
+		t.Error("only the spec has failed, so the other clusters would continue")
+	}
+}
+
+func TestChangeOfTheSpecKeepsThePodsOfAManagerRollback(t *testing.T) {
+	w := queuedWorld(t, "bad")
+	w.admit()
+	w.runUntil(PhaseRollingBack)
+	w.v.Update.Desired = "b"
+	if p := track(w.v); !p.mustRecreate(w.v.instance("c-2").Pod) {
+		t.Errorf("the canary keeps the failed manager: %+v", p)
+	}
+}

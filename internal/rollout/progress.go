@@ -147,13 +147,14 @@ func (p Progress) at(step Wait, message string) Progress {
 // failing starts the rollback. If there is no other revision or instance manager to return to, the update stalls
 // until the instance recovers or the spec changes.
 func (p Progress) failing(cause string) Progress {
-	switch {
-	case p.Manager.advances():
-		p.Manager.Failure = cause
-	case p.Goal() == p.LastGood:
+	if p.Goal() == p.LastGood && !p.Manager.advances() {
 		p.Stalled, p.Message = true, cause
 		return p
-	default:
+	}
+	if p.Manager.advances() {
+		p.Manager.Failure = cause
+	}
+	if p.Goal() != p.LastGood {
 		p.Failed, p.Failure = p.Revision, cause
 	}
 	p.Phase, p.Requested, p.RestartPods = PhaseRollingBack, false, nil

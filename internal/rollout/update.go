@@ -171,7 +171,10 @@ func retarget(v View, p Progress) Progress {
 	if p.Requested {
 		next.Requested, next.RestartPods = true, p.RestartPods
 	}
-	next.Phase, next.Manager = PhasePending, p.Manager.ended()
+	// A manager that is on trial must still be able to fail, and the rollback of one must finish.
+	if next.Phase = PhasePending; p.isOnTrial() || p.Manager.Failure != "" {
+		next.Manager = p.Manager
+	}
 	return next
 }
 
