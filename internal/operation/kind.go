@@ -61,6 +61,8 @@ const (
 	Resize Kind = "Resize"
 	// AccountChange is a statement for a MySQLUser or a MySQLDatabase.
 	AccountChange Kind = "AccountChange"
+	// InitialSQL is the start of a run of spec.initialSQL.
+	InitialSQL Kind = "InitialSQL"
 	// TableRestore is a MySQLTableRestore. One that is running fails when an operation begins that would refuse it.
 	TableRestore Kind = "TableRestore"
 	// OperatorUpgrade is the replacement of the operator by OLM.

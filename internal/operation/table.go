@@ -145,6 +145,11 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 			PendingHibernation,
 		},
 	},
+	// A run fails if the primary closes. No operation waits for a run, because a tenant could then postpone it.
+	InitialSQL: {
+		Wait:    {Cutover, Update, ScaleIn, VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion},
+		Proceed: {Backup, Restore, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback},
+	},
 	// It writes as a client does, and follows the primary. A Cutover would discard its tables.
 	TableRestore: {
 		Refuse:  {Cutover, Hibernation, Deletion},

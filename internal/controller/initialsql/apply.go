@@ -81,6 +81,9 @@ func (t Target) ask(ctx context.Context, d sqlobject.Dependencies) kube.Conditio
 	}
 	reply, err := primary.Apply(ctx, request)
 	if reply.GetState() == wire.InitialSQLState_INITIAL_SQL_STATE_DUE {
+		if cause := operation.WaitForPrimary(operation.InitialSQL, t.Cluster); cause != "" {
+			return pending(cause)
+		}
 		if request.Files, err = readFiles(ctx, d.Uncached, t.Object.GetNamespace(), t.Spec); err != nil {
 			return notApplied(mysqlv1.ReasonInitialSQLSourceInvalid, "spec.initialSQL: "+err.Error())
 		}

@@ -85,6 +85,8 @@ func (w *world) testInitialSQLOfDatabase(t *testing.T, g *gomega.WithT) {
 	must(t, w.patch(t, shop, `{"spec": {"initialSQL": null, "deletionPolicy": "Delete"}}`))
 	expect(mysqlv1.ReasonApplied, "none")
 	w.remove(t, shop)
+	g.Expect(w.mysqld.Query(t, "SELECT account_locked FROM mysql.user WHERE User LIKE 'keelson-init%'")).
+		To(gomega.Equal("Y"), "a restored view needs its definer")
 
 	// Deletion also drops a database that was never Ready, and ends its run.
 	w.setSecret(t, "files", "2.sql", "DO SLEEP(3600)")
@@ -121,6 +123,9 @@ func (w *world) testInitialSQLOfCluster(t *testing.T, g *gomega.WithT) {
 	w.refusal.Store(nil)
 	change(`{"secretRef": {"name": "db-app"}}`, "InitialSQLSourceInvalid.*has no key")
 	change(`{"secretRef": {"name": "shell"}}`, "InitialSQLSourceInvalid.*cannot run a.sh")
+	must(t, w.patch(t, cluster, `{"spec": {"hibernate": true}}`))
+	change(`{"secretRef": {"name": "files"}}`, "InitialSQLPending.*hibernated")
+	must(t, w.patch(t, cluster, `{"spec": {"hibernate": false}}`))
 	change(`{"secretRef": {"name": "files"}}`, "InitialSQLCompleted")
 	g.Expect(w.mysqld.Query(t, "SHOW TABLES FROM app; SELECT User FROM mysql.user WHERE User LIKE 'keelson-init%'")).
 		To(gomega.Equal("t"))

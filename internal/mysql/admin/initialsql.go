@@ -157,12 +157,14 @@ func (i InitialSQL) CloseAccount(ctx context.Context) error {
 	return err
 }
 
-// forget removes the account and the records of a database that was dropped.
+// forget ends the run and removes the records of a database that was dropped. The locked account of a finished run
+// stays, because a table restore can bring back the objects that it has defined.
 func (i InitialSQL) forget(ctx context.Context) error {
-	if run, err := i.LastRun(ctx, ""); err != nil || run.State == "" {
-		return err
+	run, err := i.LastRun(ctx, "")
+	if run.State == InitialRunning {
+		err = i.CloseAccount(ctx)
 	}
-	if err := i.CloseAccount(ctx); err != nil {
+	if err != nil || run.State == "" {
 		return err
 	}
 	return i.session.write(ctx, "delete the records of the initial SQL", `DELETE FROM `+initialRuns+` WHERE database_name = `+mysql.Quote(i.database))
