@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:55b2c13b8110418d9284d42535a5ab655f709f8c959478f8581b99f4a3d50603
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:39de792b448e806360f2b92974dc7bf3c8feac27f868bd9f53d73c2f43ded4be
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -3303,7 +3303,8 @@ properties:
       * **Undo one mistake.** MySQLTableRestore brings back a table or a database while the cluster serves, and keeps later
         writes.
       * **Users and databases.** MySQLUser and MySQLDatabase manage accounts, grants and schemas. Each user gets a connection
-        Secret, and the old password stays valid for a grace period after a change.
+        Secret, and the old password stays valid for a grace period after a change. Namespaces can share a cluster, and a new
+        database can be filled from SQL files.
       * **TLS.** The operator issues and renews certificates. The instances can instead present your own certificate, for example
         from cert-manager, and reload it without a restart.
       * **Rolling updates.** A change is tested on one replica first, and is rolled back automatically if it fails.
@@ -3371,7 +3372,8 @@ properties:
 
       ## Upgrades
 
-      Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
+      Upgrading the operator restarts only the clusters with `updateStrategy.operatorUpgrade: Automatic`, a few at a time.
+      Any other instance keeps its instance manager version until its pod is recreated.
       With OLM v0, the operator holds back its next upgrade until the instances have been restarted, so automatic approval is safe.
 
       ## Uninstalling
@@ -3427,7 +3429,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:55b2c13b8110418d9284d42535a5ab655f709f8c959478f8581b99f4a3d50603
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:39de792b448e806360f2b92974dc7bf3c8feac27f868bd9f53d73c2f43ded4be
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -47,6 +47,7 @@ func TestHealthChecksMatchManual(t *testing.T) {
 		"setting waits for a restart": {"Healthy", "Current", "Current"},
 		"change is rolling out":       {"Progressing", "Current", "Current"},
 		"change was rolled back":      {"Degraded", "Current", "Failed"},
+		"instance is being added":     {"Progressing", "Current", "InProgress"},
 		"volumes grow":                {"Progressing", "Current", "Current"},
 		"volumes cannot grow":         {"Degraded", "Current", "Failed"},
 		"failover":                    {"Progressing", "InProgress", "InProgress"},

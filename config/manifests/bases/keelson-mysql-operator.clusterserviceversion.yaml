@@ -62,7 +62,8 @@ spec:
     * **Undo one mistake.** MySQLTableRestore brings back a table or a database while the cluster serves, and keeps later
       writes.
     * **Users and databases.** MySQLUser and MySQLDatabase manage accounts, grants and schemas. Each user gets a connection
-      Secret, and the old password stays valid for a grace period after a change.
+      Secret, and the old password stays valid for a grace period after a change. Namespaces can share a cluster, and a new
+      database can be filled from SQL files.
     * **TLS.** The operator issues and renews certificates. The instances can instead present your own certificate, for example
       from cert-manager, and reload it without a restart.
     * **Rolling updates.** A change is tested on one replica first, and is rolled back automatically if it fails.
@@ -130,7 +131,8 @@ spec:
 
     ## Upgrades
 
-    Upgrading the operator restarts no database. Each instance keeps its instance manager version until its pod is recreated.
+    Upgrading the operator restarts only the clusters with `updateStrategy.operatorUpgrade: Automatic`, a few at a time.
+    Any other instance keeps its instance manager version until its pod is recreated.
     With OLM v0, the operator holds back its next upgrade until the instances have been restarted, so automatic approval is safe.
 
     ## Uninstalling

@@ -48,6 +48,9 @@ func TestStatusGoldenFiles(t *testing.T) {
 		"change is rolling out": func(f *Facts) {
 			f.Rollout = mysqlv1.RolloutStatus{Phase: mysqlv1.RolloutCanary, Instance: "c-2", Message: "restarting c-2"}
 		},
+		"instance is being added": func(f *Facts) {
+			f.Ready, f.NotReady, f.Change.Instances, f.Outdated = 2, []string{"c-2"}, []string{"c-2"}, []string{"c-0", "c-1"}
+		},
 		"change was rolled back": func(f *Facts) {
 			f.Rollout = mysqlv1.RolloutStatus{Phase: mysqlv1.RolloutRolledBack, LastGoodRevision: "a", FailedRevision: "b", Failure: "c-2: mysqld exited"}
 		},
