@@ -60,7 +60,7 @@ func (images operatorImages) restartsOptedInClusters(t *testing.T) {
 	}
 	optIn(mysqlv1.UpdateAutomatic)
 	must(t, runOperator(t.Context(), images.current, 1))
-	kill(t, c, awaitPhase(t, c, mysqlv1.RolloutSoaking).Instance)
+	signal(t, c, awaitPhase(t, c, mysqlv1.RolloutSoaking).Instance, "KILL")
 	becomes(t, c, upgradeTimeout, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRolledBack})
 	awaitPhase(t, c, mysqlv1.RolloutComplete)
 	expectManager(t, c, images.previous)
