@@ -48,7 +48,7 @@ func (c Cluster) availabilityAlerts() []Alert {
 			Name: "MySQLEventsNotRunning", For: "5m", Severity: severityWarning,
 			Expr:        c.ofMembers("mysql_instance_unrecorded_events{SCOPE} > 0"),
 			Summary:     "{{ $value }} scheduled events of " + c.id() + " do not run, because their state on the previous primary is unknown.",
-			Description: "Enable or disable each of them with ALTER EVENT on {{ $labels.pod }}.",
+			Description: "Enable or disable each of them with ALTER EVENT on {{ $labels.pod }}, and name its definer.",
 		},
 		{
 			// The manager counts the mysqld exits that it survives. An OOM kill can take the whole container and reset that

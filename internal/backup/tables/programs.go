@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"fmt"
 	"regexp"
+	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
@@ -26,6 +27,7 @@ type Program struct {
 
 var (
 	triggerHeader = regexp.MustCompile(`(?s)^(CREATE DEFINER=.*? TRIGGER )` + anyName + `( (?:BEFORE|AFTER) \w+ ON )` + anyName + `( FOR EACH ROW .*)$`)
+	createDefiner = regexp.MustCompile(`^CREATE DEFINER=` + anyName + `(?:@` + anyName + `)?`)
 	eventStatus   = regexp.MustCompile(`(?s)^(.*? ON COMPLETION (?:NOT )?PRESERVE )(ENABLE|DISABLE ON \w+|DISABLE)(.*)$`)
 )
 
@@ -86,6 +88,12 @@ func readPrograms(ctx context.Context, db *sql.DB, database, list string, args .
 		programs = append(programs, parseProgram(name[0], name[1], row))
 	}
 	return programs, nil
+}
+
+// Enable returns the statement that enables an event in the current database. Without the definer, the event would get
+// the privileges of whoever runs the statement.
+func (p Program) Enable() string {
+	return "ALTER" + strings.TrimPrefix(createDefiner.FindString(p.Create), "CREATE") + " EVENT " + identifier.Quote(p.Name) + " ENABLE"
 }
 
 // parseProgram reads a row of SHOW CREATE, whose columns depend on the kind.

@@ -154,7 +154,9 @@ func (all *definitions) addPrograms(d database) {
 		}
 		all.others = append(all.others, programIn(d.name, p))
 		if p.Enabled {
-			all.pending = append(all.pending, definition{statement: "ALTER EVENT " + identifier.Quote(d.name, p.Name) + " ENABLE"})
+			enable := programIn(d.name, p)
+			enable.statement = p.Enable()
+			all.pending = append(all.pending, enable)
 		}
 	}
 }

@@ -108,12 +108,14 @@ func (e *env) databaseGetsPrograms(t *testing.T) {
 	t.Helper()
 	e.query(t, e.target, "CREATE DATABASE shop") // as a MySQLDatabase does after a DROP DATABASE
 	result := e.restore(t, task.Object{Database: "shop"})
-	if result.Rows != 4 || result.Warning != "" || result.PendingSQL != "ALTER EVENT `shop`.`nightly` ENABLE;\n"+
-		"ALTER EVENT `shop`.`running` ENABLE;\n" {
+	if result.Rows != 4 || result.Warning != "" {
 		t.Errorf("got %+v", result)
 	}
 	e.expectSame(t, "SHOW CREATE TABLE shop.invoices; SHOW CREATE FUNCTION shop.twice; SHOW CREATE VIEW shop.all_totals")
 	e.expect(t, "SELECT * FROM shop.all_totals; CALL shop.report(); SELECT DISTINCT STATUS FROM information_schema.EVENTS", "60\n2\nDISABLED")
+	e.query(t, e.target, "SET sql_mode = 'ANSI';\n"+result.PendingSQL)
+	e.expect(t, "SELECT EVENT_NAME FROM information_schema.EVENTS WHERE STATUS = 'ENABLED' ORDER BY 1", "nightly\nrunning")
+	e.expectSame(t, "SELECT EVENT_NAME, DEFINER, SQL_MODE FROM information_schema.EVENTS WHERE EVENT_SCHEMA = 'shop' ORDER BY 1")
 	e.expect(t, insertInvoice, triggeredNote)
 }
 

@@ -217,7 +217,7 @@ func checkTargets(ctx context.Context, db *sql.DB, objects []task.Object) error 
 			return fmt.Errorf("look for existing tables: %w", err)
 		}
 		if len(rows) > 0 {
-			return refuse("%s, and is never overwritten; restore under another name, or rename it first", problem)
+			return refuse("%s, and is never overwritten; restore under another name, or first move what exists out of the way with RENAME TABLE or DROP", problem)
 		}
 	}
 	return nil
