@@ -5,6 +5,7 @@
 package e2e
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -82,6 +83,11 @@ func TestTenantsBesideOperations(t *testing.T) {
 	for i := range manyTenants {
 		tenants, counts = append(tenants, allowTenant(t, c)), append(counts, fmt.Sprintf("TABLE team_%d.ordercount", i))
 	}
+	t.Cleanup(func() { // all at once, because each namespace takes seconds
+		for _, ns := range tenants {
+			must(t, env.Delete(context.WithoutCancel(t.Context()), ns))
+		}
+	})
 	withdrawn, late := tenants[0], manyTenants-1
 	c = backedUp(t, c)
 	for i, ns := range tenants[:late] {

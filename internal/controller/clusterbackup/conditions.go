@@ -136,15 +136,18 @@ func (s *state) archiverCondition() kube.Condition {
 	}
 }
 
-// awaitsPrimary reports whether the primary is down for a requested change, or has only just returned. The archiver's
-// connection errors are no failure then.
+// awaitsPrimary reports whether the primary is down for a requested change, has not opened since the cluster was
+// created or restored, or has only just opened. The archiver's connection errors are no failure then.
 func (s *state) awaitsPrimary() bool {
-	ready := s.condition(mysqlv1.ConditionReady)
-	if ready.Status != metav1.ConditionTrue {
-		return ready.Reason == string(mysqlv1.ReasonChangeInProgress)
+	available, archived := s.condition(mysqlv1.ConditionAvailable), s.condition(mysqlv1.ConditionBinlogsArchived)
+	switch {
+	case archived.Reason == string(mysqlv1.ReasonArchiveFailed):
+		return false
+	case available.Status == metav1.ConditionTrue:
+		return s.now.Sub(available.LastTransitionTime.Time) < errorGraceSeconds*time.Second
 	}
-	return s.condition(mysqlv1.ConditionBinlogsArchived).Status != metav1.ConditionFalse &&
-		s.now.Sub(ready.LastTransitionTime.Time) < errorGraceSeconds*time.Second
+	return s.condition(mysqlv1.ConditionReady).Reason == string(mysqlv1.ReasonChangeInProgress) ||
+		available.Status == metav1.ConditionFalse && archived.Status != metav1.ConditionTrue
 }
 
 // archiveFailure returns the error that keeps the archiver from working, or "". storeCause is set if the error is the

@@ -50,23 +50,26 @@ func TestWakingDoesNotReportArchiverErrorAsFailure(t *testing.T) {
 }
 
 func TestRequestedRestartDoesNotReportArchiverErrorAsFailure(t *testing.T) {
+	const yes, no, unknown = metav1.ConditionTrue, metav1.ConditionFalse, metav1.ConditionUnknown
 	for name, test := range map[string]struct {
-		ready  metav1.ConditionStatus
-		reason mysqlv1.Reason
-		since  time.Duration
-		want   metav1.ConditionStatus
+		available    metav1.ConditionStatus
+		ready        mysqlv1.Reason
+		since        time.Duration
+		before, want metav1.ConditionStatus
 	}{
-		"the primary restarts": {metav1.ConditionFalse, mysqlv1.ReasonChangeInProgress, time.Minute, metav1.ConditionUnknown},
-		"it has just returned": {metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady, time.Second, metav1.ConditionUnknown},
-		"the error lasts":      {metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady, time.Minute, metav1.ConditionFalse},
-		"the primary has gone": {metav1.ConditionFalse, mysqlv1.ReasonPrimaryUnreachable, time.Second, metav1.ConditionFalse},
+		"the primary restarts": {no, mysqlv1.ReasonChangeInProgress, time.Minute, yes, unknown},
+		"the cluster is new":   {no, "PrimaryClosed", time.Minute, unknown, unknown},
+		"it has just opened":   {yes, mysqlv1.ReasonInstancesNotReady, time.Second, unknown, unknown},
+		"the error lasts":      {yes, mysqlv1.ReasonAllInstancesReady, time.Minute, unknown, no},
+		"the primary has gone": {no, mysqlv1.ReasonPrimaryUnreachable, time.Second, yes, no},
 	} {
 		s := stateWith()
-		s.cluster.Status.Conditions = []metav1.Condition{{
-			Type: string(mysqlv1.ConditionReady), Status: test.ready, Reason: string(test.reason),
-			LastTransitionTime: metav1.NewTime(now.Add(-test.since)),
-		}}
-		s.archiver.Status.Archive = &task.ArchiveStatus{Error: "connection refused"}
+		s.cluster.Status.Conditions = []metav1.Condition{
+			{Type: string(mysqlv1.ConditionAvailable), Status: test.available, LastTransitionTime: metav1.NewTime(now.Add(-test.since))},
+			{Type: string(mysqlv1.ConditionReady), Reason: string(test.ready)},
+			{Type: string(mysqlv1.ConditionBinlogsArchived), Status: test.before},
+		}
+		s.archiver.Status.Archive = &task.ArchiveStatus{Error: "connection refused", LagSeconds: errorGraceSeconds}
 		if got := s.binlogsArchived(); got.Status != test.want {
 			t.Errorf("%s: BinlogsArchived is %+v, want %s", name, got, test.want)
 		}
