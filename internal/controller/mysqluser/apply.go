@@ -149,8 +149,8 @@ func report(user *mysqlv1.MySQLUser, connection *corev1.Secret, reply *wire.User
 	case reply.GetReplicationRevoked():
 		return notReady(mysqlv1.ReasonReplicationRevoked, messageAcknowledged)
 	case len(reply.GetWithheld()) > 0:
-		return notReady(mysqlv1.ReasonGrantNotAllowed, "namespace %s may not have %s; a database needs a Ready MySQLDatabase in this namespace, "+
-			"and anything else an entry in the cluster's spec.allowedNamespaces[].allowedGrants", user.Namespace, strings.Join(reply.GetWithheld(), "; "))
+		return notReady(mysqlv1.ReasonGrantNotAllowed, "namespace %s may not have %s; a new database needs a MySQLDatabase in this namespace, "+
+			"and another database or a global privilege needs an entry in the cluster's spec.allowedNamespaces[].allowedGrants", user.Namespace, strings.Join(reply.GetWithheld(), "; "))
 	case len(reply.GetFailures()) > 0:
 		return &sqlobject.NotReadyError{Reason: mysqlv1.ReasonStatementFailed, Message: strings.Join(reply.GetFailures(), "; ")}
 	case reply.GetPasswordPending():

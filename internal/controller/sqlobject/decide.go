@@ -22,7 +22,7 @@ import (
 func unavailable(name string, cluster *mysqlv1.MySQLCluster) string {
 	switch {
 	case cluster == nil:
-		return fmt.Sprintf("MySQLCluster %s does not exist in this namespace", name)
+		return fmt.Sprintf("MySQLCluster %s does not exist in this namespace; if it is in another, set spec.mysqlClusterRef.namespace", name)
 	case cluster.Annotations[naming.AnnotationPaused] == "true":
 		return fmt.Sprintf("MySQLCluster %s is paused; remove its annotation %s to continue", name, naming.AnnotationPaused)
 	}

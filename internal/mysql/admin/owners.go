@@ -52,11 +52,11 @@ type TakenError struct {
 // Error names the cause and the remedy.
 func (e *TakenError) Error() string {
 	if e.Owner != "" {
-		return fmt.Sprintf("the %s name %s belongs to namespace %s; use another spec.name, or release the name as docs/sharing.md describes",
+		return fmt.Sprintf("the %s name %s belongs to namespace %s; recreate this object with another spec.name, or release the name as docs/sharing.md describes",
 			e.Kind, e.Text, e.Owner)
 	}
 	return fmt.Sprintf("the %s name %s is in use in this cluster, possibly in another letter case, and this namespace "+
-		"did not create it; use another spec.name", e.Kind, e.Text)
+		"did not create it; recreate this object with another spec.name", e.Kind, e.Text)
 }
 
 // queryOwners runs a query that reads the table of owners. It returns no rows if the table does not exist.
