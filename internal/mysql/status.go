@@ -142,12 +142,9 @@ func gatherVariables(ctx context.Context, conn *sql.Conn, st *Status) error {
 	if err != nil {
 		return err
 	}
-	owned = owner.ReplaceAllString(owned, "")
+	owned = gtid.WithoutOwners(owned)
 	return errors.Join(parse(owned, &st.Owned), parse(executed, &st.Executed), parse(purged, &st.Purged))
 }
-
-// owner matches the thread IDs in gtid_owned, as in "uuid:7#33:8#34#35".
-var owner = regexp.MustCompile(`#\d+`)
 
 func parse(text string, into *gtid.Set) (err error) {
 	*into, err = gtid.Parse(text)

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
@@ -20,17 +19,6 @@ func TestQuote(t *testing.T) {
 	}
 	if got := identifier.Quote("a`b"); got != "`a``b`" {
 		t.Errorf("identifier.Quote() = %s", got)
-	}
-}
-
-func TestOwnedSetOmitsThreadIDs(t *testing.T) {
-	const u = "00000000-0000-0000-0000-00000000000a"
-	var set gtid.Set
-	if err := parse(owner.ReplaceAllString(u+":7#33:8#34#35:blue:1#2", ""), &set); err != nil {
-		t.Fatal(err)
-	}
-	if want := gtid.MustParse(u + ":7-8:blue:1"); !set.Equal(want) {
-		t.Errorf("owned is %s, want %s", set, want)
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -185,9 +184,6 @@ func (w *donorWatch) close() {
 	_ = w.db.Close()
 }
 
-// ownerThread follows each GTID in gtid_owned.
-var ownerThread = regexp.MustCompile(`#\d+`)
-
 func (w *donorWatch) readSet(ctx context.Context, variable string) (gtid.Set, error) {
 	ctx, cancel := context.WithTimeout(ctx, primaryTimeout)
 	defer cancel()
@@ -195,7 +191,7 @@ func (w *donorWatch) readSet(ctx context.Context, variable string) (gtid.Set, er
 	if err := w.conn.QueryRowContext(ctx, `SELECT @@GLOBAL.`+variable).Scan(&text); err != nil {
 		return gtid.Set{}, fmt.Errorf("donor %s restarted or changed its role while its snapshot was taken: %w", w.Name, err)
 	}
-	return gtid.Parse(ownerThread.ReplaceAllString(text, ""))
+	return gtid.Parse(gtid.WithoutOwners(text))
 }
 
 func (w *donorWatch) executed(ctx context.Context) (gtid.Set, error) {
