@@ -45,7 +45,7 @@ test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that 
 	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/...)
 
 # MYSQL_TESTED are the packages whose tests use a real mysqld.
-MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo
+MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo ./internal/feed
 # TESTS is a pattern that selects tests by name.
 TESTS ?=
 
@@ -53,6 +53,22 @@ TESTS ?=
 test-mysql: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run only the tests that use a real mysqld (MYSQL_SERIES=8.4 for the other series).
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
 	$(call gotest,mysql-$(MYSQL_SERIES),.,-shuffle=on -timeout 40m $(if $(TESTS),-run '$(TESTS)') $(MYSQL_TESTED))
+
+# OLDEST_SOURCE is conda-forge's release of the oldest MySQL series that the feed reads.
+OLDEST_SOURCE := 5.7.20
+OLDEST_SOURCE_DIR := $(KEELSON_CACHE)/components/mysql-$(OLDEST_SOURCE)
+
+$(OLDEST_SOURCE_DIR)/installed:
+	@command -v micromamba >/dev/null || { echo "NOT RUN: MySQL $(OLDEST_SOURCE) comes from conda-forge; install micromamba (https://mamba.readthedocs.io)" >&2; exit 1; }
+	rm -rf $(@D); mkdir -p $(@D); work=$$(mktemp -d $(@D)/building.XXXXXX); trap 'rm -rf "$$work"' EXIT; \
+	micromamba create --yes --quiet --override-channels --channel conda-forge --root-prefix "$$work/mamba" \
+		--prefix $(@D)/environment mysql=$(OLDEST_SOURCE) && touch $@
+
+.PHONY: test-feed
+test-feed: $(OLDEST_SOURCE_DIR)/installed $(TOOL_gotestsum) ## Test the feed with a MySQL 5.7 source (needs micromamba).
+	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
+	export KEELSON_MYSQL_BIN="$$mysql" KEELSON_FEED_SOURCE_BIN='$(OLDEST_SOURCE_DIR)/environment/bin'; \
+	$(call gotest,feed,.,-count=1 ./internal/feed)
 
 # OLDEST_KUBERNETES is conda-forge's release of the oldest supported Kubernetes version.
 OLDEST_KUBERNETES := 1.30.3

@@ -13,7 +13,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 )
+
+const captureBuffer = 256 << 10
 
 // Capture writes one binlog file with exactly the transactions of primary.Executed that are not in from. After an
 // error, the caller must discard what was written.
@@ -21,12 +24,12 @@ func Capture(ctx context.Context, c *source.Client, primary source.Primary, from
 	if err := checkCapture(primary, from); err != nil {
 		return err
 	}
-	out := bufio.NewWriterSize(to, socketBuffer)
+	out := bufio.NewWriterSize(to, captureBuffer)
 	request := dumpRequest{client: c, instance: primary.Instance, exclude: from, mode: dumpToEnd}
 	err := dump(ctx, request, func(stream *binlog.Stream) error {
 		return copySet(stream, primary.Executed.Subtract(from), out)
 	})
-	if _, refused := errors.AsType[serverError](err); refused {
+	if _, refused := errors.AsType[protocol.ServerError](err); refused {
 		// The binlogs may have been purged since the caller read the primary's sets.
 		if now, errNow := c.OpenPrimary(ctx); errNow == nil {
 			return errors.Join(checkCapture(now, from), err)

@@ -4,10 +4,8 @@ package archive
 
 import (
 	"context"
-	"encoding/binary"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"strings"
 	"time"
 
@@ -15,11 +13,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 const (
-	commandDumpGTID = 0x1e
+	loginTimeout    = 5 * time.Second
 	heartbeatPeriod = time.Second
 	// serverWriteTimeout ends a dump that back-pressure has blocked. Until then the server cannot purge the file that it
 	// is sending.
@@ -66,92 +65,33 @@ func (r dumpRequest) run(ctx context.Context, consume func(*binlog.Stream) error
 	if err != nil {
 		return err
 	}
-	defer c.close()
-	defer context.AfterFunc(ctx, c.close)()
-	err = c.execute(fmt.Sprintf(
+	defer c.Close()
+	defer context.AfterFunc(ctx, c.Close)()
+	err = c.Execute(fmt.Sprintf(
 		`SET @source_binlog_checksum = 'CRC32', @source_heartbeat_period = %d, SESSION net_write_timeout = %d`,
 		heartbeatPeriod.Nanoseconds(), int(serverWriteTimeout.Seconds())))
 	if err != nil {
 		return err
 	}
-	if err := c.command(r.encode()); err != nil {
+	if err := c.DumpByGTID(uint16(r.mode), binlog.NewGTIDs(r.exclude).Encode()); err != nil {
 		return err
 	}
 	if r.mode == dumpFollow {
-		if err := c.raw.startBatching(); err != nil {
+		if err := c.StartBatching(); err != nil {
 			return err
 		}
 	}
-	stream, err := binlog.NewStream(io.MultiReader(strings.NewReader(binlog.Magic), &eventReader{conn: c}))
+	stream, err := binlog.NewStream(io.MultiReader(strings.NewReader(binlog.Magic), c.Events()))
 	if err != nil {
 		return err
 	}
 	return consume(stream)
 }
 
-func (r dumpRequest) encode() []byte {
-	set := binlog.NewGTIDs(r.exclude).Encode()
-	out := binary.LittleEndian.AppendUint16([]byte{commandDumpGTID}, uint16(r.mode))
-	// The server ends any other dump with the same server_id. Zero would mean dumpToEnd.
-	out = binary.LittleEndian.AppendUint32(out, rand.Uint32()|1) //nolint:gosec // not a secret
-	out = binary.LittleEndian.AppendUint32(out, 0)               // no file name
-	out = binary.LittleEndian.AppendUint64(out, uint64(len(binlog.Magic)))
-	out = binary.LittleEndian.AppendUint32(out, uint32(len(set))) //nolint:gosec // far below 4 GiB
-	return append(out, set...)
-}
-
-// eventReader returns the events of a dump without their packet framing.
-type eventReader struct {
-	conn *conn
-	// unread is the rest of the current packet, and continued is true if the event goes on in the next one.
-	unread    int
-	continued bool
-	marker    [1]byte
-}
-
-func (r *eventReader) Read(p []byte) (int, error) {
-	for r.unread == 0 {
-		if err := r.nextPacket(); err != nil {
-			return 0, err
-		}
-	}
-	p = p[:min(len(p), r.unread)]
-	if err := r.conn.readFull(p); err != nil {
-		return 0, err
-	}
-	r.unread -= len(p)
-	return len(p), nil
-}
-
-func (r *eventReader) nextPacket() error {
-	size, err := r.conn.readHeader()
-	if err != nil {
-		return err
-	}
-	continuation := r.continued
-	r.continued = size == maxPayload
-	if continuation {
-		r.unread = size
-		return nil
-	}
-	if size == 0 {
-		return errProtocol
-	}
-	if err := r.conn.readFull(r.marker[:]); err != nil {
-		return err
-	}
-	switch r.marker[0] {
-	case replyOK:
-		r.unread = size - 1
-		return nil
-	case replyEOF:
-		return io.EOF
-	case replyError:
-		body := make([]byte, size-1)
-		if err := r.conn.readFull(body); err != nil {
-			return err
-		}
-		return parseError(body)
-	}
-	return errProtocol
+func dial(ctx context.Context, login source.Login) (*protocol.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
+	defer cancel()
+	return protocol.Dial(ctx, protocol.Login{
+		Address: login.Address, User: login.User, Password: login.Password, TLS: login.TLS,
+	})
 }

@@ -130,3 +130,6 @@ func (s *GTIDs) Encode() []byte {
 	}
 	return out
 }
+
+// DecodeGTIDs reads the form that Encode returns.
+func DecodeGTIDs(data []byte) (gtid.Set, error) { return decodePrevious(data) }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package archive
+package protocol
 
 import (
 	"errors"
@@ -17,15 +17,19 @@ const (
 	batchDelay = 100 * time.Millisecond
 )
 
-// batchReader reads a socket with a deadline and, after startBatching, in batches.
+// batchReader reads a socket with a deadline and, after StartBatching, in batches.
 type batchReader struct {
-	socket net.Conn
+	socket     net.Conn
+	beforeRead func()
 }
 
-// startBatching keeps every commit on the primary from waking this process. Sleeping between reads would not do that,
+// BeforeRead sets a function that is called whenever the received data is used up, so that a read may have to wait.
+func (c *Conn) BeforeRead(call func()) { c.raw.beforeRead = call }
+
+// StartBatching keeps every commit on the primary from waking this process. Sleeping between reads would not do that,
 // because the runtime's poller is woken by each packet even if no goroutine waits for it.
-func (r *batchReader) startBatching() error {
-	socket, ok := r.socket.(syscall.Conn)
+func (c *Conn) StartBatching() error {
+	socket, ok := c.raw.socket.(syscall.Conn)
 	if !ok {
 		return nil
 	}
@@ -45,6 +49,9 @@ func (r *batchReader) startBatching() error {
 
 // Read tries again after each batchDelay, because a new read also returns data below the low-water mark.
 func (r *batchReader) Read(p []byte) (int, error) {
+	if r.beforeRead != nil {
+		r.beforeRead()
+	}
 	for limit := time.Now().Add(readTimeout); ; {
 		if err := r.socket.SetReadDeadline(time.Now().Add(batchDelay)); err != nil {
 			return 0, err

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package protocol
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+)
+
+const (
+	commandQuit     = 0x01
+	commandPing     = 0x0e
+	commandRegister = 0x15
+
+	loginHeaderSize = 32
+	// okPacket and eofPacket report autocommit and no warnings.
+	okPacket  = "\x00\x00\x00\x02\x00\x00\x00"
+	eofPacket = "\xfe\x00\x00\x02\x00"
+
+	errorAccessDenied    = 1045
+	errorUnknownVariable = 1193
+	errorDump            = 1236
+)
+
+// Server is the source's side of a replication connection.
+type Server struct {
+	Version string
+	// TLS must verify the client's certificate, which is the only authentication.
+	TLS  *tls.Config
+	User string
+	// Select returns the single value that a statement selects. SET statements succeed without effect.
+	Select func(statement string) (value string, known bool)
+}
+
+// Replica is the connection of a replica that has asked for a dump by GTID.
+type Replica struct {
+	// GTIDs is the encoded set that the replica has.
+	GTIDs []byte
+
+	conn *Conn
+	out  *bufio.Writer
+	// unwritten is the rest of the current event, and room the rest of the current packet. continued is true if
+	// another packet of the event must follow, even an empty one.
+	unwritten, room int
+	continued       bool
+}
+
+// Accept logs a replica in and answers it until it asks for a dump. The context limits only that.
+func (s Server) Accept(ctx context.Context, socket net.Conn) (*Replica, error) {
+	c := &Conn{raw: &batchReader{socket: socket}, transport: timedConn{socket}}
+	defer context.AfterFunc(ctx, c.Close)()
+	if err := s.startTLS(ctx, c); err != nil {
+		return nil, err
+	}
+	err := s.login(c)
+	for err == nil {
+		var request []byte
+		if request, err = c.readPacket(); err != nil {
+			break
+		}
+		if request[0] == commandDumpGTID {
+			return newReplica(c, request)
+		}
+		err = s.answer(c, request)
+	}
+	return nil, err
+}
+
+func (s Server) greeting() []byte {
+	const protocolVersion, firstSize, autocommit, reserved = 10, 8, 2, 10
+	nonce, flags := rand.Text()[:nonceSize], binary.LittleEndian.AppendUint32(nil, capabilities)
+	connectionID := []byte{1, 0, 0, 0}
+	return slices.Concat([]byte{protocolVersion}, []byte(s.Version+"\x00"), connectionID,
+		[]byte(nonce[:firstSize]+"\x00"), flags[:2], []byte{utf8mb4, autocommit, 0}, flags[2:], []byte{nonceSize + 1},
+		make([]byte, reserved), []byte(nonce[firstSize:]+"\x00"+authPlugin+"\x00"))
+}
+
+func (s Server) startTLS(ctx context.Context, c *Conn) error {
+	if err := c.writePacket(s.greeting()); err != nil {
+		return err
+	}
+	size, err := c.readHeader()
+	if err != nil {
+		return err
+	}
+	// The packet is not kept, or an unauthenticated client could make the server allocate 16 MiB.
+	if _, err := io.CopyN(io.Discard, c.transport, int64(size)); err != nil {
+		return err
+	}
+	if size != loginHeaderSize {
+		return c.refuse(errorAccessDenied, "the connection is not encrypted; set SOURCE_SSL = 1")
+	}
+	secured := tls.Server(c.transport, s.TLS)
+	c.transport = secured
+	if err := secured.HandshakeContext(ctx); err != nil {
+		return err
+	}
+	if len(secured.ConnectionState().VerifiedChains) == 0 {
+		c.sequence++ // the login packet is not read
+		return c.refuse(errorAccessDenied, "the client has no verified certificate; set SOURCE_SSL_CERT")
+	}
+	return nil
+}
+
+func (s Server) login(c *Conn) error {
+	request, err := c.readPacket()
+	if err != nil {
+		return err
+	}
+	if !bytes.HasPrefix(request[min(len(request), loginHeaderSize):], []byte(s.User+"\x00")) {
+		return c.refuse(errorAccessDenied, "the user is unknown; log in as "+s.User)
+	}
+	return c.writePacket([]byte(okPacket))
+}
+
+func (s Server) answer(c *Conn, request []byte) error {
+	switch request[0] {
+	case commandQuit:
+		return ErrDisconnected
+	case commandPing, commandRegister:
+		return c.writePacket([]byte(okPacket))
+	case commandQuery:
+		if bytes.HasPrefix(request[1:], []byte("SET ")) {
+			return c.writePacket([]byte(okPacket))
+		}
+		if value, known := s.Select(string(request[1:])); known {
+			return c.writeValue(value)
+		}
+		// A replica takes this error for a feature that its source lacks, and continues.
+		return c.writeError(errorUnknownVariable, "Unknown system variable")
+	}
+	return c.refuse(errorDump, fmt.Sprintf("command %d is not supported; set SOURCE_AUTO_POSITION = 1", request[0]))
+}
+
+// writeValue sends a result of one row and one column.
+func (c *Conn) writeValue(value string) error {
+	// The catalog, five names, and the fixed fields of a VARCHAR(255) in utf8mb4.
+	const column = "\x03def" + "\x00\x00\x00\x05value\x00" + "\x0c\x2d\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00"
+	for _, packet := range []string{"\x01", column, eofPacket, string(appendText(nil, value)), eofPacket} {
+		if err := c.writePacket([]byte(packet)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *Conn) writeError(number uint16, message string) error {
+	return c.writePacket(append(binary.LittleEndian.AppendUint16([]byte{replyError}, number), "#HY000"+message...))
+}
+
+// refuse sends an error and returns it.
+func (c *Conn) refuse(number uint16, message string) error {
+	return errors.Join(ServerError{Number: number, Message: message}, c.writeError(number, message))
+}
+
+func newReplica(c *Conn, request []byte) (*Replica, error) {
+	const nameSizeAt, fixedSize = 7, 23
+	if len(request) < fixedSize {
+		return nil, errProtocol
+	}
+	setAt := fixedSize + int64(binary.LittleEndian.Uint32(request[nameSizeAt:]))
+	if setAt > int64(len(request)) {
+		return nil, errProtocol
+	}
+	return &Replica{GTIDs: request[setAt:], conn: c, out: bufio.NewWriterSize(c.transport, socketBuffer)}, nil
+}
+
+// AwaitClose returns when either side closes the connection. It has no deadline, because a replica sends nothing during
+// a dump. It may be called concurrently with the other methods.
+func (r *Replica) AwaitClose() {
+	_, _ = r.conn.transport.Read(make([]byte, 1)) // data can only be COM_QUIT
+}
+
+// BeginEvent announces that the next size bytes to be written are one event.
+func (r *Replica) BeginEvent(size int) {
+	r.unwritten = size + 1
+	r.beginPacket()
+	_ = r.out.WriteByte(replyOK) // the next Write or Flush returns the error
+	r.unwritten, r.room = r.unwritten-1, r.room-1
+}
+
+func (r *Replica) beginPacket() {
+	r.room = min(r.unwritten, maxPayload)
+	r.continued = r.room == maxPayload
+	binary.LittleEndian.PutUint32(r.conn.header[:], uint32(r.room&maxPayload)|uint32(r.conn.sequence)<<24)
+	r.conn.sequence++
+	_, _ = r.out.Write(r.conn.header[:]) // the next Write or Flush returns the error
+}
+
+// Write buffers a part of the current event. After an error, all further writes fail.
+func (r *Replica) Write(p []byte) (int, error) {
+	if len(p) > r.unwritten {
+		return 0, io.ErrShortWrite
+	}
+	for rest := p; len(rest) > 0; {
+		n, err := r.out.Write(rest[:min(len(rest), r.room)])
+		if err != nil {
+			return 0, err
+		}
+		rest, r.unwritten, r.room = rest[n:], r.unwritten-n, r.room-n
+		if r.room == 0 && r.continued {
+			r.beginPacket()
+		}
+	}
+	return len(p), nil
+}
+
+// Flush sends what has been buffered.
+func (r *Replica) Flush() error { return r.out.Flush() }
