@@ -344,6 +344,10 @@ type HAStatus struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Answered string `json:"answered,omitempty"`
+
+	// following is true while the primary applies the transactions of another server instead of accepting writes.
+	// +optional
+	Following bool `json:"following,omitempty"`
 }
 
 // RestStatus is a replica's rejoin cooldown.

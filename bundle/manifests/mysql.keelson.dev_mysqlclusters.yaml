@@ -3857,6 +3857,10 @@ spec:
                     description: epoch is incremented each time the primary may change.
                     format: int64
                     type: integer
+                  following:
+                    description: following is true while the primary applies the transactions
+                      of another server instead of accepting writes.
+                    type: boolean
                   inSync:
                     description: inSync is the in-sync set. Each member holds every
                       acknowledged write.

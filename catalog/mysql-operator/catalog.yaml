@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:39de792b448e806360f2b92974dc7bf3c8feac27f868bd9f53d73c2f43ded4be
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:1b2fe8845ed6c8718762287c70960129c26919b31fe67ced0425763cd0dfade2
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -3429,7 +3429,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:39de792b448e806360f2b92974dc7bf3c8feac27f868bd9f53d73c2f43ded4be
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:1b2fe8845ed6c8718762287c70960129c26919b31fe67ced0425763cd0dfade2
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -4,12 +4,14 @@ package instance
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/instance/role"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -125,7 +127,7 @@ func (m *Manager) grantLease(recipient string, cancel context.CancelFunc) (*mysq
 func (m *Manager) stopApplier(ctx context.Context, s *mysqld.Server) error {
 	st, err := s.DB.Status(ctx)
 	if err != nil || !st.Channel.Applier {
-		return err
+		return errors.Join(err, role.StopFeed(ctx, s.DB, st))
 	}
 	return s.DB.StopApplier(ctx)
 }

@@ -208,7 +208,7 @@ func (m *Manager) finishClone(ctx context.Context, s *mysqld.Server) error {
 	if err != nil {
 		return err
 	}
-	if status.Channel.Configured {
+	if status.Channel.Configured || status.Feed.Configured {
 		if err := s.DB.ResetReplica(ctx); err != nil {
 			return err
 		}

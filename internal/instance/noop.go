@@ -82,7 +82,7 @@ func (m *Manager) CommitEmpty(_ context.Context, req *wire.CommitEmptyRequest) e
 // acknowledgements. On MySQL 9.7.4 a replica that connected with such a GTID is not sent it and never acknowledges it;
 // releaseStalledCommits releases that commit.
 func (m *Manager) injectNoOps(ctx context.Context) {
-	if !m.memory.MayCommit(m.status) {
+	if !m.memory.MayCommit(m.status) || m.memory.Follows() { // a read-only server refuses them
 		return
 	}
 	m.inbox.mu.Lock()

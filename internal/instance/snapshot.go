@@ -37,6 +37,7 @@ type view struct {
 	barrier     *gtid.Set
 	relayed     *wire.Hearsay // immutable
 	opened      bool
+	follows     bool
 	attached    bool
 	offline     *gtid.Set
 	incarnation string // that offline belongs to
@@ -101,6 +102,7 @@ func (m *Manager) viewServer(v *view) {
 		v.waits = time.Since(m.commits.since)
 	}
 	v.receiverDown, v.closed, v.mustClone = m.receiverDown(), m.memory.Closed(), m.mustClone
+	v.follows = m.memory.Follows()
 	v.up = min(time.Since(m.upSince), maxReportedUptime)
 	v.startID, v.status, v.applied, v.opened = m.server.StartID, m.status, m.applied, m.memory.Opened()
 	if b, ok := m.memory.Barrier(); ok {
@@ -255,7 +257,7 @@ func ready(v view, rec marker.Record) bool {
 }
 
 func isOpen(v view) bool {
-	return v.opened && v.status.AcceptsWrites()
+	return v.opened && (v.status.AcceptsWrites() || v.follows && !v.status.Offline)
 }
 
 func wireServer(v view) *wire.Server {
@@ -270,8 +272,15 @@ func wireServer(v view) *wire.Server {
 		ReplicaEnabled: st.ReplicaEnabled, ReplicaStatus: st.ReplicaStatus,
 		SourceHost: c.SourceHost, Receiver: receiver(c), ApplierRunning: c.Applier,
 		ReceiverError: c.ReceiverError, ApplierError: c.ApplierError, NeedsClone: c.NeedsClone() || v.mustClone,
-		LagMilliseconds: lag(st), ReceiverDownMilliseconds: v.receiverDown.Milliseconds(),
+		LagMilliseconds: lag(st), ReceiverDownMilliseconds: v.receiverDown.Milliseconds(), Feed: wireFeed(st.Feed),
 	}
+}
+
+func wireFeed(c mysql.Channel) *wire.Feed {
+	if !c.Configured {
+		return nil
+	}
+	return &wire.Feed{Receiver: receiver(c), ReceiverError: c.ReceiverError, ApplierError: c.ApplierError}
 }
 
 // milliseconds rounds up, so that a positive duration is never 0.

@@ -13,6 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/instance/poll"
+	"github.com/keelson-dev/mysql-operator/internal/instance/role"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -165,6 +166,9 @@ func (m *Manager) stopInRole(ctx context.Context, rec marker.Record) error {
 	}
 	// Clients that were waiting to change accounts are disconnected now, and the next steps would wait for the lock.
 	m.memory.DropBackupLock()
+	if err := role.StopFeed(ctx, m.server.DB, m.status); err != nil { // it ignores read-only mode
+		return errors.Join(err, m.server.Kill())
+	}
 	if err := m.server.DB.SetReadOnly(ctx); err != nil {
 		m.log.Info("Killing mysqld: a commit waits for an acknowledgement")
 		return errors.Join(err, m.server.Kill())

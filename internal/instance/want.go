@@ -4,7 +4,10 @@ package instance
 
 import (
 	"context"
+	"net"
+	"strconv"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/role"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -25,9 +28,10 @@ func (m *Manager) readOrder() marker.Record {
 
 // wantPrimary converts the stored order. It skips names that are not instances of the cluster, which have no account.
 func (m *Manager) wantPrimary(rec marker.Record) role.Primary {
+	feed := feedOf(rec.Order, m.cfg.Paths)
 	// If the node was reset after the election, before the relay log was applied, another member may have more.
-	open := rec.Order.Open && !rec.RelayLogSuspect && m.isolation.closed == ""
-	want := role.Primary{WaitFor: int(rec.Order.WaitFor), Open: open, Drain: rec.Order.Drain}
+	open := (rec.Order.Open || feed.Host != "") && !rec.RelayLogSuspect && m.isolation.closed == ""
+	want := role.Primary{WaitFor: int(rec.Order.WaitFor), Open: open, Drain: rec.Order.Drain, Feed: feed, Donor: m.isDonor()}
 	for _, member := range rec.Order.Members {
 		ordinal, ok := naming.Ordinal(m.cfg.Cluster, member.Name)
 		if !ok || member.Name == m.cfg.Instance {
@@ -41,10 +45,20 @@ func (m *Manager) wantPrimary(rec marker.Record) role.Primary {
 	return want
 }
 
+// feedOf returns the feed of an order. Without a valid one, a following primary stays closed.
+func feedOf(o marker.Order, paths layout.Paths) mysql.Source {
+	host, text, _ := net.SplitHostPort(o.Feed) // empty on an error
+	port, err := strconv.Atoi(text)
+	if err != nil {
+		return mysql.Source{}
+	}
+	return mysql.Source{Host: host, Port: port, CA: paths.CA(), Cert: paths.Cert(), Key: paths.Key()}
+}
+
 func (m *Manager) wantReplica(rec marker.Record) role.Replica {
 	o := rec.Order
 	want := role.Replica{
-		Source: o.Source, Host: o.SourceHost, Port: int(o.SourcePort), Acking: o.Acking,
+		Source: o.Source, Host: o.SourceHost, Port: int(o.SourcePort), Acking: o.Acking, Following: o.Following,
 		Account: naming.AccountCatchup, Password: m.passwords.source, Donor: m.isDonor(),
 		CA: m.cfg.Paths.CA(), Cert: m.cfg.Paths.Cert(), Key: m.cfg.Paths.Key(),
 		AnyHostName: len(m.certs.Status().Anchors) > 0,

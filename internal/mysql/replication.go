@@ -41,6 +41,10 @@ type Source struct {
 // ConfigureSource points the stopped receiver at a source. The applier must keep running: with both threads stopped,
 // the server purges unapplied relay logs (HA rule A5d).
 func (s *Server) ConfigureSource(ctx context.Context, src Source) error {
+	return s.exec(ctx, "configure source", src.statement())
+}
+
+func (src Source) statement() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `CHANGE REPLICATION SOURCE TO SOURCE_HOST = %s, SOURCE_PORT = %d, SOURCE_USER = %s`,
 		quote(src.Host), src.Port, quote(src.User))
@@ -58,7 +62,7 @@ func (s *Server) ConfigureSource(ctx context.Context, src Source) error {
 	}
 	fmt.Fprintf(&b, `, SOURCE_SSL = 1, SOURCE_SSL_VERIFY_SERVER_CERT = %d, SOURCE_SSL_CA = %s, SOURCE_SSL_CERT = %s, SOURCE_SSL_KEY = %s`,
 		verifyName, quote(src.CA), quote(src.Cert), quote(src.Key))
-	return s.exec(ctx, "configure source", b.String())
+	return b.String()
 }
 
 // StartReceiver starts the receiver.

@@ -40,6 +40,8 @@ type Status struct {
 	DumpThreads []Session // connected binlog dump threads
 	Accounts    []Account // the operator's replication accounts
 	Channel     Channel
+	// Feed is the channel of a following primary. What it has only received is not held, because it can be sent again.
+	Feed Channel
 }
 
 // Session is a connected client.
@@ -131,8 +133,12 @@ func (s *Server) Status(ctx context.Context) (Status, error) {
 }
 
 func gatherVariables(ctx context.Context, conn *sql.Conn, st *Status) error {
+	unlogged, err := readUnlogged(ctx, conn, st.Feed)
+	if err != nil {
+		return err
+	}
 	var executed, owned, purged string
-	err := conn.QueryRowContext(ctx, `SELECT @@GLOBAL.version, @@GLOBAL.server_uuid, @@GLOBAL.server_id,
+	err = conn.QueryRowContext(ctx, `SELECT @@GLOBAL.version, @@GLOBAL.server_uuid, @@GLOBAL.server_id,
 		@@GLOBAL.gtid_owned, @@GLOBAL.gtid_executed, @@GLOBAL.gtid_purged,
 		@@GLOBAL.read_only, @@GLOBAL.super_read_only, @@GLOBAL.offline_mode,
 		@@GLOBAL.rpl_semi_sync_source_enabled, @@GLOBAL.rpl_semi_sync_source_wait_for_replica_count,
@@ -143,7 +149,9 @@ func gatherVariables(ctx context.Context, conn *sql.Conn, st *Status) error {
 		return err
 	}
 	owned = gtid.WithoutOwners(owned)
-	return errors.Join(parse(owned, &st.Owned), parse(executed, &st.Executed), parse(purged, &st.Purged))
+	err = errors.Join(parse(owned, &st.Owned), parse(executed, &st.Executed), parse(purged, &st.Purged))
+	st.Owned = st.Owned.Subtract(unlogged)
+	return err
 }
 
 func parse(text string, into *gtid.Set) (err error) {
@@ -258,7 +266,11 @@ func gatherChannel(ctx context.Context, conn *sql.Conn, st *Status) error {
 		for i, name := range columns {
 			row[name] = values[i]
 		}
-		st.Channel, err = channel(row)
+		target := &st.Channel
+		if row["Channel_Name"].String == feedChannel {
+			target = &st.Feed
+		}
+		*target, err = channel(row)
 		return err
 	})
 }

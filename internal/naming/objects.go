@@ -43,6 +43,9 @@ func Headless(cluster string) string { return cluster + "-pods" }
 // ServiceRW returns the name of the Service of the primary.
 func ServiceRW(cluster string) string { return cluster + "-rw" }
 
+// ServiceFeed returns the name of the Service that a following primary replicates from.
+func ServiceFeed(cluster string) string { return cluster + "-feed" }
+
 // ServiceRO returns the name of the Service of replicas within the lag limit.
 func ServiceRO(cluster string) string { return cluster + "-ro" }
 

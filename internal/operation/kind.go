@@ -40,6 +40,8 @@ const (
 	PendingHibernation Kind = "PendingHibernation"
 	// Waking starts the instances of a hibernated cluster.
 	Waking Kind = "Waking"
+	// Following lasts while the primary applies the transactions of another server instead of accepting writes.
+	Following Kind = "Following"
 	// Deletion lasts while the MySQLCluster is terminating.
 	Deletion Kind = "Deletion"
 )

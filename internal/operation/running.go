@@ -24,11 +24,11 @@ type Running struct {
 // Set holds the running operations of a cluster. Those that stop the instances come first.
 type Set []Running
 
-// Of returns the operations that a cluster's spec and status show. It reads only fields that release 0.3.0 wrote too.
+// Of returns the operations that a cluster's spec and status show. That includes those that release 0.3.0 began.
 // Backups are objects of their own; see WithBackup.
 func Of(c *mysqlv1.MySQLCluster, now time.Time) Set {
 	all := Set{
-		deletion(c), restore(c), hibernation(c), upgrade(c), update(c), readReplicaUpdate(c, now), scaling(c),
+		deletion(c), restore(c), hibernation(c), upgrade(c), update(c), readReplicaUpdate(c, now), scaling(c), following(c),
 	}
 	all = slices.DeleteFunc(all, func(r Running) bool { return r.Kind == "" })
 	stopping := slices.DeleteFunc(slices.Clone(all), func(r Running) bool { return !r.Kind.StopsInstances() })
@@ -68,6 +68,13 @@ func deletion(c *mysqlv1.MySQLCluster) Running {
 		return Running{}
 	}
 	return Running{Kind: Deletion, Fact: "MySQLCluster " + c.Name + " is being deleted"}
+}
+
+func following(c *mysqlv1.MySQLCluster) Running {
+	if c.Status.HA == nil || !c.Status.HA.Following {
+		return Running{}
+	}
+	return Running{Kind: Following, Fact: "MySQLCluster " + c.Name + " follows another server and accepts no writes"}
 }
 
 func restore(c *mysqlv1.MySQLCluster) Running {

@@ -42,7 +42,7 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 		Wait: {Cutover, Hibernation, Waking},
 		Proceed: {
 			Restore, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
-			PendingHibernation, Deletion,
+			PendingHibernation, Deletion, Following,
 		},
 	},
 	// Without the wait for a Restore, a frequent schedule could postpone the Cutover forever.
@@ -50,17 +50,17 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 		Wait: {Restore, Cutover, Hibernation, Waking},
 		Proceed: {
 			Backup, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
-			PendingHibernation, Deletion,
+			PendingHibernation, Deletion, Following,
 		},
 	},
 	// New pods could not clone the restored data if they had another version than the restore Job.
 	Restore: {
-		Refuse:  {Restore, Cutover, PendingUpgrade, Upgrade, PendingHibernation, Hibernation, Deletion},
+		Refuse:  {Restore, Cutover, PendingUpgrade, Upgrade, PendingHibernation, Hibernation, Deletion, Following},
 		Proceed: {Backup, Update, Soak, ReadReplicaUpdate, Rollback, ScaleIn, VolumeReplacement, Waking},
 	},
 	// An operation that needs a healthy cluster is not waited for, because a restore may be the way back to one.
 	Cutover: {
-		Refuse:    {Upgrade, Hibernation, Deletion},
+		Refuse:    {Upgrade, Hibernation, Deletion, Following},
 		Wait:      {Backup, Waking},
 		Interrupt: {Update, Soak, ReadReplicaUpdate, Rollback, ScaleIn, VolumeReplacement},
 		Proceed:   {PendingUpgrade, PendingHibernation},
@@ -69,18 +69,18 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	// A pod that a backup is reading from is not restarted. That is a precondition, because only the instance knows it.
 	Update: {
 		Wait:    {Restore, Cutover, ReadReplicaUpdate, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion},
-		Proceed: {Backup, PendingHibernation},
+		Proceed: {Backup, PendingHibernation, Following},
 		Same:    {Update, Soak, PendingUpgrade, Upgrade, Rollback},
 	},
 	// This row also applies in the mode Manual, in which the user restarts the pods and no Update asks.
 	Upgrade: {
 		Wait:    {Restore, Cutover, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion},
-		Proceed: {Backup, PendingHibernation},
+		Proceed: {Backup, PendingHibernation, Following},
 		Same:    {Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback},
 	},
 	ReadReplicaUpdate: {
 		Wait:    {Cutover, Update, ScaleIn, VolumeReplacement, Hibernation, Waking},
-		Proceed: {Backup, Restore, Soak, PendingHibernation, Deletion},
+		Proceed: {Backup, Restore, Soak, PendingHibernation, Deletion, Following},
 		Same:    {ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback},
 	},
 	// During an Upgrade, a scale-in would remove the copies that a rollback needs. It comes before a replacement, so
@@ -88,32 +88,32 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	ScaleIn: {
 		Wait:      {Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, Hibernation, Waking},
 		Interrupt: {VolumeReplacement},
-		Proceed:   {Backup, Restore, PendingUpgrade, Rollback, PendingHibernation, Deletion},
+		Proceed:   {Backup, Restore, PendingUpgrade, Rollback, PendingHibernation, Deletion, Following},
 		Same:      {ScaleIn},
 	},
 	VolumeReplacement: {
 		Wait:    {Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, ScaleIn, Hibernation, Waking},
-		Proceed: {Backup, Restore, PendingUpgrade, Rollback, PendingHibernation, Deletion},
+		Proceed: {Backup, Restore, PendingUpgrade, Rollback, PendingHibernation, Deletion, Following},
 		Same:    {VolumeReplacement},
 	},
 	// A new volume may be what an update is waiting for.
 	Reclone: {
 		Wait:      {Cutover, ReadReplicaUpdate, ScaleIn, Hibernation, Waking},
 		Interrupt: {Update, Soak},
-		Proceed:   {Backup, Restore, PendingUpgrade, Upgrade, Rollback, PendingHibernation, Deletion},
+		Proceed:   {Backup, Restore, PendingUpgrade, Upgrade, Rollback, PendingHibernation, Deletion, Following},
 		Same:      {VolumeReplacement},
 	},
 	// All pods wake with one version. During an Upgrade that would pass its point of no return without approval, and
-	// during a Rollback the replicas could not start.
+	// during a Rollback the replicas could not start. While Following, the source could purge its binlogs meanwhile.
 	Hibernation: {
-		Wait:      {Restore, Cutover, Update, Upgrade, Rollback},
+		Wait:      {Restore, Cutover, Update, Upgrade, Rollback, Following},
 		Interrupt: {Backup, Soak, ReadReplicaUpdate, ScaleIn, VolumeReplacement},
 		Proceed:   {PendingUpgrade, Deletion},
 		Same:      {PendingHibernation, Hibernation, Waking},
 	},
 	Restart: {
 		Refuse:  {Restore, Cutover, Update, Soak, ReadReplicaUpdate, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion},
-		Proceed: {Backup, PendingUpgrade, Upgrade, Rollback, PendingHibernation},
+		Proceed: {Backup, PendingUpgrade, Upgrade, Rollback, PendingHibernation, Following},
 	},
 	// The primary role would move to an upgraded replica, which is the point of no return.
 	SupervisedRestart: {
@@ -121,13 +121,13 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 			Restore, Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, Rollback, ScaleIn, VolumeReplacement, Hibernation,
 			Waking, Deletion,
 		},
-		Proceed: {Backup, PendingUpgrade, PendingHibernation},
+		Proceed: {Backup, PendingUpgrade, PendingHibernation, Following},
 	},
 	// The load during another operation is not typical.
 	Tuning: {
 		Wait: {
 			Restore, Cutover, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
-			PendingHibernation, Hibernation, Waking, Deletion,
+			PendingHibernation, Hibernation, Waking, Deletion, Following,
 		},
 		Proceed: {Backup},
 	},
@@ -135,11 +135,11 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	Resize: {
 		Wait: {Cutover, Update, Soak, ReadReplicaUpdate, Hibernation, Deletion},
 		Proceed: {
-			Backup, Restore, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement, PendingHibernation, Waking,
+			Backup, Restore, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement, PendingHibernation, Waking, Following,
 		},
 	},
 	AccountChange: {
-		Wait: {Cutover, Hibernation, Waking, Deletion},
+		Wait: {Cutover, Hibernation, Waking, Deletion, Following},
 		Proceed: {
 			Backup, Restore, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
 			PendingHibernation,
@@ -147,12 +147,12 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	},
 	// A run fails if the primary closes. No operation waits for a run, because a tenant could then postpone it.
 	InitialSQL: {
-		Wait:    {Cutover, Update, ScaleIn, VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion},
+		Wait:    {Cutover, Update, ScaleIn, VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion, Following},
 		Proceed: {Backup, Restore, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback},
 	},
 	// It writes as a client does, and follows the primary. A Cutover would discard its tables.
 	TableRestore: {
-		Refuse:  {Cutover, Hibernation, Deletion},
+		Refuse:  {Cutover, Hibernation, Deletion, Following},
 		Wait:    {Restore, PendingHibernation, Waking},
 		Proceed: {Backup, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement},
 	},
@@ -161,7 +161,7 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 		Wait: {Cutover, Update, Soak},
 		Proceed: {
 			Backup, Restore, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
-			PendingHibernation, Hibernation, Waking, Deletion,
+			PendingHibernation, Hibernation, Waking, Deletion, Following,
 		},
 	},
 }

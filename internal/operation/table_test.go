@@ -17,7 +17,7 @@ import (
 var (
 	columns = []Kind{
 		Backup, Restore, Cutover, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn,
-		VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion,
+		VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion, Following,
 	}
 	requests = []Kind{
 		Backup, ScheduledBackup, Restore, Cutover, Update, Upgrade, ReadReplicaUpdate, ScaleIn, VolumeReplacement, Reclone,

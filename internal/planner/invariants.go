@@ -13,7 +13,7 @@ import (
 func Check(v View, d Decision) error {
 	checks := []func(View, Decision) error{
 		checkPersistAlone, checkStep, checkEpoch, checkIdentity, checkMembers, checkNewPrimary, checkNewMembers, checkElection,
-		checkInitialize, checkClone, checkRewind, checkWaitFor, checkFence,
+		checkInitialize, checkClone, checkRewind, checkWaitFor, checkFence, checkFollowing,
 	}
 	var errs []error
 	for _, check := range checks {

@@ -126,6 +126,9 @@ const (
 	ReasonFenceRefused Reason = "FenceRefused"
 	// ReasonSettingsChanged means that a new value of replication.minInSync was recorded.
 	ReasonSettingsChanged Reason = "MinInSyncChanged"
+	// ReasonFollowingEnded means that the primary has applied all transactions of another server, and is about to accept
+	// writes.
+	ReasonFollowingEnded Reason = "FollowingEnded"
 	// ReasonInstanceMissing means that an instance is not reporting to the operator. The message includes the state of
 	// its pod.
 	ReasonInstanceMissing Reason = "InstanceMissing"
@@ -141,7 +144,7 @@ func Reasons() []Reason {
 		ReasonPrimaryUnreachable, ReasonPrimaryDown, ReasonPrimaryClosed, ReasonSwitchingOver, ReasonSwitchoverGivenUp,
 		ReasonRequestRefused, ReasonRequestDone, ReasonReplicaLost, ReasonReplicaErrant, ReasonReplicaSlow, ReasonReseeding, ReasonReplicaJoined, ReasonOpening, ReasonTooFewInSync, ReasonProvisioning,
 		ReasonJoiningReplica, ReasonRepairingReplica, ReasonDiscarding, ReasonReplicaRefused, ReasonInstanceFenced,
-		ReasonFenceRefused, ReasonSettingsChanged,
+		ReasonFenceRefused, ReasonSettingsChanged, ReasonFollowingEnded,
 		ReasonInstanceMissing, ReasonHealthy,
 	}
 }
@@ -175,6 +178,7 @@ func problems() []problem {
 		{"`minInSync` was changed", "Record the new value", recordSettings},
 		{"An instance has errant transactions", "Record them as discarded before anything is removed", discard},
 		{"A replica can no longer replicate", "Re-clone it", reprovision},
+		{"A following primary has applied the whole outside history, which has ended", "Let it accept writes", endFollowing},
 		{"An instance is not in its desired state", "Send it the command for that state", converge},
 	}
 }
@@ -184,7 +188,7 @@ func Plan(v View) Decision {
 	for _, p := range problems() {
 		if d, applies := p.decide(v); applies {
 			pruneKept(d.Persist)
-			return withRequeue(v, withWatermark(v, withOverdue(v, d)))
+			return withFinalWait(v, withRequeue(v, withWatermark(v, withOverdue(v, d))))
 		}
 	}
 	return Decision{Reason: ReasonHealthy}
@@ -222,6 +226,7 @@ func withWatermark(v View, d Decision) Decision {
 		if next := d.Persist.Watermark.Union(v.heldByAll(d.Persist.InSync, sets.Executed)); storable(next) {
 			d.Persist.Watermark = next
 		}
+		d.Persist.Discarded = stillDiscarded(v, d.Persist.Discarded, sets.Executed)
 	}
 	return d
 }

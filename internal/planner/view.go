@@ -31,6 +31,8 @@ type View struct {
 	NewUID string
 	// Request is the user's latest request; the zero value means none.
 	Request Request
+	// Final is the whole outside history. It is known once the source accepts no more writes and following is to end.
+	Final Known[gtid.Set]
 	// UnreachableNode names a node that Kubernetes cannot reach, or is empty. It is set only while a request accepts data
 	// loss.
 	UnreachableNode string
@@ -55,6 +57,8 @@ type Spec struct {
 	SwitchoverTimeout time.Duration
 	// KeepErrant is errantPolicy: Manual. Errant transactions are never rewound or overwritten by a clone.
 	KeepErrant bool
+	// Follow makes a new cluster follow an outside history. It has no effect on existing data.
+	Follow bool
 }
 
 // Request is a promotion request from the user. It is answered once, whether or not it succeeds; HA.Answered then
@@ -108,6 +112,8 @@ type HA struct {
 	Kept []Member
 	// Answered is the ID of the last request that was carried out, refused or aborted.
 	Answered string
+	// Following is true while the open primary applies an outside history instead of accepting writes.
+	Following bool
 }
 
 // lists reports whether an open primary waits for the member, or is about to.
@@ -303,6 +309,7 @@ type Marker struct {
 	Acking      bool
 	Source      string
 	Initialized bool
+	Following   bool
 	// SkippedTransactions is true if the instance has GTIDs whose changes are missing.
 	SkippedTransactions bool
 }

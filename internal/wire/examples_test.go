@@ -24,9 +24,20 @@ func examples() map[string]proto.Message {
 		"clone": &wire.CloneOrder{
 			Order: order(7, "db-0"), Donor: "db-0", DonorHost: "db-0.db", DonorPort: 3306, Reprovision: "old", Discarded: uuid0 + ":8",
 		},
-		"role-primary":    primary(),
-		"role-replica":    replica(),
-		"role-fenced":     &wire.RoleOrder{Order: order(9, "db-0"), Role: wire.Role_ROLE_FENCED},
+		"role-primary": primary(),
+		"role-replica": replica(),
+		"role-fenced":  &wire.RoleOrder{Order: order(9, "db-0"), Role: wire.Role_ROLE_FENCED},
+		"role-follow": &wire.RoleOrder{
+			Order: &wire.Order{ClusterUid: "uid", Epoch: 2, Revision: 11, Primary: "db-0", Following: true},
+			Role:  wire.Role_ROLE_PRIMARY, Members: members("")[:1], Feed: "db-feed:3306",
+		},
+		"snapshot-following": &wire.Snapshot{
+			Instance: "db-0", State: wire.State_STATE_RUNNING,
+			Marker: &wire.Marker{Epoch: 2, Revision: 11, Role: wire.Role_ROLE_PRIMARY, Following: true, Feed: "db-feed:3306"},
+			Server: &wire.Server{Open: true, ReadOnly: true, Feed: &wire.Feed{
+				Receiver: wire.ReceiverState_RECEIVER_STATE_CONNECTING, ReceiverError: "refused", ApplierError: "duplicate key",
+			}},
+		},
 		"role-drain":      &wire.RoleOrder{Order: order(10, "db-0"), Role: wire.Role_ROLE_PRIMARY, Members: members("")[:1], Drain: true},
 		"version":         &wire.VersionOrder{Order: order(12, "db-0"), Incarnation: "i-1", Version: "8.4.2", Discard: true},
 		"preflight-reply": &wire.PreflightReply{NativeAccounts: []string{"'old'@'%'"}, PreparedXa: true},

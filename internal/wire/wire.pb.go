@@ -315,7 +315,9 @@ type Order struct {
 	Revision   int64                  `protobuf:"varint,3,opt,name=revision,proto3" json:"revision,omitempty"`
 	Primary    string                 `protobuf:"bytes,4,opt,name=primary,proto3" json:"primary,omitempty"` // instance name; empty while bootstrapping
 	// addresses maps instance names to pod IPs. They are not stored; DNS is used if an address is unreachable.
-	Addresses     map[string]string `protobuf:"bytes,5,rep,name=addresses,proto3" json:"addresses,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Addresses map[string]string `protobuf:"bytes,5,rep,name=addresses,proto3" json:"addresses,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// following is true while the cluster applies an outside history, and accepts no writes (invariant I11).
+	Following     bool `protobuf:"varint,6,opt,name=following,proto3" json:"following,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -383,6 +385,13 @@ func (x *Order) GetAddresses() map[string]string {
 		return x.Addresses
 	}
 	return nil
+}
+
+func (x *Order) GetFollowing() bool {
+	if x != nil {
+		return x.Following
+	}
+	return false
 }
 
 // OrderReply is the reply to an accepted order. A rejected order is a gRPC error: FAILED_PRECONDITION if it does not
@@ -750,7 +759,10 @@ type RoleOrder struct {
 	Password string `protobuf:"bytes,14,opt,name=password,proto3" json:"password,omitempty"` // of the account; empty keeps the one in mysqld. The manager never stores it on the PVC.
 	// drain closes a primary gracefully: it accepts no new commits, lets waiting ones finish, and then reports closed.
 	// Without drain, mysqld is killed if a commit is waiting.
-	Drain         bool `protobuf:"varint,15,opt,name=drain,proto3" json:"drain,omitempty"`
+	Drain bool `protobuf:"varint,15,opt,name=drain,proto3" json:"drain,omitempty"`
+	// feed is the host:port that a following primary applies transactions from. It opens such a primary in place of open,
+	// so that a manager of release 0.3.0 stays closed.
+	Feed          string `protobuf:"bytes,16,opt,name=feed,proto3" json:"feed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -888,6 +900,13 @@ func (x *RoleOrder) GetDrain() bool {
 		return x.Drain
 	}
 	return false
+}
+
+func (x *RoleOrder) GetFeed() string {
+	if x != nil {
+		return x.Feed
+	}
+	return ""
 }
 
 // RewindOrder names the transactions to discard. The operator has already recorded them as discarded.
@@ -1499,6 +1518,8 @@ type Marker struct {
 	Hollow bool `protobuf:"varint,18,opt,name=hollow,proto3" json:"hollow,omitempty"`
 	// version is the MySQL version that was last started on the datadir. Releases before 0.3.0 do not store it.
 	Version       string `protobuf:"bytes,19,opt,name=version,proto3" json:"version,omitempty"`
+	Following     bool   `protobuf:"varint,20,opt,name=following,proto3" json:"following,omitempty"`
+	Feed          string `protobuf:"bytes,21,opt,name=feed,proto3" json:"feed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1666,6 +1687,20 @@ func (x *Marker) GetVersion() string {
 	return ""
 }
 
+func (x *Marker) GetFollowing() bool {
+	if x != nil {
+		return x.Following
+	}
+	return false
+}
+
+func (x *Marker) GetFeed() string {
+	if x != nil {
+		return x.Feed
+	}
+	return ""
+}
+
 type GTIDs struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Executed      string                 `protobuf:"bytes,1,opt,name=executed,proto3" json:"executed,omitempty"`
@@ -1750,7 +1785,7 @@ type Server struct {
 	Clients       int32    `protobuf:"varint,13,opt,name=clients,proto3" json:"clients,omitempty"`                               // semi-sync clients connected
 	WaitSessions  int32    `protobuf:"varint,14,opt,name=wait_sessions,json=waitSessions,proto3" json:"wait_sessions,omitempty"` // commits that wait for an ACK now
 	DumpAccounts  []string `protobuf:"bytes,15,rep,name=dump_accounts,json=dumpAccounts,proto3" json:"dump_accounts,omitempty"`  // accounts of the binlog dump threads, sorted
-	// open is true if the server accepts clients and writes.
+	// open is true if the server accepts clients and, unless it follows, their writes.
 	Open bool `protobuf:"varint,16,opt,name=open,proto3" json:"open,omitempty"`
 	// barrier is executed ∪ owned, read once after the applied member list took effect in this mysqld process. It
 	// contains everything that was acknowledged under the previous list (HA rule A3).
@@ -1773,6 +1808,7 @@ type Server struct {
 	NeedsClone               bool          `protobuf:"varint,27,opt,name=needs_clone,json=needsClone,proto3" json:"needs_clone,omitempty"`                                             // the instance must be re-cloned, for example after error 1236
 	LagMilliseconds          int64         `protobuf:"varint,28,opt,name=lag_milliseconds,json=lagMilliseconds,proto3" json:"lag_milliseconds,omitempty"`                              // of the applier; -1 when unknown
 	ReceiverDownMilliseconds int64         `protobuf:"varint,29,opt,name=receiver_down_milliseconds,json=receiverDownMilliseconds,proto3" json:"receiver_down_milliseconds,omitempty"` // how long the receiver has been disconnected; 0 while connected
+	Feed                     *Feed         `protobuf:"bytes,32,opt,name=feed,proto3" json:"feed,omitempty"`                                                                            // absent unless the server has the channel of a following primary
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -2003,6 +2039,74 @@ func (x *Server) GetReceiverDownMilliseconds() int64 {
 	return 0
 }
 
+func (x *Server) GetFeed() *Feed {
+	if x != nil {
+		return x.Feed
+	}
+	return nil
+}
+
+// Feed is the state of a following primary's channel. Its errors are the outside history's, and cause no failover.
+type Feed struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Receiver      ReceiverState          `protobuf:"varint,1,opt,name=receiver,proto3,enum=keelson.wire.v1.ReceiverState" json:"receiver,omitempty"`
+	ReceiverError string                 `protobuf:"bytes,2,opt,name=receiver_error,json=receiverError,proto3" json:"receiver_error,omitempty"`
+	ApplierError  string                 `protobuf:"bytes,3,opt,name=applier_error,json=applierError,proto3" json:"applier_error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Feed) Reset() {
+	*x = Feed{}
+	mi := &file_wire_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Feed) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Feed) ProtoMessage() {}
+
+func (x *Feed) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Feed.ProtoReflect.Descriptor instead.
+func (*Feed) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *Feed) GetReceiver() ReceiverState {
+	if x != nil {
+		return x.Receiver
+	}
+	return ReceiverState_RECEIVER_STATE_UNSPECIFIED
+}
+
+func (x *Feed) GetReceiverError() string {
+	if x != nil {
+		return x.ReceiverError
+	}
+	return ""
+}
+
+func (x *Feed) GetApplierError() string {
+	if x != nil {
+		return x.ApplierError
+	}
+	return ""
+}
+
 // Hearsay is the status of the other members, relayed by a primary whose commits wait. The operator may be unable to
 // reach one of them.
 type Hearsay struct {
@@ -2015,7 +2119,7 @@ type Hearsay struct {
 
 func (x *Hearsay) Reset() {
 	*x = Hearsay{}
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2027,7 +2131,7 @@ func (x *Hearsay) String() string {
 func (*Hearsay) ProtoMessage() {}
 
 func (x *Hearsay) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2040,7 +2144,7 @@ func (x *Hearsay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hearsay.ProtoReflect.Descriptor instead.
 func (*Hearsay) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{17}
+	return file_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Hearsay) GetLacking() []string {
@@ -2069,7 +2173,7 @@ type CloneProgress struct {
 
 func (x *CloneProgress) Reset() {
 	*x = CloneProgress{}
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2081,7 +2185,7 @@ func (x *CloneProgress) String() string {
 func (*CloneProgress) ProtoMessage() {}
 
 func (x *CloneProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2094,7 +2198,7 @@ func (x *CloneProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloneProgress.ProtoReflect.Descriptor instead.
 func (*CloneProgress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{18}
+	return file_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *CloneProgress) GetDonor() string {
@@ -2134,7 +2238,7 @@ type AskRequest struct {
 
 func (x *AskRequest) Reset() {
 	*x = AskRequest{}
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2146,7 +2250,7 @@ func (x *AskRequest) String() string {
 func (*AskRequest) ProtoMessage() {}
 
 func (x *AskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2159,7 +2263,7 @@ func (x *AskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRequest.ProtoReflect.Descriptor instead.
 func (*AskRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{19}
+	return file_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *AskRequest) GetInstance() string {
@@ -2189,7 +2293,7 @@ type AskReply struct {
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2201,7 +2305,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2214,7 +2318,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20}
+	return file_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *AskReply) GetInstance() string {
@@ -2282,7 +2386,7 @@ type LendCloneRequest struct {
 
 func (x *LendCloneRequest) Reset() {
 	*x = LendCloneRequest{}
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2294,7 +2398,7 @@ func (x *LendCloneRequest) String() string {
 func (*LendCloneRequest) ProtoMessage() {}
 
 func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2307,7 +2411,7 @@ func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneRequest.ProtoReflect.Descriptor instead.
 func (*LendCloneRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{21}
+	return file_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *LendCloneRequest) GetRecipient() string {
@@ -2328,7 +2432,7 @@ type LendCloneReply struct {
 
 func (x *LendCloneReply) Reset() {
 	*x = LendCloneReply{}
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2340,7 +2444,7 @@ func (x *LendCloneReply) String() string {
 func (*LendCloneReply) ProtoMessage() {}
 
 func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2353,7 +2457,7 @@ func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneReply.ProtoReflect.Descriptor instead.
 func (*LendCloneReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{22}
+	return file_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *LendCloneReply) GetReady() bool {
@@ -2380,7 +2484,7 @@ type CommitEmptyRequest struct {
 
 func (x *CommitEmptyRequest) Reset() {
 	*x = CommitEmptyRequest{}
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2392,7 +2496,7 @@ func (x *CommitEmptyRequest) String() string {
 func (*CommitEmptyRequest) ProtoMessage() {}
 
 func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2405,7 +2509,7 @@ func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyRequest.ProtoReflect.Descriptor instead.
 func (*CommitEmptyRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{23}
+	return file_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *CommitEmptyRequest) GetClusterUid() string {
@@ -2430,7 +2534,7 @@ type CommitEmptyReply struct {
 
 func (x *CommitEmptyReply) Reset() {
 	*x = CommitEmptyReply{}
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2442,7 +2546,7 @@ func (x *CommitEmptyReply) String() string {
 func (*CommitEmptyReply) ProtoMessage() {}
 
 func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2455,7 +2559,7 @@ func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyReply.ProtoReflect.Descriptor instead.
 func (*CommitEmptyReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{24}
+	return file_wire_proto_rawDescGZIP(), []int{25}
 }
 
 var File_wire_proto protoreflect.FileDescriptor
@@ -2465,14 +2569,15 @@ const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"wire.proto\x12\x0fkeelson.wire.v1\"(\n" +
 	"\fWatchRequest\x12\x18\n" +
-	"\astandby\x18\x01 \x01(\bR\astandby\"\xf7\x01\n" +
+	"\astandby\x18\x01 \x01(\bR\astandby\"\x95\x02\n" +
 	"\x05Order\x12\x1f\n" +
 	"\vcluster_uid\x18\x01 \x01(\tR\n" +
 	"clusterUid\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x03R\x05epoch\x12\x1a\n" +
 	"\brevision\x18\x03 \x01(\x03R\brevision\x12\x18\n" +
 	"\aprimary\x18\x04 \x01(\tR\aprimary\x12C\n" +
-	"\taddresses\x18\x05 \x03(\v2%.keelson.wire.v1.Order.AddressesEntryR\taddresses\x1a<\n" +
+	"\taddresses\x18\x05 \x03(\v2%.keelson.wire.v1.Order.AddressesEntryR\taddresses\x12\x1c\n" +
+	"\tfollowing\x18\x06 \x01(\bR\tfollowing\x1a<\n" +
 	"\x0eAddressesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"C\n" +
@@ -2503,7 +2608,7 @@ const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"donor_port\x18\x04 \x01(\x05R\tdonorPort\x12 \n" +
 	"\vreprovision\x18\x05 \x01(\tR\vreprovision\x12\x1c\n" +
-	"\tdiscarded\x18\x06 \x01(\tR\tdiscarded\"\x9d\x04\n" +
+	"\tdiscarded\x18\x06 \x01(\tR\tdiscarded\"\xb1\x04\n" +
 	"\tRoleOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.keelson.wire.v1.RoleR\x04role\x120\n" +
@@ -2522,7 +2627,8 @@ const file_wire_proto_rawDesc = "" +
 	"sourcePort\x12\x16\n" +
 	"\x06acking\x18\r \x01(\bR\x06acking\x12\x1a\n" +
 	"\bpassword\x18\x0e \x01(\tR\bpassword\x12\x14\n" +
-	"\x05drain\x18\x0f \x01(\bR\x05drain\"U\n" +
+	"\x05drain\x18\x0f \x01(\bR\x05drain\x12\x12\n" +
+	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
 	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xeb\b\n" +
@@ -2576,7 +2682,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04kind\x18\x01 \x01(\x0e2\x19.keelson.wire.v1.HangKindR\x04kind\x12\"\n" +
 	"\fmilliseconds\x18\x02 \x01(\x03R\fmilliseconds\x12\x10\n" +
 	"\x03why\x18\x03 \x01(\tR\x03why\x12\x12\n" +
-	"\x04full\x18\x04 \x01(\bR\x04full\"\xbe\x04\n" +
+	"\x04full\x18\x04 \x01(\bR\x04full\"\xf0\x04\n" +
 	"\x06Marker\x12\x1f\n" +
 	"\vcluster_uid\x18\x01 \x01(\tR\n" +
 	"clusterUid\x12 \n" +
@@ -2598,12 +2704,14 @@ const file_wire_proto_rawDesc = "" +
 	"\x05drain\x18\x10 \x01(\bR\x05drain\x12\x14\n" +
 	"\x05doubt\x18\x11 \x01(\bR\x05doubt\x12\x16\n" +
 	"\x06hollow\x18\x12 \x01(\bR\x06hollow\x12\x18\n" +
-	"\aversion\x18\x13 \x01(\tR\aversion\"m\n" +
+	"\aversion\x18\x13 \x01(\tR\aversion\x12\x1c\n" +
+	"\tfollowing\x18\x14 \x01(\bR\tfollowing\x12\x12\n" +
+	"\x04feed\x18\x15 \x01(\tR\x04feed\"m\n" +
 	"\x05GTIDs\x12\x1a\n" +
 	"\bexecuted\x18\x01 \x01(\tR\bexecuted\x12\x1a\n" +
 	"\breceived\x18\x02 \x01(\tR\breceived\x12\x14\n" +
 	"\x05owned\x18\x03 \x01(\tR\x05owned\x12\x16\n" +
-	"\x06purged\x18\x04 \x01(\tR\x06purged\"\x9d\b\n" +
+	"\x06purged\x18\x04 \x01(\tR\x06purged\"\xc8\b\n" +
 	"\x06Server\x12\x19\n" +
 	"\bstart_id\x18\x01 \x01(\tR\astartId\x12\x1f\n" +
 	"\vserver_uuid\x18\x02 \x01(\tR\n" +
@@ -2636,7 +2744,12 @@ const file_wire_proto_rawDesc = "" +
 	"\vneeds_clone\x18\x1b \x01(\bR\n" +
 	"needsClone\x12)\n" +
 	"\x10lag_milliseconds\x18\x1c \x01(\x03R\x0flagMilliseconds\x12<\n" +
-	"\x1areceiver_down_milliseconds\x18\x1d \x01(\x03R\x18receiverDownMilliseconds\"F\n" +
+	"\x1areceiver_down_milliseconds\x18\x1d \x01(\x03R\x18receiverDownMilliseconds\x12)\n" +
+	"\x04feed\x18  \x01(\v2\x15.keelson.wire.v1.FeedR\x04feed\"\x8e\x01\n" +
+	"\x04Feed\x12:\n" +
+	"\breceiver\x18\x01 \x01(\x0e2\x1e.keelson.wire.v1.ReceiverStateR\breceiver\x12%\n" +
+	"\x0ereceiver_error\x18\x02 \x01(\tR\rreceiverError\x12#\n" +
+	"\rapplier_error\x18\x03 \x01(\tR\fapplierError\"F\n" +
 	"\aHearsay\x12\x18\n" +
 	"\alacking\x18\x01 \x03(\tR\alacking\x12!\n" +
 	"\fbarrier_held\x18\x02 \x01(\bR\vbarrierHeld\"m\n" +
@@ -2725,7 +2838,7 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
 var file_wire_proto_goTypes = []any{
 	(Role)(0),                  // 0: keelson.wire.v1.Role
 	(State)(0),                 // 1: keelson.wire.v1.State
@@ -2748,19 +2861,20 @@ var file_wire_proto_goTypes = []any{
 	(*Marker)(nil),             // 18: keelson.wire.v1.Marker
 	(*GTIDs)(nil),              // 19: keelson.wire.v1.GTIDs
 	(*Server)(nil),             // 20: keelson.wire.v1.Server
-	(*Hearsay)(nil),            // 21: keelson.wire.v1.Hearsay
-	(*CloneProgress)(nil),      // 22: keelson.wire.v1.CloneProgress
-	(*AskRequest)(nil),         // 23: keelson.wire.v1.AskRequest
-	(*AskReply)(nil),           // 24: keelson.wire.v1.AskReply
-	(*LendCloneRequest)(nil),   // 25: keelson.wire.v1.LendCloneRequest
-	(*LendCloneReply)(nil),     // 26: keelson.wire.v1.LendCloneReply
-	(*CommitEmptyRequest)(nil), // 27: keelson.wire.v1.CommitEmptyRequest
-	(*CommitEmptyReply)(nil),   // 28: keelson.wire.v1.CommitEmptyReply
-	nil,                        // 29: keelson.wire.v1.Order.AddressesEntry
-	nil,                        // 30: keelson.wire.v1.LendCloneReply.SettingsEntry
+	(*Feed)(nil),               // 21: keelson.wire.v1.Feed
+	(*Hearsay)(nil),            // 22: keelson.wire.v1.Hearsay
+	(*CloneProgress)(nil),      // 23: keelson.wire.v1.CloneProgress
+	(*AskRequest)(nil),         // 24: keelson.wire.v1.AskRequest
+	(*AskReply)(nil),           // 25: keelson.wire.v1.AskReply
+	(*LendCloneRequest)(nil),   // 26: keelson.wire.v1.LendCloneRequest
+	(*LendCloneReply)(nil),     // 27: keelson.wire.v1.LendCloneReply
+	(*CommitEmptyRequest)(nil), // 28: keelson.wire.v1.CommitEmptyRequest
+	(*CommitEmptyReply)(nil),   // 29: keelson.wire.v1.CommitEmptyReply
+	nil,                        // 30: keelson.wire.v1.Order.AddressesEntry
+	nil,                        // 31: keelson.wire.v1.LendCloneReply.SettingsEntry
 }
 var file_wire_proto_depIdxs = []int32{
-	29, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
+	30, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
 	13, // 1: keelson.wire.v1.OrderReply.snapshot:type_name -> keelson.wire.v1.Snapshot
 	5,  // 2: keelson.wire.v1.InitializeOrder.order:type_name -> keelson.wire.v1.Order
 	9,  // 3: keelson.wire.v1.InitializeOrder.restore:type_name -> keelson.wire.v1.RestoreSource
@@ -2775,7 +2889,7 @@ var file_wire_proto_depIdxs = []int32{
 	18, // 12: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
 	19, // 13: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
 	20, // 14: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
-	22, // 15: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
+	23, // 15: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
 	17, // 16: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
 	16, // 17: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
 	15, // 18: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
@@ -2784,32 +2898,34 @@ var file_wire_proto_depIdxs = []int32{
 	0,  // 21: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
 	7,  // 22: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
 	7,  // 23: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
-	21, // 24: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
+	22, // 24: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
 	3,  // 25: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
-	18, // 26: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
-	19, // 27: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
-	30, // 28: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
-	4,  // 29: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
-	8,  // 30: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
-	10, // 31: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
-	11, // 32: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
-	12, // 33: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
-	23, // 34: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
-	25, // 35: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
-	27, // 36: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
-	13, // 37: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
-	6,  // 38: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
-	6,  // 39: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
-	6,  // 40: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
-	6,  // 41: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
-	24, // 42: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
-	26, // 43: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
-	28, // 44: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
-	37, // [37:45] is the sub-list for method output_type
-	29, // [29:37] is the sub-list for method input_type
-	29, // [29:29] is the sub-list for extension type_name
-	29, // [29:29] is the sub-list for extension extendee
-	0,  // [0:29] is the sub-list for field type_name
+	21, // 26: keelson.wire.v1.Server.feed:type_name -> keelson.wire.v1.Feed
+	3,  // 27: keelson.wire.v1.Feed.receiver:type_name -> keelson.wire.v1.ReceiverState
+	18, // 28: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
+	19, // 29: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
+	31, // 30: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
+	4,  // 31: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
+	8,  // 32: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
+	10, // 33: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
+	11, // 34: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
+	12, // 35: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
+	24, // 36: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
+	26, // 37: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
+	28, // 38: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
+	13, // 39: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
+	6,  // 40: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
+	6,  // 41: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
+	6,  // 42: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
+	6,  // 43: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
+	25, // 44: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
+	27, // 45: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
+	29, // 46: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
+	39, // [39:47] is the sub-list for method output_type
+	31, // [31:39] is the sub-list for method input_type
+	31, // [31:31] is the sub-list for extension type_name
+	31, // [31:31] is the sub-list for extension extendee
+	0,  // [0:31] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -2824,7 +2940,7 @@ func file_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   27,
+			NumMessages:   28,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

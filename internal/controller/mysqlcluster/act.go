@@ -9,7 +9,9 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -194,7 +196,7 @@ func (r *Reconciler) recordOrderResult(ctx context.Context, s *scope, o planner.
 // buildOrder builds the wire message for an order. Its header is the stored state that the decision was based on.
 func buildOrder(s *scope, o planner.Order) (any, error) {
 	ha := s.ha()
-	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.state().Addresses()}
+	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Following: ha.Following, Addresses: s.state().Addresses()}
 	switch o.Kind {
 	case planner.OrderInitialize:
 		return initializeOrder(s.cluster, header, o)
@@ -226,6 +228,10 @@ func buildRole(s *scope, header *wire.Order, o planner.Order) (*wire.RoleOrder, 
 		order.Members = fromMembers(o.Members, s.secrets.replicationKey)
 		order.WaitFor = int32(o.WaitFor) //nolint:gosec // the list, and one more for each newcomer of an unfinished shrink
 		order.Open, order.Drain = o.Open, o.Drain
+		if o.Open && header.GetFollowing() {
+			host := naming.ServiceHost(s.cluster.Namespace, naming.ServiceFeed(s.cluster.Name))
+			order.Open, order.Feed = false, net.JoinHostPort(host, strconv.Itoa(naming.PortMySQL))
+		}
 		order.Replaces = fromMembers(o.Replaces, nil)
 		order.ReplacesWaitFor = int32(o.ReplacesWaitFor) //nolint:gosec // the list, and one more for each newcomer of an unfinished shrink
 	case planner.RoleReplica:

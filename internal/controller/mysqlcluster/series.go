@@ -33,7 +33,7 @@ func (r *Reconciler) reconcileVersions(ctx context.Context, s *scope) kube.Outco
 	}
 	ha, reported := s.ha(), s.observations[instance.Name].Snapshot
 	order := &wire.VersionOrder{
-		Order:       &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary},
+		Order:       &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Following: ha.Following},
 		Incarnation: reported.GetMarker().GetIncarnation(), Version: reported.GetMysqlVersion(),
 		Discard: command == upgrade.Discard,
 	}

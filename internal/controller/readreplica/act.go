@@ -79,7 +79,7 @@ func (r *Reconciler) execute(ctx context.Context, s *scope, d readreplica.Decisi
 // command sends a command to the manager of a read replica.
 func (r *Reconciler) command(ctx context.Context, s *scope, d readreplica.Decision) error {
 	ha, reported := s.HA(), s.Observations[d.Name].Snapshot
-	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Addresses: s.Addresses()}
+	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Following: ha.Following, Addresses: s.Addresses()}
 	incarnation := reported.GetMarker().GetIncarnation()
 	switch d.Action { //nolint:exhaustive // the other actions are not commands
 	case readreplica.ActionFollow:

@@ -212,7 +212,7 @@ func checkPrimary(snapshot *wire.Snapshot, term *wire.PrimaryTerm) error {
 	switch {
 	case marker.GetRole() != wire.Role_ROLE_PRIMARY || marker.GetClusterUid() != term.GetClusterUid() || marker.GetEpoch() != term.GetEpoch():
 		return fmt.Errorf("the instance is not the primary of epoch %d", term.GetEpoch())
-	case !marker.GetOpen() || marker.GetDrain() || !running.GetOpen():
+	case !marker.GetOpen() || !snapshot.AcceptsWrites():
 		return errors.New("the primary does not accept writes")
 	case running.GetSourceEnabled() && running.GetClients() < running.GetWaitFor():
 		return errors.New("too few replicas are connected to acknowledge a statement")

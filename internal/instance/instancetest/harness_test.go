@@ -50,6 +50,8 @@ type world struct {
 	pool      *client.Pool
 	ha        ha
 	secrets   map[string]string
+	// feed is the address of the feed while the cluster follows.
+	feed string
 }
 
 // node is one instance. Its directories outlive its process, as a PVC outlives its pod.

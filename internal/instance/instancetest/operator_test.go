@@ -29,7 +29,7 @@ type ha struct {
 }
 
 func (w *world) header() *wire.Order {
-	return &wire.Order{ClusterUid: w.ha.uid, Epoch: w.ha.epoch, Revision: w.ha.revision, Primary: w.ha.primary}
+	return &wire.Order{ClusterUid: w.ha.uid, Epoch: w.ha.epoch, Revision: w.ha.revision, Primary: w.ha.primary, Following: w.feed != ""}
 }
 
 // cas simulates a compare-and-swap of the status.
@@ -124,11 +124,15 @@ func (w *world) sendPrimary() *wire.Snapshot {
 
 func (w *world) primaryOrder() *wire.RoleOrder {
 	stored := w.snapshot(w.ha.primary).GetMarker()
-	return &wire.RoleOrder{
+	order := &wire.RoleOrder{
 		Replaces: stored.GetMembers(), ReplacesWaitFor: stored.GetWaitFor(),
 		Order: w.header(), Role: wire.Role_ROLE_PRIMARY, InSync: w.members(w.ha.inSync), MinInSync: 1,
 		Members: w.members(w.ha.list), WaitFor: int32(w.ha.waitFor), Open: w.ha.open,
 	}
+	if w.ha.open && w.feed != "" {
+		order.Open, order.Feed = false, w.feed
+	}
+	return order
 }
 
 func (w *world) replicaOrder() *wire.RoleOrder {

@@ -129,5 +129,16 @@ func checkPrimary(o *wire.RoleOrder, instance string) error {
 		return fmt.Errorf("%w: %d members but wait_for %d: a commit could be acknowledged without a member", ErrMalformed,
 			len(o.GetMembers()), o.GetWaitFor())
 	}
+	return checkFollowing(o)
+}
+
+// checkFollowing checks invariant I11.
+func checkFollowing(o *wire.RoleOrder) error {
+	switch following := o.GetOrder().GetFollowing(); {
+	case following && o.GetOpen():
+		return fmt.Errorf("%w: a following primary cannot open for writes", ErrMalformed)
+	case o.GetFeed() != "" && (!following || o.GetDrain()):
+		return fmt.Errorf("%w: only a following primary that is not drained can have a feed", ErrMalformed)
+	}
 	return nil
 }

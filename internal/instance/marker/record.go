@@ -20,6 +20,8 @@ type Order struct {
 	Epoch    int64  `json:"epoch"`
 	Revision int64  `json:"revision"`
 	Primary  string `json:"primary,omitempty"`
+	// Following is part of the header, so that every volume of a following cluster has it.
+	Following bool `json:"following,omitempty"`
 
 	Role      wire.Role `json:"role,omitempty"`
 	InSync    []Member  `json:"inSync,omitempty"`
@@ -29,6 +31,7 @@ type Order struct {
 	WaitFor int32    `json:"waitFor,omitempty"`
 	Open    bool     `json:"open,omitempty"`
 	Drain   bool     `json:"drain,omitempty"`
+	Feed    string   `json:"feed,omitempty"`
 
 	Source     string `json:"source,omitempty"`
 	SourceHost string `json:"sourceHost,omitempty"`
@@ -154,7 +157,7 @@ func (r Record) Wire(bootID string) *wire.Marker {
 		InSync: wireMembers(o.InSync), MinInSync: o.MinInSync,
 		Members: wireMembers(o.Members), WaitFor: o.WaitFor, Open: o.Open,
 		Drain: o.Drain, Acking: o.Acking, Source: o.Source, Series: r.Series, Doubt: r.Initialized && r.IsRelayLogSuspect(bootID), Hollow: r.SkipReason != "",
-		Version: r.Version,
+		Version: r.Version, Following: o.Following, Feed: o.Feed,
 	}
 }
 
@@ -163,7 +166,7 @@ func (r Record) WithRole(o *wire.RoleOrder) Record {
 	r.MayHaveTail = r.MayHaveTail || r.Order.Role == wire.Role_ROLE_PRIMARY || o.GetRole() == wire.Role_ROLE_PRIMARY
 	r = r.withHeader(o.GetOrder())
 	r.Order = Order{
-		Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary, Role: o.GetRole(),
+		Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary, Following: r.Order.Following, Role: o.GetRole(),
 		InSync: members(o.GetInSync()), MinInSync: o.GetMinInSync(),
 	}
 	switch o.GetRole() {
@@ -172,7 +175,7 @@ func (r Record) WithRole(o *wire.RoleOrder) Record {
 			r.RelayLogSuspect, r.SkipReason, r.WasPrimary = false, "", true
 		}
 		r.Order.Members, r.Order.WaitFor, r.Order.Open = members(o.GetMembers()), o.GetWaitFor(), o.GetOpen()
-		r.Order.Drain = o.GetDrain()
+		r.Order.Drain, r.Order.Feed = o.GetDrain(), o.GetFeed()
 	case wire.Role_ROLE_REPLICA:
 		r.Order.Source, r.Order.SourceHost, r.Order.SourcePort = o.GetSource(), o.GetSourceHost(), o.GetSourcePort()
 		r.Order.Acking = o.GetAcking()
@@ -201,7 +204,7 @@ func (r Record) WithLost(gtid string) Record {
 func (r Record) WithNewData(o *wire.Order, incarnation string) Record {
 	r = r.withHeader(o)
 	// Keep only the header. An old in-sync set stored under the newest revision would be mistaken for the newest set.
-	r.Order = Order{Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary}
+	r.Order = Order{Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary, Following: r.Order.Following}
 	r.Series, r.Version = "", ""
 	r.Incarnation, r.Initialized, r.Base, r.Logs, r.UUIDs, r.BootID, r.Clean, r.Synced = incarnation, false, nil, nil, 0, "", false, false
 	r.RelayLogSuspect, r.WasPrimary, r.MayHaveTail, r.Starting, r.ReportedRelayGTIDs, r.SkipReason, r.Rewind = false, false, false, false, "", "", nil
@@ -212,6 +215,7 @@ func (r Record) withHeader(o *wire.Order) Record {
 	r = r.Clone()
 	r.ClusterUID = o.GetClusterUid()
 	r.Order.Epoch, r.Order.Revision, r.Order.Primary = o.GetEpoch(), o.GetRevision(), o.GetPrimary()
+	r.Order.Following = o.GetFollowing()
 	return r
 }
 

@@ -121,7 +121,7 @@ func settle(ctx context.Context, env component.Env, db *sql.DB, t table) (done b
 }
 
 func isOpen(s *wire.Snapshot) bool {
-	return s.GetState() == wire.State_STATE_RUNNING && s.GetServer().GetOpen() && !s.GetMarker().GetDrain()
+	return s.GetState() == wire.State_STATE_RUNNING && s.AcceptsWrites()
 }
 
 // cancelWhenClosing aborts a comparison when the primary closes. A switchover would otherwise wait for it.

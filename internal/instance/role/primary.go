@@ -323,6 +323,9 @@ func (p *pass) closeFirst(want Primary) error {
 	if want.Open || want.Drain {
 		return nil
 	}
+	if err := p.abandonFeed(); err != nil {
+		return err
+	}
 	return p.closeToClients()
 }
 
@@ -356,6 +359,9 @@ func (p *pass) drain(want Primary) error {
 // blockUnreplicatedWrites blocks client writes on a closed primary that waits for no replica, before accounts are
 // changed. That lifts super_read_only briefly, and a privileged client could commit a write that only this server has.
 func (p *pass) blockUnreplicatedWrites(want Primary) error {
+	if p.Memory.follows {
+		return p.allowAccountChanges()
+	}
 	if !p.st.SuperReadOnly || want.WaitFor > 0 {
 		return nil
 	}
@@ -396,6 +402,9 @@ func (p *pass) confirmClosed() error {
 func (p *pass) open(want Primary) error {
 	if !want.Open {
 		return nil
+	}
+	if want.Feed.Host != "" {
+		return p.follow(want)
 	}
 	if err := p.unblockWrites(); err != nil {
 		return err

@@ -182,6 +182,9 @@ func (p *pass) keepApplying() error {
 // reportedStatus returns the status to publish. The applier is reported as stopped only once its error has persisted,
 // and then also while it is being retried. Its lag is unknown until the error has cleared.
 func (m *Memory) reportedStatus(now time.Time, st mysql.Status) mysql.Status {
+	if m.feedRetry.failing() && st.Feed.ApplierError == "" { // a restart clears the error
+		st.Feed.ApplierError = m.feedRetry.text
+	}
 	a := &m.applier
 	if !a.failing() {
 		return st

@@ -96,11 +96,14 @@ func (e *Engine) primarySteps(want Primary) []func(*pass) error {
 		// Close before the count falls, which releases waiting commits as if they were acknowledged. Also close before the
 		// backlog is applied, or clients of the new primary could miss writes that the old one acknowledged.
 		func(p *pass) error { return p.closeFirst(want) },
+		func(p *pass) error { return p.keepOneChannel() },
 		func(p *pass) error { return p.stopReplication() },
 		func(p *pass) error { return p.admit(want) },
+		func(p *pass) error { return p.limitShrink(want) },
 		func(p *pass) error { p.excludeNonMembers(want); return nil },
 		func(p *pass) error { return p.resetReplicaLate(want) },
 		func(p *pass) error { return p.readBarrier(want) },
+		func(p *pass) error { return p.endFeed(want) },
 		func(p *pass) error { return p.open(want) },
 		func(p *pass) error { return p.drain(want) },
 	}
@@ -109,6 +112,7 @@ func (e *Engine) primarySteps(want Primary) []func(*pass) error {
 func (e *Engine) replicaSteps(want Replica) []func(*pass) error {
 	return []func(*pass) error{
 		func(p *pass) error { p.unlockForBackup(Primary{}); return nil },
+		func(p *pass) error { return p.abandonFeed() },
 		func(p *pass) error { return p.detach(want) },
 		func(p *pass) error { return p.stopServing() },
 		func(p *pass) error { return p.lockAll() },
@@ -130,7 +134,14 @@ func (e *Engine) Primary(ctx context.Context, st mysql.Status, want Primary) (my
 
 // Replica moves mysqld toward the replica role; see Primary.
 func (e *Engine) Replica(ctx context.Context, st mysql.Status, want Replica) (mysql.Status, error) {
-	return e.run(ctx, st, e.replicaSteps(want))
+	st, err := e.run(ctx, st, e.replicaSteps(want))
+	if want.Following && st.Channel.LagSeconds > 0 {
+		var failed error
+		if st.Channel.LagSeconds, failed = e.DB.LagBehindSource(ctx); failed != nil {
+			st.Channel.LagSeconds = -1
+		}
+	}
+	return st, err
 }
 
 func (e *Engine) run(ctx context.Context, st mysql.Status, steps []func(*pass) error) (mysql.Status, error) {

@@ -29,6 +29,10 @@ type Primary struct {
 	Open    bool
 	// Drain closes the primary gracefully, letting waiting commits finish.
 	Drain bool
+	// Feed is what an open primary applies instead of accepting writes. It is zero unless the cluster follows.
+	Feed mysql.Source
+	// Donor is true during a donor lease, which keeps the feed stopped.
+	Donor bool
 }
 
 // Replica is the desired state of a replica.
@@ -41,6 +45,8 @@ type Replica struct {
 	Acking   bool
 	// Donor is true during a donor lease, which keeps the applier stopped.
 	Donor bool
+	// Following is true if the source applies an outside history.
+	Following bool
 	// CA, Cert and Key are the receiver's TLS files.
 	CA, Cert, Key string
 	// AnyHostName is true if the source may present a user's certificate, which need not name it.
@@ -70,6 +76,13 @@ type Memory struct {
 	opened bool
 	// serves is true from opening until an order to close. If the server is closed meanwhile, a user did it.
 	serves bool
+	// follows is true from opening as a following primary until the feed's applier has stopped for good.
+	follows bool
+	// feed is what the feed's channel was configured with. It is zero if the channel must not be started as it is.
+	feed      mysql.Source
+	feedRetry threadRetry
+	// shrinkingSince is since when the feed has waited for the removal of a member, or zero.
+	shrinkingSince time.Time
 	// demoted is true if clients were disconnected, at demotedAt, and none has been accepted since. sweepAt is when those
 	// that have reconnected are disconnected again.
 	demoted   bool
@@ -130,7 +143,10 @@ func (m *Memory) Opened() bool { return m.opened }
 // MayCommit reports whether the manager may commit a no-op transaction on the primary. mysqld allows those even when it
 // is read-only. A primary that has reported itself closed would then be ahead of its successor, or wait forever for
 // replicas that have disconnected.
-func (m *Memory) MayCommit(st mysql.Status) bool { return m.opened && !st.SuperReadOnly }
+func (m *Memory) MayCommit(st mysql.Status) bool { return m.opened && (m.follows || !st.SuperReadOnly) }
+
+// Follows reports whether this process is open as a following primary.
+func (m *Memory) Follows() bool { return m.follows }
 
 // Closed reports whether nothing more can be committed and the status was read after that.
 func (m *Memory) Closed() bool { return m.closed }

@@ -28,7 +28,7 @@ func forWrites(s *wire.Snapshot) verdict {
 	switch {
 	case s.GetMarker().GetRole() != wire.Role_ROLE_PRIMARY || s.GetServer() == nil:
 		return down
-	case s.GetServer().GetOpen() && !s.GetMarker().GetDrain():
+	case s.AcceptsWrites():
 		return serve
 	}
 	return drain

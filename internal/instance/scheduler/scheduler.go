@@ -50,7 +50,7 @@ type term struct {
 
 func termOf(s *wire.Snapshot) term {
 	m := s.GetMarker()
-	primary := m.GetRole() == wire.Role_ROLE_PRIMARY && m.GetOpen() && !m.GetDrain() && s.GetServer().GetOpen()
+	primary := m.GetRole() == wire.Role_ROLE_PRIMARY && m.GetOpen() && s.AcceptsWrites()
 	return term{startID: s.GetServer().GetStartId(), primary: primary}
 }
 

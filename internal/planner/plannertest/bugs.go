@@ -19,6 +19,8 @@ type Bug struct {
 	// Faults are the fault kinds that expose it; other kinds only make it rarer. Empty means all kinds.
 	Faults []string
 
+	// Following is true if only a following cluster exposes it.
+	Following bool
 	// View and Decision alter the planner's input and output.
 	View     func(planner.View) planner.View
 	Decision func(planner.View, planner.Decision) planner.Decision
@@ -45,7 +47,7 @@ func (b Bug) decision(v planner.View, d planner.Decision) planner.Decision {
 
 // Bugs returns the bugs that the simulator must detect. Each is a known way for a failover protocol to fail.
 func Bugs() []Bug {
-	return append(append(instanceBugs(), electionBugs()...), memberBugs()...)
+	return slices.Concat(instanceBugs(), electionBugs(), memberBugs(), followingBugs())
 }
 
 func instanceBugs() []Bug {

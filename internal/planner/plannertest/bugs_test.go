@@ -20,6 +20,9 @@ func TestPlantedBugsAreFound(t *testing.T) {
 			t.Parallel()
 			for seed := range uint64(maxScenarios) {
 				s := plannertest.Draw(seed).Only(bug.Faults...)
+				if bug.Following {
+					s = s.Following()
+				}
 				if r := plannertest.Play(s, plannertest.Options{}); r.Err != nil {
 					t.Fatalf("seed %d without the bug: %v", seed, r.Err)
 				}

@@ -55,6 +55,7 @@ func (w *World) Counts() Counts { return w.counts }
 func (c *client) scheduleWrite() {
 	c.w.after(c.w.between(c.every/2, c.every*3/2), func() {
 		if c.every > 0 {
+			c.w.writeOutside()
 			c.tryWrite()
 			c.scheduleWrite()
 		}
@@ -68,7 +69,8 @@ func (c *client) tryWrite() {
 	if c.server == nil || c.waiting >= 0 || !c.server.open {
 		c.connect()
 	}
-	if s := c.server; s != nil && s.open && !s.stopped() {
+	if s := c.server; s != nil && s.acceptsWrites() {
+		c.w.checkWritable(s)
 		c.since = c.w.now
 		c.waiting = int32(len(c.w.written))
 		s.write(c, c.aclOneIn == 1 || c.aclOneIn > 0 && c.w.oneIn(c.aclOneIn))

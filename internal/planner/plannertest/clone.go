@@ -41,7 +41,7 @@ func (i *Instance) provision(h history, uid string) {
 	i.disk = &disk{history: h, source: i.w.newSource(incarnation), boot: i.boot, orders: i.disk.orders + 1}
 	i.disk.marker = planner.Marker{
 		ClusterUID: uid, Epoch: m.Epoch, Revision: m.Revision, Primary: m.Primary,
-		Incarnation: incarnation, Initialized: true,
+		Incarnation: incarnation, Initialized: true, Following: m.Following,
 	}
 	i.job, i.errantCheck = nil, errantCheck{}
 	i.start()

@@ -15,12 +15,16 @@ import (
 // commands returns the commands of a scenario script.
 func commands() map[string]func(*script, []string) error {
 	return map[string]func(*script, []string) error{
-		// cluster n=3 min=2 [fresh] [preferred] [keep-errant] [delay=5s] [ack=2s] [in-full]
+		// cluster n=3 min=2 [fresh] [follow] [preferred] [keep-errant] [delay=5s] [ack=2s] [in-full]
 		"cluster": (*script).cluster,
 		"change":  (*script).change, // change n=5 min=3
 		"write":   (*script).write,  // write [3|accounts|to c-0]
 		"run":     (*script).run,    // run 5s, run until healthy
 		"show":    noArgs((*script).show),
+
+		// The server that a cluster follows.
+		"write-outside": noArgs(func(s *script) { s.w.writeOutside() }),
+		"end-outside":   noArgs(func(s *script) { s.w.endOutside() }),
 
 		// Processes, pods and nodes.
 		"kill":       forEachInstance(func(i *Instance) { i.Kill() }),

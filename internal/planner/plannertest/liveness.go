@@ -39,7 +39,7 @@ func (w *World) endFaults() {
 // healthy reports whether the primary accepts clients and every instance is in sync.
 func (w *World) healthy() bool {
 	p := w.find(w.HA.Primary)
-	return p != nil && w.HA.Opened && w.HA.Step == "" && p.server != nil && p.server.open && w.scaled() &&
+	return p != nil && w.HA.Opened && w.HA.Step == "" && p.server != nil && p.server.open && w.scaled() && w.caughtUp(p.server) &&
 		!slices.ContainsFunc(w.Instances[:min(len(w.Instances), w.setReplicas())], func(i *Instance) bool { return !i.inSync() && !i.keptErrant() })
 }
 

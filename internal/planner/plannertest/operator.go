@@ -196,7 +196,7 @@ func (w *World) View() planner.View {
 
 func (w *World) view(ha planner.HA, see func(*Instance) observation) planner.View {
 	v := planner.View{
-		Now: w.Now(), Spec: w.Spec, HA: ha.Clone(), Request: w.Request,
+		Now: w.Now(), Spec: w.Spec, HA: ha.Clone(), Request: w.Request, Final: w.outside.final,
 		Instances: make([]planner.Instance, 0, len(w.Instances)),
 	}
 	if !ha.Bootstrapped {

@@ -77,6 +77,7 @@ func sameMembers(a, b []planner.Member) bool {
 // storeEpoch stores the cluster UID, epoch, revision and primary of an order.
 func (d *disk) storeEpoch(from planner.HA) {
 	d.marker.ClusterUID, d.marker.Epoch, d.marker.Revision = from.ClusterUID, from.Epoch, from.Revision
+	d.marker.Following = from.Following
 	if from.Primary != "" {
 		d.marker.Primary = from.Primary
 	}

@@ -86,6 +86,9 @@ func (s *server) openIfReady(m *planner.Marker) time.Duration {
 	if i.disk.relayLogSuspect {
 		return poll // it may lack acknowledged writes
 	}
+	if !s.switchFeed(m) {
+		return poll / 2
+	}
 	if !m.Open || s.open {
 		return i.nextCheck()
 	}

@@ -26,6 +26,8 @@ type Scenario struct {
 	Fresh   bool
 	Clients []time.Duration // the write interval of each client
 	Faults  []Fault
+	// EndAt is when the outside history of a following cluster ends; 0 means never.
+	EndAt time.Duration
 }
 
 // Result is how a run ended.
@@ -138,6 +140,7 @@ func Play(s Scenario, o Options) Result {
 func begin(s Scenario, o Options) *World {
 	w := New(s.Seed, s.Spec.Replicas, s.Spec.MinInSync)
 	w.Spec, w.Bug = s.Spec, o.Bug
+	w.startOutside()
 	for range s.Operators {
 		w.Operate()
 	}
@@ -152,7 +155,10 @@ func (w *World) runFaults(s Scenario) {
 	for n, every := range s.Clients {
 		w.Write(every, 40*n)
 	}
-	var end time.Duration
+	end := s.EndAt
+	if end > 0 {
+		w.after(end, w.endOutside)
+	}
 	for _, f := range s.Faults {
 		w.scheduleFault(f)
 		end = max(end, f.At+f.For)
@@ -165,10 +171,10 @@ func (w *World) prepare() {
 	uid := w.id("cluster")
 	ha := planner.HA{
 		ClusterUID: uid, Bootstrapped: true, Epoch: 1, Revision: 1, Primary: w.Instances[0].Name,
-		MinInSync: w.Spec.MinInSync, Opened: true,
+		MinInSync: w.Spec.MinInSync, Opened: true, Following: w.Spec.Follow,
 	}
 	for _, i := range w.Instances {
-		i.disk.marker = planner.Marker{ClusterUID: uid, Incarnation: w.newIncarnation(i.Ordinal), Initialized: true}
+		i.disk.marker = planner.Marker{ClusterUID: uid, Incarnation: w.newIncarnation(i.Ordinal), Initialized: true, Following: ha.Following}
 		i.disk.source, i.disk.clean = w.newSource(i.disk.marker.Incarnation), true
 		ha.InSync = append(ha.InSync, i.member())
 	}

@@ -108,6 +108,7 @@ func settings() map[string]func(*start, string) error {
 		"ack":         func(c *start, v string) (err error) { c.spec.MaxAckDelay, err = duration(v); return err },
 		"fresh":       is(func(c *start) { c.fresh = true }),
 		"in-full":     is(func(c *start) { c.full = true }),
+		"follow":      is(func(c *start) { c.spec.Follow = true }),
 		"preferred":   is(func(c *start) { c.spec.Preferred = true }),
 		"keep-errant": is(func(c *start) { c.spec.KeepErrant = true }),
 	}
@@ -135,6 +136,7 @@ func (s *script) cluster(args []string) error {
 	s.w = New(0, c.n, c.spec.MinInSync)
 	s.w.Spec, s.w.fixedTimes = c.spec, true
 	s.volumes = map[string]*Volume{}
+	s.w.startOutside()
 	s.w.Operate()
 	s.transcript = &transcript{w: s.w, full: c.full}
 	if !c.fresh {

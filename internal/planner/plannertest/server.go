@@ -30,6 +30,7 @@ type server struct {
 	barrier             counters // nil until it was read for this list and count
 	open                bool
 	opened              bool // every member has held its transactions once (HA rule B3)
+	follows, fetching   bool // it applies the outside history; a delivery of the feed is scheduled
 	sessions            []*conn
 	slots               []slot
 	stallCheckScheduled bool
@@ -135,6 +136,11 @@ func (s *server) write(c *client, accounts bool) {
 	d := s.i.disk
 	number := d.held.of(d.source) + 1
 	d.add(s.w, s.w.wrote(transaction{source: d.source, number: number, at: s.w.now, aclStatement: accounts, client: c}))
+	s.replicate()
+}
+
+// replicate sends the end of the binlog, and commits what needs no further acknowledgement.
+func (s *server) replicate() {
 	s.release()
 	for _, session := range s.sessions {
 		session.send()

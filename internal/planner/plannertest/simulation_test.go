@@ -30,12 +30,20 @@ const (
 // TestSimulation plays random scenarios on all processors. Each depends only on its seed, so a failure can be
 // replayed.
 func TestSimulation(t *testing.T) {
+	t.Run("writable", func(t *testing.T) { simulate(t, plannertest.Draw) })
+	t.Run("following", func(t *testing.T) {
+		simulate(t, func(n uint64) plannertest.Scenario { return plannertest.Draw(n).Following() })
+	})
+}
+
+func simulate(t *testing.T, draw func(uint64) plannertest.Scenario) {
+	t.Helper()
 	next, results := make(chan uint64), make(chan plannertest.Result)
 	var players sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		players.Go(func() {
 			for n := range next {
-				results <- plannertest.Run(n, plannertest.Options{})
+				results <- plannertest.Play(draw(n), plannertest.Options{})
 			}
 		})
 	}

@@ -30,6 +30,8 @@ type World struct {
 	rng   *rand.Rand
 	net   network
 
+	// outside is the zero value unless the cluster follows or has followed.
+	outside outside
 	// scale is nil until ScaleTo is called.
 	scale *scaleModel
 	// version is the resourceVersion of what is stored.

@@ -546,6 +546,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: epoch
       type:
         scalar: numeric
+    - name: following
+      type:
+        scalar: boolean
     - name: inSync
       type:
         list:

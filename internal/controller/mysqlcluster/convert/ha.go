@@ -33,6 +33,7 @@ func HAToPlanner(ha mysqlv1.HAStatus) planner.HA {
 		RestCause:     planner.RestCause(ha.RestCause),
 		Kept:          membersToPlanner(ha.Kept),
 		Answered:      ha.Answered,
+		Following:     ha.Following,
 	}
 	for _, r := range ha.Resting {
 		out.Resting = append(out.Resting, planner.Rest{Instance: r.Instance, Until: r.Until.Time})
@@ -69,6 +70,7 @@ func HAFromPlanner(ha planner.HA) mysqlv1.HAStatus {
 		Watermark:     ha.Watermark.String(),
 		Kept:          membersFromPlanner(ha.Kept),
 		Answered:      ha.Answered,
+		Following:     ha.Following,
 	}
 	for _, r := range ha.Resting {
 		out.Resting = append(out.Resting, mysqlv1.RestStatus{Instance: r.Instance, Until: metav1.NewMicroTime(r.Until)})

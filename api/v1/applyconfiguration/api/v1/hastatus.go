@@ -65,6 +65,8 @@ type HAStatusApplyConfiguration struct {
 	Kept []MemberStatusApplyConfiguration `json:"kept,omitempty"`
 	// answered is the ID of the last promote request that was executed or refused.
 	Answered *string `json:"answered,omitempty"`
+	// following is true while the primary applies the transactions of another server instead of accepting writes.
+	Following *bool `json:"following,omitempty"`
 }
 
 // HAStatusApplyConfiguration constructs a declarative configuration of the HAStatus type for use with
@@ -258,5 +260,13 @@ func (b *HAStatusApplyConfiguration) WithKept(values ...*MemberStatusApplyConfig
 // If called multiple times, the Answered field is set to the value of the last call.
 func (b *HAStatusApplyConfiguration) WithAnswered(value string) *HAStatusApplyConfiguration {
 	b.Answered = &value
+	return b
+}
+
+// WithFollowing sets the Following field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Following field is set to the value of the last call.
+func (b *HAStatusApplyConfiguration) WithFollowing(value bool) *HAStatusApplyConfiguration {
+	b.Following = &value
 	return b
 }
