@@ -12,7 +12,7 @@ func TestWithoutOwners(t *testing.T) {
 		{"", ""},
 		{a + ":7#33:8#34#35:blue:1#2", a + ":7:8:blue:1"},
 		{a + ":7#33" + b + ":1#9", a + ":7," + b + ":1"},
-		{b + ":1-9,\n" + a + ":7", b + ":1-9," + a + ":7"},
+		{b + ":1-9,\n" + a + ":7", b + ":1-9,\n" + a + ":7"},
 	} {
 		if got := WithoutOwners(c[0]); got != c[1] {
 			t.Errorf("WithoutOwners(%q) = %q, want %q", c[0], got, c[1])
