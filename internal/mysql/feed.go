@@ -34,7 +34,7 @@ func (s *Server) ConfigureFeed(ctx context.Context, src Source) error {
 	return s.exec(ctx, "filter the feed", `CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('mysql.%')`+forFeed)
 }
 
-// StartFeed starts the stopped threads of the feed's channel.
+// StartFeed starts the feed's channel.
 func (s *Server) StartFeed(ctx context.Context) error {
 	return s.exec(ctx, "start the feed", `START REPLICA`+forFeed)
 }
@@ -78,6 +78,7 @@ func readUnlogged(ctx context.Context, conn *sql.Conn, feed Channel) (unlogged g
 	if !feed.Applier {
 		return unlogged, nil
 	}
+	//nolint:sqlclosecheck // each closes them
 	rows, err := conn.QueryContext(ctx, `SELECT STRAIGHT_JOIN APPLYING_TRANSACTION
 		FROM performance_schema.replication_applier_status_by_worker JOIN performance_schema.threads USING (THREAD_ID)`+ofFeed+`
 		AND PROCESSLIST_STATE RLIKE '^(Applying batch|altering table|copy to tmp|Waiting for (preceding|an event|.* lock$))'`)

@@ -98,12 +98,13 @@ func (p *pass) runFeed(want Primary) error {
 	case c.Applier && c.Receiver != mysql.ReceiverOff:
 		m.feedRetry.running(now)
 	case m.feedRetry.failed(now, c.ApplierError):
-		return p.do(p.DB.StartFeed)
+		return p.createFeed(want.Feed)
 	}
 	return nil
 }
 
-// createFeed replaces the channel. Its relay logs may be damaged after a crash, and the feed sends their content again.
+// createFeed replaces the channel, and the feed sends the content of its relay logs again. They may be damaged after a
+// crash, and an applier cannot get past an XA transaction that was cut off.
 func (p *pass) createFeed(feed mysql.Source) error {
 	if err := p.removeFeed(feedStopSlice); err != nil {
 		return err
@@ -113,7 +114,7 @@ func (p *pass) createFeed(feed mysql.Source) error {
 		return err
 	}
 	p.Memory.feed = feed
-	p.Log.Info("Following the feed")
+	p.Log.Info("Starting the feed's channel")
 	return p.do(p.DB.StartFeed)
 }
 
@@ -159,7 +160,7 @@ func (p *pass) limitShrink(want Primary) error {
 }
 
 func (p *pass) removeFeed(within time.Duration) error {
-	p.Memory.feed, p.Memory.feedRetry = mysql.Source{}, threadRetry{}
+	p.Memory.feed = mysql.Source{}
 	if !p.st.Feed.Configured {
 		return nil
 	}
