@@ -26,7 +26,7 @@ func TestWireServerSetsEveryField(t *testing.T) {
 		answering: true, startID: "s", opened: true, receiverDown: time.Second, up: time.Second,
 		status: mysql.Status{
 			ServerUUID: "u", ServerID: 1, SourceEnabled: true, SourceStatus: true, WaitFor: 2, Clients: 2, WaitSessions: 1, OldestWait: time.Second,
-			ReplicaEnabled: true, ReplicaStatus: true, DumpThreads: []mysql.Session{{User: "keelson_repl_1"}}, Channel: lost,
+			ReplicaEnabled: true, ReplicaStatus: true, DumpThreads: []mysql.Session{{User: "keelson_repl_1"}}, Channel: lost, Feed: lost,
 		},
 	}
 	closed := v
