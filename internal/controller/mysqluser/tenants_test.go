@@ -274,6 +274,8 @@ func (m *team) isWithdrawn(t *testing.T, g *gomega.WithT, blue *team) {
 	w.allow(t, allTeams+`, {selector: {matchLabels: {team: red}}, allowedGrants: `+wide+`}`)
 	definer := m.newUser(t, "job", "grants: "+wide)
 	w.reports(t, definer, mysqlv1.ReasonApplied)
+	w.reports(t, m.user, mysqlv1.ReasonApplied)
+	drift := m.user.Status.LastDrift // changing partial_revokes may have caused some
 	sessions, other := map[string]func() error{"red": m.session(t, "red"), "orphan": m.session(t, "orphan")}, blue.session(t, "blue")
 	w.allow(t, `{selector: {matchLabels: {team: blue}}}`)
 	for user, session := range sessions {
@@ -289,5 +291,5 @@ func (m *team) isWithdrawn(t *testing.T, g *gomega.WithT, blue *team) {
 	w.allow(t, allTeams)
 	w.reports(t, m.user, mysqlv1.ReasonApplied)
 	g.Expect(m.as(t, "red", "TABLE red_db.t")).To(gomega.Succeed(), "no data is dropped")
-	g.Expect(m.user.Status.LastDrift).To(gomega.BeEmpty())
+	g.Expect(m.user.Status.LastDrift).To(gomega.Equal(drift))
 }
