@@ -4,6 +4,7 @@ package mysqlcluster
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -110,7 +111,7 @@ func hasFailed(s *scope, name string) bool {
 	case pod != nil && pod.DeletionTimestamp != nil:
 		return false
 	case s.startupFailure(name).Message != "":
-		return !awaitsNode(s, name)
+		return !awaitsResources(s, name)
 	case pod == nil || !clusterstate.IsReportOf(reported, pod):
 		return false
 	}
@@ -118,9 +119,11 @@ func hasFailed(s *scope, name string) bool {
 	return hangMessage(reported) != "" || down && reported.GetWhy() != "" && !s.awaitsVersionCommand(name)
 }
 
-// awaitsNode reports whether a pod is unschedulable, but too new for that to be a fault.
-func awaitsNode(s *scope, name string) bool {
-	return s.startupFailure(name).Reason == mysqlv1.ReasonPodUnschedulable && s.now.Sub(s.seen[name].since) < schedulingGrace
+// awaitsResources reports whether a pod waits for a node or for the removal of its old PVC, and has not for long.
+func awaitsResources(s *scope, name string) bool {
+	failure := s.startupFailure(name)
+	waits := failure.Reason == mysqlv1.ReasonPodUnschedulable || strings.Contains(failure.Message, naming.PVC(name)+" is being deleted")
+	return waits && s.now.Sub(s.seen[name].since) < schedulingGrace
 }
 
 func isRunning(s *scope, name string) bool {

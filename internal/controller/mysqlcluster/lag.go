@@ -38,8 +38,12 @@ func (s *scope) whyNoReads(name string) string {
 	return fmt.Sprintf("lagging; will serve reads through %s when it is less than %s behind", naming.ServiceRO(s.cluster.Name), rejoinLag(s.cluster))
 }
 
-// recordLagEvent adds an event if a replica was just removed from the -ro Service because of lag.
+// recordLagEvent adds an event if a replica was just removed from the -ro Service because of lag. That is
+// expected of a donor, which stops its applier for a clone or a backup.
 func (s *scope) recordLagEvent(name string, labels map[string]string) {
+	if s.observations[name].Snapshot.GetLending() {
+		return
+	}
 	served := s.pods[name].Labels[naming.LabelTraffic] != ""
 	if served && labels[naming.LabelTraffic] == "" && s.whyNoReads(name) != "" && !requestedChange(s).Affects(name) {
 		s.found.events = append(s.found.events, events.ReplicaLagging(name, naming.ServiceRO(s.cluster.Name), rejoinLag(s.cluster)))

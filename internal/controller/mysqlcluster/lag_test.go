@@ -92,6 +92,15 @@ func TestReplicaServesReadsWithinItsLimit(t *testing.T) {
 	}
 }
 
+func TestDonorLeavesTheReadsWithoutAWarning(t *testing.T) {
+	s := replicaBehind(-time.Millisecond, naming.TrafficRO)
+	s.observations["c-1"].Snapshot.Lending = true
+	labels := wantedLabels(s, "c-1", s.pods["c-1"])
+	if s.recordLagEvent("c-1", labels); labels[naming.LabelTraffic] != "" || len(s.found.events) > 0 {
+		t.Errorf("the labels are %v, and the events %v", labels, s.found.events)
+	}
+}
+
 // Nothing triggers a reconcile while a replica applies one long transaction.
 func TestGrowingLagIsPolled(t *testing.T) {
 	const source = "00000000-0000-0000-0000-000000000001"
