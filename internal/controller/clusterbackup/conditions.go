@@ -141,7 +141,7 @@ func (s *state) archiverCondition() kube.Condition {
 func (s *state) awaitsPrimary() bool {
 	available, archived := s.condition(mysqlv1.ConditionAvailable), s.condition(mysqlv1.ConditionBinlogsArchived)
 	switch {
-	case archived.Reason == string(mysqlv1.ReasonArchiveFailed):
+	case archived.Reason == string(mysqlv1.ReasonArchiveFailed), archived.Reason == string(mysqlv1.ReasonArchiveLagging):
 		return false
 	case available.Status == metav1.ConditionTrue:
 		return s.now.Sub(available.LastTransitionTime.Time) < errorGraceSeconds*time.Second
