@@ -10,6 +10,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
@@ -33,16 +34,20 @@ type Config struct {
 	Source Source
 	// Numbering is nil for a source with gtid_mode=ON.
 	Numbering *Numbering
-	// Local returns the GTIDs of the no-ops that the following cluster has committed itself. It may be nil. It must be
-	// safe for concurrent use, and must not block.
-	Local func() gtid.Set
+	// Local takes the GTIDs that the source lacks, and returns those that the following cluster has committed itself. It
+	// may be nil. It must be safe for concurrent use, and must not block.
+	Local func(extra gtid.Set) gtid.Set
+	// Window limits the bytes that a follower has received and not applied, which fill its volume. The caller must then
+	// call Applied regularly. Zero means no limit.
+	Window int64
 }
 
 // Feed serves one source to one copy of its data; a new copy needs a new Feed. Its methods are safe for concurrent use.
 type Feed struct {
 	config Config
 	// uuid is that of the Numbering.
-	uuid [16]byte
+	uuid    [16]byte
+	applied atomic.Pointer[binlog.GTIDs]
 
 	mu sync.Mutex
 	// followers are in the order in which they connected.
@@ -71,7 +76,7 @@ func New(config Config) (*Feed, error) {
 		return nil, errors.New("the source needs a host and a port")
 	}
 	if config.Local == nil {
-		config.Local = func() gtid.Set { return gtid.Set{} }
+		config.Local = func(gtid.Set) gtid.Set { return gtid.Set{} }
 	}
 	if config.Numbering == nil {
 		return &Feed{config: config}, nil
@@ -146,7 +151,7 @@ func (f *Feed) Status() Status {
 		LastError: f.lastError, LastErrorAt: f.lastErrorAt,
 	}
 	if w := f.newest(); w != nil {
-		status.State, status.Sent = w.state, w.has.Set()
+		status.State, status.Sent, status.Read = w.state, w.has.Set(), w.read
 		if w.state == Streaming && f.limit != nil && !w.sending &&
 			(w.heldBy == f.limit || status.Sent.Contains(f.limit.set)) {
 			status.State = Paused

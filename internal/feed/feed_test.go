@@ -31,6 +31,7 @@ func TestFeed(t *testing.T) {
 		{"StreamsLargeEvents", "OFF", testLargeEvents},
 		{"ResumesAfterBrokenConnections", "OFF ON", testBrokenConnections},
 		{"Pauses", "ON OFF", testPause},
+		{"WaitsForTheApplier", "OFF", testWindow},
 		{"ReportsDiverged", "OFF ON", testDiverged},
 		{"ReportsPurgedBinlogs", "ON OFF", testPurged},
 		{"ResumesFromCheckpoints", "OFF", testCheckpoints},
@@ -163,6 +164,20 @@ func testPause(t *testing.T, r *rig) {
 	r.awaitEqual(t)
 }
 
+func testWindow(t *testing.T, r *rig) {
+	r.source.exec(t, strings.Repeat(insert, 3))
+	r.config.Window = 1
+	r.serve(t)
+	r.follower.exec(t, "START REPLICA")
+	for _, numbers := range []string{"1", "1-2", "1-3"} {
+		set := r.gtids(t, numbers)
+		r.await(t, "the applier", func() bool { return r.follower.executed(t).Contains(set) })
+		r.awaitHeartbeat(t)
+		r.expectSent(t, set)
+		r.feed.Applied(set)
+	}
+}
+
 func commitAs(id gtid.Set, statements string) string {
 	return fmt.Sprintf("SET gtid_next = '%s'; BEGIN; %s COMMIT", id, statements)
 }
@@ -189,7 +204,7 @@ func testDiverged(t *testing.T, r *rig) {
 func testLocal(t *testing.T, r *rig) {
 	var local atomic.Pointer[gtid.Set]
 	local.Store(&gtid.Set{})
-	r.config.Local = func() gtid.Set { return *local.Load() }
+	r.config.Local = func(gtid.Set) gtid.Set { return *local.Load() }
 	noOp := gtid.MustParse(otherUUID + ":1")
 	if r.follower.series >= 84 {
 		noOp = gtid.MustParse(otherUUID + ":noop:1")

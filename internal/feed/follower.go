@@ -31,10 +31,12 @@ type follower struct {
 	feed       *Feed
 	out        *binlog.Sender
 	disconnect func()
+	window     window
 
 	// Only the goroutine of run changes these fields, and holds the feed's lock for that.
 	state State
 	has   *binlog.GTIDs
+	read  binlog.Position
 	// sending is true while a transaction is partly written.
 	sending bool
 	heldBy  *limit
@@ -90,6 +92,7 @@ func (f *Feed) serve(ctx context.Context, socket net.Conn, config *tls.Config) {
 		feed: f, out: binlog.NewSender(replica, ServerID), disconnect: cancel,
 		state: Connecting, has: binlog.NewGTIDs(has),
 	}
+	w.window.out = w.out
 	f.join(w)
 	defer f.leave(w)
 	group.Go(func() {

@@ -166,3 +166,43 @@ func rewritten(c Checkpoint) error {
 		remedyCopy,
 	}
 }
+
+// UpTo returns the GTIDs from 1 to a number.
+func (n *Numbering) UpTo(number int64) gtid.Set {
+	if number < 1 {
+		return gtid.Set{}
+	}
+	return gtid.FromIntervals([]gtid.Interval{{UUID: n.UUID, First: 1, Last: number}})
+}
+
+// Essential returns the checkpoints that are worth storing for a follower: the last that it has reached, the first of
+// that file, and the newest.
+func (n *Numbering) Essential(all []Checkpoint, applied gtid.Set) []Checkpoint {
+	complete, _ := n.span(applied)
+	first, reached := all[0], all[0]
+	for _, c := range all {
+		if c.Number > complete {
+			break
+		}
+		if reached = c; c.Position.File != first.Position.File {
+			first = c
+		}
+	}
+	return slices.Compact([]Checkpoint{first, reached, all[len(all)-1]})
+}
+
+// String returns NUMBER FILE-CREATED FILE:OFFSET, which is stored in a cluster's status.
+func (c Checkpoint) String() string {
+	return fmt.Sprintf("%d %d %s", c.Number, c.FileCreated, c.Position)
+}
+
+// ParseCheckpoint reads what String returns.
+func ParseCheckpoint(text string) (c Checkpoint, err error) {
+	const fields = 3
+	parts := strings.SplitN(text, " ", fields)
+	if _, err := fmt.Sscan(text, &c.Number, &c.FileCreated); err != nil || len(parts) != fields {
+		return c, fmt.Errorf("%q is not a checkpoint", text)
+	}
+	c.Position, err = binlog.ParsePosition(parts[2])
+	return c, err
+}

@@ -90,7 +90,8 @@ func (r *relay) open(ctx context.Context) (err error) {
 	conn.BeforeRead(r.out.Flush)
 	r.dump = binlog.NewDump(conn.Events())
 	has := r.has.Set()
-	extra := has.Subtract(r.target.Executed).Subtract(r.feed.config.Local())
+	extra := has.Subtract(r.target.Executed)
+	extra = extra.Subtract(r.feed.config.Local(extra))
 	if r.numbering != nil {
 		return r.requestByPosition(conn, has, extra.Without(r.numbering.UUID))
 	}
@@ -184,7 +185,9 @@ func (r *relay) step(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if r.skipped && r.number >= r.unproven {
+	if !r.skipped {
+		r.feed.locked(func() { r.read = r.dump.Position() })
+	} else if r.number >= r.unproven {
 		return errRewind
 	}
 	return r.checkTarget()
@@ -285,14 +288,17 @@ func (r *relay) send(ctx context.Context, tx *binlog.Transaction) error {
 	if _, err := r.out.Write(tx.Event); err != nil {
 		return err
 	}
-	if err := r.dump.CopyBody(r.out); err != nil {
+	if err := r.dump.CopyBody(&r.window); err != nil {
 		return err
 	}
 	r.feed.locked(func() {
 		r.has.Add(tx.GTID)
 		r.sending = false
 	})
-	return r.out.EndTransaction()
+	if err := r.out.EndTransaction(); err != nil {
+		return err
+	}
+	return r.awaitRoom(ctx, tx.GTID)
 }
 
 func (r *relay) checkpoint() (err error) {

@@ -12,7 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 )
 
-const remedyCopy = "copy the source's data again"
+const remedyCopy = "copy the source's data into a new cluster"
 
 // MySQL error numbers.
 const (

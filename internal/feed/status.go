@@ -66,6 +66,8 @@ type Status struct {
 	// Sent is what the follower had when it connected, and the complete transactions written to its connection since.
 	// Only the follower knows which of them have arrived.
 	Sent gtid.Set
+	// Read is a position of the source before which every transaction is in Sent.
+	Read binlog.Position
 	// Checkpoints are in ascending order: the first of each binlog file, and some recent ones. See Numbering.
 	Checkpoints []Checkpoint
 	// LastError stays after the problem has passed. It is current if it has the same State as the status.

@@ -50,7 +50,7 @@ func isStaging(o listing.Object) bool { return strings.HasPrefix(o.Database, nam
 
 // Statement implements binlog.Visitor.
 func (c *collector) Statement(statement binlog.Query) {
-	kind, objects := describe(statement)
+	kind, objects := Describe(statement)
 	if slices.ContainsFunc(objects, isStaging) {
 		if objects = slices.DeleteFunc(objects, isStaging); len(objects) == 0 {
 			return

@@ -196,7 +196,7 @@ func TestDescribeNamesObjectsAndNoLiterals(t *testing.T) {
 		"XA COMMIT X'61'":                                                         "",
 		"DROP TABLE `unfinished":                                                  "DROP TABLE",
 	} {
-		if got := summary(describe(binlog.Query{Database: "d", Text: text})); got != want {
+		if got := summary(Describe(binlog.Query{Database: "d", Text: text})); got != want {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}

@@ -19,9 +19,9 @@ const (
 	wordIndex     = "INDEX"
 )
 
-// describe returns the kind of a statement and the objects that it changes. The kind consists of constants of this
+// Describe returns the kind of a statement and the objects that it changes. The kind consists of constants of this
 // file, and is empty for a statement that changes nothing, such as BEGIN or FLUSH.
-func describe(statement binlog.Query) (kind string, objects []listing.Object) {
+func Describe(statement binlog.Query) (kind string, objects []listing.Object) {
 	t := newTokens(statement)
 	if t.take("BEGIN", "COMMIT", "ROLLBACK", "SAVEPOINT", "XA", "FLUSH", "ANALYZE", "OPTIMIZE", "REPAIR") != "" {
 		return "", nil

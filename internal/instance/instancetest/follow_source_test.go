@@ -50,7 +50,7 @@ func followOutside(t *testing.T) (*world, *outside) {
 	o.local.Store(&gtid.Set{})
 	w.serveFeed(feed.Config{
 		Source: feed.Source{Host: "127.0.0.1", Port: port, User: "importer", Password: "secret"},
-		Local:  func() gtid.Set { return *o.local.Load() },
+		Local:  func(gtid.Set) gtid.Set { return *o.local.Load() },
 	})
 	w.build(3)
 	o.keepWriting(t)

@@ -11,6 +11,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -37,6 +38,16 @@ func (p Position) Compare(o Position) int {
 
 // String returns FILE:OFFSET.
 func (p Position) String() string { return fmt.Sprintf("%s:%d", p.File, p.Offset) }
+
+// ParsePosition reads what String returns.
+func ParsePosition(text string) (Position, error) {
+	colon := strings.LastIndexByte(text, ':')
+	offset, err := strconv.ParseInt(text[colon+1:], 10, 64)
+	if colon < 1 || err != nil {
+		return Position{}, fmt.Errorf("%q is not a binlog position", text)
+	}
+	return Position{File: text[:colon], Offset: offset}, nil
+}
 
 // Created returns the Unix time at which the file was created.
 func (f Format) Created() int64 { return int64(binary.LittleEndian.Uint32(f)) }
@@ -168,6 +179,19 @@ func (d *Dump) readTransaction(size int) error {
 // CopyBody copies the events that follow the GTID event. Each event begins a write that has its whole header. An event
 // with a wrong checksum is never completed.
 func (d *Dump) CopyBody(to io.Writer) error {
+	return d.readBody(func(size int) error { return d.stream.copyEvent(to, size) })
+}
+
+// ReadChanges consumes the events that follow the GTID event, in place of CopyBody.
+func (d *Dump) ReadChanges(r *ChangeReader, visit Visitor) error {
+	r.tables = map[int64]tableMap{}
+	return d.readBody(func(int) error {
+		_, err := r.readEvent(d.stream.in, int64(d.stream.format.trailer()), visit)
+		return err
+	})
+}
+
+func (d *Dump) readBody(consume func(size int) error) error {
 	frame := framing{length: d.tx.Length, read: int64(len(d.tx.Event))}
 	for !frame.ended {
 		kind, size, err := d.advance()
@@ -176,7 +200,7 @@ func (d *Dump) CopyBody(to io.Writer) error {
 		case kind == eventHeartbeat || kind == eventHeartbeatV2:
 			err = d.stream.skip(size)
 		default:
-			err = d.copyFramed(to, &frame, size)
+			err = d.readFramed(consume, &frame, size)
 		}
 		if err != nil {
 			return err
@@ -185,7 +209,7 @@ func (d *Dump) CopyBody(to io.Writer) error {
 	return nil
 }
 
-func (d *Dump) copyFramed(to io.Writer, frame *framing, size int) error {
+func (d *Dump) readFramed(consume func(size int) error, frame *framing, size int) error {
 	start, err := d.stream.in.Peek(min(size-d.stream.format.trailer(), streamBuffer))
 	if err != nil {
 		return err
@@ -193,7 +217,7 @@ func (d *Dump) copyFramed(to io.Writer, frame *framing, size int) error {
 	if err := frame.add(start, size); err != nil {
 		return err
 	}
-	return d.stream.copyEvent(to, size)
+	return consume(size)
 }
 
 // framing finds the end of a transaction: by its length if it has one, and otherwise by its statements.
