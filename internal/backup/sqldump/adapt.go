@@ -136,8 +136,12 @@ func withoutRemovedModes(line []byte) []byte {
 	if match == nil {
 		return line
 	}
-	modes := slices.DeleteFunc(strings.Split(string(match[2]), ","), func(mode string) bool {
+	return slices.Concat(match[1], []byte(CurrentModes(string(match[2]))), match[3])
+}
+
+// CurrentModes returns a value of sql_mode without the modes that MySQL 8.0 removed.
+func CurrentModes(list string) string {
+	return strings.Join(slices.DeleteFunc(strings.Split(list, ","), func(mode string) bool {
 		return slices.Contains(strings.Fields(removedModes), mode)
-	})
-	return slices.Concat(match[1], []byte(strings.Join(modes, ",")), match[3])
+	}), ",")
 }

@@ -37,28 +37,33 @@ type Copier struct {
 // Copy inserts the rows of a table into an empty table of the same definition, and returns the checksum of the source.
 // After an error, the target has some of the rows.
 func (c Copier) Copy(ctx context.Context, t Table, into Name) (Checksum, error) {
-	settings, err := queryRow(ctx, c.Target, "SELECT @@max_allowed_packet, @@GLOBAL.time_zone")
+	return c.copy(ctx, Part{From: c.Source, Table: t, Writers: writers}, newRowFormat(t), into)
+}
+
+func (c Copier) copy(ctx context.Context, part Part, format rowFormat, into Name) (Checksum, error) {
+	t := part.Table
+	settings, err := QueryRow(ctx, c.Target, "SELECT @@max_allowed_packet, @@GLOBAL.time_zone")
 	if err != nil {
 		return Checksum{}, fmt.Errorf("read the settings of the target: %w", err)
 	}
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	batches := make(chan *batch)
-	r := &reader{format: newRowFormat(t), batches: batches}
+	r := &reader{format: format, batches: batches}
 	r.insert = r.format.insertInto(into)
 	r.packet, _ = strconv.Atoi(settings[0]) // it is an integer variable
 	if settings[1] != "SYSTEM" && t.Definition.hasExpressions() {
 		r.format = r.format.inZone(mysql.Quote(settings[1]))
 	}
 	var writing sync.WaitGroup
-	for range writersFor(t) {
+	for range min(part.Writers, writersFor(t)) {
 		writing.Go(func() {
 			if err := c.write(ctx, batches); err != nil {
 				fail(fmt.Errorf("write rows: %w", err))
 			}
 		})
 	}
-	sum, err := r.read(ctx, c.Source, t)
+	sum, err := r.read(ctx, part)
 	if err != nil {
 		fail(fmt.Errorf("read rows: %w", err))
 	}
@@ -96,14 +101,20 @@ type reader struct {
 	open    *batch
 }
 
-func (r *reader) read(ctx context.Context, db *sql.DB, t Table) (Checksum, error) {
+func (r *reader) read(ctx context.Context, part Part) (Checksum, error) {
+	t := part.Table
 	query := "SELECT " + strings.Join(slices.Concat(r.format.compared, r.format.hints), ", ") + " FROM " + t.Name.String()
+	if part.Condition != "" {
+		query += " WHERE " + part.Condition
+	}
 	if t.hasDocumentIDs() {
 		query += " ORDER BY FTS_DOC_ID"
 	}
 	sum := newSummer(r.format)
-	err := eachRow(ctx, db, query, nil, func(row []sql.RawBytes) error {
-		sum.add(row)
+	err := eachRow(ctx, part.From, query, nil, func(row []sql.RawBytes) error {
+		if !r.format.live {
+			sum.add(row)
+		}
 		return r.add(ctx, row)
 	})
 	if err == nil {
@@ -200,10 +211,14 @@ func (b *batch) execute(ctx context.Context, conn *sql.Conn) error {
 
 // Sum reads a copy of a table from the target, and returns its checksum.
 func (c Copier) Sum(ctx context.Context, t Table, copied Name) (Checksum, error) {
-	sum, unreported := newSummer(newRowFormat(t)), 0
-	query := "SELECT " + strings.Join(sum.format.compared, ", ") + " FROM " + copied.String()
-	err := eachRow(ctx, c.Target, query, nil, func(row []sql.RawBytes) error {
-		sum.add(row)
+	return c.sum(ctx, c.Target, newRowFormat(t), copied)
+}
+
+func (c Copier) sum(ctx context.Context, from Querier, format rowFormat, name Name) (Checksum, error) {
+	sum, unreported := newSummer(format), 0
+	query := "SELECT " + strings.Join(format.compared, ", ") + " FROM " + name.String()
+	err := eachRow(ctx, from, query, nil, func(row []sql.RawBytes) error {
+		sum.add(format.normalize(row))
 		if unreported += sizeOf(row); unreported >= batchBytes {
 			c.Progress(int64(unreported))
 			unreported = 0

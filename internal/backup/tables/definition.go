@@ -124,6 +124,9 @@ func (d Definition) Create(name Name, checkName func(string) string) string {
 	return "CREATE TABLE " + name.String() + " (\n  " + strings.Join(elements, ",\n  ") + "\n)" + d.options
 }
 
+// Options returns the end of the statement: the table's options and partitions.
+func (d Definition) Options() string { return d.options }
+
 // hasExpressions reports whether the server may compute something from the values of a new row.
 func (d Definition) hasExpressions() bool {
 	return len(d.Checks) > 0 || slices.ContainsFunc(d.elements, func(element string) bool {

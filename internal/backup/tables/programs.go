@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/sqldump"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
@@ -44,7 +45,7 @@ func (p Program) Moved(name, table string) Program {
 
 // Triggers returns the triggers of a table. Creating them in this order keeps the order in which they fire.
 func Triggers(ctx context.Context, db *sql.DB, table Name) ([]Program, error) {
-	return readPrograms(ctx, db, table.Database, `SELECT 'TRIGGER', TRIGGER_NAME FROM information_schema.TRIGGERS
+	return ReadPrograms(ctx, db, table.Database, `SELECT 'TRIGGER', TRIGGER_NAME FROM information_schema.TRIGGERS
 		WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ? ORDER BY ACTION_ORDER, TRIGGER_NAME`, table.Database, table.Table)
 }
 
@@ -57,7 +58,7 @@ func Programs(ctx context.Context, db *sql.DB, database string) (all []Program, 
 			WHERE u.VIEW_SCHEMA = v.TABLE_SCHEMA AND u.VIEW_NAME = v.TABLE_NAME), 2`,
 		`SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ? ORDER BY 2`,
 	} {
-		programs, err := readPrograms(ctx, db, database, list, database)
+		programs, err := ReadPrograms(ctx, db, database, list, database)
 		if err != nil {
 			return nil, err
 		}
@@ -66,7 +67,8 @@ func Programs(ctx context.Context, db *sql.DB, database string) (all []Program, 
 	return all, nil
 }
 
-func readPrograms(ctx context.Context, db *sql.DB, database, list string, args ...any) (programs []Program, err error) {
+// ReadPrograms returns the programs of a database that a query lists by kind and name.
+func ReadPrograms(ctx context.Context, db *sql.DB, database, list string, args ...any) (programs []Program, err error) {
 	names, err := Query(ctx, db, list, args...)
 	if err != nil || len(names) == 0 {
 		return nil, err
@@ -81,7 +83,7 @@ func readPrograms(ctx context.Context, db *sql.DB, database, list string, args .
 		return nil, err
 	}
 	for _, name := range names {
-		row, err := queryRow(ctx, conn, "SHOW CREATE "+name[0]+" "+identifier.Quote(name[1]))
+		row, err := QueryRow(ctx, conn, "SHOW CREATE "+name[0]+" "+identifier.Quote(name[1]))
 		if err != nil {
 			return nil, fmt.Errorf("read the definition of %s: %w", identifier.Quote(database, name[1]), err)
 		}
@@ -100,7 +102,7 @@ func (p Program) Enable() string {
 func parseProgram(kind, name string, row []string) Program {
 	p := Program{Kind: kind, Name: name}
 	session := func(mode, collation string) string {
-		return "SET sql_mode = " + mysql.Quote(mode) + ", collation_connection = " + mysql.Quote(collation)
+		return "SET sql_mode = " + mysql.Quote(sqldump.CurrentModes(mode)) + ", collation_connection = " + mysql.Quote(collation)
 	}
 	switch kind {
 	case "VIEW":

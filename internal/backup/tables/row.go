@@ -38,6 +38,8 @@ type rowFormat struct {
 	// zone is the time zone in which the target computes expressions, or "" for UTC. If it is set, the last hint is the
 	// offset of a row that cannot be written in that zone.
 	zone string
+	// live is true for a server that was not given to PrepareSource. JSON columns then have no hints.
+	live bool
 }
 
 func (c column) expression() string {
@@ -121,6 +123,8 @@ func (f rowFormat) appendRow(b *batch, row []sql.RawBytes, inline int) {
 			b.text = append(b.text, ',')
 		}
 		switch {
+		case c.kind == kindJSON && f.live:
+			b.appendJSON(row[i], numberEdits(row[i]), inline)
 		case c.kind == kindJSON:
 			b.appendJSON(row[i], edits[0], inline)
 			edits = edits[1:]

@@ -19,21 +19,27 @@ import (
 // StallTimeout is how long a server may stay silent during a statement.
 const StallTimeout = 10 * time.Minute
 
-// sessionSetup keeps a server's settings from changing, hiding or refusing values that a table already holds. Results
-// are not converted, so each column arrives in its own character set.
-//
-// innodb_strict_mode is not overridden: the binlog does not carry it, so replicas could refuse what the primary
-// accepted. The lock timeout is short because clients queue behind a DDL statement that waits for a metadata lock.
-const sessionSetup = mycnf.DumpSession + `, character_set_client = utf8mb4, collation_connection = utf8mb4_bin,
+// readerSetup keeps a server's settings from changing or hiding the values of a table. Results are not converted, so
+// each column arrives in its own character set. The lock timeout is short because clients queue behind a statement that
+// waits for a metadata lock.
+const readerSetup = mycnf.DumpSession + `, character_set_client = utf8mb4, collation_connection = utf8mb4_bin,
 	character_set_results = binary, time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',
-	autocommit = 1, foreign_key_checks = 0, explicit_defaults_for_timestamp = 1,
-	sql_require_primary_key = 0, information_schema_stats_expiry = 0, lock_wait_timeout = 1, wait_timeout = 604800,
-	net_read_timeout = 600, net_write_timeout = 86400
+	autocommit = 1, lock_wait_timeout = 1, wait_timeout = 604800, net_read_timeout = 600, net_write_timeout = 86400
+	/*!80003 , information_schema_stats_expiry = 0 */`
+
+// sessionSetup also keeps them from refusing values that a table already holds. innodb_strict_mode is not overridden:
+// the binlog does not carry it, so replicas could refuse what the primary accepted.
+const sessionSetup = readerSetup + `, foreign_key_checks = 0, explicit_defaults_for_timestamp = 1, sql_require_primary_key = 0
 	/*!80030 , sql_generate_invisible_primary_key = 0 */ /*!80400 , restrict_fk_on_non_standard_key = 0 */`
 
 // Open returns a pool with the sessions that this package needs, on both sides of a copy. The account needs
 // SESSION_VARIABLES_ADMIN. Open does not connect yet.
-func Open(config *mysql.Config) (*sql.DB, error) {
+func Open(config *mysql.Config) (*sql.DB, error) { return open(config, sessionSetup) }
+
+// OpenReader is Open for a server of MySQL 5.7 or later that receives no rows. It needs no privilege.
+func OpenReader(config *mysql.Config) (*sql.DB, error) { return open(config, readerSetup) }
+
+func open(config *mysql.Config, setup string) (*sql.DB, error) {
 	config = config.Clone()
 	config.InterpolateParams, config.Logger = true, &mysql.NopLogger{}
 	config.MaxAllowedPacket = 0 // the driver asks the server, and sends larger parameters in pieces
@@ -42,12 +48,15 @@ func Open(config *mysql.Config) (*sql.DB, error) {
 	if err != nil {
 		return nil, fmt.Errorf("configure connection: %w", err)
 	}
-	db := sql.OpenDB(connector{plain})
+	db := sql.OpenDB(connector{plain, setup})
 	db.SetMaxIdleConns(writers + 1)
 	return db, nil
 }
 
-type connector struct{ driver.Connector }
+type connector struct {
+	driver.Connector
+	setup string
+}
 
 func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 	conn, err := c.Connector.Connect(ctx)
@@ -58,7 +67,7 @@ func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 	if !ok {
 		return nil, errors.Join(errors.New("the MySQL driver cannot execute statements"), conn.Close())
 	}
-	if _, err := session.ExecContext(ctx, sessionSetup, nil); err != nil {
+	if _, err := session.ExecContext(ctx, c.setup, nil); err != nil {
 		_ = conn.Close() // the session is unusable anyway
 		return nil, fmt.Errorf("set up the session: %w", err)
 	}
@@ -89,8 +98,8 @@ func Query(ctx context.Context, db Querier, query string, args ...any) (result [
 	return result, err
 }
 
-// queryRow returns the first row of a result that must have one.
-func queryRow(ctx context.Context, db Querier, query string, args ...any) ([]string, error) {
+// QueryRow returns the first row of a result that must have one.
+func QueryRow(ctx context.Context, db Querier, query string, args ...any) ([]string, error) {
 	rows, err := Query(ctx, db, query, args...)
 	if err != nil {
 		return nil, err

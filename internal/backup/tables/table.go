@@ -21,6 +21,8 @@ func (n Name) String() string { return identifier.Quote(n.Database, n.Table) }
 type Table struct {
 	Name       Name
 	Definition Definition
+	// Statement is the output of SHOW CREATE TABLE.
+	Statement string
 	// DataBytes and IndexBytes are InnoDB's estimates.
 	DataBytes, IndexBytes int64
 
@@ -71,8 +73,9 @@ type column struct {
 // Describe reads a table's definition, columns and size.
 func Describe(ctx context.Context, db Querier, name Name) (Table, error) {
 	t := Table{Name: name}
-	created, err := queryRow(ctx, db, "SHOW CREATE TABLE "+name.String())
+	created, err := QueryRow(ctx, db, "SHOW CREATE TABLE "+name.String())
 	if err == nil {
+		t.Statement = created[1]
 		t.Definition, err = ParseDefinition(created[1], name.Database)
 	}
 	if err == nil {
@@ -101,7 +104,7 @@ func readColumns(ctx context.Context, db Querier, name Name) (columns []column, 
 }
 
 func readSize(ctx context.Context, db Querier, t *Table) error {
-	row, err := queryRow(ctx, db, `SELECT DATA_LENGTH, INDEX_LENGTH FROM information_schema.TABLES
+	row, err := QueryRow(ctx, db, `SELECT DATA_LENGTH, INDEX_LENGTH FROM information_schema.TABLES
 		WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?`, t.Name.Database, t.Name.Table)
 	if err != nil {
 		return err
