@@ -38,6 +38,7 @@ nav:
 - Back up:
   - backup.md
   - restore.md
+  - import.md
   - undo.md
   - backup-storage.md
   - snapshots.md

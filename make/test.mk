@@ -42,10 +42,10 @@ debian-packages: ## Install the Debian packages that the tests need (root).
 test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that test/slow-tests.txt lists.
 	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
 	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"; \
-	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/...)
+	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/... ./internal/importer/...)
 
 # MYSQL_TESTED are the packages whose tests use a real mysqld.
-MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo ./internal/feed
+MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo ./internal/feed ./internal/importer/copier
 # TESTS is a pattern that selects tests by name.
 TESTS ?=
 
@@ -65,10 +65,13 @@ $(OLDEST_SOURCE_DIR)/installed:
 		--prefix $(@D)/environment mysql=$(OLDEST_SOURCE) && touch $@
 
 .PHONY: test-feed
-test-feed: $(OLDEST_SOURCE_DIR)/installed $(TOOL_gotestsum) ## Test the feed with a MySQL 5.7 source (needs micromamba).
+test-feed: $(OLDEST_SOURCE_DIR)/installed $(TOOL_gotestsum) ## Test the feed and the importer with a MySQL 5.7 source (needs micromamba).
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
 	export KEELSON_MYSQL_BIN="$$mysql" KEELSON_FEED_SOURCE_BIN='$(OLDEST_SOURCE_DIR)/environment/bin'; \
 	$(call gotest,feed,.,-count=1 ./internal/feed)
+	mysql="$$($(DEVCLUSTER) mysql-bin --series 8.4)"; \
+	export KEELSON_MYSQL_BIN="$$mysql" KEELSON_FEED_SOURCE_BIN='$(OLDEST_SOURCE_DIR)/environment/bin'; \
+	$(call gotest,importer,.,-count=1 ./internal/importer/copier)
 
 # OLDEST_KUBERNETES is conda-forge's release of the oldest supported Kubernetes version.
 OLDEST_KUBERNETES := 1.30.3

@@ -16,7 +16,8 @@ const (
 	//   - Unknown: never.
 	ConditionReady ConditionType = "Ready"
 	// ConditionAvailable indicates whether the cluster accepts writes.
-	//   - True: the primary is open, and nothing is known to block writes. Reason PrimaryOpen.
+	//   - True: the primary is open, and nothing is known to block writes. Reason PrimaryOpen. Until the cutover of an
+	//     import, it is open only for the source's transactions. The reason is then Following, also in Ready.
 	//   - False: the primary is not open, and the reason is the planner's (Bootstrapping, PrimaryDown, …) or Deleting. Or
 	//     it is open, but it hangs or its volume is full (InstanceHangs), commits are not acknowledged (CommitsBlocked),
 	//     or the -rw Service could not be updated (ApplyFailed).
@@ -88,6 +89,8 @@ const (
 	// ReasonChangeInProgress means that an update, a restart, scaling or a switchover is in progress, and that nothing has
 	// failed. The conditions Available and Durable show its effect on writes.
 	ReasonChangeInProgress Reason = "ChangeInProgress"
+	// ReasonFollowing means that the primary applies the transactions of another server, and accepts no other writes.
+	ReasonFollowing Reason = "Following"
 	// ReasonPrimaryOpen means that the primary accepts writes.
 	ReasonPrimaryOpen Reason = "PrimaryOpen"
 	// ReasonPrimaryUnreachable means that the operator cannot reach the primary's instance manager. Clients may be

@@ -87,6 +87,10 @@ type MySQLClusterStatus struct {
 	// +optional
 	Restore *ClusterRestoreStatus `json:"restore,omitempty"`
 
+	// import is the progress of spec.import. Do not edit it.
+	// +optional
+	Import *ImportStatus `json:"import,omitempty"`
+
 	// origin describes the restore that the current data came from.
 	// +optional
 	Origin *OriginStatus `json:"origin,omitempty"`

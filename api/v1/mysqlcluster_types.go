@@ -27,6 +27,8 @@ import (
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="the name of a MySQLCluster must be a DNS label that begins with a letter (a-z, 0-9 and '-'), because Service names are derived from it"
 // +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || !self.metadata.name.endsWith('--read')",optionalOldSelf=true,message="the name of a MySQLCluster may not end in --read, because that suffix names the read replicas of another cluster"
 // +kubebuilder:validation:XValidation:rule="(has(self.spec.image) && self.spec.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? self.spec.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(self.spec.version) ? self.spec.version.substring(0, 3) : '?') == (has(oldSelf.spec.image) && oldSelf.spec.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? oldSelf.spec.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(oldSelf.spec.version) ? oldSelf.spec.version.substring(0, 3) : '?') || (has(oldSelf.status) && has(oldSelf.status.mysql) && has(oldSelf.status.mysql.version) ? (has(self.spec.image) && self.spec.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? self.spec.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(self.spec.version) ? self.spec.version.substring(0, 3) : '?') in (oldSelf.status.mysql.version.startsWith('8.0.') ? ['?', '8.0', '8.4'] : oldSelf.status.mysql.version.startsWith('8.4.') ? ['?', '8.4', '9.7'] : ['?', '9.7']) : (has(self.spec.image) && self.spec.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? self.spec.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(self.spec.version) ? self.spec.version.substring(0, 3) : '?') == '?' || (has(oldSelf.spec.image) && oldSelf.spec.image.matches('(^|/)mysql(-server)?:[0-9]+[.][0-9]+') ? oldSelf.spec.image.find('(^|/)mysql(-server)?:[0-9]+[.][0-9]+').find('[0-9]+[.][0-9]+$') : has(oldSelf.spec.version) ? oldSelf.spec.version.substring(0, 3) : '?') == '?')",message="the MySQL series of a running cluster can be raised one step at a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be lowered below it",fieldPath=".spec.version"
+// +kubebuilder:validation:XValidation:rule="has(self.spec.__import__) || !has(oldSelf.spec.__import__) || oldSelf.?status.?__import__.?step.orValue('Done') == 'Done'",message="import cannot be removed before the cutover has finished; to cancel the import, delete the MySQLCluster",fieldPath=".spec.import"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.__import__) || self.spec.__import__.?phase.orValue('Follow') == 'Cutover' || oldSelf.spec.?__import__.?phase.orValue('Follow') != 'Cutover' || !(oldSelf.?status.?__import__.?step.orValue('Checking') in ['Opening', 'Done'])",message="the cutover cannot be undone; keep the phase Cutover, or remove import",fieldPath=".spec.import.phase"
 // +operator-sdk:csv:customresourcedefinitions:displayName="MySQL Cluster",resources={{StatefulSet,v1,""},{Service,v1,""},{Secret,v1,""},{ConfigMap,v1,""},{PersistentVolumeClaim,v1,""},{Pod,v1,""},{ServiceAccount,v1,""},{PodDisruptionBudget,v1,""},{NetworkPolicy,v1,""},{Deployment,v1,""},{HorizontalPodAutoscaler,v2,""},{Job,v1,""},{Event,v1,""}},order=1
 type MySQLCluster struct {
 	metav1.TypeMeta `json:",inline"`
@@ -61,6 +63,7 @@ const DefaultReplicas int32 = 3
 // +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.minInSync) || self.replication.minInSync <= self.replicas",message="replication.minInSync may not be greater than replicas: the primary would never accept writes",messageExpression="'%s: replication.minInSync may not be greater than replicas: the primary would never accept writes'.format([self.replication.minInSync])",fieldPath=".replication.minInSync"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.bootstrap) || (has(self.bootstrap) && self.bootstrap == oldSelf.bootstrap)",message="bootstrap cannot be changed after the cluster is created; create databases and users with SQL",fieldPath=".bootstrap"
 // +kubebuilder:validation:XValidation:rule="has(self.mysql) && has(self.mysql.myCnf) || has(oldSelf.mysql) && has(oldSelf.mysql.myCnf) || (!has(self.mysql) || !has(self.mysql.config) ? '0' : 'lower_case_table_names' in self.mysql.config ? self.mysql.config['lower_case_table_names'] : 'lower-case-table-names' in self.mysql.config ? self.mysql.config['lower-case-table-names'] : '0') == (!has(oldSelf.mysql) || !has(oldSelf.mysql.config) ? '0' : 'lower_case_table_names' in oldSelf.mysql.config ? oldSelf.mysql.config['lower_case_table_names'] : 'lower-case-table-names' in oldSelf.mysql.config ? oldSelf.mysql.config['lower-case-table-names'] : '0') && ((!has(self.mysql) || !has(self.mysql.config) ? '16K' : 'innodb_page_size' in self.mysql.config ? self.mysql.config['innodb_page_size'] : 'innodb-page-size' in self.mysql.config ? self.mysql.config['innodb-page-size'] : '16K') == (!has(oldSelf.mysql) || !has(oldSelf.mysql.config) ? '16K' : 'innodb_page_size' in oldSelf.mysql.config ? oldSelf.mysql.config['innodb_page_size'] : 'innodb-page-size' in oldSelf.mysql.config ? oldSelf.mysql.config['innodb-page-size'] : '16K') || (!has(self.mysql) || !has(self.mysql.config) ? '16K' : 'innodb_page_size' in self.mysql.config ? self.mysql.config['innodb_page_size'] : 'innodb-page-size' in self.mysql.config ? self.mysql.config['innodb-page-size'] : '16K') in ['16K', '16k', '16384'] && (!has(oldSelf.mysql) || !has(oldSelf.mysql.config) ? '16K' : 'innodb_page_size' in oldSelf.mysql.config ? oldSelf.mysql.config['innodb_page_size'] : 'innodb-page-size' in oldSelf.mysql.config ? oldSelf.mysql.config['innodb-page-size'] : '16K') in ['16K', '16k', '16384'])",message="lower_case_table_names and innodb_page_size cannot be changed after the cluster is created, because they are stored in the data; keep them, or create a new cluster and import a dump",fieldPath=".mysql"
+// +kubebuilder:validation:XValidation:rule="!has(self.__import__) || self.?bootstrap.?recovery.?__import__.orValue(false)",message="import applies only to a new cluster that has bootstrap: {recovery: {import: true}}",fieldPath=".import"
 type MySQLClusterSpec struct {
 	// replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
 	// their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
@@ -145,6 +148,12 @@ type MySQLClusterSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Bootstrap",order=6,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Bootstrap *BootstrapSpec `json:"bootstrap,omitempty"`
+
+	// import moves a running MySQL server into this cluster. It requires bootstrap.recovery.import. Remove it when the
+	// old server is retired.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Import",order=6,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Import *ImportSpec `json:"import,omitzero"`
 
 	// initialSQL names SQL files that run once in the application's database, if it is empty.
 	// +optional
@@ -345,8 +354,8 @@ type BootstrapSpec struct {
 	// +optional
 	InitDB *InitDBSpec `json:"initdb,omitempty"`
 
-	// recovery restores the data from backups, and takes precedence over initdb. It has no effect if the PVCs already
-	// hold data.
+	// recovery restores the data from backups or imports it, and takes precedence over initdb. It has no effect if the
+	// PVCs already hold data.
 	// +optional
 	Recovery *RecoverySpec `json:"recovery,omitempty"`
 }

@@ -82,11 +82,18 @@ type RecoveryTarget struct {
 	BeforeGTID string `json:"beforeGTID,omitempty"`
 }
 
-// RecoverySpec creates the data of a new cluster from backups. Set either backupRef or storagePath.
+// RecoverySpec creates the data of a new cluster from backups or a running server. Set one of backupRef, storagePath
+// and import.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.backupRef) != has(self.storagePath)",message="set either backupRef (a MySQLBackup) or storagePath"
+// +kubebuilder:validation:XValidation:rule="has(self.__import__) && self.__import__ || has(self.backupRef) != has(self.storagePath)",message="set either backupRef (a MySQLBackup) or storagePath"
+// +kubebuilder:validation:XValidation:rule="!(has(self.__import__) && self.__import__) || !(has(self.backupRef) || has(self.storagePath) || has(self.target))",message="import cannot be combined with backupRef, storagePath or target"
 // +kubebuilder:validation:XValidation:rule="!has(self.backupRef) || !(has(self.sourceCluster) || has(self.timeline) || has(self.snapshotID))",message="sourceCluster, timeline and snapshotID apply to storagePath only; backupRef determines them"
 type RecoverySpec struct {
+	// import takes the data from the server in spec.import. It keeps an operator that does not know spec.import from
+	// opening an empty cluster.
+	// +optional
+	Import bool `json:"import,omitempty"`
+
 	// backupRef names a completed MySQLBackup to start from.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Backup"

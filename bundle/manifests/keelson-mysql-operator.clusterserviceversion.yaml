@@ -652,6 +652,13 @@ spec:
         path: bootstrap
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          import moves a running MySQL server into this cluster. It requires bootstrap.recovery.import. Remove it when the
+          old server is retired.
+        displayName: Import
+        path: import
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: initialSQL names SQL files that run once in the application's
           database, if it is empty.
         displayName: Initial SQL
@@ -870,6 +877,30 @@ spec:
         path: bootstrap.recovery.backupRef.name
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLBackup
+      - description: |-
+          phase is how far the import may go. Check only examines the source. Follow (the default) also copies, follows and
+          verifies it. Cutover then makes the source read-only and opens the cluster for writes.
+        displayName: Phase
+        path: import.phase
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:select:Check
+        - urn:alm:descriptor:com.tectonic.ui:select:Follow
+        - urn:alm:descriptor:com.tectonic.ui:select:Cutover
+      - description: secretRef names a Secret with the keys username and password.
+        displayName: Account on the source
+        path: import.source.secretRef
+      - displayName: Secret
+        path: import.source.secretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
+      - description: caSecretRef names a Secret whose key ca.crt holds the CA certificate
+          of the server.
+        displayName: CA certificate
+        path: import.source.tls.caSecretRef
+      - displayName: Secret
+        path: import.source.tls.caSecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
           example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing

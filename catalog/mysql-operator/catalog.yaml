@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:1b2fe8845ed6c8718762287c70960129c26919b31fe67ced0425763cd0dfade2
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:30dda3a667d1c6633dbbd985a2cd58d6aaecca8ce889af6daae3df9c90d6c72a
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -2631,6 +2631,13 @@ properties:
           path: bootstrap
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: |-
+            import moves a running MySQL server into this cluster. It requires bootstrap.recovery.import. Remove it when the
+            old server is retired.
+          displayName: Import
+          path: import
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: initialSQL names SQL files that run once in the application's
             database, if it is empty.
           displayName: Initial SQL
@@ -2849,6 +2856,30 @@ properties:
           path: bootstrap.recovery.backupRef.name
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:mysql.keelson.dev:v1:MySQLBackup
+        - description: |-
+            phase is how far the import may go. Check only examines the source. Follow (the default) also copies, follows and
+            verifies it. Cutover then makes the source read-only and opens the cluster for writes.
+          displayName: Phase
+          path: import.phase
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:select:Check
+          - urn:alm:descriptor:com.tectonic.ui:select:Follow
+          - urn:alm:descriptor:com.tectonic.ui:select:Cutover
+        - description: secretRef names a Secret with the keys username and password.
+          displayName: Account on the source
+          path: import.source.secretRef
+        - displayName: Secret
+          path: import.source.secretRef.name
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:Secret
+        - description: caSecretRef names a Secret whose key ca.crt holds the CA certificate
+            of the server.
+          displayName: CA certificate
+          path: import.source.tls.caSecretRef
+        - displayName: Secret
+          path: import.source.tls.caSecretRef.name
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:Secret
         - description: |-
             secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
             example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing
@@ -3429,7 +3460,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:1b2fe8845ed6c8718762287c70960129c26919b31fe67ced0425763cd0dfade2
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:30dda3a667d1c6633dbbd985a2cd58d6aaecca8ce889af6daae3df9c90d6c72a
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

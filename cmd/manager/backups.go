@@ -11,6 +11,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/backup"
 	"github.com/keelson-dev/mysql-operator/internal/controller/backupschedule"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterbackup"
+	"github.com/keelson-dev/mysql-operator/internal/controller/liveimport"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/controller/restore"
 	"github.com/keelson-dev/mysql-operator/internal/controller/tablerestore"
@@ -19,10 +20,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 )
 
-// addBackupControllers adds the controllers of spec.backup, MySQLBackup, MySQLBackupSchedule and restores. They share
-// the dependencies of the cluster controller.
+// addBackupControllers adds the controllers of spec.backup, MySQLBackup, MySQLBackupSchedule, restores and imports.
+// They share the dependencies of the cluster controller.
 func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, holder clusterbackup.BinlogHolder) error {
 	backupMetrics, err := metrics.NewBackups(leader.Of(mgr).Registerer(controllermetrics.Registry))
+	if err != nil {
+		return err
+	}
+	importMetrics, err := metrics.NewImports(leader.Of(mgr).Registerer(controllermetrics.Registry))
 	if err != nil {
 		return err
 	}
@@ -38,6 +43,9 @@ func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, hol
 	restores := &restore.Reconciler{Tasks: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
 	tables := &tablerestore.Reconciler{Runner: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
 
+	imports := &liveimport.Reconciler{
+		Tasks: runner, Platform: shared.Platform, Events: shared.Events, Metrics: importMetrics, Clock: shared.Clock,
+	}
 	return errors.Join(backups.SetupWithManager(mgr), clusters.SetupWithManager(mgr), schedules.SetupWithManager(mgr),
-		restores.SetupWithManager(mgr), tables.SetupWithManager(mgr))
+		restores.SetupWithManager(mgr), tables.SetupWithManager(mgr), imports.SetupWithManager(mgr))
 }

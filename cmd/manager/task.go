@@ -22,10 +22,13 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/engine"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/importer/agent"
+	"github.com/keelson-dev/mysql-operator/internal/importer/copier"
 	"github.com/keelson-dev/mysql-operator/internal/instance/install"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// runTask runs the task of a backup, restore, drill or archiver pod.
+// runTask runs the task of a backup, restore, drill, archiver or import pod.
 func runTask(args []string) error {
 	flags := flag.NewFlagSet(task.Command, flag.ContinueOnError)
 	into := flags.String("install", "", "copy this binary into a directory and exit, as the pod's init container")
@@ -48,14 +51,28 @@ func runTask(args []string) error {
 	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer cancel()
 	runner := engine.Runner{Task: t, Report: &task.Reporter{}, Log: logr.FromSlogHandler(slog.NewJSONHandler(os.Stdout, nil))}
+	run := runner.Run
+	if t.Kind == task.KindFeed {
+		return runFeed(ctx, *address, &agent.Agent{Task: t, FeedAddress: ":" + strconv.Itoa(naming.PortMySQL), Log: runner.Log})
+	} else if t.Import != nil {
+		run = copier.Runner(runner).Run
+	}
 	server, err := serveStatus(ctx, *address, runner.Report)
 	if err != nil {
 		return err
 	}
-	if err = runner.Run(ctx); runner.Report.Status().NeedsSnapshot != nil {
+	if err = run(ctx); runner.Report.Status().NeedsSnapshot != nil {
 		awaitReplacement(ctx)
 	}
 	return errors.Join(err, os.WriteFile(*result, runner.Report.Status().TerminationMessage(), 0o600), server.Close())
+}
+
+func runFeed(ctx context.Context, address string, a *agent.Agent) error {
+	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
+	if err != nil {
+		return fmt.Errorf("listen for the operator: %w", err)
+	}
+	return a.Run(ctx, listener)
 }
 
 // awaitReplacement gives the operator time to read the status and delete the Job. If the pod failed first, a normal

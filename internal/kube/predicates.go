@@ -41,7 +41,19 @@ func ClusterChanged() predicate.Predicate {
 
 // statusOfOthers returns what other controllers report and the cluster controller depends on.
 func statusOfOthers(cluster *mysqlv1.MySQLCluster) []any {
-	return []any{restoreState(cluster), meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionInitialSQLApplied))}
+	return []any{
+		restoreState(cluster), importState(cluster),
+		meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionInitialSQLApplied)),
+	}
+}
+
+// importState omits what changes all the time while the cluster follows its source.
+func importState(cluster *mysqlv1.MySQLCluster) []any {
+	status := cluster.Status.Import
+	if status == nil || status.Job == nil {
+		return []any{cluster.Status.ImportStep()}
+	}
+	return []any{status.Step, status.Job, meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionImported))}
 }
 
 // restoreState omits the progress. It differs each time it is read, so reacting to it would make the restore controller

@@ -78,6 +78,7 @@ func SecretApp(cluster string) string { return cluster + "-app" }
 func ClusterSecrets(cluster string) []string {
 	return []string{
 		SecretApp(cluster), SecretInternal(cluster), SecretCA(cluster), SecretTLS(cluster), SecretBackup(cluster), SecretLoader(cluster),
+		SecretImporter(cluster),
 	}
 }
 

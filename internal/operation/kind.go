@@ -67,6 +67,8 @@ const (
 	InitialSQL Kind = "InitialSQL"
 	// TableRestore is a MySQLTableRestore. One that is running fails when an operation begins that would refuse it.
 	TableRestore Kind = "TableRestore"
+	// ImportCutover moves the writes from the source of an import to the cluster.
+	ImportCutover Kind = "ImportCutover"
 	// OperatorUpgrade is the replacement of the operator by OLM.
 	OperatorUpgrade Kind = "OperatorUpgrade"
 )

@@ -71,6 +71,9 @@ func deletion(c *mysqlv1.MySQLCluster) Running {
 }
 
 func following(c *mysqlv1.MySQLCluster) Running {
+	if c.Spec.Import != nil && c.Status.ImportStep() != mysqlv1.ImportDone {
+		return Running{Kind: Following, Fact: "MySQLCluster " + c.Name + " is importing another server", Remedy: "finish the cutover"}
+	}
 	if c.Status.HA == nil || !c.Status.HA.Following {
 		return Running{}
 	}

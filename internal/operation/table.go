@@ -156,6 +156,12 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 		Wait:    {Restore, PendingHibernation, Waking},
 		Proceed: {Backup, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement},
 	},
+	// A change of the primary would prolong the time without writes.
+	ImportCutover: {
+		Wait:    {Restore, Cutover, Update, ScaleIn, VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion},
+		Proceed: {Backup, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback},
+		Same:    {Following},
+	},
 	// The next pod of a rolling update would get a manager that the canary has not tested (ADR 0022).
 	OperatorUpgrade: {
 		Wait: {Cutover, Update, Soak},

@@ -21,7 +21,7 @@ var (
 	}
 	requests = []Kind{
 		Backup, ScheduledBackup, Restore, Cutover, Update, Upgrade, ReadReplicaUpdate, ScaleIn, VolumeReplacement, Reclone,
-		Hibernation, Restart, SupervisedRestart, Tuning, Resize, AccountChange, InitialSQL, TableRestore, OperatorUpgrade,
+		Hibernation, Restart, SupervisedRestart, Tuning, Resize, AccountChange, InitialSQL, TableRestore, ImportCutover, OperatorUpgrade,
 	}
 )
 

@@ -101,25 +101,28 @@ func requestOf(c *mysqlv1.MySQLCluster) mysqlv1.PromoteRequest {
 
 // abnormalConditions returns the conditions that indicate a problem or a change, without those that repeat another.
 func abnormalConditions(c *mysqlv1.MySQLCluster) []metav1.Condition {
-	badWhenTrue := []mysqlv1.ConditionType{mysqlv1.ConditionProgressing, mysqlv1.ConditionPaused, mysqlv1.ConditionDegraded}
 	var out []metav1.Condition
 	for _, condition := range c.Status.Conditions {
 		t := mysqlv1.ConditionType(condition.Type)
-		wanted := metav1.ConditionTrue
-		if slices.Contains(badWhenTrue, t) {
-			wanted = metav1.ConditionFalse
-		}
 		shown := slices.ContainsFunc(out, func(o metav1.Condition) bool {
 			return o.Reason == condition.Reason && o.Message == condition.Message
 		})
 		expected := slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSingleInstance, mysqlv1.ReasonNoDrillYet}, mysqlv1.Reason(condition.Reason))
 		// The operator is making no progress although the cluster is not steady.
 		stuck := t == mysqlv1.ConditionProgressing && condition.Status == metav1.ConditionFalse && condition.Reason != string(mysqlv1.ReasonSteady)
-		if !isSummary(condition) && (condition.Status != wanted || stuck) && !shown && !expected {
+		if !isSummary(condition) && (isAbnormal(condition) || stuck) && !shown && !expected {
 			out = append(out, condition)
 		}
 	}
 	return out
+}
+
+func isAbnormal(c metav1.Condition) bool {
+	badWhenTrue := []mysqlv1.ConditionType{mysqlv1.ConditionProgressing, mysqlv1.ConditionPaused, mysqlv1.ConditionDegraded}
+	if slices.Contains(badWhenTrue, mysqlv1.ConditionType(c.Type)) {
+		return c.Status != metav1.ConditionFalse
+	}
+	return c.Status != metav1.ConditionTrue || c.Reason == string(mysqlv1.ReasonSourceWritten)
 }
 
 // isSummary reports whether a condition only summarizes others.

@@ -103,7 +103,8 @@ Commands that change something send a request, which the operator executes or re
 	open := func() (session, error) { return t.open(flags) }
 	root.AddCommand(statusCommand(open), whyCommand(open), promoteCommand(open), restartCommand(open),
 		fenceCommand(open), unfenceCommand(open), backupCommand(open), backupsCommand(open), restoreCommand(open),
-		historyCommand(open), shellCommand(open), logsCommand(open), topCommand(open), reportCommand(open), adviseCommand(open))
+		historyCommand(open), shellCommand(open), logsCommand(open), topCommand(open), reportCommand(open), adviseCommand(open),
+		importCommand(open), cutoverCommand(open))
 	return root
 }
 

@@ -103,12 +103,17 @@ func checkRequestable(c *mysqlv1.MySQLCluster, instance string) error {
 // confirm requires the user to type the instance name, so that a stray key press cannot accept data loss.
 func (s session) confirm(c *mysqlv1.MySQLCluster, instance string) error {
 	s.progress(risk(c, instance))
-	_, _ = fmt.Fprintf(s.Streams.ErrOut, "Type %s to continue: ", instance)
-	line, _ := bufio.NewReader(s.Streams.In).ReadString('\n') // input before EOF counts; no input cancels
-	if strings.TrimSpace(line) != instance {
+	if !s.askToType(instance) {
 		return errors.New("canceled: the input does not match " + instance)
 	}
 	return nil
+}
+
+// askToType prompts for a name, and reports whether the user typed it.
+func (s session) askToType(name string) bool {
+	_, _ = fmt.Fprintf(s.Streams.ErrOut, "Type %s to continue: ", name)
+	line, _ := bufio.NewReader(s.Streams.In).ReadString('\n') // input before EOF counts; no input cancels
+	return strings.TrimSpace(line) == name
 }
 
 // risk describes what may be lost.
@@ -240,6 +245,8 @@ func carriedOut(c *mysqlv1.MySQLCluster) answer {
 		return answer{answerOpening, ha.Primary + " is the primary and will open when enough replicas are connected."}
 	case condition(c, mysqlv1.ConditionAvailable).Status == metav1.ConditionFalse:
 		return answer{answerOpening, ha.Primary + " is the primary but does not accept writes; run `kubectl mysql why` for details."}
+	case isFollowing(c):
+		return answer{answerDone, ha.Primary + " is the primary and " + followsSource + "."}
 	}
 	return answer{answerDone, ha.Primary + " is the primary and accepts writes."}
 }

@@ -176,6 +176,8 @@ func consequence(c *mysqlv1.MySQLCluster, instance string) string {
 	others := inSyncWithout(c, instance)
 	enough := len(others) >= requiredCopies(c)
 	switch primary := haStatus(c).Primary == instance; {
+	case isFollowing(c):
+		return "The clients of " + instance + " are disconnected, and the cluster may fall behind the server that it follows."
 	case primary && enough:
 		return instance + " is the primary. " + strings.Join(others, " or ") +
 			" takes over; clients are disconnected and can write again shortly."

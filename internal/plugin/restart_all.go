@@ -62,7 +62,7 @@ func rollingConsequence(c *mysqlv1.MySQLCluster) string {
 	switch n := len(instanceNames(c)); {
 	case n == 1:
 		return "The only instance is unavailable while it restarts."
-	case n <= requiredCopies(c):
+	case n <= requiredCopies(c) && !isFollowing(c):
 		return "Writes block while each instance restarts, because every instance must hold each write."
 	}
 	return "The replicas restart one at a time, and the primary after a switchover, which disconnects its clients."

@@ -3,11 +3,9 @@
 package plugin
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -39,7 +37,7 @@ still exists another name with --as.
 
 Otherwise the data of the cluster is replaced. The cluster keeps running until the restored data has been verified,
 and then every instance is restarted. With --to, a new cluster is created and the source is not changed. The new
-cluster has the source's spec, except for spec.backup and deletionPolicy.
+cluster has the source's spec, except for spec.backup, spec.import and deletionPolicy.
 
 --backup alone restores the end of that backup. With --time, --gtid or --before-gtid it selects the backup to start
 from. Interrupting the command does not stop the restore.`,
@@ -187,9 +185,7 @@ func (s session) confirmRestore(c *mysqlv1.MySQLCluster, point string) error {
 	s.progress(fmt.Sprintf("This replaces all data of %s/%s with %s.\n"+
 		"Later writes are undone, and the cluster is unavailable while its instances restart. "+
 		"To keep it as it is, use --to NEW.", c.Namespace, c.Name, point))
-	_, _ = fmt.Fprintf(s.Streams.ErrOut, "Type %s to continue: ", c.Name)
-	line, _ := bufio.NewReader(s.Streams.In).ReadString('\n') // The end of the input is a refusal.
-	if strings.TrimSpace(line) != c.Name {
+	if !s.askToType(c.Name) {
 		return fmt.Errorf("nothing was restored: type %s to confirm, or use --yes", c.Name)
 	}
 	return nil

@@ -53,7 +53,7 @@ func restoredCluster(source *mysqlv1.MySQLCluster, o restoreOptions) *mysqlv1.My
 	c := &mysqlv1.MySQLCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: source.Namespace, Name: o.to}, Spec: *source.Spec.DeepCopy(),
 	}
-	c.Spec.Backup, c.Spec.InitialSQL, c.Spec.DeletionPolicy = nil, nil, ""
+	c.Spec.Backup, c.Spec.InitialSQL, c.Spec.Import, c.Spec.DeletionPolicy = nil, nil, nil, ""
 	c.Spec.Bootstrap = cmp.Or(c.Spec.Bootstrap, &mysqlv1.BootstrapSpec{})
 	c.Spec.Bootstrap.Recovery = recovery
 	return c

@@ -58,6 +58,7 @@ func summary(c *mysqlv1.MySQLCluster) string {
 	if ha.Step != "" {
 		rows = append(rows, []string{"Step:", stepName(ha)})
 	}
+	rows = append(rows, importRows(c)...)
 	rows = append(rows, rolloutRows(c)...)
 	rows = append(rows, waitingRows(c)...)
 	return columns(append(rows, backupRows(c)...))
@@ -83,9 +84,18 @@ func stepName(ha mysqlv1.HAStatus) string {
 	return ha.Step + " to " + ha.Target
 }
 
+const followsSource = "is read-only while it follows another server"
+
+func isFollowing(c *mysqlv1.MySQLCluster) bool {
+	return haStatus(c).Following || condition(c, mysqlv1.ConditionAvailable).Reason == string(mysqlv1.ReasonFollowing)
+}
+
 func writeState(c *mysqlv1.MySQLCluster) string {
 	switch condition(c, mysqlv1.ConditionAvailable).Status {
 	case metav1.ConditionTrue:
+		if isFollowing(c) {
+			return followsSource
+		}
 		return "accepts writes"
 	case metav1.ConditionFalse:
 		return "does not accept writes"

@@ -107,7 +107,7 @@ func primaryNow(c *mysqlv1.MySQLCluster) string {
 func pendingChanges(c *mysqlv1.MySQLCluster, now time.Time) []string {
 	ha := haStatus(c)
 	var out []string
-	if ha.Step != "" {
+	if ha.Step != "" && c.Status.ImportStep() != mysqlv1.ImportCopying { // a copy outlasts the deadline of the bootstrap
 		out = append(out, "Step in progress: "+stepName(ha)+deadline(ha.StepDeadline, now))
 	}
 	if r := requestOf(c); r.ID != "" && r.ID != ha.Answered {
@@ -157,6 +157,9 @@ func explain(c *mysqlv1.MySQLCluster, one metav1.Condition, now time.Time) strin
 	}
 	if command := remedies()[mysqlv1.Reason(one.Reason)]; command != "" && (command != acceptLossCommand || !mayHaveSeriesMismatch(c)) {
 		lines = append(lines, "  $ "+strings.NewReplacer("NAMESPACE", c.Namespace, "NAME", c.Name).Replace(command))
+	}
+	if c.Spec.Import != nil && one.Reason == condition(c, mysqlv1.ConditionImported).Reason {
+		lines = append(lines, "  $ "+commandOn(c, "import"))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -36,7 +36,8 @@ func PrometheusRule(in Input) *unstructured.Unstructured {
 
 // wantsAlert is false for a disabled alert, and for one about missing instances while the cluster hibernates or wakes.
 func wantsAlert(cluster *mysqlv1.MySQLCluster, a monitoring.Alert) bool {
-	if step := cluster.Status.ScalingStep(); a.NeedsInstances && (step.Hibernates() || step == mysqlv1.ScalingWaking) {
+	copies := cluster.Status.ImportStep() == mysqlv1.ImportCopying
+	if step := cluster.Status.ScalingStep(); a.NeedsInstances && (step.Hibernates() || step == mysqlv1.ScalingWaking || copies) {
 		return false
 	}
 	return !slices.Contains(cluster.Spec.Monitoring.DisabledAlerts, a.Name)

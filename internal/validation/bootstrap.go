@@ -54,3 +54,12 @@ func validateIdentifier(name string, longest int, path *field.Path) field.ErrorL
 	}
 	return errs
 }
+
+const messageImport = "import applies only to a new cluster that has bootstrap: {recovery: {import: true}}"
+
+func validateImport(spec *mysqlv1.MySQLClusterSpec, path *field.Path) field.ErrorList {
+	if spec.Import == nil || spec.IsImported() {
+		return nil
+	}
+	return field.ErrorList{field.Forbidden(path, messageImport)}
+}

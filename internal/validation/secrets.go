@@ -23,7 +23,7 @@ func validateSecrets(cluster string, raw *runtime.RawExtension, path *field.Path
 	}
 	own := []string{
 		naming.SecretCA(cluster), naming.SecretTLS(cluster), naming.SecretInternal(cluster), naming.SecretBackup(cluster),
-		naming.SecretLoader(cluster),
+		naming.SecretLoader(cluster), naming.SecretImporter(cluster),
 	}
 	return findSecrets(own, "", pod, path)
 }

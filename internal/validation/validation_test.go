@@ -329,7 +329,9 @@ func TestMessagesMatchCELRules(t *testing.T) {
 		}
 		source = append(source, text...)
 	}
-	said := map[string]bool{messageName: true, messageNameLength: true}
+	// These rules are as old as spec.import, so no stored object violates them. Package liveimport tests them.
+	admissionOnly := regexp.MustCompile(`^(host must be|import cannot be removed|the cutover cannot be undone)`)
+	said := map[string]bool{messageName: true, messageNameLength: true, messageImport: true}
 	for _, rows := range []map[string]row{createRows(), objectRows(), routerRows(), updateRows()} {
 		for _, r := range rows {
 			said[r.want] = true
@@ -340,7 +342,7 @@ func TestMessagesMatchCELRules(t *testing.T) {
 		t.Fatalf("found %d rules in api/v1: the way they are written changed", len(markers))
 	}
 	for _, m := range markers {
-		if !said[m[1]] {
+		if !said[m[1]] && !admissionOnly.MatchString(m[1]) {
 			t.Errorf("CEL says what no row here says: %s", m[1])
 		}
 	}

@@ -28,6 +28,10 @@ func availability() map[string][]scenario {
 			{"no primary is open", "10m", series(closed), &firing{}},
 			{"a replica hangs", "10m", series(open, closed, "mysql_instance_hung{POD1} 1x20"), nil},
 			{"the open primary hangs", "10m", series(open, closed, "mysql_instance_hung{POD0} 1x20"), &firing{}},
+			{"a primary follows", "10m", series(closed, "mysql_instance_following{POD1} 1x20"), nil},
+			{"a primary has stopped following", "10m", series(open, "mysql_instance_following{POD0} 0x20"), nil},
+			{"a following primary hangs", "10m", series(closed, "mysql_instance_following{POD1} 1x20", "mysql_instance_hung{POD1} 1x20"), &firing{}},
+			{"a following cluster has no primary", "10m", series(closed, importState("Following", "BehindSource", "1x20")), &firing{}},
 			{"every pod is gone", "10m", series("mysql_instance_open{OTHER} 1x20"), &firing{}},
 		},
 		"MySQLWritesHang": {

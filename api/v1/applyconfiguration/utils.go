@@ -68,6 +68,20 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.GrantApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("HAStatus"):
 		return &apiv1.HAStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ImportCutoverStatus"):
+		return &apiv1.ImportCutoverStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ImportJobStatus"):
+		return &apiv1.ImportJobStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ImportMismatch"):
+		return &apiv1.ImportMismatchApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ImportSource"):
+		return &apiv1.ImportSourceApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ImportSpec"):
+		return &apiv1.ImportSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ImportStatus"):
+		return &apiv1.ImportStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ImportVerification"):
+		return &apiv1.ImportVerificationApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("InheritedMetadata"):
 		return &apiv1.InheritedMetadataApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("InitDBSpec"):

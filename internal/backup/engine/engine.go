@@ -66,6 +66,7 @@ func (r Runner) dispatch(ctx context.Context) (err error) {
 	case task.KindReport:
 		return copies[0].PutReport(ctx, r.Task.Report)
 	case task.KindTablesCleanup: // it needs no store, and has returned above
+	case task.KindImportCheck, task.KindImportCopy, task.KindFeed: // package importer runs these
 	}
 	return task.Permanent(fmt.Errorf("unknown task kind %q", r.Task.Kind))
 }

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strconv"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/datadir"
@@ -20,17 +19,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// donorFlags let the cluster's instances clone the restored server. Offline mode keeps the restored accounts out.
+// donorFlags let the cluster's instances clone the restored server.
 func (w *restoration) donorFlags() ([]string, error) {
 	if w.Task.Kind != task.KindRestore {
 		return nil, nil
 	}
 	credentials, err := source.ReadCredentials(w.Task.Cluster.CredentialsDir)
-	return []string{
-		"--skip-networking=OFF", "--port=" + strconv.Itoa(w.Task.Restore.Port), "--require-secure-transport=ON",
-		"--offline-mode=ON", "--plugin-load-add=mysql_clone.so",
-		"--ssl-ca=" + credentials.CAFile, "--ssl-cert=" + credentials.CertFile, "--ssl-key=" + credentials.KeyFile,
-	}, err
+	return credentials.DonorFlags(w.Task.Restore.Port), err
 }
 
 func (w *restoration) result() (*task.RestoreResult, error) {
@@ -44,6 +39,9 @@ func (w *restoration) result() (*task.RestoreResult, error) {
 
 // serve sets the passwords of the target cluster and offers the data until the pod is deleted.
 func (w *restoration) serve(ctx context.Context, server *tempserver.Server) error {
+	if err := w.endImport(ctx, server.DB); err != nil {
+		return err
+	}
 	result, err := w.result()
 	if err != nil {
 		return err
@@ -76,6 +74,16 @@ func (w *restoration) serve(ctx context.Context, server *tempserver.Server) erro
 		}
 		return server.ExitError()
 	}
+}
+
+// endImport removes the account and the record of an import that was unfinished at the restored point.
+func (w *restoration) endImport(ctx context.Context, db *sql.DB) error {
+	found, err := queryStrings(ctx, db, listTables+` AND TABLE_SCHEMA = 'mysql' AND TABLE_NAME = '`+naming.TableImport+`'`)
+	if err != nil || len(found) == 0 {
+		return err
+	}
+	w.warn("the data is from before the cutover of an import, so its accounts are as they were copied, and its scheduled events are disabled")
+	return inSession(ctx, db, `DROP TABLE `+found[0], `DROP USER IF EXISTS `+mysql.Quote(naming.AccountImporter))
 }
 
 // listTables selects quoted table names. A condition can be appended.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -31,6 +32,18 @@ func ReadCredentials(dir string) (Credentials, error) {
 	}
 	return c, nil
 }
+
+// DonorFlags let the cluster's instances clone a temporary server. Offline mode keeps the accounts in its data out.
+func (c Credentials) DonorFlags(port int) []string {
+	return []string{
+		"--skip-networking=OFF", "--port=" + strconv.Itoa(port), "--require-secure-transport=ON",
+		"--offline-mode=ON", "--plugin-load-add=mysql_clone.so",
+		"--ssl-ca=" + c.CAFile, "--ssl-cert=" + c.CertFile, "--ssl-key=" + c.KeyFile,
+	}
+}
+
+// Certificates returns the certificate and the CAs in a directory, as they are at each handshake.
+func Certificates(dir string) pki.Source { return certificates(dir) } //nolint:ireturn // the type has no other use
 
 func certificateFiles(dir string) Credentials {
 	return Credentials{

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
@@ -56,6 +57,8 @@ type Session struct {
 	conn     *sql.Conn
 	instance task.Instance
 	epoch    int64
+	// follows is true if the primary is read-only even while it is open.
+	follows bool
 	// variables is the result of variablesExpression.
 	variables string
 }
@@ -72,6 +75,7 @@ func (c *Client) Connect(ctx context.Context) (*Session, Primary, error) {
 		return nil, Primary{}, err
 	}
 	s := &Session{client: c, db: db, instance: instance, epoch: answers.epoch()}
+	s.follows = slices.ContainsFunc(answers, func(a answer) bool { return a.instance == instance && a.marker.GetFeed() != "" })
 	primary, err := s.begin(ctx)
 	if err != nil {
 		s.Close()
@@ -118,16 +122,17 @@ func (s *Session) query(ctx context.Context) (primary Primary, open bool, err er
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	// gtid_purged is evaluated before gtid_executed, so that it is a subset.
-	const query = `SELECT NOT (@@GLOBAL.super_read_only OR @@GLOBAL.offline_mode),
+	const query = `SELECT @@GLOBAL.super_read_only, @@GLOBAL.offline_mode,
 		@@GLOBAL.gtid_purged, @@GLOBAL.gtid_executed, `
 	var purged, executed, variables []byte
-	if err := s.conn.QueryRowContext(ctx, query+s.variables).Scan(&open, &purged, &executed, &variables); err != nil {
+	var readOnly, offline bool
+	if err := s.conn.QueryRowContext(ctx, query+s.variables).Scan(&readOnly, &offline, &purged, &executed, &variables); err != nil {
 		return Primary{}, false, fmt.Errorf("%w %s: %w", ErrSessionLost, s.instance.Name, err)
 	}
 	primary = Primary{Instance: s.instance, Epoch: s.epoch}
 	err = errors.Join(primary.Purged.UnmarshalText(purged), primary.Executed.UnmarshalText(executed),
 		json.Unmarshal(variables, &primary.Variables))
-	return primary, open, err
+	return primary, !offline && (!readOnly || s.follows), err
 }
 
 // Close ends the session.

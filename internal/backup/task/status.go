@@ -37,10 +37,11 @@ type Status struct {
 	// NeedsSnapshot is set together with Error.
 	NeedsSnapshot *SnapshotRequest `json:"needsSnapshot,omitempty"`
 
-	Backup  *BackupResult  `json:"backup,omitempty"`
-	Restore *RestoreResult `json:"restore,omitempty"`
-	Archive *ArchiveStatus `json:"archive,omitempty"`
-	Tables  *TablesResult  `json:"tables,omitempty"`
+	Backup  *BackupResult   `json:"backup,omitempty"`
+	Restore *RestoreResult  `json:"restore,omitempty"`
+	Archive *ArchiveStatus  `json:"archive,omitempty"`
+	Import  *ImportFindings `json:"import,omitempty"`
+	Tables  *TablesResult   `json:"tables,omitempty"`
 	// Range is the recoverable range of the first store, as a backup or the archiver last saw it.
 	Range *plan.Range `json:"range,omitempty"`
 	// Inventory is reported by the archiver and by KindInspect.
@@ -123,7 +124,7 @@ func (s Status) TerminationMessage() []byte {
 
 func (s Status) shortened(limit int) Status {
 	const bytesPerItem = 40
-	s.Error, s.Archive, s.Retrying = truncate(s.Error, limit), nil, nil
+	s.Error, s.Archive, s.Retrying, s.Import = truncate(s.Error, limit), nil, nil, nil
 	if s.Backup != nil {
 		b := *s.Backup
 		b.GTIDSet = truncate(b.GTIDSet, limit)

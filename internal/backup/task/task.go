@@ -76,6 +76,7 @@ type Task struct {
 	Backup   *Backup   `json:"backup,omitempty"`
 	Restore  *Restore  `json:"restore,omitempty"`
 	Report   *Report   `json:"report,omitempty"`
+	Import   *Import   `json:"import,omitempty"`
 	Tables   *Tables   `json:"tables,omitempty"`
 }
 

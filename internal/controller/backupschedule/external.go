@@ -128,7 +128,7 @@ func (s *state) reportOverdue() {
 func dumpPod(s *state, platform resources.Platform, slot time.Time, attempt int32) backuppod.Pod {
 	object, given := s.object, s.object.Spec
 	password := ptr.Deref(given.PasswordSecretRef, mysqlv1.SecretKeyReference{})
-	tls := ptr.Deref(given.TLS, mysqlv1.ExternalTLS{})
+	sslMode, caSecret := backuppod.ExternalTLS(given.TLS)
 	image := resources.Input{Platform: platform, Cluster: &mysqlv1.MySQLCluster{
 		Spec: mysqlv1.MySQLClusterSpec{Image: given.Image, Version: version.DefaultMySQL},
 	}}.Image()
@@ -143,7 +143,7 @@ func dumpPod(s *state, platform resources.Platform, slot time.Time, attempt int3
 			Image:          image,
 			PasswordSecret: cmp.Or(password.Name, defaultPasswordSecret),
 			PasswordKey:    cmp.Or(password.Key, defaultPasswordKey),
-			CASecret:       ptr.Deref(tls.CASecretRef, mysqlv1.ObjectReference{}).Name,
+			CASecret:       caSecret,
 		},
 		Task: task.Task{
 			Kind:     task.KindBackup,
@@ -155,7 +155,7 @@ func dumpPod(s *state, platform resources.Platform, slot time.Time, attempt int3
 				Port:     int(cmp.Or(given.DatabasePort, naming.PortMySQL)),
 				User:     cmp.Or(given.DatabaseUser, defaultUser),
 				Database: given.DatabaseName,
-				SSLMode:  sslMode(tls),
+				SSLMode:  sslMode,
 			},
 			Backup: &task.Backup{
 				ID:            spec.BackupID(slot, object),
@@ -166,13 +166,4 @@ func dumpPod(s *state, platform resources.Platform, slot time.Time, attempt int3
 			},
 		},
 	}
-}
-
-// sslMode returns the value of --ssl-mode.
-func sslMode(tls mysqlv1.ExternalTLS) string {
-	mode := cmp.Or(tls.Mode, mysqlv1.TLSPreferred)
-	if tls.Mode == "" && tls.CASecretRef != nil {
-		mode = mysqlv1.TLSVerifyIdentity
-	}
-	return strings.ToUpper(strings.Replace(string(mode), "Verify", "Verify_", 1))
 }

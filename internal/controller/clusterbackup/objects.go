@@ -65,6 +65,9 @@ func (r *Reconciler) reconcileSecret(ctx context.Context, s *state) error {
 func renew(issuer pki.CA, bundle []byte, live *corev1.Secret, s *state) (pki.Pair, error) {
 	pair := pki.Pair{CertPEM: live.Data[naming.KeyTLSCert], KeyPEM: live.Data[naming.KeyTLSKey]}
 	request := pki.ClientRequest(s.cluster.Namespace, s.cluster.Name, naming.IdentityBackup)
+	if s.cluster.Spec.IsImported() { // the feed presents this certificate to the primary
+		request.DNSNames = []string{naming.ServiceHost(s.cluster.Namespace, naming.ServiceFeed(s.cluster.Name))}
+	}
 	if issuer.StaleAmong(bundle, pair, request, s.now) == "" {
 		return pair, nil
 	}

@@ -113,7 +113,7 @@ func haEvents(before, after mysqlv1.HAStatus, because []string, requested func(s
 	}
 	joined, left := memberChanges(before.InSync, after.InSync)
 	out = append(out, events.InSyncChanged(joined, left, requested)...)
-	if after.Opened && (!before.Opened || after.Epoch != before.Epoch) {
+	if beginsWrites(before, after) {
 		out = append(out, events.Opened(after.Primary, after.Epoch))
 	}
 	return out

@@ -132,6 +132,10 @@ func (r *Reconciler) run(ctx context.Context, s *scope) kube.Outcome {
 			return out
 		}
 	}
+	if s.awaitsCheck() {
+		s.found.decision, s.found.planned = importing(s.cluster), true
+		return out
+	}
 	for _, step := range r.sequence(s) {
 		if out = out.Merge(step.run(ctx, s)); s.found.fastPath {
 			return out

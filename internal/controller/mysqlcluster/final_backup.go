@@ -41,6 +41,9 @@ func (r *Reconciler) reconcileDeletion(ctx context.Context, s *scope) (out kube.
 	if s.cluster.Spec.DeletionProtection {
 		return s.holdDeletion()
 	}
+	if s.awaitsUnfence() {
+		return kube.Wait(kube.DeletionInterval, mysqlv1.ReasonDeleting), false
+	}
 	if err := r.writePVCMetadata(ctx, s); err != nil {
 		return kube.Retry(err), true
 	}

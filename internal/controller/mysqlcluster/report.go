@@ -117,6 +117,7 @@ func lossEvent(c metav1.Condition) events.Event {
 	requested := []mysqlv1.Reason{
 		mysqlv1.ReasonChangeInProgress, mysqlv1.ReasonRollingOut, mysqlv1.ReasonRestartPending, mysqlv1.ReasonStorageGrowing,
 		mysqlv1.ReasonCertificateLoading, mysqlv1.ReasonPausedByUser, mysqlv1.ReasonRestoring, mysqlv1.ReasonDeleting,
+		mysqlv1.ReasonCuttingOver,
 	}
 	t, reason := mysqlv1.ConditionType(c.Type), mysqlv1.Reason(c.Reason)
 	switch {
@@ -154,7 +155,7 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 	}
 	for _, c := range slices.DeleteFunc(slices.Clone(status.Conditions), spec.IsClusterCondition) {
 		if c.Type == string(mysqlv1.ConditionRouterReady) || c.Type == string(mysqlv1.ConditionPerformanceNormal) ||
-			c.Type == string(mysqlv1.ConditionInitialSQLApplied) {
+			c.Type == string(mysqlv1.ConditionInitialSQLApplied) || c.Type == string(mysqlv1.ConditionImported) {
 			continue // other controllers own these
 		}
 		out.WithConditions(metav1ac.Condition().

@@ -116,10 +116,16 @@ func initializesFromBackup(cluster *mysqlv1.MySQLCluster) bool {
 	return restoreOf(cluster).Step == mysqlv1.RestoreLoading || bootstrap != nil && bootstrap.Recovery != nil
 }
 
-// awaitRestoredData holds back the command to initialize until a restore Job offers verified data.
+// awaitRestoredData holds back the command to initialize until the Job of a restore or an import offers its data.
 func awaitRestoredData(cluster *mysqlv1.MySQLCluster, d planner.Decision) planner.Decision {
 	restore := restoreOf(cluster)
 	initializes := slices.ContainsFunc(d.Orders, func(o planner.Order) bool { return o.Kind == planner.OrderInitialize })
+	if initializes && importsData(cluster) {
+		if offeredCopy(cluster) == nil {
+			return importing(cluster)
+		}
+		return d
+	}
 	if !initializes || !initializesFromBackup(cluster) || restore.Step == mysqlv1.RestoreLoading && restore.Source != "" {
 		return d
 	}
@@ -134,6 +140,9 @@ func awaitRestoredData(cluster *mysqlv1.MySQLCluster, d planner.Decision) planne
 func initializeOrder(cluster *mysqlv1.MySQLCluster, header *wire.Order, o planner.Order) (*wire.InitializeOrder, error) {
 	if !initializesFromBackup(cluster) {
 		return &wire.InitializeOrder{Order: header, Database: o.Database, Owner: o.Owner}, nil
+	}
+	if offered := offeredCopy(cluster); offered != nil && importsData(cluster) {
+		return &wire.InitializeOrder{Order: header, Restore: offered}, nil
 	}
 	restore := restoreOf(cluster)
 	host, _, err := net.SplitHostPort(restore.Source)

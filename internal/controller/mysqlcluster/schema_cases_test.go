@@ -28,6 +28,7 @@ func fieldEdits() map[string]fieldEdit {
 	const backups, clusters = "internal/controller/backup/cluster_test.go:", "internal/controller/mysqlcluster/"
 	maps.Copy(edits, map[string]fieldEdit{
 		"allowedNamespaces": {value: "[{selector: {}}]", test: "test/e2e/sharing_test.go:TestDeclaredBinlogConsumer", uses: "allowTenant"},
+		"import":            {value: "{source: {host: a, secretRef: {name: a}}}", refused: true},
 		"initialSQL":        {value: "{configMapRef: {name: a}}", test: "test/e2e/initialsql_test.go:TestInitialSQLRunsBeforeReady", uses: "Spec.InitialSQL"},
 
 		"secretTemplate.annotations": {value: "{a: b}", changes: "connection Secret"},

@@ -54,6 +54,9 @@ func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 	for _, c := range list {
 		out.Conditions = kube.SetCondition(out.Conditions, c, s.cluster.Generation, s.now)
 	}
+	if s.awaitsCheck() {
+		return withoutInstances(out)
+	}
 	return out
 }
 
@@ -72,6 +75,7 @@ func gatherFacts(s *scope) status.Facts {
 		Invalid:          s.invalid,
 		Certificates:     s.certificates.Problem,
 		Paused:           s.paused,
+		CuttingOver:      s.cluster.Status.ImportStep() == mysqlv1.ImportOpening,
 		StatefulSetStale: !clusterstate.IsStatusCurrent(s.set),
 		Deleting:         s.found.deleting,
 		Rollout:          ptr.Deref(s.cluster.Status.Rollout, mysqlv1.RolloutStatus{}),
@@ -308,7 +312,7 @@ func sameStatus(a, b mysqlv1.MySQLClusterStatus) bool {
 	for _, st := range []*mysqlv1.MySQLClusterStatus{&a, &b} {
 		st.HA, st.Decisions, st.Rollout, st.ReadReplicas = nil, nil, nil, nil
 		st.Backup, st.Restore, st.Origin, st.Scaling = nil, nil, nil, nil
-		st.Autopilot = nil
+		st.Autopilot, st.Import = nil, nil
 		// The order of the list depends on which field owner wrote last.
 		slices.SortFunc(st.Conditions, func(x, y metav1.Condition) int { return strings.Compare(x.Type, y.Type) })
 		for i := range st.Instances {

@@ -18,10 +18,11 @@ import (
 //
 // A new primary is selected as soon as it rejects clients (offline_mode), so that the route is ready when it opens. It
 // is not selected earlier, because clients could read from it before it has applied all acknowledged writes. Until then
-// the Service selects the old primary, which is closed or closing and acknowledges nothing.
+// the Service selects the old primary, which is closed or closing and acknowledges nothing. A following primary is
+// never selected.
 func (r *Reconciler) reconcileTraffic(ctx context.Context, s *scope) kube.Outcome {
 	ha := s.ha()
-	if !ha.Opened && !s.isClosedNewPrimary(ha.Primary) {
+	if ha.Following || !ha.Opened && !s.isClosedNewPrimary(ha.Primary) {
 		return kube.Done()
 	}
 	want := corev1ac.Service(naming.ServiceRW(s.cluster.Name), s.cluster.Namespace).

@@ -30,6 +30,7 @@ func observedView(s *scope) planner.View {
 		HA:              convert.HAToPlanner(s.ha()),
 		NewUID:          string(uuid.NewUUID()),
 		Request:         readRequest(s.cluster),
+		Final:           finalHistory(s.cluster),
 		UnreachableNode: s.partitionedNode,
 	}
 	for _, name := range s.names() {
@@ -50,6 +51,7 @@ func viewSpec(cluster *mysqlv1.MySQLCluster) planner.Spec {
 		FailoverDelay:     duration(spec.Failover.Delay),
 		MaxAckDelay:       duration(spec.Replication.MaxAckDelay),
 		SwitchoverTimeout: duration(spec.Switchover.Timeout),
+		Follow:            importsData(cluster),
 		KeepErrant:        spec.Replication.ErrantPolicy == mysqlv1.ErrantManual,
 	}
 }

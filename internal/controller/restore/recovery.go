@@ -19,7 +19,8 @@ import (
 // empty, so that existing data is adopted and never overwritten.
 func needsRecovery(cluster *mysqlv1.MySQLCluster) bool {
 	bootstrap, status := cluster.Spec.Bootstrap, cluster.Status
-	return bootstrap != nil && bootstrap.Recovery != nil && (status.Restore == nil || status.Restore.From == nil) &&
+	return bootstrap != nil && bootstrap.Recovery != nil && !bootstrap.Recovery.Import &&
+		(status.Restore == nil || status.Restore.From == nil) &&
 		status.HA != nil && status.HA.Bootstrapping != "" && !status.HA.Bootstrapped
 }
 

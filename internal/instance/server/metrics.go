@@ -101,6 +101,10 @@ func values() []value {
 		gauge("ready", "Whether the instance is ready.", func(s *wire.Snapshot, _ Usage) (float64, bool) { return number(s.GetReady()), true }),
 		gauge("watched", "Whether an operator is connected to the instance.", func(_ *wire.Snapshot, u Usage) (float64, bool) { return number(u.Watched), true }),
 		gauge("open", "Whether the instance is a primary that accepts client connections and writes.", onServer(func(s *wire.Server) float64 { return number(s.GetOpen() && !s.GetReadOnly()) })),
+		gauge("following", "Whether the instance is an open primary that follows another server instead of accepting writes.",
+			func(s *wire.Snapshot, _ Usage) (float64, bool) {
+				return number(s.GetServer().GetOpen() && s.GetMarker().GetFollowing()), s.GetServer() != nil
+			}),
 		gauge("hung", "Whether mysqld makes no progress, for example because its volume is full.",
 			func(s *wire.Snapshot, _ Usage) (float64, bool) { return number(s.GetHang() != nil), true }),
 		gauge("epoch", "The highest epoch that the instance has accepted.", func(s *wire.Snapshot, _ Usage) (float64, bool) {

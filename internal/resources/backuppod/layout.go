@@ -80,6 +80,7 @@ func (p Pod) layout() (*layout, error) {
 	if p.Cluster != nil {
 		l.addCluster(p.Cluster)
 		l.addLoader(p.Cluster)
+		l.addImport(p)
 	}
 	if p.Task.External != nil {
 		l.addExternal(p.External)
@@ -114,7 +115,7 @@ func (l *layout) mountKey(volume, secret, key string) string {
 }
 
 func (l *layout) addStores(paths []mysqlv1.StoragePath, access mysqlv1.StorageAccess) error {
-	if len(paths) == 0 && l.task.Kind != task.KindTablesCleanup {
+	if len(paths) == 0 && l.task.Kind.NeedsStore() {
 		return errors.New("no storage path is set")
 	}
 	l.task.Stores = nil
@@ -177,7 +178,7 @@ func (l *layout) addCredentials(access mysqlv1.StorageAccess, location spec.Loca
 
 func (l *layout) addCluster(c *mysqlv1.MySQLCluster) {
 	l.task.Source = cmp.Or(l.task.Source, c.Name)
-	if l.task.Kind == task.KindDelete || l.task.Kind == task.KindInspect || l.task.Kind == task.KindReport {
+	if slices.Contains([]task.Kind{task.KindDelete, task.KindInspect, task.KindReport, task.KindImportCheck}, l.task.Kind) {
 		return
 	}
 	client := Secret{Name: naming.SecretBackup(c.Name), Keys: []string{
@@ -189,7 +190,7 @@ func (l *layout) addCluster(c *mysqlv1.MySQLCluster) {
 	if l.task.Kind.BuildsPoint() {
 		l.task.Cluster.Variables = resources.RecordedVariables(c)
 	}
-	if l.task.Kind == task.KindRestore {
+	if l.task.Kind == task.KindRestore || l.task.Kind == task.KindImportCopy {
 		restore := ptr.Deref(l.task.Restore, task.Restore{})
 		restore.Port = naming.PortMySQL
 		restore.OwnerPasswordFile = l.mountKey(naming.VolumeApp, naming.SecretApp(c.Name), naming.KeyAppPassword)
@@ -239,7 +240,7 @@ func (p Pod) workSize() resource.Quantity {
 	case t.Kind.BuildsPoint():
 		size.Add(size.DeepCopy())
 		return size
-	case t.Kind == task.KindBackup && t.Backup != nil && t.Backup.Method == plan.Physical:
+	case t.Kind == task.KindImportCopy, t.Kind == task.KindBackup && t.Backup != nil && t.Backup.Method == plan.Physical:
 		return size
 	}
 	return resource.Quantity{}

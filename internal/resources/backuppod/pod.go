@@ -111,7 +111,9 @@ func inherit(cluster *mysqlv1.MySQLCluster, meta metav1.ObjectMeta) metav1.Objec
 
 // needsMySQL reports whether the task runs programs of the MySQL image.
 func (p Pod) needsMySQL() bool {
-	return !slices.Contains([]task.Kind{task.KindArchive, task.KindTablesCleanup, task.KindDelete, task.KindInspect, task.KindReport}, p.Task.Kind)
+	return !slices.Contains([]task.Kind{
+		task.KindArchive, task.KindFeed, task.KindTablesCleanup, task.KindDelete, task.KindInspect, task.KindReport,
+	}, p.Task.Kind)
 }
 
 func (p Pod) template() (corev1.PodTemplateSpec, error) {

@@ -130,6 +130,10 @@ func Archiver(in resources.Input) (*appsv1ac.DeploymentApplyConfiguration, error
 	if settings, _ := spec.ForCluster(in.Cluster); settings.ArchiveInterval != nil {
 		p.Task.ArchiveInterval = settings.ArchiveInterval.Duration
 	}
+	return p.deployment(ArchiverSelector(in.Cluster.Name))
+}
+
+func (p Pod) deployment(selector map[string]string) (*appsv1ac.DeploymentApplyConfiguration, error) {
 	typed, err := p.template()
 	if err != nil {
 		return nil, err
@@ -143,14 +147,14 @@ func Archiver(in resources.Input) (*appsv1ac.DeploymentApplyConfiguration, error
 		return nil, fmt.Errorf("convert the pod template of %s: %w", p.Name, err)
 	}
 	// The operator's cache selects the Deployment by naming.LabelCluster. Its pods do not inherit that label.
-	return resources.Inherit(in.Cluster, appsv1ac.Deployment(p.Name, p.Namespace)).
-		WithLabels(resources.Selector(in.Cluster)).
+	return resources.Inherit(p.Cluster, appsv1ac.Deployment(p.Name, p.Namespace)).
+		WithLabels(resources.Selector(p.Cluster)).
 		WithLabels(p.labels()).
-		WithOwnerReferences(resources.Owner(in.Cluster)).
+		WithOwnerReferences(resources.Owner(p.Cluster)).
 		WithSpec(appsv1ac.DeploymentSpec().
 			WithReplicas(1).
 			WithRevisionHistoryLimit(1).
 			WithStrategy(appsv1ac.DeploymentStrategy().WithType(appsv1.RecreateDeploymentStrategyType)).
-			WithSelector(metav1ac.LabelSelector().WithMatchLabels(ArchiverSelector(in.Cluster.Name))).
+			WithSelector(metav1ac.LabelSelector().WithMatchLabels(selector)).
 			WithTemplate(template)), nil
 }

@@ -116,7 +116,7 @@ func (c SettingsChange) changes(key string) bool {
 
 // DisablesNativePlugin reports whether the change turns off mysql_native_password, which only MySQL 8.4 can.
 func (c SettingsChange) DisablesNativePlugin() bool {
-	return c.Series == "8.4" && enablesNativePlugin(c.From) && !enablesNativePlugin(c.To)
+	return c.Series == "8.4" && EnablesNativePlugin(c.From) && !EnablesNativePlugin(c.To)
 }
 
 // NativeLockout returns the message for the accounts that DisablesNativePlugin locks out.

@@ -58,10 +58,11 @@ func (f Facts) canKeepNativePlugin() bool {
 }
 
 func (f Facts) keepsNativePlugin() bool {
-	return f.canKeepNativePlugin() && enablesNativePlugin(f.Config)
+	return f.canKeepNativePlugin() && EnablesNativePlugin(f.Config)
 }
 
-func enablesNativePlugin(config map[string]string) bool {
+// EnablesNativePlugin reports whether the settings of a MySQL 8.4 cluster turn on mysql_native_password.
+func EnablesNativePlugin(config map[string]string) bool {
 	value, _ := mycnf.Value(config, nativePlugin)
 	return slices.Contains([]string{"ON", "1", "TRUE", "FORCE", "FORCE_PLUS_PERMANENT"}, strings.ToUpper(value))
 }

@@ -608,6 +608,174 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: watermark
       type:
         scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ImportCutoverStatus
+  map:
+    fields:
+    - name: failure
+      type:
+        scalar: string
+    - name: finalGTIDSet
+      type:
+        scalar: string
+    - name: finalPosition
+      type:
+        scalar: string
+    - name: localGTIDSet
+      type:
+        scalar: string
+    - name: number
+      type:
+        scalar: numeric
+    - name: undo
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ImportJobStatus
+  map:
+    fields:
+    - name: dataBytes
+      type:
+        scalar: numeric
+    - name: failures
+      type:
+        scalar: numeric
+    - name: generation
+      type:
+        scalar: numeric
+    - name: gtidSet
+      type:
+        scalar: string
+    - name: host
+      type:
+        scalar: string
+    - name: nextAttemptTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: number
+      type:
+        scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.ImportMethod
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ImportMismatch
+  map:
+    fields:
+    - name: message
+      type:
+        scalar: string
+    - name: table
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ImportPhase
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ImportSource
+  map:
+    fields:
+    - name: host
+      type:
+        scalar: string
+    - name: port
+      type:
+        scalar: numeric
+    - name: secretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: tls
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ExternalTLS
+- name: com.github.keelson-dev.mysql-operator.api.v1.ImportSpec
+  map:
+    fields:
+    - name: method
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportMethod
+    - name: phase
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportPhase
+    - name: source
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportSource
+    - name: threads
+      type:
+        scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.ImportStatus
+  map:
+    fields:
+    - name: blockers
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: checkpoints
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: cutover
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportCutoverStatus
+    - name: job
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportJobStatus
+    - name: lagSeconds
+      type:
+        scalar: numeric
+    - name: method
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportMethod
+    - name: progress
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.Progress
+    - name: sourceVersion
+      type:
+        scalar: string
+    - name: step
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportStep
+    - name: stepTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: updateTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: verification
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportVerification
+    - name: warnings
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+- name: com.github.keelson-dev.mysql-operator.api.v1.ImportStep
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.ImportVerification
+  map:
+    fields:
+    - name: compared
+      type:
+        scalar: numeric
+    - name: completionTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastTable
+      type:
+        scalar: string
+    - name: mismatches
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportMismatch
+          elementRelationship: atomic
+    - name: request
+      type:
+        scalar: string
+    - name: sourceUUID
+      type:
+        scalar: string
+    - name: tables
+      type:
+        scalar: numeric
 - name: com.github.keelson-dev.mysql-operator.api.v1.InheritedMetadata
   map:
     fields:
@@ -1031,6 +1199,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: io.k8s.api.core.v1.LocalObjectReference
           elementRelationship: atomic
+    - name: import
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportSpec
     - name: inheritedMetadata
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.InheritedMetadata
@@ -1115,6 +1286,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: ha
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.HAStatus
+    - name: import
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportStatus
     - name: instances
       type:
         list:
@@ -1665,6 +1839,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: encryptionSecretRef
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: import
+      type:
+        scalar: boolean
     - name: s3SecretRef
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference

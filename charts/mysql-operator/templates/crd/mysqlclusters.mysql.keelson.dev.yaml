@@ -620,8 +620,8 @@ spec:
                     type: object
                   recovery:
                     description: |-
-                      recovery restores the data from backups, and takes precedence over initdb. It has no effect if the PVCs already
-                      hold data.
+                      recovery restores the data from backups or imports it, and takes precedence over initdb. It has no effect if the
+                      PVCs already hold data.
                     properties:
                       backupRef:
                         description: backupRef names a completed MySQLBackup to start
@@ -650,6 +650,11 @@ spec:
                         required:
                         - name
                         type: object
+                      import:
+                        description: |-
+                          import takes the data from the server in spec.import. It keeps an operator that does not know spec.import from
+                          opening an empty cluster.
+                        type: boolean
                       s3SecretRef:
                         description: |-
                           s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
@@ -734,7 +739,12 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - message: set either backupRef (a MySQLBackup) or storagePath
-                      rule: has(self.backupRef) != has(self.storagePath)
+                      rule: has(self.__import__) && self.__import__ || has(self.backupRef)
+                        != has(self.storagePath)
+                    - message: import cannot be combined with backupRef, storagePath
+                        or target
+                      rule: '!(has(self.__import__) && self.__import__) || !(has(self.backupRef)
+                        || has(self.storagePath) || has(self.target))'
                     - message: sourceCluster, timeline and snapshotID apply to storagePath
                         only; backupRef determines them
                       rule: '!has(self.backupRef) || !(has(self.sourceCluster) ||
@@ -804,6 +814,107 @@ spec:
                 maxItems: 8
                 type: array
                 x-kubernetes-list-type: atomic
+              import:
+                description: |-
+                  import moves a running MySQL server into this cluster. It requires bootstrap.recovery.import. Remove it when the
+                  old server is retired.
+                properties:
+                  method:
+                    description: method is how the data is copied. Auto (the default)
+                      clones the source if it can, and otherwise copies rows.
+                    enum:
+                    - Auto
+                    - Clone
+                    - Logical
+                    type: string
+                  phase:
+                    description: |-
+                      phase is how far the import may go. Check only examines the source. Follow (the default) also copies, follows and
+                      verifies it. Cutover then makes the source read-only and opens the cluster for writes.
+                    enum:
+                    - Check
+                    - Follow
+                    - Cutover
+                    type: string
+                  source:
+                    description: source is the server to import.
+                    properties:
+                      host:
+                        description: host is a host name or an IP address that reaches
+                          exactly one server.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: host must be a host name or an IP address, without
+                            a scheme or a port
+                          rule: self.matches('^([-_.a-zA-Z0-9]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[.:0-9a-fA-F]*)$')
+                      port:
+                        description: port is the server's TCP port. The default is
+                          3306.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                      secretRef:
+                        description: secretRef names a Secret with the keys username
+                          and password.
+                        properties:
+                          name:
+                            description: name of the object.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      tls:
+                        description: tls configures the connection to the server.
+                        properties:
+                          caSecretRef:
+                            description: caSecretRef names a Secret whose key ca.crt
+                              holds the CA certificate of the server.
+                            properties:
+                              name:
+                                description: name of the object.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          mode:
+                            description: mode defaults to VerifyIdentity if caSecretRef
+                              is set, and to Preferred otherwise.
+                            enum:
+                            - Disabled
+                            - Preferred
+                            - Required
+                            - VerifyCA
+                            - VerifyIdentity
+                            type: string
+                        type: object
+                        x-kubernetes-validations:
+                        - message: VerifyCA and VerifyIdentity require caSecretRef
+                          rule: '!has(self.mode) || !self.mode.startsWith(''Verify'')
+                            || has(self.caSecretRef)'
+                    required:
+                    - host
+                    - secretRef
+                    type: object
+                  threads:
+                    description: threads is the number of connections with which a
+                      logical copy reads the source, from 1 to 16. The default is
+                      4.
+                    format: int32
+                    maximum: 16
+                    minimum: 1
+                    type: integer
+                required:
+                - source
+                type: object
               inheritedMetadata:
                 description: inheritedMetadata is added to every object that the operator
                   creates for the cluster.
@@ -3322,6 +3433,10 @@ spec:
                 oldSelf.mysql.config ? oldSelf.mysql.config[''innodb_page_size'']
                 : ''innodb-page-size'' in oldSelf.mysql.config ? oldSelf.mysql.config[''innodb-page-size'']
                 : ''16K'') in [''16K'', ''16k'', ''16384''])'
+            - fieldPath: .import
+              message: 'import applies only to a new cluster that has bootstrap: {recovery:
+                {import: true}}'
+              rule: '!has(self.__import__) || self.?bootstrap.?recovery.?__import__.orValue(false)'
           status:
             default:
               observedGeneration: -1
@@ -4043,6 +4158,221 @@ spec:
                     maxLength: 65536
                     type: string
                 type: object
+              import:
+                description: import is the progress of spec.import. Do not edit it.
+                properties:
+                  blockers:
+                    description: blockers are the findings of the latest check that
+                      prevent the import, each with its remedy.
+                    items:
+                      maxLength: 1024
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  checkpoints:
+                    description: checkpoints map binlog positions of a source without
+                      GTIDs to the numbers that its transactions have received.
+                    items:
+                      maxLength: 640
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  cutover:
+                    description: cutover is the latest cutover.
+                    properties:
+                      failure:
+                        description: failure is why the cutover was aborted. No other
+                          begins until spec.import.phase has been Follow.
+                        maxLength: 1024
+                        type: string
+                      finalGTIDSet:
+                        description: finalGTIDSet has all transactions of the source.
+                          Storing it is the point of no return.
+                        maxLength: 65536
+                        type: string
+                      finalPosition:
+                        description: finalPosition is the end of the source's binlogs
+                          at that point, as FILE:OFFSET.
+                        maxLength: 640
+                        type: string
+                      localGTIDSet:
+                        description: |-
+                          localGTIDSet has the GTIDs that only the cluster had at that point. The source has their changes, and must add them
+                          to its gtid_purged before it can replicate from the cluster.
+                        maxLength: 65536
+                        type: string
+                      number:
+                        description: number counts the cutovers.
+                        format: int32
+                        type: integer
+                      undo:
+                        description: |-
+                          undo is the variable that an abort turns off on the source: read_only or super_read_only. It is empty if the
+                          operator does not change the source.
+                        maxLength: 32
+                        type: string
+                    type: object
+                  job:
+                    description: job is the state of the Job that checks or copies
+                      the source.
+                    properties:
+                      dataBytes:
+                        description: dataBytes is the size of the copy.
+                        format: int64
+                        type: integer
+                      failures:
+                        description: failures is the number of Jobs that have failed
+                          in a row.
+                        format: int32
+                        type: integer
+                      generation:
+                        description: generation is that of the spec when the Job was
+                          requested.
+                        format: int64
+                        type: integer
+                      gtidSet:
+                        description: gtidSet is the set of transactions in the copy.
+                        maxLength: 65536
+                        type: string
+                      host:
+                        description: host is the IP address at which the Job offers
+                          the copy, while it does.
+                        maxLength: 64
+                        type: string
+                      nextAttemptTime:
+                        description: nextAttemptTime is when the Job starts, after
+                          another has failed.
+                        format: date-time
+                        type: string
+                      number:
+                        description: number is part of the Job's name.
+                        format: int32
+                        type: integer
+                    type: object
+                  lagSeconds:
+                    description: lagSeconds is how far the cluster is behind the source.
+                      It is absent if that is unknown, and after the cutover.
+                    format: int64
+                    type: integer
+                  method:
+                    description: method is Clone or Logical.
+                    enum:
+                    - Auto
+                    - Clone
+                    - Logical
+                    type: string
+                  progress:
+                    description: progress of the copy or of the verification.
+                    properties:
+                      bytes:
+                        description: bytes processed in this stage.
+                        format: int64
+                        type: integer
+                      percent:
+                        description: percent of this stage that is done.
+                        format: int32
+                        type: integer
+                      secondsLeft:
+                        description: secondsLeft is the estimated time until this
+                          stage ends.
+                        format: int64
+                        type: integer
+                      stage:
+                        description: stage is the current step, for example Cloning,
+                          Uploading, Downloading or Replaying.
+                        maxLength: 32
+                        type: string
+                      totalBytes:
+                        description: totalBytes of this stage. It is absent if unknown,
+                          and an estimate for a logical backup.
+                        format: int64
+                        type: integer
+                    type: object
+                  sourceVersion:
+                    description: sourceVersion is the MySQL version of the source.
+                    maxLength: 64
+                    type: string
+                  step:
+                    description: step is Checking, Checked, Copying, Following, Fencing,
+                      Aborting, Opening or Done.
+                    maxLength: 32
+                    type: string
+                  stepTime:
+                    description: stepTime is when the step began.
+                    format: date-time
+                    type: string
+                  updateTime:
+                    description: updateTime is when progress, lagSeconds and checkpoints
+                      were stored. They are stored at most every ten seconds.
+                    format: date-time
+                    type: string
+                  verification:
+                    description: verification is the comparison of every table with
+                      the source.
+                    properties:
+                      compared:
+                        description: compared is the number of tables that have been
+                          compared.
+                        format: int32
+                        type: integer
+                      completionTime:
+                        description: completionTime is when every table had been found
+                          equal.
+                        format: date-time
+                        type: string
+                      lastTable:
+                        description: lastTable is the table after which the comparison
+                          continues.
+                        maxLength: 1024
+                        type: string
+                      mismatches:
+                        description: |-
+                          mismatches are the tables that differ. They are compared again from time to time. The comparison of further tables
+                          waits while there are 20.
+                        items:
+                          description: ImportMismatch is a table that differs between
+                            a cluster and its source.
+                          properties:
+                            message:
+                              description: message says what differs.
+                              maxLength: 1024
+                              type: string
+                            table:
+                              description: table is the quoted name.
+                              maxLength: 1024
+                              type: string
+                          type: object
+                        maxItems: 20
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      request:
+                        description: request is the value that the annotation mysql.keelson.dev/verify-import
+                          had. Another value starts a new comparison.
+                        maxLength: 64
+                        type: string
+                      sourceUUID:
+                        description: sourceUUID is the server_uuid of the source.
+                          Another server is compared again.
+                        maxLength: 64
+                        type: string
+                      tables:
+                        description: tables is the number of tables.
+                        format: int32
+                        type: integer
+                    type: object
+                  warnings:
+                    description: |-
+                      warnings say how the cluster differs from the source, and how the import affects the source's clients. After the
+                      cutover, they say what it has left to the user.
+                    items:
+                      maxLength: 1024
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               instances:
                 description: instances is the state of each instance, by ordinal.
                 items:
@@ -4289,6 +4619,11 @@ spec:
                         required:
                         - name
                         type: object
+                      import:
+                        description: |-
+                          import takes the data from the server in spec.import. It keeps an operator that does not know spec.import from
+                          opening an empty cluster.
+                        type: boolean
                       s3SecretRef:
                         description: |-
                           s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
@@ -4373,7 +4708,12 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - message: set either backupRef (a MySQLBackup) or storagePath
-                      rule: has(self.backupRef) != has(self.storagePath)
+                      rule: has(self.__import__) && self.__import__ || has(self.backupRef)
+                        != has(self.storagePath)
+                    - message: import cannot be combined with backupRef, storagePath
+                        or target
+                      rule: '!(has(self.__import__) && self.__import__) || !(has(self.backupRef)
+                        || has(self.storagePath) || has(self.target))'
                     - message: sourceCluster, timeline and snapshotID apply to storagePath
                         only; backupRef determines them
                       rule: '!has(self.backupRef) || !(has(self.sourceCluster) ||
@@ -4740,6 +5080,18 @@ spec:
             ? oldSelf.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
             : has(oldSelf.spec.version) ? oldSelf.spec.version.substring(0, 3) : ''?'')
             == ''?'')'
+        - fieldPath: .spec.import
+          message: import cannot be removed before the cutover has finished; to cancel
+            the import, delete the MySQLCluster
+          rule: has(self.spec.__import__) || !has(oldSelf.spec.__import__) || oldSelf.?status.?__import__.?step.orValue('Done')
+            == 'Done'
+        - fieldPath: .spec.import.phase
+          message: the cutover cannot be undone; keep the phase Cutover, or remove
+            import
+          rule: '!has(self.spec.__import__) || self.spec.__import__.?phase.orValue(''Follow'')
+            == ''Cutover'' || oldSelf.spec.?__import__.?phase.orValue(''Follow'')
+            != ''Cutover'' || !(oldSelf.?status.?__import__.?step.orValue(''Checking'')
+            in [''Opening'', ''Done''])'
     served: true
     storage: true
     subresources:

@@ -66,7 +66,15 @@ func readyCondition(f Facts, available, durable kube.Condition) kube.Condition {
 	case len(f.NotReady) > 0:
 		return no(t, mysqlv1.ReasonInstancesNotReady, notReadyMessage(f))
 	}
-	return yes(t, mysqlv1.ReasonAllInstancesReady, fmt.Sprintf("%d of %d instances are Ready", f.Ready, max(f.Ready, f.Replicas)))
+	return allReady(f, available)
+}
+
+func allReady(f Facts, available kube.Condition) kube.Condition {
+	message := fmt.Sprintf("%d of %d instances are Ready", f.Ready, max(f.Ready, f.Replicas))
+	if f.HA.Following {
+		return yes(mysqlv1.ConditionReady, available.Reason, message+"; "+available.Message)
+	}
+	return yes(mysqlv1.ConditionReady, mysqlv1.ReasonAllInstancesReady, message)
 }
 
 func lacksCopies(durable kube.Condition) bool {
@@ -95,9 +103,18 @@ func availableCondition(f Facts) kube.Condition {
 	case f.WritesBlocked.Reason != "" && (available || f.Decision.Reason == planner.ReasonHealthy):
 		return no(t, f.WritesBlocked.Reason, f.WritesBlocked.Message)
 	case available:
-		return yes(t, mysqlv1.ReasonPrimaryOpen, f.HA.Primary+" accepts writes")
+		return openCondition(f.HA)
+	case f.CuttingOver:
+		return no(t, mysqlv1.ReasonCuttingOver, decisionMessage(f.Decision))
 	}
 	return no(t, reasonOf(f.Decision), decisionMessage(f.Decision))
+}
+
+func openCondition(ha mysqlv1.HAStatus) kube.Condition {
+	if ha.Following {
+		return yes(mysqlv1.ConditionAvailable, mysqlv1.ReasonFollowing, ha.Primary+" follows another server, and accepts no other writes")
+	}
+	return yes(mysqlv1.ConditionAvailable, mysqlv1.ReasonPrimaryOpen, ha.Primary+" accepts writes")
 }
 
 // durableCondition is based on the stored in-sync set, whose members hold every acknowledged write.

@@ -33,6 +33,7 @@ type Facts struct {
 	RolloutStale               bool // Rollout does not describe the latest spec yet
 	Certificates               Problem
 	Change                     Change
+	CuttingOver                bool // an import is opening the primary for writes
 	Paused                     bool
 	Deleting                   string // what the deletion is waiting for; empty unless the cluster is being deleted
 }

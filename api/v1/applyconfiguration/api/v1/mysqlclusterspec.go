@@ -48,6 +48,9 @@ type MySQLClusterSpecApplyConfiguration struct {
 	Switchover *SwitchoverSpecApplyConfiguration `json:"switchover,omitempty"`
 	// bootstrap configures the initial data of a new cluster. It cannot be changed later.
 	Bootstrap *BootstrapSpecApplyConfiguration `json:"bootstrap,omitempty"`
+	// import moves a running MySQL server into this cluster. It requires bootstrap.recovery.import. Remove it when the
+	// old server is retired.
+	Import *ImportSpecApplyConfiguration `json:"import,omitempty"`
 	// initialSQL names SQL files that run once in the application's database, if it is empty.
 	InitialSQL *InitialSQLApplyConfiguration `json:"initialSQL,omitempty"`
 	// backup configures scheduled backups and the binlog archive for point-in-time recovery.
@@ -189,6 +192,14 @@ func (b *MySQLClusterSpecApplyConfiguration) WithSwitchover(value *SwitchoverSpe
 // If called multiple times, the Bootstrap field is set to the value of the last call.
 func (b *MySQLClusterSpecApplyConfiguration) WithBootstrap(value *BootstrapSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
 	b.Bootstrap = value
+	return b
+}
+
+// WithImport sets the Import field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Import field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithImport(value *ImportSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.Import = value
 	return b
 }
 

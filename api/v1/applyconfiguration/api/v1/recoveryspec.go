@@ -11,8 +11,12 @@ import (
 // RecoverySpecApplyConfiguration represents a declarative configuration of the RecoverySpec type for use
 // with apply.
 //
-// RecoverySpec creates the data of a new cluster from backups. Set either backupRef or storagePath.
+// RecoverySpec creates the data of a new cluster from backups or a running server. Set one of backupRef, storagePath
+// and import.
 type RecoverySpecApplyConfiguration struct {
+	// import takes the data from the server in spec.import. It keeps an operator that does not know spec.import from
+	// opening an empty cluster.
+	Import *bool `json:"import,omitempty"`
 	// backupRef names a completed MySQLBackup to start from.
 	BackupRef *ObjectReferenceApplyConfiguration `json:"backupRef,omitempty"`
 	// storagePath is the location that the source cluster was backed up to.
@@ -34,6 +38,14 @@ type RecoverySpecApplyConfiguration struct {
 // apply.
 func RecoverySpec() *RecoverySpecApplyConfiguration {
 	return &RecoverySpecApplyConfiguration{}
+}
+
+// WithImport sets the Import field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Import field is set to the value of the last call.
+func (b *RecoverySpecApplyConfiguration) WithImport(value bool) *RecoverySpecApplyConfiguration {
+	b.Import = &value
+	return b
 }
 
 // WithBackupRef sets the BackupRef field in the declarative configuration to the given value

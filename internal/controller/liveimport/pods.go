@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package liveimport
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strconv"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/importer/control"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/pki"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+)
+
+// +kubebuilder:rbac:groups="",resources=services,verbs=create;delete;get;list;patch;watch
+
+func (r *Reconciler) input(cluster *mysqlv1.MySQLCluster) resources.Input {
+	return resources.Input{Cluster: cluster, Platform: r.Platform}
+}
+
+// runJob observes the current Job, and creates it if it does not exist.
+func (r *Reconciler) runJob(ctx context.Context, cluster *mysqlv1.MySQLCluster, kind task.Kind) (taskpod.Observation, error) {
+	key := client.ObjectKey{Namespace: cluster.Namespace, Name: jobName(cluster)}
+	if err := r.Tasks.Client.Find(ctx, key, &batchv1.Job{}); !apierrors.IsNotFound(err) || cluster.Status.Import.Job.Host != "" {
+		return r.Tasks.Poll(ctx, key, r.Clock.Now())
+	}
+	if isPaused(cluster) || cluster.DeletionTimestamp != nil {
+		return taskpod.Observation{Waiting: "the cluster is paused or being deleted"}, nil
+	}
+	if kind == task.KindImportCopy {
+		if err := r.writeSecret(ctx, cluster); err != nil {
+			return taskpod.Failed("%v", err), nil
+		}
+	}
+	return r.Tasks.StartPod(ctx, backuppod.ForImport(r.input(cluster), key.Name, kind))
+}
+
+func (r *Reconciler) deleteOldJobs(ctx context.Context, cluster *mysqlv1.MySQLCluster) error {
+	keep := ""
+	if wantedJob(cluster, r.Clock.Now()) != "" {
+		keep = jobName(cluster)
+	}
+	return errors.Join(r.Tasks.DeleteJobs(ctx, cluster.Namespace, backuppod.OwnerSelector(cluster, task.KindImportCheck), keep),
+		r.Tasks.DeleteJobs(ctx, cluster.Namespace, backuppod.OwnerSelector(cluster, task.KindImportCopy), keep))
+}
+
+func (r *Reconciler) secret(ctx context.Context, cluster *mysqlv1.MySQLCluster, name string) (map[string][]byte, error) {
+	var secret corev1.Secret
+	if err := r.Tasks.Client.Find(ctx, client.ObjectKey{Namespace: cluster.Namespace, Name: name}, &secret); err != nil {
+		return nil, fmt.Errorf("get Secret %s: %w", name, err)
+	}
+	return secret.Data, nil
+}
+
+// writeSecret leaves an existing Secret alone, because the account keeps the password that it had in the copy.
+func (r *Reconciler) writeSecret(ctx context.Context, cluster *mysqlv1.MySQLCluster) error {
+	if _, err := r.secret(ctx, cluster, naming.SecretImporter(cluster.Name)); !apierrors.IsNotFound(err) {
+		return err
+	}
+	internal, err := r.secret(ctx, cluster, naming.SecretInternal(cluster.Name))
+	if err != nil {
+		return err
+	}
+	want := resources.OwnedSecret(r.input(cluster), naming.SecretImporter(cluster.Name),
+		map[string][]byte{naming.KeyImporterPassword: []byte(naming.ImporterPassword(string(internal[naming.KeyClonePassword])))})
+	_, _, err = kube.Apply(ctx, r.Tasks.Client, naming.OwnerImport, kube.Secrets(), want)
+	return err
+}
+
+func needsFeed(c *mysqlv1.MySQLCluster) bool {
+	s := c.Status.Import
+	return c.Spec.Import != nil && c.Status.HA != nil && s != nil && s.Job == nil && s.Step != "" && (s.Step != mysqlv1.ImportDone || isCutOver(s))
+}
+
+// runFeed asks a running pod even if the objects cannot be written, because it may have to unfence the source.
+func (r *Reconciler) runFeed(ctx context.Context, cluster *mysqlv1.MySQLCluster) control.Report {
+	var unwritten error
+	if !isPaused(cluster) && cluster.DeletionTimestamp == nil {
+		unwritten = r.writeFeed(ctx, cluster)
+	}
+	report, err := r.askFeed(ctx, cluster)
+	if err != nil {
+		report = control.Report{Problem: "waiting for the feed: " + err.Error(), Temporary: true}
+	}
+	if unwritten != nil && report.Problem != "" {
+		report.Problem += "; " + unwritten.Error()
+	}
+	return report
+}
+
+func (r *Reconciler) writeFeed(ctx context.Context, cluster *mysqlv1.MySQLCluster) error {
+	pod := backuppod.ForImport(r.input(cluster), naming.ServiceFeed(cluster.Name), task.KindFeed)
+	if err := errors.Join(r.writeSecret(ctx, cluster), r.Tasks.Prepare(ctx, &pod)); err != nil {
+		return err
+	}
+	deployment, err := backuppod.Feed(pod)
+	if err == nil {
+		_, _, err = kube.Apply(ctx, r.Tasks.Client, naming.OwnerImport, kube.Services(), backuppod.FeedService(cluster))
+	}
+	if err == nil {
+		_, _, err = kube.Apply(ctx, r.Tasks.Client, naming.OwnerImport, kube.Deployments(), deployment)
+	}
+	return err
+}
+
+func (r *Reconciler) deleteUnusedFeed(ctx context.Context, cluster *mysqlv1.MySQLCluster) error {
+	if cluster.Spec.Import != nil {
+		return nil
+	}
+	c, name := r.Tasks.Client, naming.ServiceFeed(cluster.Name)
+	return errors.Join(kube.DeleteOwned(ctx, c, cluster, name, &appsv1.Deployment{}), kube.DeleteOwned(ctx, c, cluster, name, &corev1.Service{}),
+		kube.DeleteOwned(ctx, c, cluster, naming.SecretImporter(cluster.Name), &corev1.Secret{}))
+}
+
+// noStatus is the Fetcher for the feed's pod, which answers only through package control.
+type noStatus struct{}
+
+func (noStatus) Fetch(context.Context, string) (task.Status, error) { return task.Status{}, nil }
+
+func (r *Reconciler) askFeed(ctx context.Context, cluster *mysqlv1.MySQLCluster) (none control.Report, _ error) {
+	pod, err := taskpod.NewestPod(ctx, r.Tasks.Uncached, cluster.Namespace, backuppod.FeedSelector(cluster.Name))
+	if pod == nil {
+		return none, cmp.Or(err, fmt.Errorf("its pod does not exist; if this persists, see `kubectl describe deployment %s`", naming.ServiceFeed(cluster.Name)))
+	}
+	o, err := taskpod.ObservePod(ctx, r.Tasks.Uncached, noStatus{}, pod)
+	if o.PodIP == "" {
+		return none, cmp.Or(err, errors.New(o.Waiting))
+	}
+	identity, err := r.identity(ctx, cluster)
+	if err != nil {
+		return none, err
+	}
+	ha := cluster.Status.HA
+	request := control.Request{
+		Status: *cluster.Status.Import, ClusterUID: ha.ClusterUID, Verify: verifyRequest(cluster), WantsCutover: wantsCutover(cluster),
+		WithoutSource: r.troubled(cluster) > sourceTimeout, Paused: isPaused(cluster),
+		Primary: task.Instance{
+			Name: ha.Primary, Host: naming.InstanceHost(cluster.Namespace, cluster.Name, ha.Primary),
+			ManagerPort: naming.PortManager, MySQLPort: naming.PortMySQL,
+		},
+	}
+	feed := pki.AcceptOnly(pki.Identity{Namespace: cluster.Namespace, Cluster: cluster.Name, Role: naming.IdentityBackup})
+	return control.Send(ctx, net.JoinHostPort(o.PodIP, strconv.Itoa(task.StatusPort)), pki.ClientTLS(identity, feed, r.Clock.Now), request)
+}
+
+// identity issues the operator's certificate for one request, which costs about as much as its handshake.
+func (r *Reconciler) identity(ctx context.Context, cluster *mysqlv1.MySQLCluster) (*pki.Store, error) {
+	stored, errCA := r.secret(ctx, cluster, naming.SecretCA(cluster.Name))
+	trusted, errBundle := r.secret(ctx, cluster, naming.SecretTLS(cluster.Name))
+	ca, err := pki.ParseCA(stored[naming.KeyCACert], stored[naming.KeyCAKey])
+	if err := errors.Join(errCA, errBundle, err); err != nil {
+		return nil, err
+	}
+	pair, err := ca.Issue(pki.ClientRequest(cluster.Namespace, cluster.Name, naming.IdentityOperator), r.Clock.Now())
+	if err != nil {
+		return nil, err
+	}
+	identity := &pki.Store{}
+	return identity, identity.Set(pair, trusted[naming.KeyCACert])
+}

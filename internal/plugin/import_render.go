@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plugin
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+func importStatus(c *mysqlv1.MySQLCluster) mysqlv1.ImportStatus {
+	return ptr.Deref(c.Status.Import, mysqlv1.ImportStatus{})
+}
+
+func verification(c *mysqlv1.MySQLCluster) mysqlv1.ImportVerification {
+	return ptr.Deref(importStatus(c).Verification, mysqlv1.ImportVerification{})
+}
+
+func cutoverStatus(c *mysqlv1.MySQLCluster) mysqlv1.ImportCutoverStatus {
+	return ptr.Deref(importStatus(c).Cutover, mysqlv1.ImportCutoverStatus{})
+}
+
+// importReason returns the reason of Imported, or "" if that describes an earlier spec.
+func importReason(c *mysqlv1.MySQLCluster) mysqlv1.Reason {
+	if imported := condition(c, mysqlv1.ConditionImported); imported.ObservedGeneration >= c.Generation {
+		return mysqlv1.Reason(imported.Reason)
+	}
+	return ""
+}
+
+// commandOn returns a command line of the plugin for a cluster.
+func commandOn(c *mysqlv1.MySQLCluster, command string) string {
+	return "kubectl mysql " + command + " -n " + c.Namespace + " " + c.Name
+}
+
+// sourceAddress returns HOST:PORT, or "" after spec.import has been removed.
+func sourceAddress(c *mysqlv1.MySQLCluster) string {
+	const defaultPort = 3306
+	if c.Spec.Import == nil {
+		return ""
+	}
+	from := c.Spec.Import.Source
+	return net.JoinHostPort(from.Host, strconv.Itoa(int(cmp.Or(from.Port, defaultPort))))
+}
+
+func renderImport(c *mysqlv1.MySQLCluster) string {
+	status, imported := importStatus(c), condition(c, mysqlv1.ConditionImported)
+	rows := slices.DeleteFunc([][]string{
+		{"Cluster:", c.Namespace + "/" + c.Name},
+		{"Source:", sourceAddress(c)},
+		{"Source version:", status.SourceVersion},
+		{"Method:", string(status.Method)},
+		{"Step:", string(status.Step)},
+		{"State:", joinPresent(": ", imported.Reason, imported.Message)},
+		{"Progress:", renderProgress(status.Progress)},
+		{"Lag:", importLag(status)},
+		{"Verification:", renderVerification(status.Verification)},
+	}, func(row []string) bool { return row[1] == "" })
+	var mismatches []string
+	for _, m := range verification(c).Mismatches {
+		mismatches = append(mismatches, m.Table+": "+m.Message)
+	}
+	return paragraphs(unobservedNotice(c), columns(rows), bullets("Blockers:", status.Blockers),
+		bullets("Warnings:", status.Warnings), bullets("Tables that differ:", mismatches), nextImportStep(c))
+}
+
+func joinPresent(separator string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), separator)
+}
+
+func bullets(title string, items []string) string {
+	if len(items) == 0 {
+		return ""
+	}
+	return title + "\n  - " + strings.Join(items, "\n  - ")
+}
+
+func importLag(status mysqlv1.ImportStatus) string {
+	if status.LagSeconds == nil {
+		return ""
+	}
+	return humanDuration(time.Duration(*status.LagSeconds)*time.Second) + " behind the source"
+}
+
+func renderVerification(v *mysqlv1.ImportVerification) string {
+	switch {
+	case v == nil:
+		return ""
+	case v.CompletionTime != nil:
+		return fmt.Sprintf("all tables (%d) were equal at %s", v.Tables, v.CompletionTime.UTC().Format(time.RFC3339))
+	}
+	return fmt.Sprintf("%d of %d tables compared, %d different", v.Compared, v.Tables, len(v.Mismatches))
+}
+
+// nextImportStep says what the user does next, and gives the command.
+func nextImportStep(c *mysqlv1.MySQLCluster) string {
+	if c.Spec.Import == nil {
+		return ""
+	}
+	report, cutover := ":\n  $ "+commandOn(c, "import"), ":\n  $ "+commandOn(c, "cutover")
+	completed := "Remove spec.import when the old server is retired."
+	if hasWayBack(c) {
+		completed += " To make it replicate from the cluster" + report + " --way-back"
+	}
+	return cmp.Or(map[mysqlv1.Reason]string{
+		mysqlv1.ReasonSourceRefused:   "Fix the blockers. The operator checks again automatically; to see the result" + report,
+		mysqlv1.ReasonSourceChecked:   "To copy and follow the source" + report + " --follow --watch",
+		mysqlv1.ReasonImportStalled:   "Fix the cause, and check again" + report,
+		mysqlv1.ReasonTablesDiffer:    "Fix the cause, and compare the tables again" + report + " --verify",
+		mysqlv1.ReasonReadyForCutover: "To make the source read-only and open the cluster for writes" + cutover,
+		mysqlv1.ReasonCutoverWaiting:  "The cutover starts automatically when it can. To withdraw it" + report + " --follow",
+		mysqlv1.ReasonCutoverAborted:  "Fix the cause, and retry" + cutover,
+		mysqlv1.ReasonImportCompleted: completed,
+		mysqlv1.ReasonSourceWritten:   "Move the client, recover its writes from the source's binlog, and remove spec.import.",
+	}[importReason(c)], "To see the progress"+report+" --watch")
+}
+
+// importProgress returns one line about the import.
+func importProgress(c *mysqlv1.MySQLCluster) operationState {
+	status, reason := importStatus(c), importReason(c)
+	state := operationState{message: condition(c, mysqlv1.ConditionImported).Message}
+	switch {
+	case reason == "":
+		state.message = waitingForOperator
+	case !wantsCutover(c) || status.Progress != nil:
+		state.message = joinPresent("; ", state.message, renderProgress(status.Progress), importLag(status))
+		state.stage = string(reason) + ptr.Deref(status.Progress, mysqlv1.Progress{}).Stage
+	}
+	return state
+}
+
+// importRows returns the line of `status` about an import.
+func importRows(c *mysqlv1.MySQLCluster) [][]string {
+	if c.Spec.Import == nil {
+		return nil
+	}
+	status := importStatus(c)
+	return [][]string{{"Import:", joinPresent(", ",
+		"from "+sourceAddress(c), string(status.Step), renderProgress(status.Progress), importLag(status))}}
+}
+
+func whereToConnect(c *mysqlv1.MySQLCluster) string {
+	return fmt.Sprintf("%s has replaced its source. Connect applications to %s:%d.",
+		c.Name, naming.ServiceHost(c.Namespace, naming.ServiceRW(c.Name)), naming.PortMySQL)
+}
