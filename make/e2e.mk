@@ -22,7 +22,7 @@ quickstart: ## Create a replicated MySQL cluster from scratch (INSTALL=olm; KUBE
 
 .PHONY: e2e-core
 e2e-core: $(TOOL_gotestsum) ## Run the core end-to-end tests.
-	$(call on_cluster,$(call gotest,e2e-core,.,-tags e2e -count=1 -timeout 30m -run "^TestCore" ./test/e2e))
+	$(call on_cluster,$(call gotest,e2e-core,.,-tags e2e -count=1 -timeout 30m -run "^Test(Core|ImportByClone)" ./test/e2e))
 
 # hack/on-cluster loads the other MySQL versions and the previous release only for these targets.
 e2e e2e-upgrade: export LOAD_MYSQL_VERSIONS = 1
@@ -47,6 +47,26 @@ e2e-upgrade: $(TOOL_gotestsum) ## Run the end-to-end tests that change the versi
 	@[ '$(E2E_KUBECONFIG)' ] || command -v micromamba >/dev/null || \
 		{ echo "NOT RUN: MySQL 8.0 and 8.4 come from conda-forge; install micromamba (https://mamba.readthedocs.io)" >&2; exit 1; }
 	$(call on_cluster,$(call gotest,e2e-upgrade,.,-tags e2e -count=1 -timeout 60m -run "^TestUpgrade" ./test/e2e))
+
+# Increase the number when the packages change.
+IMPORT_DEBIAN := $(KEELSON_CACHE)/components/import-debian-1
+
+$(IMPORT_DEBIAN):
+	hack/unpack-debian $@ 'mariadb-server-core ^php[0-9.]+-(cgi|common|mysql)$$' 'mariadb-server wordpress wordpress-theme-twentytwentythree'
+
+.PHONY: import-sources
+import-sources: $(OLDEST_SOURCE_DIR)/installed $(IMPORT_DEBIAN)
+	for series in 8.0.33 8.4.2 9.7; do $(DEVCLUSTER) mysql-bin --series "$$series" || exit 1; done
+
+.PHONY: e2e-import
+e2e-import: export LOAD_MYSQL_VERSIONS = 1
+e2e-import: export MYSQL_VERSIONS = 8.4.2
+e2e-import: export E2E_IMPORT_57_BIN = $(OLDEST_SOURCE_DIR)/environment/bin
+e2e-import: export E2E_IMPORT_DEBIAN = $(IMPORT_DEBIAN)
+e2e-import: import-sources $(TOOL_gotestsum) ## Import MySQL 5.7, 8.0, 8.4 and a WordPress site, and refuse MariaDB; needs micromamba.
+	@command -v micromamba >/dev/null || \
+		{ echo "NOT RUN: MySQL 8.4 comes from conda-forge; install micromamba (https://mamba.readthedocs.io)" >&2; exit 1; }
+	$(call on_cluster,$(call gotest,e2e-import,.,-tags e2e -count=1 -timeout 90m -run "^TestImport" ./test/e2e))
 
 .PHONY: e2e
 e2e: $(if $(E2E_KUBECONFIG),,test-slow test-devcluster) $(TOOL_gotestsum) ## Run all end-to-end tests; without E2E_KUBECONFIG, first test-slow and test-devcluster.
@@ -141,6 +161,15 @@ bench-backup: $(TOOL_versitygw) ## Measure backup, restore and replay against my
 	go test -tags bench -count=1 -timeout 0 -v -run '^TestBackupBenchmark' ./internal/instance/instancetest \
 		-backup.manager '$(CURDIR)/bin/manager' -backup.mib '$(BACKUP_MIB)' -backup.seconds '$(BACKUP_SECONDS)' -backup.pairs '$(BACKUP_PAIRS)'
 	$(MAKE) --no-print-directory bench-snapshot
+
+IMPORT_MIB ?= 1024
+
+.PHONY: bench-import
+bench-import: ## Measure an import's copy, following, memory and cutover (IMPORT_MIB=…).
+	@command -v sysbench >/dev/null || { echo 'bench-import needs sysbench; on Debian, run: apt-get install sysbench' >&2; exit 1; }
+	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
+	go test -tags bench -count=1 -timeout 0 -v -run '^TestImportBenchmark' ./internal/importer/copier -import.mib '$(IMPORT_MIB)'
+	$(call on_cluster,go test -tags e2e -count=1 -timeout 0 -v -run "^TestImportBesideOtherOperations" ./test/e2e -import.mib $(IMPORT_MIB))
 
 .PHONY: bench-snapshot
 bench-snapshot: ## Measure a snapshot backup against a physical one, on Kubernetes (SNAPSHOT_MIB=…, RUNS=…).

@@ -116,7 +116,8 @@ func (w *client) change(ctx context.Context, conn *sql.Conn, l *ledger.Ledger, b
 
 // insert commits the rows of one write in one transaction.
 func (w *client) insert(ctx context.Context, conn *sql.Conn) error {
-	statement, rows := `INSERT INTO `+w.table+` (id, part, parts) VALUES (?, ?, ?)`, w.rows()
+	// On MySQL 5.7, the column copy has no default.
+	statement, rows := `INSERT INTO `+w.table+` (id, part, parts, copy) VALUES (?, ?, ?, UUID_SHORT())`, w.rows()
 	if rows == 1 {
 		_, err := conn.ExecContext(ctx, statement, w.next, 1, 1)
 		return err

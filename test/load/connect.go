@@ -22,6 +22,7 @@ import (
 type target struct {
 	names   []string // host names, as in the server certificates
 	address string   // address of all hosts; if empty, the names are resolved
+	source  string   // HOST:PORT of a further server, whose TLS is optional and not verified
 	app     string   // directory with the application Secret
 }
 
@@ -40,13 +41,20 @@ func open(where target) ([]*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := make([]*sql.DB, 0, len(where.names))
-	for _, host := range where.names {
+	hosts := where.names
+	if where.source != "" {
+		hosts = append([]string{where.source}, hosts...)
+	}
+	all := make([]*sql.DB, 0, len(hosts))
+	for _, host := range hosts {
 		c := mysql.NewConfig()
 		c.User, c.Passwd, c.DBName = secret["username"], secret["password"], secret["database"]
 		c.Net, c.Addr = "tcp", net.JoinHostPort(cmp.Or(where.address, host), secret["port"])
 		c.Timeout, c.ReadTimeout, c.WriteTimeout = time.Second, 2*time.Second, 2*time.Second
 		c.TLS = &tls.Config{RootCAs: roots, ServerName: host, MinVersion: tls.VersionTLS12, InsecureSkipVerify: roots == nil}
+		if host == where.source {
+			c.Addr, c.TLS, c.TLSConfig = host, nil, "preferred"
+		}
 		connector, err := mysql.NewConnector(c)
 		if err != nil {
 			return nil, fmt.Errorf("configure: %w", err)

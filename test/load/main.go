@@ -23,6 +23,7 @@ func main() {
 	var how options
 	hosts := flag.String("host", "", "hosts to write to, separated by commas")
 	address := flag.String("address", "", "address of the host, if its name resolves only in a pod")
+	source := flag.String("source", "", "HOST:PORT of the source of an import, which is tried before the hosts")
 	app := flag.String("app", "/app", "directory with the application's Secret")
 	flag.StringVar(&how.until, "until", "/tmp/stop", "stop when this file exists")
 	flag.IntVar(&how.writers, "writers", 4, "number of concurrent sessions")
@@ -31,7 +32,7 @@ func main() {
 	flag.StringVar(&how.table, "table", "ledger", "table to write to; concurrent loads need different tables")
 	flag.BoolVar(&how.rowsOnly, "rows-only", false, "commit only single rows")
 	flag.Parse()
-	if err := run(target{names: strings.Split(*hosts, ","), address: *address, app: *app}, how); err != nil {
+	if err := run(target{names: strings.Split(*hosts, ","), address: *address, source: *source, app: *app}, how); err != nil {
 		fmt.Fprintln(os.Stderr, "load:", err)
 		os.Exit(1)
 	}
@@ -64,6 +65,9 @@ func run(where target, how options) error {
 	var sessions sync.WaitGroup
 	all := clients(how, kinds)
 	for n, w := range all {
+		if where.source != "" {
+			n = 0 // the other hosts may not exist yet
+		}
 		sessions.Go(func() { w.write(writing, hosts, &l, n) })
 	}
 	sessions.Wait()
@@ -137,7 +141,7 @@ func writable(ctx context.Context, db *sql.DB) error {
 	defer func() { _ = conn.Close() }() // back to the pool
 	var closed bool
 	var server string
-	if err := conn.QueryRowContext(ctx, `SELECT @@super_read_only, @@hostname`).Scan(&closed, &server); err != nil || !closed {
+	if err := conn.QueryRowContext(ctx, `SELECT @@read_only, @@hostname`).Scan(&closed, &server); err != nil || !closed {
 		return err
 	}
 	_ = conn.Raw(func(any) error { return driver.ErrBadConn })
@@ -154,7 +158,7 @@ func prepare(ctx context.Context, hosts []*sql.DB, table string) ([]object, erro
 	for _, statement := range []string{
 		`DROP TABLE IF EXISTS ` + table,
 		// The copy column allows duplicates. Without it, the primary key would hide an insert that was applied twice.
-		`CREATE TABLE ` + table + ` (id BIGINT, part INT, parts INT NOT NULL, copy BIGINT UNSIGNED DEFAULT (UUID_SHORT()), PRIMARY KEY (id, part, copy))`,
+		`CREATE TABLE ` + table + ` (id BIGINT, part INT, parts INT NOT NULL, copy BIGINT UNSIGNED /*!80013 DEFAULT (UUID_SHORT()) */, PRIMARY KEY (id, part, copy))`,
 	} {
 		if _, err := db.ExecContext(ctx, statement); err != nil {
 			return nil, err

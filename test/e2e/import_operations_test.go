@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package e2e
+
+import (
+	"flag"
+	"fmt"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/testing/legacy"
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
+	"github.com/keelson-dev/mysql-operator/test/framework"
+)
+
+var importMiB = flag.Int("import.mib", 0, "the size of further tables on the source of TestImportBesideOtherOperations; needs sysbench")
+
+// The backup is taken while the cluster follows, so the restore replays the source's transactions and the cutover.
+func TestImportBesideOtherOperations(t *testing.T) {
+	source := startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version), Flags: []string{"--lower-case-table-names=1"}})
+	m := newImport(t, source, "two_instances", env.Version)
+	m.c.Spec.MySQL.Config = map[string]string{"lower_case_table_names": "1", "sql_mode": "ANSI_QUOTES", "collation_server": "utf8mb4_unicode_ci"}
+	m.c.Spec.Backup = &mysqlv1.BackupSpec{}
+	if *importMiB > 0 {
+		source.Sysbench(t, *importMiB, "prepare")
+		m.c.Spec.Storage.Size.Add(resource.MustParse(fmt.Sprint(2**importMiB, "Mi")))
+	}
+	m.underLoad(t, func(*framework.Load) {
+		m.begin(t)
+		m.follows(t, mysqlv1.ImportLogical)
+		becomes(t, m.c, importTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
+		becomes(t, m.c, importTimeout, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionTrue, ""})
+		finishes(t, beginRestore(t, m.c, nil), mysqlv1.OperationFailed, "importing")
+		primary := read(t, m.c).Status.HA.Primary
+		changeSpec(t, m.c, func(s *mysqlv1.MySQLClusterSpec) {
+			s.MySQL.Config["back_log"], s.ReadReplicas, s.UpdateStrategy.Soak = "77", 1, &metav1.Duration{}
+		})
+		m.await(t, "the end of the rolling update", func(c *mysqlv1.MySQLCluster) bool {
+			return c.Status.HA.Primary != primary && c.Status.Rollout.Phase == mysqlv1.RolloutComplete &&
+				len(c.Status.ReadReplicas) == 1 && c.Status.ReadReplicas[0].Serving
+		})
+		m.catchesUp(t)
+		m.setPhase(t, mysqlv1.ImportCutover)
+	})
+	changeSpec(t, m.c, func(s *mysqlv1.MySQLClusterSpec) { s.Import, s.ReadReplicas = nil, 0 })
+	awaitRemoval(t, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: m.c.Namespace, Name: naming.ServiceFeed(m.c.Name)}})
+	const ledger = "SELECT COUNT(*), BIT_XOR(copy), @@read_only FROM shop.ledger"
+	want := mustLocal(t, m.c.Namespace, read(t, m.c).Status.HA.Primary, ledger)
+	finishes(t, beginRestore(t, m.c, nil), mysqlv1.OperationCompleted, "")
+	if got := mustLocal(t, m.c.Namespace, ready(t, m.c, importTimeout).Status.HA.Primary, ledger); got != want {
+		t.Errorf("the restored ledger is %q, want %q", got, want)
+	}
+	becomes(t, m.c, importTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
+}
