@@ -212,11 +212,11 @@ func fullOfClients(w *world) {
 // variablesAreGuarded: a short semi-sync timeout would acknowledge writes that no replica has, and without syncs a
 // node reset would lose them.
 func variablesAreGuarded(w *world) {
-	server := w.admin("db-0")
+	server, client := w.admin("db-0"), w.connect("db-0")
 	resume := w.instances["db-1"].pause()
 	server.exec("SET GLOBAL rpl_semi_sync_source_timeout = 10, GLOBAL sync_binlog = 0, GLOBAL innodb_flush_log_at_trx_commit = 2")
 	first := make(chan error, 1)
-	go func() { first <- w.connect("db-0").try("INSERT INTO ledger VALUES (6000001)") }()
+	go func() { first <- client.try("INSERT INTO ledger VALUES (6000001)") }()
 	w.eventually("they are as they were", func() bool {
 		return server.query("SELECT @@GLOBAL.sync_binlog, @@GLOBAL.innodb_flush_log_at_trx_commit, @@GLOBAL.rpl_semi_sync_source_timeout") ==
 			"1\t1\t18446744073709551615"
@@ -230,9 +230,12 @@ func variablesAreGuarded(w *world) {
 		return settled && server.query(status) == "ON"
 	})
 	second := w.waiting("INSERT INTO ledger VALUES (6000002)")
+	timedOut := len(first) == 1 // false if the manager reverted the timeout before the commit
 	resume()
 	w.must(errors.Join(<-first, <-second))
-	w.await("db-0", "it reports what that may cost", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "may be on fewer instances") })
+	w.await("db-0", "it reports what that may cost", func(s *wire.Snapshot) bool {
+		return strings.Contains(s.GetWhy(), "may be on fewer instances") || !timedOut
+	})
 	server.exec("ALTER INSTANCE DISABLE INNODB REDO_LOG") // as users do to load data faster
 	w.eventually("the redo log is written", func() bool {
 		return server.query("SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Innodb_redo_log_enabled'") == "ON"
