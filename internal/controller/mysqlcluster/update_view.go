@@ -66,7 +66,7 @@ func (r *Reconciler) addUpdateFacts(s *scope, i *rollout.Instance) {
 		return
 	}
 	if reported := s.observations[i.Name].Snapshot; i.Reachable && clusterstate.IsReportOf(reported, pod) {
-		addReportedFacts(reported, i)
+		addReportedFacts(reported, s.progress(), i)
 		if s.awaitsVersionCommand(i.Name) {
 			i.Crash = ""
 		}
@@ -97,11 +97,16 @@ func (r *Reconciler) needsOnlineUpdate(s *scope, i *rollout.Instance, from, to r
 	return !revision.Diff(from, to).NeedsRestart() && r.actor(s).CanApplyOnline(i.Name, from, to)
 }
 
-func addReportedFacts(reported *wire.Snapshot, i *rollout.Instance) {
+func addReportedFacts(reported *wire.Snapshot, p rollout.Progress, i *rollout.Instance) {
 	state := reported.GetState()
 	i.MySQLRunning, i.Donating = state == wire.State_STATE_RUNNING, reported.GetLending()
 	i.Cloning = state == wire.State_STATE_CLONING
 	if state == wire.State_STATE_DOWN || state == wire.State_STATE_QUARANTINED {
 		i.Crash = reported.GetWhy()
+	}
+	// After a first exit, an instance is down too briefly for a busy operator to see it. A canary that soaks was running.
+	restarts := (state == wire.State_STATE_OFFLINE || state == wire.State_STATE_STARTING) && reported.GetMysqldExits() > 0
+	if restarts && p.Phase == rollout.PhaseSoaking && p.Instance == i.Name {
+		i.Crash = "mysqld exited and is being restarted"
 	}
 }
