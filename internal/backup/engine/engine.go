@@ -65,8 +65,7 @@ func (r Runner) dispatch(ctx context.Context) (err error) {
 		return r.inspect(ctx, copies[0])
 	case task.KindReport:
 		return copies[0].PutReport(ctx, r.Task.Report)
-	case task.KindTablesCleanup: // it needs no store, and has returned above
-	case task.KindImportCheck, task.KindImportCopy, task.KindFeed: // package importer runs these
+	case task.KindTablesCleanup, task.KindImportCheck, task.KindImportCopy, task.KindFeed: // these have no store
 	}
 	return task.Permanent(fmt.Errorf("unknown task kind %q", r.Task.Kind))
 }
