@@ -327,6 +327,7 @@ func TestVolumeReplacementKeepsEnoughCopies(t *testing.T) {
 func TestVolumeReplacementIsRefusedAndCanBeReverted(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
+	e.storageClass("fast", true)
 	e.reportUsage(450 << 20)
 	before, original := e.dataPVCs(), e.get().Spec.Storage
 	for want, change := range map[string]func(*mysqlv1.StorageSpec){
