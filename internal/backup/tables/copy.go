@@ -99,6 +99,8 @@ type reader struct {
 	packet  int
 	batches chan<- *batch
 	open    *batch
+	// capacity is a little more than the length of the previous statement.
+	capacity int
 }
 
 func (r *reader) read(ctx context.Context, part Part) (Checksum, error) {
@@ -141,7 +143,7 @@ func (r *reader) add(ctx context.Context, row []sql.RawBytes) error {
 		}
 	}
 	if r.open == nil {
-		r.open = &batch{text: []byte(r.insert), zone: zone}
+		r.open = &batch{text: append(make([]byte, 0, r.capacity), r.insert...), zone: zone}
 	} else {
 		r.open.text = append(r.open.text, ',')
 	}
@@ -156,6 +158,7 @@ func (r *reader) flush(ctx context.Context) error {
 	if r.open == nil {
 		return nil
 	}
+	r.capacity = len(r.open.text) * 9 / 8
 	select {
 	case r.batches <- r.open:
 		r.open = nil
