@@ -7,7 +7,9 @@ package e2e
 import (
 	"flag"
 	"fmt"
+	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -57,5 +59,40 @@ func TestImportBesideOtherOperations(t *testing.T) {
 	if got := mustLocal(t, m.c.Namespace, ready(t, m.c, importTimeout).Status.HA.Primary, ledger); got != want {
 		t.Errorf("the restored ledger is %q, want %q", got, want)
 	}
+	becomes(t, m.c, importTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
+}
+
+// A restore to a point before the cutover gives an ordinary writable cluster, which does not follow the source again.
+func TestImportBesideRouterAndHibernation(t *testing.T) {
+	m := newImport(t, startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version)}), "one_instance", env.Version)
+	m.c.Spec.Backup, m.c.Spec.Router = &mysqlv1.BackupSpec{}, &mysqlv1.RouterSpec{}
+	m.begin(t)
+	m.follows(t, mysqlv1.ImportLogical)
+	becomes(t, m.c, importTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
+	pod, err := env.Run(t.Context(), env.Application(m.c.Namespace, "client", naming.SecretApp(m.c.Name)))
+	must(t, err)
+	primary := naming.Instance(m.c.Name, 0)
+	router := routed{app{Container: pod, cluster: m.c.Name}, naming.ServiceHost(m.c.Namespace, naming.Router(m.c.Name)), "REQUIRED"}
+	router.reaches(t, naming.PortRouterReads, primary)
+
+	mergePatch(t, m.c.DeepCopy(), `{"spec":{"hibernate":true}}`)
+	m.catchesUp(t)
+	const marker = "SELECT n, @@read_only FROM shop.counters WHERE name = 'marker'"
+	following := mustLocal(t, m.c.Namespace, primary, "SELECT @@gtid_executed")
+	m.catchesUp(t)
+	m.setPhase(t, mysqlv1.ImportCutover)
+	m.reaches(t, mysqlv1.ReasonImportCompleted)
+	becomes(t, m.c, 3*time.Minute, state{mysqlv1.ConditionHibernated, metav1.ConditionTrue, ""})
+	mergePatch(t, m.c.DeepCopy(), `{"spec":{"hibernate":false}}`)
+	hasInstances(t, m.c, 1)
+	router.reaches(t, naming.PortRouterWrites, primary)
+	m.reaches(t, mysqlv1.ReasonImportCompleted)
+
+	finishes(t, beginRestore(t, m.c, &mysqlv1.RecoveryTarget{GTID: strings.Replace(following, ":1-", ":", 1)}), mysqlv1.OperationCompleted, "")
+	router.reaches(t, naming.PortRouterWrites, ready(t, m.c, importTimeout).Status.HA.Primary)
+	if got := mustLocal(t, m.c.Namespace, primary, marker); got != "2\t0" {
+		t.Errorf("the marker and read_only are %q, want 2 and 0", got)
+	}
+	m.reaches(t, mysqlv1.ReasonImportCompleted)
 	becomes(t, m.c, importTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
 }

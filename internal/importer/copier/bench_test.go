@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
@@ -43,14 +44,47 @@ func TestImportBenchmark(t *testing.T) {
 				t.Logf("mysqldump | mysql: %.1f s; the copy is %.2f times as fast (target: 2)", dumping, dumping/copying)
 				r.compareFollowing(t, mib)
 			}
-			status, err := os.ReadFile("/proc/self/status")
-			must(t, err)
-			_, rest, _ := strings.Cut(string(status), "VmHWM:")
-			kib, err := strconv.Atoi(strings.Fields(rest)[0])
-			must(t, err)
-			t.Logf("peak memory of the Job and the feed, without mysqld: %d MiB (target: 256)", kib>>10)
+			logPeakMemory(t)
 		})
 	}
+}
+
+// The large table has rows of 64 KiB, which load far faster than those of sysbench.
+func TestLargeImportBenchmark(t *testing.T) {
+	const databases, tablesEach, gib = 20, 100, 10
+	deadline = time.Hour
+	r := newRig(t, legacy.Start(t, legacy.Options{Bin: mysqld.Bin(t), Flags: []string{"--innodb-doublewrite=OFF"}}))
+	r.source.Exec(t, `ALTER INSTANCE DISABLE INNODB REDO_LOG; CREATE DATABASE shop;
+		CREATE TABLE shop.files (id INT AUTO_INCREMENT PRIMARY KEY, content MEDIUMBLOB)`)
+	for i := range databases * tablesEach {
+		r.source.Exec(t, fmt.Sprintf(`CREATE DATABASE IF NOT EXISTS d%[1]d;
+			CREATE TABLE d%[1]d.t%[2]d (id INT PRIMARY KEY); INSERT INTO d%[1]d.t%[2]d VALUES (%[2]d)`, i%databases, i))
+	}
+	for range gib * 32 {
+		r.source.Exec(t, `SET sql_log_bin = 0; INSERT INTO shop.files (content)
+			WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 512)
+			SELECT REPEAT(RANDOM_BYTES(1024), 64) FROM n; SET sql_log_bin = 1`)
+	}
+	r.source.Exec(t, "ANALYZE LOCAL TABLE shop.files")
+	t.Logf("logical copy: %.1f s", timed(func() { expectText(t, r.run(t, task.KindImportCopy).Blockers, "[]") }))
+	r.follow(t)
+	t.Logf("verification: %.1f s", timed(func() { expectText(t, r.verify(t), "[]") }))
+	t.Logf("fence: %.1f s", timed(func() {
+		if report := r.step(t, mysqlv1.ImportFencing); report.Problem != "" {
+			t.Error(report.Problem)
+		}
+	}))
+	logPeakMemory(t)
+}
+
+func logPeakMemory(t *testing.T) {
+	t.Helper()
+	status, err := os.ReadFile("/proc/self/status")
+	must(t, err)
+	_, rest, _ := strings.Cut(string(status), "VmHWM:")
+	kib, err := strconv.Atoi(strings.Fields(rest)[0])
+	must(t, err)
+	t.Logf("peak memory of the Job and the feed, without mysqld: %d MiB (target: 256)", kib>>10)
 }
 
 func timed(work func()) (seconds float64) {
