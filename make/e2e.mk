@@ -29,7 +29,7 @@ e2e e2e-upgrade: export LOAD_MYSQL_VERSIONS = 1
 e2e e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
 
 # The router's image, and metrics-server for its autoscaler, are also needed only by some targets.
-e2e e2e-router bench-router: export LOAD_ROUTER = 1
+e2e e2e-import e2e-router bench-router: export LOAD_ROUTER = 1
 e2e-router: export ADDONS = kube-router,metrics-server
 e2e-snapshots bench-snapshot: export ADDONS = kube-router,snapshotter
 e2e: export ADDONS = kube-router,metrics-server,snapshotter
