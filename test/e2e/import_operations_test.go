@@ -65,7 +65,7 @@ func TestImportBesideOtherOperations(t *testing.T) {
 // A restore to a point before the cutover gives an ordinary writable cluster, which does not follow the source again.
 func TestImportBesideRouterAndHibernation(t *testing.T) {
 	m := newImport(t, startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version)}), "one_instance", env.Version)
-	m.c.Spec.Backup, m.c.Spec.Router = &mysqlv1.BackupSpec{}, &mysqlv1.RouterSpec{}
+	m.c.Spec.Backup, m.c.Spec.Router = &mysqlv1.BackupSpec{}, framework.Router()
 	m.begin(t)
 	m.follows(t, mysqlv1.ImportLogical)
 	becomes(t, m.c, importTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
