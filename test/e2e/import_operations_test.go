@@ -64,7 +64,7 @@ func TestImportBesideOtherOperations(t *testing.T) {
 
 // A restore to a point before the cutover gives an ordinary writable cluster, which does not follow the source again.
 func TestImportBesideRouterAndHibernation(t *testing.T) {
-	m := newImport(t, startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version)}), "one_instance", env.Version)
+	m := newImport(t, startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version)}), "two_instances", env.Version)
 	m.c.Spec.Backup, m.c.Spec.Router = &mysqlv1.BackupSpec{}, framework.Router()
 	m.begin(t)
 	m.follows(t, mysqlv1.ImportLogical)
@@ -73,7 +73,7 @@ func TestImportBesideRouterAndHibernation(t *testing.T) {
 	must(t, err)
 	primary := naming.Instance(m.c.Name, 0)
 	router := routed{app{Container: pod, cluster: m.c.Name}, naming.ServiceHost(m.c.Namespace, naming.Router(m.c.Name)), "REQUIRED"}
-	router.reaches(t, naming.PortRouterReads, primary)
+	router.reaches(t, naming.PortRouterReads, naming.Instance(m.c.Name, 1))
 
 	mergePatch(t, m.c.DeepCopy(), `{"spec":{"hibernate":true}}`)
 	m.catchesUp(t)
@@ -84,12 +84,13 @@ func TestImportBesideRouterAndHibernation(t *testing.T) {
 	m.reaches(t, mysqlv1.ReasonImportCompleted)
 	becomes(t, m.c, 3*time.Minute, state{mysqlv1.ConditionHibernated, metav1.ConditionTrue, ""})
 	mergePatch(t, m.c.DeepCopy(), `{"spec":{"hibernate":false}}`)
-	hasInstances(t, m.c, 1)
+	hasInstances(t, m.c, 2)
 	router.reaches(t, naming.PortRouterWrites, primary)
 	m.reaches(t, mysqlv1.ReasonImportCompleted)
 
 	finishes(t, beginRestore(t, m.c, &mysqlv1.RecoveryTarget{GTID: strings.Replace(following, ":1-", ":", 1)}), mysqlv1.OperationCompleted, "")
-	router.reaches(t, naming.PortRouterWrites, ready(t, m.c, importTimeout).Status.HA.Primary)
+	primary = ready(t, m.c, importTimeout).Status.HA.Primary
+	router.reaches(t, naming.PortRouterWrites, primary)
 	if got := mustLocal(t, m.c.Namespace, primary, marker); got != "2\t0" {
 		t.Errorf("the marker and read_only are %q, want 2 and 0", got)
 	}
