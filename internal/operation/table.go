@@ -158,8 +158,8 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	},
 	// A change of the primary would prolong the time without writes.
 	ImportCutover: {
-		Wait:    {Restore, Cutover, Update, ScaleIn, VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion},
-		Proceed: {Backup, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback},
+		Wait:    {Restore, Cutover, Update, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion},
+		Proceed: {Backup, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, PendingHibernation},
 		Same:    {Following},
 	},
 	// The next pod of a rolling update would get a manager that the canary has not tested (ADR 0022).

@@ -83,7 +83,7 @@ func TestInterruptedOperationsWait(t *testing.T) {
 func TestNoWaitsFormACycle(t *testing.T) {
 	// needs lists what a running operation must be granted before it can end.
 	needs := map[Kind][]Kind{
-		Backup: {Backup}, Restore: {Cutover}, PendingHibernation: {Hibernation},
+		Backup: {Backup}, Restore: {Cutover}, PendingHibernation: {Hibernation}, Following: {ImportCutover},
 		Update: {Update}, Soak: {Update}, Rollback: {Update, Reclone},
 		PendingUpgrade: {Upgrade, Backup, Update}, Upgrade: {Update, ReadReplicaUpdate},
 	}
