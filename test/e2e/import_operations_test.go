@@ -45,6 +45,9 @@ func TestImportBesideOtherOperations(t *testing.T) {
 			s.MySQL.Config["back_log"], s.ReadReplicas, s.UpdateStrategy.Soak = "77", 1, &metav1.Duration{}
 		})
 		m.await(t, "the end of the rolling update", func(c *mysqlv1.MySQLCluster) bool {
+			if importIs(c, mysqlv1.ReasonImportStalled) {
+				t.Error(describeImport(c))
+			}
 			return c.Status.HA.Primary != primary && c.Status.Rollout.Phase == mysqlv1.RolloutComplete &&
 				len(c.Status.ReadReplicas) == 1 && c.Status.ReadReplicas[0].Serving
 		})
@@ -96,4 +99,14 @@ func TestImportBesideRouterAndHibernation(t *testing.T) {
 	}
 	m.reaches(t, mysqlv1.ReasonImportCompleted)
 	becomes(t, m.c, importTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
+}
+
+func TestImportNamesAStatementThatTheClusterRefuses(t *testing.T) {
+	m := newImport(t, startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version)}), "one_instance", env.Version)
+	m.begin(t)
+	m.reaches(t, mysqlv1.ReasonReadyForCutover)
+	m.source.Exec(t, "CREATE TABLE shop.hits (n INT PRIMARY KEY) ENGINE = MyISAM")
+	if got := describeImport(m.reaches(t, mysqlv1.ReasonImportStalled)); !strings.Contains(got, "shop.hits") {
+		t.Errorf("the statement is missing from %s", got)
+	}
 }

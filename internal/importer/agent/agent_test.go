@@ -3,6 +3,8 @@
 package agent
 
 import (
+	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -53,5 +55,36 @@ func TestRenamingAnUnreadTableDoesNotVerifyIt(t *testing.T) {
 	all := []check.Table{{Name: "archived"}, {Name: "customers"}}
 	if left, _ := planPass(&mysqlv1.ImportVerification{Tables: 2, Compared: 1, LastTable: all[1].String()}, all); len(left) != 2 {
 		t.Errorf("only %v are compared", left)
+	}
+}
+
+func TestOnlyARecurringApplierErrorIsLasting(t *testing.T) {
+	numbering := feed.Numbering{UUID: "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa"}
+	killed, refused := [][]string{{"killed", ""}}, [][]string{{"refused", numbering.UUID + ":4"}}
+	var f applierFailure
+	for _, c := range []struct {
+		second, current int64
+		rows            [][]string
+		applied         int64
+		want            string
+	}{
+		{1, 0, killed, 1, "restarted"},
+		{100, 0, nil, 1, "restarted"}, // a long transaction is repeated
+		{101, 0, nil, 2, ""},
+		{102, 102, killed, 2, "restarted"},
+		{103, 103, nil, 2, ""}, // the source is idle
+		{110, 103, refused, 2, "restarted"},
+		{120, 103, nil, 3, "restarted"},
+		{140, 103, refused, 3, "refused"},
+		{141, 103, nil, 3, "refused"},
+		{142, 103, nil, 4, ""},
+	} {
+		f.forgetIfPassed(numbering.UpTo(c.applied), time.Unix(c.current, 0))
+		f.record(c.rows, numbering.UpTo(c.applied), time.Unix(c.second, 0))
+		got := f.problem()
+		if got == nil != (c.want == "") || got != nil && !strings.HasSuffix(got.Error(), c.want) ||
+			errors.As(got, &lastingError{}) != (c.want == "refused") {
+			t.Errorf("%+v: the problem is %#v", c, got)
+		}
 	}
 }

@@ -42,9 +42,7 @@ type stream struct {
 	applied    gtid.Set
 	// unreachable is the error of the latest observation.
 	unreachable error
-	// failure is the applier's error, which lasts until the transaction failed has been applied.
-	failure error
-	failed  gtid.Set
+	failure     applierFailure
 	// divergences counts the observations at which the cluster had transactions that the source lacked.
 	divergences int
 }
@@ -134,26 +132,11 @@ func (s *stream) observe(ctx context.Context) {
 		s.divergences++
 	}
 	if errPrimary == nil {
-		s.recordFailure(failures, applied)
 		s.applied = applied
 		s.Applied(applied)
 		s.lag.advance(status, applied)
-	}
-}
-
-const applierFailures = `SELECT LAST_ERROR_MESSAGE, APPLYING_TRANSACTION FROM performance_schema.replication_applier_status_by_worker
-	WHERE CHANNEL_NAME = '` + feed.User + `' AND LAST_ERROR_NUMBER <> 0
-	UNION ALL SELECT LAST_ERROR_MESSAGE, '' FROM performance_schema.replication_applier_status_by_coordinator
-	WHERE CHANNEL_NAME = '` + feed.User + `' AND LAST_ERROR_NUMBER <> 0`
-
-// recordFailure keeps the error while the instance recreates the channel for its next attempt.
-func (s *stream) recordFailure(failures [][]string, applied gtid.Set) {
-	if len(failures) > 0 {
-		s.failed, _ = gtid.Parse(failures[0][1]) // empty if it is unknown
-		s.failure = lastingError{fmt.Errorf("the cluster cannot apply a transaction, and never skips one; if no setting makes "+
-			"it valid, delete the cluster and its PVCs, and import again: %s", failures[0][0])}
-	} else if applied.Contains(s.failed) && !applied.Equal(s.applied) {
-		s.failure = nil
+		s.failure.forgetIfPassed(applied, s.lag.reached)
+		s.failure.record(failures, applied, time.Now())
 	}
 }
 
@@ -171,7 +154,7 @@ func (s *stream) state() streamState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	state := streamState{lag: s.lag.seconds(time.Now()), sourceUUID: s.sourceUUID, divergences: s.divergences}
-	state.problem = cmp.Or(s.failure, feedProblem(status), s.unreachable)
+	state.problem = cmp.Or(s.failure.problem(), feedProblem(status), s.unreachable)
 	if s.numbering != nil && !s.applied.IsEmpty() {
 		for _, c := range s.numbering.Essential(status.Checkpoints, s.applied) {
 			state.checkpoints = append(state.checkpoints, c.String())
