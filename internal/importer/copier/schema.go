@@ -64,9 +64,9 @@ func (s *schema) addDatabase(ctx context.Context, source *outside.Server, databa
 	}
 	s.databases = append(s.databases, "CREATE DATABASE "+mysql.QuoteName(database)+" COLLATE "+mysql.Quote(row[0]))
 	for _, list := range []string{
-		`SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = ?`,
+		`SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ` + outside.IsDatabase("ROUTINE_SCHEMA"),
 		`SELECT 'TRIGGER', TRIGGER_NAME FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? ORDER BY ACTION_ORDER`,
-		`SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ?`,
+		`SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE ` + outside.IsDatabase("EVENT_SCHEMA"),
 		`SELECT 'VIEW', TABLE_NAME FROM information_schema.TABLES WHERE TABLE_TYPE = 'VIEW' AND TABLE_SCHEMA = ?`,
 	} {
 		programs, err := tables.ReadPrograms(ctx, source.DB, database, list, database)

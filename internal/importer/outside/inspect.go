@@ -165,11 +165,17 @@ func (s *Server) Tables(ctx context.Context) ([]check.Table, error) {
 
 // Events returns the events of a database.
 func Events(ctx context.Context, db *sql.DB, database string) ([]tables.Program, error) {
-	return tables.ReadPrograms(ctx, db, database, `SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ?`, database)
+	return tables.ReadPrograms(ctx, db, database, `SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE `+IsDatabase("EVENT_SCHEMA"), database)
 }
 
 // number returns 0 for NULL.
 func number(text string) int64 {
 	value, _ := strconv.ParseInt(text, 10, 64)
 	return value
+}
+
+// IsDatabase returns the condition that a column has the name in a placeholder. In its lists of routines and events,
+// MySQL 5.7 ignores case and accents, and would add those of a database with a similar name.
+func IsDatabase(column string) string {
+	return "CAST(IF(@@lower_case_table_names = 1, LOWER(" + column + "), " + column + ") AS BINARY) = ?"
 }
