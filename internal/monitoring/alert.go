@@ -32,8 +32,8 @@ type Alert struct {
 	Summary, Description string
 	// NeedsInstances is true for an alert that fires when no instance runs, which is normal during hibernation.
 	NeedsInstances bool
-	// importGrace is set for a backup alert that is silent until this long after an import has copied the data.
-	importGrace string
+	// copyGrace is set for a backup alert that is silent until this long after an import or a standby has its data.
+	copyGrace string
 }
 
 // RunbookURL returns the address of the alert's section in the troubleshooting page.
@@ -52,7 +52,7 @@ type Cluster struct {
 // Alerts returns the alerts of one cluster.
 func (c Cluster) Alerts() []Alert {
 	return slices.Concat(c.availabilityAlerts(), c.capacityAlerts(), c.operationAlerts(), c.autopilotAlerts(), c.storeAlerts(),
-		c.ownBackupAlerts(), c.importAlerts())
+		c.ownBackupAlerts(), c.importAlerts(), c.siteAlerts())
 }
 
 // Names returns the names of alerts.

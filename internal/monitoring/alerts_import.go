@@ -9,18 +9,20 @@ func importState(matchers string) string {
 	return "mysql_operator_import_state{SCOPE," + matchers + "}"
 }
 
-// unlessAwaitingImport silences an expression while an import has not delivered the data, and for the duration grace
+// unlessAwaitingData silences an expression while an import or a standby has no data, and for the duration grace
 // afterwards. Without that, the alert would fire while the instances start or the operator restarts.
-func (c Cluster) unlessAwaitingImport(expr, grace string) string {
-	return "(" + expr + ") unless on () (" + c.ofOperator("max_over_time("+importState(stepsWithoutData)+"["+grace+"])") + ")"
+func (c Cluster) unlessAwaitingData(expr, grace string) string {
+	importing := "max_over_time(" + importState(stepsWithoutData) + "[" + grace + "])"
+	joining := "max_over_time(" + standbyWithoutData() + "[" + grace + ":30s])"
+	return "(" + expr + ") unless on () (" + c.ofOperator(importing+" or "+joining) + ")"
 }
 
-// ownBackupAlerts returns the backup alerts of the cluster, which has nothing to back up until an import has copied it.
+// ownBackupAlerts returns the backup alerts of the cluster, which has nothing to back up until it has its data.
 func (c Cluster) ownBackupAlerts() []Alert {
 	alerts := backupAlerts(c.id(), c.maxOfOperator)
 	for i, a := range alerts {
-		if a.importGrace != "" {
-			alerts[i].Expr = c.unlessAwaitingImport(a.Expr, a.importGrace)
+		if a.copyGrace != "" {
+			alerts[i].Expr = c.unlessAwaitingData(a.Expr, a.copyGrace)
 		}
 	}
 	return alerts

@@ -20,7 +20,7 @@ func (c Cluster) availabilityAlerts() []Alert {
 		{
 			// Without vector(0), the alert would not fire when all pods are gone and there are no series.
 			Name: "MySQLClusterNotWritable", For: "1m", Severity: severityCritical, NeedsInstances: true,
-			Expr: c.unlessAwaitingImport(c.ofMembers("(max((mysql_instance_following{SCOPE} == 1 or mysql_instance_open{SCOPE}) "+
+			Expr: c.unlessAwaitingData(c.ofMembers("(max((mysql_instance_following{SCOPE} == 1 or mysql_instance_open{SCOPE}) "+
 				"unless mysql_instance_hung{SCOPE} == 1) or vector(0)) == 0"), "5m"),
 			Summary:     "No instance of " + c.id() + " is known to accept writes.",
 			Description: "Applications cannot write, or Prometheus cannot scrape the primary. " + c.run("why"),
@@ -34,7 +34,7 @@ func (c Cluster) availabilityAlerts() []Alert {
 		},
 		{
 			Name: "MySQLInstancesMissing", For: "10m", Severity: severityWarning, NeedsInstances: true,
-			Expr:        c.unlessAwaitingImport(c.ofMembers(fmt.Sprintf("(sum(mysql_instance_ready{SCOPE}) or vector(0)) < %d", c.Replicas)), "5m"),
+			Expr:        c.unlessAwaitingData(c.ofMembers(fmt.Sprintf("(sum(mysql_instance_ready{SCOPE}) or vector(0)) < %d", c.Replicas)), "5m"),
 			Summary:     fmt.Sprintf("Only {{ $value }} of %d instances of %s are ready.", c.Replicas, c.id()),
 			Description: "The cluster has lost redundancy, and another failure may block writes. " + c.run("status"),
 		},

@@ -73,7 +73,7 @@ func backupAlerts(subject string, restrict func(expr string) string) []Alert {
 			Description: "A restore would take longer or lose more data. The conditions BackedUp and Scheduled give the cause.",
 		},
 		{
-			Name: "MySQLBackupOverdue", For: "5m", Severity: severityWarning, importGrace: "6h",
+			Name: "MySQLBackupOverdue", For: "5m", Severity: severityWarning, copyGrace: "6h",
 			Expr: restrict(condition(`condition="BackedUp",reason="BackupOverdue"`) + " or (" +
 				condition(`condition="BackedUp",reason="NoBackupYet",schedule=""`) + " and " + condition(`reason="NoBackupYet"`) + " offset 6h)"),
 			Summary:     "A backup of " + subject + " is overdue.",
@@ -104,7 +104,7 @@ func backupAlerts(subject string, restrict func(expr string) string) []Alert {
 			Description: "A real restore may fail too. The condition BackupVerified gives the cause.",
 		},
 		{
-			Name: "MySQLBinlogArchiveLagging", For: "10m", Severity: severityWarning, importGrace: "5m",
+			Name: "MySQLBinlogArchiveLagging", For: "10m", Severity: severityWarning, copyGrace: "5m",
 			Expr: restrict(condition(`condition="BinlogsArchived",status!="True",reason!~"ArchiveGap|RestartRequired|Hibernated"`) +
 				" unless on () " + storeFailure),
 			Summary:     "Recent transactions of " + subject + " are not archived.",
