@@ -242,8 +242,8 @@ func TestInterruptedCutoverIsWithdrawn(t *testing.T) {
 }
 
 func TestOtherCommandsShowTheImport(t *testing.T) {
-	mustContain(t, renderWhy(importing(), nil, now), followsSource)
-	mustContain(t, carriedOut(importing()).text, followsSource)
+	mustContain(t, renderWhy(importing(), nil, now), "is read-only while it follows another server")
+	mustContain(t, carriedOut(importing()).text, "is read-only while it follows another server")
 	mustContain(t, consequence(importing(), "orders-0"), "may fall behind")
 	mustContain(t, renderWhy(importing(atStep(mysqlv1.ImportDone, mysqlv1.ReasonSourceWritten)), nil, now), "$ kubectl mysql import")
 }

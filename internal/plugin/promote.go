@@ -246,7 +246,7 @@ func carriedOut(c *mysqlv1.MySQLCluster) answer {
 	case condition(c, mysqlv1.ConditionAvailable).Status == metav1.ConditionFalse:
 		return answer{answerOpening, ha.Primary + " is the primary but does not accept writes; run `kubectl mysql why` for details."}
 	case isFollowing(c):
-		return answer{answerDone, ha.Primary + " is the primary and " + followsSource + "."}
+		return answer{answerDone, ha.Primary + " is the primary and " + followingState(c) + "."}
 	}
 	return answer{answerDone, ha.Primary + " is the primary and accepts writes."}
 }

@@ -176,6 +176,8 @@ func consequence(c *mysqlv1.MySQLCluster, instance string) string {
 	others := inSyncWithout(c, instance)
 	enough := len(others) >= requiredCopies(c)
 	switch primary := haStatus(c).Primary == instance; {
+	case isStandby(c):
+		return "The clients of " + instance + " are disconnected, and this standby may fall behind the primary site."
 	case isFollowing(c):
 		return "The clients of " + instance + " are disconnected, and the cluster may fall behind the server that it follows."
 	case primary && enough:

@@ -20,12 +20,7 @@ import (
 
 func (s session) restoreToNewCluster(ctx context.Context, source *mysqlv1.MySQLCluster, o restoreOptions) error {
 	cluster := restoredCluster(source, o)
-	// The source's volumes may have grown beyond storage.size. Without permission to read PVCs, that size is kept.
-	var pvc corev1.PersistentVolumeClaim
-	key := client.ObjectKey{Namespace: source.Namespace, Name: naming.PVC(cmp.Or(source.Status.Primary, naming.Instance(source.Name, 0)))}
-	if s.api.Get(ctx, key, &pvc) == nil {
-		growStorage(&cluster.Spec.Storage, pvc.Spec.Resources.Requests)
-	}
+	s.matchVolumeSize(ctx, source, cluster)
 	if err := s.api.Create(ctx, cluster, client.FieldOwner(fieldOwner)); err != nil {
 		return fmt.Errorf("create MySQLCluster %s: %w", o.to, err)
 	}
@@ -51,12 +46,29 @@ func restoredCluster(source *mysqlv1.MySQLCluster, o restoreOptions) *mysqlv1.My
 		recovery.SourceCluster = source.Namespace + "/" + source.Name
 	}
 	c := &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: source.Namespace, Name: o.to}, Spec: *source.Spec.DeepCopy(),
+		ObjectMeta: metav1.ObjectMeta{Namespace: source.Namespace, Name: o.to}, Spec: copiedSpec(source, recovery),
 	}
-	c.Spec.Backup, c.Spec.InitialSQL, c.Spec.Import, c.Spec.DeletionPolicy = nil, nil, nil, ""
-	c.Spec.Bootstrap = cmp.Or(c.Spec.Bootstrap, &mysqlv1.BootstrapSpec{})
-	c.Spec.Bootstrap.Recovery = recovery
+	c.Spec.DeletionPolicy = ""
 	return c
+}
+
+// copiedSpec returns the spec of a cluster that starts with the data of source, without what two clusters cannot share.
+func copiedSpec(source *mysqlv1.MySQLCluster, recovery *mysqlv1.RecoverySpec) mysqlv1.MySQLClusterSpec {
+	copied := *source.Spec.DeepCopy()
+	copied.Backup, copied.InitialSQL, copied.Import, copied.Sites = nil, nil, nil, nil
+	copied.Services.RW.NodePort, copied.Services.RO.NodePort = 0, 0
+	copied.Bootstrap = cmp.Or(copied.Bootstrap, &mysqlv1.BootstrapSpec{})
+	copied.Bootstrap.Recovery = recovery
+	return copied
+}
+
+func (s session) matchVolumeSize(ctx context.Context, source, cluster *mysqlv1.MySQLCluster) {
+	// The source's volumes may have grown beyond storage.size. Without permission to read PVCs, that size is kept.
+	var pvc corev1.PersistentVolumeClaim
+	key := client.ObjectKey{Namespace: source.Namespace, Name: naming.PVC(cmp.Or(source.Status.Primary, naming.Instance(source.Name, 0)))}
+	if s.api.Get(ctx, key, &pvc) == nil {
+		growStorage(&cluster.Spec.Storage, pvc.Spec.Resources.Requests)
+	}
 }
 
 func growStorage(storage *mysqlv1.StorageSpec, requests corev1.ResourceList) {

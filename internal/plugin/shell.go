@@ -42,6 +42,8 @@ type shellTarget struct {
 	disablesCommands bool
 	// sqlMode is the mode that the spec sets, if any.
 	sqlMode string
+	// standby is true if no instance of this site accepts writes.
+	standby bool
 }
 
 func shellCommand(open opener) *cobra.Command {
@@ -103,7 +105,7 @@ func (o shellOptions) target(c *mysqlv1.MySQLCluster, args []string) (shellTarge
 	}
 	t := shellTarget{
 		pod: types.NamespacedName{Namespace: c.Namespace, Name: instance}, account: naming.AccountShellReader, database: applicationDatabase(c),
-		disablesCommands: strings.HasPrefix(i.Version, "9."), sqlMode: configuredSQLMode(c),
+		disablesCommands: strings.HasPrefix(i.Version, "9."), sqlMode: configuredSQLMode(c), standby: isStandby(c),
 	}
 	if instance == haStatus(c).Primary && !o.replica {
 		t.account = naming.AccountShell

@@ -149,6 +149,9 @@ func remedyFor(number string, t shellTarget) string {
 		readOnly, readOnlyTransaction, noSocket, offline              = "1290", "1792", "2002", "3032"
 		engineDisabled                                                = "3161"
 	)
+	if t.standby && (number == readOnly || number == readOnlyTransaction) {
+		return "this site is a read-only standby; run the statement at the primary site, which `kubectl mysql sites` names"
+	}
 	switch number {
 	case engineDisabled:
 		return "the cluster has only InnoDB tables, and this statement was not converted; use ENGINE=InnoDB, or omit the table"

@@ -59,6 +59,7 @@ func summary(c *mysqlv1.MySQLCluster) string {
 		rows = append(rows, []string{"Step:", stepName(ha)})
 	}
 	rows = append(rows, importRows(c)...)
+	rows = append(rows, siteRows(c)...)
 	rows = append(rows, rolloutRows(c)...)
 	rows = append(rows, waitingRows(c)...)
 	return columns(append(rows, backupRows(c)...))
@@ -84,7 +85,16 @@ func stepName(ha mysqlv1.HAStatus) string {
 	return ha.Step + " to " + ha.Target
 }
 
-const followsSource = "is read-only while it follows another server"
+// followingState says why a following primary accepts no writes.
+func followingState(c *mysqlv1.MySQLCluster) string {
+	switch {
+	case isStandby(c):
+		return "is read-only because this site is a standby"
+	case c.Spec.Sites != nil:
+		return "is read-only while the sites switch over"
+	}
+	return "is read-only while it follows another server"
+}
 
 func isFollowing(c *mysqlv1.MySQLCluster) bool {
 	return haStatus(c).Following || condition(c, mysqlv1.ConditionAvailable).Reason == string(mysqlv1.ReasonFollowing)
@@ -94,7 +104,7 @@ func writeState(c *mysqlv1.MySQLCluster) string {
 	switch condition(c, mysqlv1.ConditionAvailable).Status {
 	case metav1.ConditionTrue:
 		if isFollowing(c) {
-			return followsSource
+			return followingState(c)
 		}
 		return "accepts writes"
 	case metav1.ConditionFalse:

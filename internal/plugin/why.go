@@ -90,6 +90,8 @@ func headline(c *mysqlv1.MySQLCluster) string {
 	switch {
 	case ready.Message == "":
 		return ""
+	case len(abnormalConditions(c)) == 0 && isStandby(c):
+		return fmt.Sprintf("%s is %s as a read-only standby: %s. No action is needed.", c.Name, c.Status.Phase, ready.Message)
 	case len(abnormalConditions(c)) == 0:
 		return fmt.Sprintf("%s is %s: %s. No action is needed.", c.Name, c.Status.Phase, ready.Message)
 	}
@@ -160,6 +162,9 @@ func explain(c *mysqlv1.MySQLCluster, one metav1.Condition, now time.Time) strin
 	}
 	if c.Spec.Import != nil && one.Reason == condition(c, mysqlv1.ConditionImported).Reason {
 		lines = append(lines, "  $ "+commandOn(c, "import"))
+	}
+	if c.Spec.Sites != nil && one.Reason == condition(c, mysqlv1.ConditionSitesReady).Reason {
+		lines = append(lines, "  $ "+commandOn(c, "sites"))
 	}
 	return strings.Join(lines, "\n")
 }
