@@ -39,6 +39,7 @@ nav:
   - backup.md
   - restore.md
   - import.md
+  - sites.md
   - undo.md
   - backup-storage.md
   - snapshots.md

@@ -87,6 +87,11 @@ type MySQLClusterStatus struct {
 	// +optional
 	Restore *ClusterRestoreStatus `json:"restore,omitempty"`
 
+	// sites is the state of spec.sites.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Sites"
+	Sites *SitesStatus `json:"sites,omitempty"`
+
 	// import is the progress of spec.import. Do not edit it.
 	// +optional
 	Import *ImportStatus `json:"import,omitempty"`

@@ -30,6 +30,8 @@ import (
 // +kubebuilder:validation:XValidation:rule="has(self.spec.__import__) || !has(oldSelf.spec.__import__) || oldSelf.?status.?__import__.?step.orValue('Done') == 'Done'",message="import cannot be removed before the cutover has finished; to cancel the import, delete the MySQLCluster",fieldPath=".spec.import"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.__import__) || self.spec.__import__.?phase.orValue('Follow') == 'Cutover' || oldSelf.spec.?__import__.?phase.orValue('Follow') != 'Cutover' || !(oldSelf.?status.?__import__.?step.orValue('Checking') in ['Opening', 'Done'])",message="the cutover cannot be undone; keep the phase Cutover, or remove import",fieldPath=".spec.import.phase"
 // +operator-sdk:csv:customresourcedefinitions:displayName="MySQL Cluster",resources={{StatefulSet,v1,""},{Service,v1,""},{Secret,v1,""},{ConfigMap,v1,""},{PersistentVolumeClaim,v1,""},{Pod,v1,""},{ServiceAccount,v1,""},{PodDisruptionBudget,v1,""},{NetworkPolicy,v1,""},{Deployment,v1,""},{HorizontalPodAutoscaler,v2,""},{Job,v1,""},{Event,v1,""}},order=1
+// +kubebuilder:validation:XValidation:rule="has(self.spec.sites) || !has(oldSelf.spec.sites) || oldSelf.?status.?sites.?role.orValue('Primary') == 'Primary'",message="sites can be removed only from the primary site; delete a standby, or promote it first",fieldPath=".spec.sites"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.sites) || self.spec.sites.primary.site == self.spec.sites.self || (oldSelf.hasValue() ? has(oldSelf.value().spec.sites) : has(self.spec.bootstrap) && has(self.spec.bootstrap.recovery))",optionalOldSelf=true,message="a standby must be a new cluster that has bootstrap: {recovery: {standby: true}}",fieldPath=".spec.sites"
 type MySQLCluster struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object's metadata.
@@ -64,6 +66,7 @@ const DefaultReplicas int32 = 3
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.bootstrap) || (has(self.bootstrap) && self.bootstrap == oldSelf.bootstrap)",message="bootstrap cannot be changed after the cluster is created; create databases and users with SQL",fieldPath=".bootstrap"
 // +kubebuilder:validation:XValidation:rule="has(self.mysql) && has(self.mysql.myCnf) || has(oldSelf.mysql) && has(oldSelf.mysql.myCnf) || (!has(self.mysql) || !has(self.mysql.config) ? '0' : 'lower_case_table_names' in self.mysql.config ? self.mysql.config['lower_case_table_names'] : 'lower-case-table-names' in self.mysql.config ? self.mysql.config['lower-case-table-names'] : '0') == (!has(oldSelf.mysql) || !has(oldSelf.mysql.config) ? '0' : 'lower_case_table_names' in oldSelf.mysql.config ? oldSelf.mysql.config['lower_case_table_names'] : 'lower-case-table-names' in oldSelf.mysql.config ? oldSelf.mysql.config['lower-case-table-names'] : '0') && ((!has(self.mysql) || !has(self.mysql.config) ? '16K' : 'innodb_page_size' in self.mysql.config ? self.mysql.config['innodb_page_size'] : 'innodb-page-size' in self.mysql.config ? self.mysql.config['innodb-page-size'] : '16K') == (!has(oldSelf.mysql) || !has(oldSelf.mysql.config) ? '16K' : 'innodb_page_size' in oldSelf.mysql.config ? oldSelf.mysql.config['innodb_page_size'] : 'innodb-page-size' in oldSelf.mysql.config ? oldSelf.mysql.config['innodb-page-size'] : '16K') || (!has(self.mysql) || !has(self.mysql.config) ? '16K' : 'innodb_page_size' in self.mysql.config ? self.mysql.config['innodb_page_size'] : 'innodb-page-size' in self.mysql.config ? self.mysql.config['innodb-page-size'] : '16K') in ['16K', '16k', '16384'] && (!has(oldSelf.mysql) || !has(oldSelf.mysql.config) ? '16K' : 'innodb_page_size' in oldSelf.mysql.config ? oldSelf.mysql.config['innodb_page_size'] : 'innodb-page-size' in oldSelf.mysql.config ? oldSelf.mysql.config['innodb-page-size'] : '16K') in ['16K', '16k', '16384'])",message="lower_case_table_names and innodb_page_size cannot be changed after the cluster is created, because they are stored in the data; keep them, or create a new cluster and import a dump",fieldPath=".mysql"
 // +kubebuilder:validation:XValidation:rule="!has(self.__import__) || self.?bootstrap.?recovery.?__import__.orValue(false)",message="import applies only to a new cluster that has bootstrap: {recovery: {import: true}}",fieldPath=".import"
+// +kubebuilder:validation:XValidation:rule="!has(self.__import__) || !has(self.sites)",message="finish the import and remove spec.import before you add sites",fieldPath=".sites"
 type MySQLClusterSpec struct {
 	// replicas is the number of instances, including the primary: 1 to 9, default 3. Lowering it deletes instances and
 	// their PVCs. With three instances and the default settings, the cluster keeps accepting writes after losing one. If
@@ -154,6 +157,11 @@ type MySQLClusterSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Import",order=6,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Import *ImportSpec `json:"import,omitzero"`
+
+	// sites pairs this cluster with one in another Kubernetes cluster or region. One of them is a read-only standby.
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Sites",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Sites *SitesSpec `json:"sites,omitzero"`
 
 	// initialSQL names SQL files that run once in the application's database, if it is empty.
 	// +optional

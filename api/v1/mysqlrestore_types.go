@@ -82,13 +82,19 @@ type RecoveryTarget struct {
 	BeforeGTID string `json:"beforeGTID,omitempty"`
 }
 
-// RecoverySpec creates the data of a new cluster from backups or a running server. Set one of backupRef, storagePath
-// and import.
+// RecoverySpec creates the data of a new cluster from backups or a running server. Set one of backupRef, storagePath,
+// import and standby.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.__import__) && self.__import__ || has(self.backupRef) != has(self.storagePath)",message="set either backupRef (a MySQLBackup) or storagePath"
+// +kubebuilder:validation:XValidation:rule="has(self.__import__) && self.__import__ || has(self.standby) && self.standby || has(self.backupRef) != has(self.storagePath)",message="set either backupRef (a MySQLBackup) or storagePath"
 // +kubebuilder:validation:XValidation:rule="!(has(self.__import__) && self.__import__) || !(has(self.backupRef) || has(self.storagePath) || has(self.target))",message="import cannot be combined with backupRef, storagePath or target"
 // +kubebuilder:validation:XValidation:rule="!has(self.backupRef) || !(has(self.sourceCluster) || has(self.timeline) || has(self.snapshotID))",message="sourceCluster, timeline and snapshotID apply to storagePath only; backupRef determines them"
+// +kubebuilder:validation:XValidation:rule="!(has(self.standby) && self.standby) || !(has(self.backupRef) || has(self.storagePath) || has(self.target) || has(self.__import__))",message="standby cannot be combined with backupRef, storagePath, target or import"
 type RecoverySpec struct {
+	// standby takes the data from the peer in spec.sites: through its stream if it has one, and otherwise from its
+	// backups. It keeps an operator that does not know spec.sites from opening an empty cluster.
+	// +optional
+	Standby bool `json:"standby,omitempty"`
+
 	// import takes the data from the server in spec.import. It keeps an operator that does not know spec.import from
 	// opening an empty cluster.
 	// +optional

@@ -14,20 +14,25 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/liveimport"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/controller/restore"
+	"github.com/keelson-dev/mysql-operator/internal/controller/sites"
 	"github.com/keelson-dev/mysql-operator/internal/controller/tablerestore"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 )
 
-// addBackupControllers adds the controllers of spec.backup, MySQLBackup, MySQLBackupSchedule, restores and imports.
-// They share the dependencies of the cluster controller.
+// addBackupControllers adds the controllers of spec.backup, MySQLBackup, MySQLBackupSchedule, restores, imports and
+// sites. They share the dependencies of the cluster controller.
 func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, holder clusterbackup.BinlogHolder) error {
 	backupMetrics, err := metrics.NewBackups(leader.Of(mgr).Registerer(controllermetrics.Registry))
 	if err != nil {
 		return err
 	}
 	importMetrics, err := metrics.NewImports(leader.Of(mgr).Registerer(controllermetrics.Registry))
+	if err != nil {
+		return err
+	}
+	siteMetrics, err := metrics.NewSites(leader.Of(mgr).Registerer(controllermetrics.Registry))
 	if err != nil {
 		return err
 	}
@@ -46,6 +51,10 @@ func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, hol
 	imports := &liveimport.Reconciler{
 		Tasks: runner, Platform: shared.Platform, Events: shared.Events, Metrics: importMetrics, Clock: shared.Clock,
 	}
+	standbys := &sites.Reconciler{
+		Tasks: runner, Platform: shared.Platform, Events: shared.Events, Metrics: siteMetrics, Clock: shared.Clock,
+		Observe: shared.Instances.Observe,
+	}
 	return errors.Join(backups.SetupWithManager(mgr), clusters.SetupWithManager(mgr), schedules.SetupWithManager(mgr),
-		restores.SetupWithManager(mgr), tables.SetupWithManager(mgr), imports.SetupWithManager(mgr))
+		restores.SetupWithManager(mgr), tables.SetupWithManager(mgr), imports.SetupWithManager(mgr), standbys.SetupWithManager(mgr))
 }

@@ -26,9 +26,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/importer/copier"
 	"github.com/keelson-dev/mysql-operator/internal/instance/install"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	siteagent "github.com/keelson-dev/mysql-operator/internal/site/agent"
 )
 
-// runTask runs the task of a backup, restore, drill, archiver or import pod.
+// runTask runs the task of a backup, restore, drill, archiver, import or site pod.
 func runTask(args []string) error {
 	flags := flag.NewFlagSet(task.Command, flag.ContinueOnError)
 	into := flags.String("install", "", "copy this binary into a directory and exit, as the pod's init container")
@@ -52,9 +53,12 @@ func runTask(args []string) error {
 	defer cancel()
 	runner := engine.Runner{Task: t, Report: &task.Reporter{}, Log: logr.FromSlogHandler(slog.NewJSONHandler(os.Stdout, nil))}
 	run := runner.Run
-	if t.Kind == task.KindFeed {
-		return runFeed(ctx, *address, &agent.Agent{Task: t, FeedAddress: ":" + strconv.Itoa(naming.PortMySQL), Log: runner.Log})
-	} else if t.Import != nil {
+	switch {
+	case t.Kind == task.KindFeed:
+		return runAgent(ctx, *address, (&agent.Agent{Task: t, FeedAddress: ":" + strconv.Itoa(naming.PortMySQL), Log: runner.Log}).Run)
+	case t.Kind == task.KindSite:
+		return runAgent(ctx, *address, (&siteagent.Agent{Task: t, Log: runner.Log}).Run)
+	case t.Import != nil:
 		run = copier.Runner(runner).Run
 	}
 	server, err := serveStatus(ctx, *address, runner.Report)
@@ -67,12 +71,12 @@ func runTask(args []string) error {
 	return errors.Join(err, os.WriteFile(*result, runner.Report.Status().TerminationMessage(), 0o600), server.Close())
 }
 
-func runFeed(ctx context.Context, address string, a *agent.Agent) error {
+func runAgent(ctx context.Context, address string, run func(context.Context, net.Listener) error) error {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err != nil {
 		return fmt.Errorf("listen for the operator: %w", err)
 	}
-	return a.Run(ctx, listener)
+	return run(ctx, listener)
 }
 
 // awaitReplacement gives the operator time to read the status and delete the Job. If the pod failed first, a normal

@@ -80,6 +80,7 @@ func Rules() []Rule {
 		fields(clusters, "spec", "image imagePullSecrets podTemplate allowedNamespaces"),
 		fields(clusters, "spec.router", "image"),
 		fields(clusters, "spec.import", "source"),
+		fields(clusters, "spec.sites", "peers"),
 		fields(clusters, "spec.bootstrap", "recovery"),
 		fields(clusters, "spec.backup", "storagePath pods"+credentials),
 		fields(clusters, annotations, naming.AnnotationV1Alpha1Backup+" "+naming.AnnotationPruneTimelines),

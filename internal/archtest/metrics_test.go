@@ -37,6 +37,9 @@ func TestMetricsPage(t *testing.T) {
 	if _, err := metrics.NewBackups(operator); err != nil {
 		t.Fatal(err)
 	}
+	if _, err := metrics.NewSites(operator); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := metrics.NewImports(operator); err != nil {
 		t.Fatal(err)
 	}

@@ -40,6 +40,10 @@ type Config struct {
 	// Window limits the bytes that a follower has received and not applied, which fill its volume. The caller must then
 	// call Applied regularly. Zero means no limit.
 	Window int64
+	// Supply, if not nil, decides what each follower is sent. The follower is disconnected when it returns.
+	Supply func(context.Context, Follower)
+	// Admit, if not nil, is asked before each transaction, until it returns true. It must not block.
+	Admit func(*binlog.Transaction) bool
 }
 
 // Feed serves one source to one copy of its data; a new copy needs a new Feed. Its methods are safe for concurrent use.
@@ -72,7 +76,7 @@ type limit struct {
 
 // New validates a configuration.
 func New(config Config) (*Feed, error) {
-	if config.Source.Host == "" || config.Source.Port <= 0 {
+	if config.Source.Session == nil && (config.Source.Host == "" || config.Source.Port <= 0) {
 		return nil, errors.New("the source needs a host and a port")
 	}
 	if config.Local == nil {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"io"
 	"net"
 	"strconv"
 	"strings"
@@ -32,6 +33,10 @@ type follower struct {
 	out        *binlog.Sender
 	disconnect func()
 	window     window
+	// format is that of the file that is being read. It is sent with the file's first transaction, or each retry would add
+	// a relay log file on the follower.
+	format     binlog.Format
+	formatSent bool
 
 	// Only the goroutine of run changes these fields, and holds the feed's lock for that.
 	state State
@@ -105,6 +110,10 @@ func (f *Feed) serve(ctx context.Context, socket net.Conn, config *tls.Config) {
 			continue
 		}
 	})
+	if f.config.Supply != nil {
+		f.config.Supply(ctx, Follower{w})
+		return
+	}
 	w.run(ctx)
 }
 
@@ -162,4 +171,41 @@ func (w *follower) begin(ctx context.Context, id binlog.GTID) error {
 			return ctx.Err()
 		}
 	}
+}
+
+func (w *follower) setStreaming() {
+	if w.state != Streaming {
+		w.feed.locked(func() { w.state = Streaming })
+	}
+}
+
+func (w *follower) send(ctx context.Context, tx *binlog.Transaction, copyBody func(io.Writer) error) error {
+	for admit := w.feed.config.Admit; admit != nil && !admit(tx); {
+		if w.out.Flush(); !sleep(ctx, firstRetry) {
+			return ctx.Err()
+		}
+	}
+	if err := w.begin(ctx, tx.GTID); err != nil {
+		return err
+	}
+	if !w.formatSent {
+		if err := w.out.BeginFile(w.format); err != nil {
+			return err
+		}
+		w.formatSent = true
+	}
+	if _, err := w.out.Write(tx.Event); err != nil {
+		return err
+	}
+	if err := copyBody(&w.window); err != nil {
+		return err
+	}
+	w.feed.locked(func() {
+		w.has.Add(tx.GTID)
+		w.sending = false
+	})
+	if err := w.out.EndTransaction(); err != nil {
+		return err
+	}
+	return w.awaitRoom(ctx, tx.GTID)
 }

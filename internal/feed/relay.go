@@ -28,14 +28,9 @@ var errRewind = errors.New("transactions were skipped while the follower's numbe
 // relay copies transactions from one mysqld process to a follower.
 type relay struct {
 	*follower
-	numbering *Numbering
-	control   *sourceConn
-	dump      *binlog.Dump
-	// format is that of the current file. It is sent with the file's first transaction, or each retry would add a
-	// relay log file on the follower.
-	format     binlog.Format
-	formatSent bool
-
+	numbering   *Numbering
+	control     *sourceConn
+	dump        *binlog.Dump
 	committed   *binlog.GTIDs
 	confirmedAt time.Time
 	// target is the observation that is compared with the follower's set when the dump reaches its position, and
@@ -55,6 +50,7 @@ func (w *follower) relay(ctx context.Context) error {
 	defer group.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
 	r := &relay{follower: w, numbering: w.feed.config.Numbering, committed: &binlog.GTIDs{}}
+	w.format = nil
 	err := r.open(ctx)
 	if err == nil {
 		if w.state == SourceUnreachable {
@@ -215,12 +211,6 @@ func (r *relay) checkTarget() (err error) {
 	return err
 }
 
-func (r *relay) setStreaming() {
-	if r.state != Streaming {
-		r.feed.locked(func() { r.state = Streaming })
-	}
-}
-
 func (r *relay) transaction(ctx context.Context, tx *binlog.Transaction) error {
 	original := tx.GTID
 	err := r.identify(tx)
@@ -233,7 +223,7 @@ func (r *relay) transaction(ctx context.Context, tx *binlog.Transaction) error {
 	default:
 		r.setStreaming()
 		if err = r.awaitCommit(ctx, original); err == nil {
-			err = r.send(ctx, tx)
+			err = r.send(ctx, tx, r.dump.CopyBody)
 		}
 	}
 	if err != nil {
@@ -273,32 +263,6 @@ func (r *relay) awaitCommit(ctx context.Context, id binlog.GTID) error {
 		r.committed, r.confirmedAt = binlog.NewGTIDs(executed), time.Now()
 	}
 	return nil
-}
-
-func (r *relay) send(ctx context.Context, tx *binlog.Transaction) error {
-	if err := r.begin(ctx, tx.GTID); err != nil {
-		return err
-	}
-	if !r.formatSent {
-		if err := r.out.BeginFile(r.format); err != nil {
-			return err
-		}
-		r.formatSent = true
-	}
-	if _, err := r.out.Write(tx.Event); err != nil {
-		return err
-	}
-	if err := r.dump.CopyBody(&r.window); err != nil {
-		return err
-	}
-	r.feed.locked(func() {
-		r.has.Add(tx.GTID)
-		r.sending = false
-	})
-	if err := r.out.EndTransaction(); err != nil {
-		return err
-	}
-	return r.awaitRoom(ctx, tx.GTID)
 }
 
 func (r *relay) checkpoint() (err error) {

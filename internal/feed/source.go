@@ -31,6 +31,8 @@ type Source struct {
 	TLS *tls.Config
 	// UUID, if not empty, is the server_uuid that the source must have. Numbering requires it.
 	UUID string
+	// Session, if not nil, opens a session that is already logged in. The address and the login are then not used.
+	Session func(context.Context) (net.Conn, error)
 }
 
 // String returns the address, so that printing a Source does not reveal the password.
@@ -46,8 +48,16 @@ type sourceConn struct {
 	oldSyntax bool
 }
 
-// connect returns a connection that is closed when the context ends.
-func (s Source) connect(ctx context.Context) (*sourceConn, error) {
+func (s Source) dial(ctx context.Context) (*protocol.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	if s.Session != nil {
+		socket, err := s.Session(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return protocol.Resume(socket), nil
+	}
 	login := protocol.Login{
 		Address: s.String(), User: s.User, Password: s.Password, TLS: s.TLS.Clone(),
 		OldPlugins: true, CheckVersion: checkVersion,
@@ -55,9 +65,12 @@ func (s Source) connect(ctx context.Context) (*sourceConn, error) {
 	if login.TLS != nil {
 		login.TLS.ServerName = cmp.Or(login.TLS.ServerName, s.Host)
 	}
-	limited, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	conn, err := protocol.Dial(limited, login)
+	return protocol.Dial(ctx, login)
+}
+
+// connect returns a connection that is closed when the context ends.
+func (s Source) connect(ctx context.Context) (*sourceConn, error) {
+	conn, err := s.dial(ctx)
 	if err != nil {
 		return nil, err
 	}

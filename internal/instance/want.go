@@ -52,7 +52,7 @@ func feedOf(o marker.Order, paths layout.Paths) mysql.Source {
 	if err != nil {
 		return mysql.Source{}
 	}
-	return mysql.Source{Host: host, Port: port, CA: paths.CA(), Cert: paths.Cert(), Key: paths.Key()}
+	return mysql.Source{Host: host, Port: port, CA: paths.CA(), Cert: paths.Cert(), Key: paths.Key(), Unfiltered: o.SiteGroup != ""}
 }
 
 func (m *Manager) wantReplica(rec marker.Record) role.Replica {

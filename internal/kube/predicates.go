@@ -42,9 +42,18 @@ func ClusterChanged() predicate.Predicate {
 // statusOfOthers returns what other controllers report and the cluster controller depends on.
 func statusOfOthers(cluster *mysqlv1.MySQLCluster) []any {
 	return []any{
-		restoreState(cluster), importState(cluster),
+		restoreState(cluster), importState(cluster), siteState(cluster),
 		meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionInitialSQLApplied)),
 	}
+}
+
+// siteState omits the figures.
+func siteState(cluster *mysqlv1.MySQLCluster) []any {
+	status := cluster.Status.Sites
+	if status == nil {
+		return nil
+	}
+	return []any{status.Role, status.PeerTicket, meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionSitesReady))}
 }
 
 // importState omits what changes all the time while the cluster follows its source.

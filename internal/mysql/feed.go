@@ -28,7 +28,7 @@ func (s *Server) ConfigureFeed(ctx context.Context, src Source) error {
 	if err := s.SetAcknowledging(ctx, false); err != nil { // it applies to all channels
 		return err
 	}
-	if err := s.exec(ctx, "configure the feed", src.statement()+forFeed); err != nil {
+	if err := s.exec(ctx, "configure the feed", src.statement()+forFeed); err != nil || src.Unfiltered {
 		return err
 	}
 	return s.exec(ctx, "filter the feed", `CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('mysql.%')`+forFeed)

@@ -59,7 +59,7 @@ func (a Accounts) own() []string {
 	for _, one := range []struct{ account, password, require, first, privileges string }{
 		{quote(a.ManagerUser) + `@'localhost'`, a.ManagerPassword, ``, ``, `GRANT ALL ON *.* TO %s WITH GRANT OPTION`},
 		{quote(a.CloneUser) + `@'%'`, a.ClonePassword, ` REQUIRE X509`, ``, `GRANT BACKUP_ADMIN, CONNECTION_ADMIN ON *.* TO %s`},
-		{quote(a.CatchupUser) + `@'%'`, a.CatchupPassword, ` REQUIRE X509`, ` ACCOUNT LOCK`, `GRANT REPLICATION SLAVE, CONNECTION_ADMIN ON *.* TO %s`},
+		{quote(a.CatchupUser) + `@'%'`, a.CatchupPassword, ` REQUIRE X509`, ` ACCOUNT LOCK`, `GRANT REPLICATION SLAVE, REPLICATION CLIENT, CONNECTION_ADMIN ON *.* TO %s`},
 	} {
 		is := one.account + ` ` + identified(one.password) + one.require + unrestricted
 		out = append(out, `CREATE USER IF NOT EXISTS `+is+one.first, `ALTER USER `+is, fmt.Sprintf(one.privileges, one.account))

@@ -26,6 +26,9 @@ const (
 
 // Source is the server to replicate from, with the credentials to use.
 type Source struct {
+	// Unfiltered makes the feed's channel apply changes to the schema mysql too.
+	Unfiltered bool
+
 	Host     string
 	Port     int
 	User     string

@@ -92,6 +92,8 @@ const (
 	TriggerCluster = "cluster-schedule"
 	// TriggerSchedule is a run of a MySQLBackupSchedule.
 	TriggerSchedule = "backup-schedule"
+	// TriggerRebuild is the backup before a standby is rebuilt.
+	TriggerRebuild = "rebuild"
 	// TriggerFinal is the backup of deletionPolicy BackupThenDelete.
 	TriggerFinal = "final"
 )

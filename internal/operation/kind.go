@@ -69,6 +69,8 @@ const (
 	TableRestore Kind = "TableRestore"
 	// ImportCutover moves the writes from the source of an import to the cluster.
 	ImportCutover Kind = "ImportCutover"
+	// SiteSwitchover moves the writes to another site. Both sites ask.
+	SiteSwitchover Kind = "SiteSwitchover"
 	// OperatorUpgrade is the replacement of the operator by OLM.
 	OperatorUpgrade Kind = "OperatorUpgrade"
 )

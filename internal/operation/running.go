@@ -43,6 +43,11 @@ func (s Set) WithBackup(name string) Set {
 	return append(slices.Clone(s), Running{Kind: Backup, Fact: "MySQLBackup " + name + " is unfinished"})
 }
 
+// Without removes the operations of one kind.
+func (s Set) Without(kind Kind) Set {
+	return slices.DeleteFunc(slices.Clone(s), func(r Running) bool { return r.Kind == kind })
+}
+
 // Has reports whether any of the kinds is running.
 func (s Set) Has(kinds ...Kind) bool {
 	return slices.ContainsFunc(s, func(r Running) bool { return slices.Contains(kinds, r.Kind) })
@@ -73,6 +78,9 @@ func deletion(c *mysqlv1.MySQLCluster) Running {
 func following(c *mysqlv1.MySQLCluster) Running {
 	if c.Spec.Import != nil && c.Status.ImportStep() != mysqlv1.ImportDone {
 		return Running{Kind: Following, Fact: "MySQLCluster " + c.Name + " is importing another server", Remedy: "finish the cutover"}
+	}
+	if s := c.Status.Sites; s != nil && s.Role != mysqlv1.SitePrimary {
+		return Running{Kind: Following, Fact: "MySQLCluster " + c.Name + " is a read-only standby", Remedy: "use the primary site instead"}
 	}
 	if c.Status.HA == nil || !c.Status.HA.Following {
 		return Running{}

@@ -162,6 +162,13 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 		Proceed: {Backup, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, PendingHibernation},
 		Same:    {Following},
 	},
+	// A hibernation that is pending at the standby would begin as soon as it is promoted.
+	SiteSwitchover: {
+		Wait:    {Restore, Cutover, Update, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion},
+		Refuse:  {PendingHibernation},
+		Proceed: {Backup, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback},
+		Same:    {Following},
+	},
 	// The next pod of a rolling update would get a manager that the canary has not tested (ADR 0022).
 	OperatorUpgrade: {
 		Wait: {Cutover, Update, Soak},

@@ -21,7 +21,8 @@ var (
 	}
 	requests = []Kind{
 		Backup, ScheduledBackup, Restore, Cutover, Update, Upgrade, ReadReplicaUpdate, ScaleIn, VolumeReplacement, Reclone,
-		Hibernation, Restart, SupervisedRestart, Tuning, Resize, AccountChange, InitialSQL, TableRestore, ImportCutover, OperatorUpgrade,
+		Hibernation, Restart, SupervisedRestart, Tuning, Resize, AccountChange, InitialSQL, TableRestore, ImportCutover,
+		SiteSwitchover, OperatorUpgrade,
 	}
 )
 
@@ -83,7 +84,7 @@ func TestInterruptedOperationsWait(t *testing.T) {
 func TestNoWaitsFormACycle(t *testing.T) {
 	// needs lists what a running operation must be granted before it can end.
 	needs := map[Kind][]Kind{
-		Backup: {Backup}, Restore: {Cutover}, PendingHibernation: {Hibernation}, Following: {ImportCutover},
+		Backup: {Backup}, Restore: {Cutover}, PendingHibernation: {Hibernation}, Following: {ImportCutover, SiteSwitchover},
 		Update: {Update}, Soak: {Update}, Rollback: {Update, Reclone},
 		PendingUpgrade: {Upgrade, Backup, Update}, Upgrade: {Update, ReadReplicaUpdate},
 	}

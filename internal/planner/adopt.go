@@ -112,7 +112,7 @@ func adoptOnRequest(v View, newest Marker, req Request) Decision {
 // adoptedState returns the state of an adopted cluster. The primary is closed until enough replicas hold its data.
 func adoptedState(v View, newest Marker, winner string) HA {
 	ha := v.HA.Clone()
-	ha.ClusterUID, ha.Following = newest.ClusterUID, newest.Following
+	ha.ClusterUID, ha.Following = newest.ClusterUID, newest.Following || v.Standby
 	ha.Bootstrapped, ha.Bootstrapping = true, ""
 	ha.Epoch = max(highestEpoch(v), v.HA.Epoch) + adoptionEpochGap
 	ha.Revision = max(newest.Revision, v.HA.Revision)

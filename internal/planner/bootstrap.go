@@ -23,7 +23,7 @@ func bootstrap(v View) (Decision, bool) {
 	ha := v.HA.Clone()
 	ha.ClusterUID = v.NewUID
 	ha.Bootstrapping = v.Instances[0].Name
-	ha.Epoch, ha.Following = 1, v.Spec.Follow
+	ha.Epoch, ha.Following = 1, v.Spec.Follow || v.Standby
 	ha.MinInSync = v.Spec.MinInSync
 	ha.Step, ha.StepDeadline = stepBootstrap, v.Now.Add(bootstrapDeadline)
 	return Decision{

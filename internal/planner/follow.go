@@ -9,6 +9,19 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
+// beginFollowing ends the writes of a site. It comes before an election, whose winner would otherwise open for them.
+func beginFollowing(v View) (Decision, bool) {
+	if !v.Standby || v.HA.Following {
+		return Decision{}, false
+	}
+	ha := v.HA.Clone()
+	ha.Following = true
+	return Decision{
+		Reason: ReasonFollowingBegan, Because: []string{"this site must not accept writes"},
+		Persist: &ha, Available: Of(false), Progressing: true,
+	}, true
+}
+
 // endFollowing lets a following primary accept writes. The write of the status is the point of no return.
 func endFollowing(v View) (Decision, bool) {
 	if !v.HA.Following || !hasFinalHistory(v) {
@@ -56,16 +69,16 @@ func stillDiscarded(v View, discarded, executed gtid.Set) gtid.Set {
 	return discarded.Subtract(executed)
 }
 
-// checkFollowing checks I11: only a new cluster begins to follow, and it stops only with the whole outside history. An
-// adoption takes the state from the volumes.
+// checkFollowing checks I11: only a new cluster or a site begins to follow, and it stops only with the whole outside
+// history. An adoption takes the state from the volumes.
 func checkFollowing(v View, d Decision) error {
 	if d.Persist == nil || d.Persist.Following == v.HA.Following || !v.HA.Bootstrapped || d.Persist.Step == stepAdopt {
 		return nil
 	}
-	if d.Persist.Following {
+	if d.Persist.Following && !v.Standby {
 		return errors.New("I11: a cluster that accepts writes would begin to follow")
 	}
-	if !hasFinalHistory(v) {
+	if !d.Persist.Following && (v.Standby || !hasFinalHistory(v)) {
 		return errors.New("I11: the primary would accept writes without the whole outside history")
 	}
 	return nil

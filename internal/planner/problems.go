@@ -126,6 +126,8 @@ const (
 	ReasonFenceRefused Reason = "FenceRefused"
 	// ReasonSettingsChanged means that a new value of replication.minInSync was recorded.
 	ReasonSettingsChanged Reason = "MinInSyncChanged"
+	// ReasonFollowingBegan means that the primary is becoming read-only, because another site is to accept writes.
+	ReasonFollowingBegan Reason = "FollowingBegan"
 	// ReasonFollowingEnded means that the primary has applied all transactions of another server, and is about to accept
 	// writes.
 	ReasonFollowingEnded Reason = "FollowingEnded"
@@ -144,7 +146,7 @@ func Reasons() []Reason {
 		ReasonPrimaryUnreachable, ReasonPrimaryDown, ReasonPrimaryClosed, ReasonSwitchingOver, ReasonSwitchoverGivenUp,
 		ReasonRequestRefused, ReasonRequestDone, ReasonReplicaLost, ReasonReplicaErrant, ReasonReplicaSlow, ReasonReseeding, ReasonReplicaJoined, ReasonOpening, ReasonTooFewInSync, ReasonProvisioning,
 		ReasonJoiningReplica, ReasonRepairingReplica, ReasonDiscarding, ReasonReplicaRefused, ReasonInstanceFenced,
-		ReasonFenceRefused, ReasonSettingsChanged, ReasonFollowingEnded,
+		ReasonFenceRefused, ReasonSettingsChanged, ReasonFollowingBegan, ReasonFollowingEnded,
 		ReasonInstanceMissing, ReasonHealthy,
 	}
 }
@@ -162,6 +164,7 @@ func problems() []problem {
 	return []problem{
 		{"The volumes are newer than the status, or there is no status", "Adopt the existing data, or report what is missing", adopt},
 		{"No instance has data", "Initialize the first data directory once every volume is known to be empty", bootstrap},
+		{"The cluster accepts writes, and is a site that must not", "Make the primary follow", beginFollowing},
 		{"The user accepts data loss", "Promote the requested instance and keep the data of the other instances", override},
 		{"The deadline of a primary change is too far away, because it was stored by an operator whose clock is ahead", "Reset the deadline", correctDeadline},
 		{"An election is in progress", "Promote the member that the others can replicate from; if none responds, resume the old primary", elect},

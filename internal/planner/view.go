@@ -33,6 +33,8 @@ type View struct {
 	Request Request
 	// Final is the whole outside history. It is known once the source accepts no more writes and following is to end.
 	Final Known[gtid.Set]
+	// Standby is true while the cluster is a site that must not accept writes. Final is then unknown.
+	Standby bool
 	// UnreachableNode names a node that Kubernetes cannot reach, or is empty. It is set only while a request accepts data
 	// loss.
 	UnreachableNode string

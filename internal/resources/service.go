@@ -17,15 +17,15 @@ func Services(in Input) []*corev1ac.ServiceApplyConfiguration {
 	traffic[naming.LabelTraffic] = naming.TrafficRO
 	return []*corev1ac.ServiceApplyConfiguration{
 		headless(in),
-		expose(writes(in), in.Cluster.Spec.Services.RW),
-		expose(service(in, naming.ServiceRO(name), traffic), in.Cluster.Spec.Services.RO),
+		Expose(writes(in), in.Cluster.Spec.Services.RW),
+		Expose(service(in, naming.ServiceRO(name), traffic), in.Cluster.Spec.Services.RO),
 		service(in, naming.ServiceR(name), Selector(in.Cluster)),
 	}
 }
 
-// expose applies spec.services. Unless the spec has a node port, none is applied, so the API server keeps the one that
+// Expose applies spec.services. Unless the spec has a node port, none is applied, so the API server keeps the one that
 // it has allocated.
-func expose(s *corev1ac.ServiceApplyConfiguration, given mysqlv1.ServiceSpec) *corev1ac.ServiceApplyConfiguration {
+func Expose(s *corev1ac.ServiceApplyConfiguration, given mysqlv1.ServiceSpec) *corev1ac.ServiceApplyConfiguration {
 	if given.Type != "" {
 		s.Spec.WithType(given.Type)
 	}

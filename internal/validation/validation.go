@@ -30,6 +30,7 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 		validateConfig(&c.Spec.MySQL, spec.Child("mysql")),
 		validateBootstrap(c.Spec.Bootstrap, spec.Child("bootstrap")),
 		validateImport(&c.Spec, spec.Child("import")),
+		validateSites(c, spec.Child("sites")),
 		validateObjects(&c.Spec, spec),
 		validateTLSSecret(c.Name, c.Spec.TLS.SecretRef, spec.Child("tls", "secretRef")),
 		validatePullSecrets(&c.Spec, spec.Child("imagePullSecrets")),

@@ -317,7 +317,9 @@ type Order struct {
 	// addresses maps instance names to pod IPs. They are not stored; DNS is used if an address is unreachable.
 	Addresses map[string]string `protobuf:"bytes,5,rep,name=addresses,proto3" json:"addresses,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// following is true while the cluster applies an outside history, and accepts no writes (invariant I11).
-	Following     bool `protobuf:"varint,6,opt,name=following,proto3" json:"following,omitempty"`
+	Following bool `protobuf:"varint,6,opt,name=following,proto3" json:"following,omitempty"`
+	// site_group is spec.sites.group. With it, following includes the accounts, and scheduled events move between sites.
+	SiteGroup     string `protobuf:"bytes,7,opt,name=site_group,json=siteGroup,proto3" json:"site_group,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -392,6 +394,13 @@ func (x *Order) GetFollowing() bool {
 		return x.Following
 	}
 	return false
+}
+
+func (x *Order) GetSiteGroup() string {
+	if x != nil {
+		return x.SiteGroup
+	}
+	return ""
 }
 
 // OrderReply is the reply to an accepted order. A rejected order is a gRPC error: FAILED_PRECONDITION if it does not
@@ -1520,6 +1529,7 @@ type Marker struct {
 	Version       string `protobuf:"bytes,19,opt,name=version,proto3" json:"version,omitempty"`
 	Following     bool   `protobuf:"varint,20,opt,name=following,proto3" json:"following,omitempty"`
 	Feed          string `protobuf:"bytes,21,opt,name=feed,proto3" json:"feed,omitempty"`
+	SiteGroup     string `protobuf:"bytes,22,opt,name=site_group,json=siteGroup,proto3" json:"site_group,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1697,6 +1707,13 @@ func (x *Marker) GetFollowing() bool {
 func (x *Marker) GetFeed() string {
 	if x != nil {
 		return x.Feed
+	}
+	return ""
+}
+
+func (x *Marker) GetSiteGroup() string {
+	if x != nil {
+		return x.SiteGroup
 	}
 	return ""
 }
@@ -2569,7 +2586,7 @@ const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"wire.proto\x12\x0fkeelson.wire.v1\"(\n" +
 	"\fWatchRequest\x12\x18\n" +
-	"\astandby\x18\x01 \x01(\bR\astandby\"\x95\x02\n" +
+	"\astandby\x18\x01 \x01(\bR\astandby\"\xb4\x02\n" +
 	"\x05Order\x12\x1f\n" +
 	"\vcluster_uid\x18\x01 \x01(\tR\n" +
 	"clusterUid\x12\x14\n" +
@@ -2577,7 +2594,9 @@ const file_wire_proto_rawDesc = "" +
 	"\brevision\x18\x03 \x01(\x03R\brevision\x12\x18\n" +
 	"\aprimary\x18\x04 \x01(\tR\aprimary\x12C\n" +
 	"\taddresses\x18\x05 \x03(\v2%.keelson.wire.v1.Order.AddressesEntryR\taddresses\x12\x1c\n" +
-	"\tfollowing\x18\x06 \x01(\bR\tfollowing\x1a<\n" +
+	"\tfollowing\x18\x06 \x01(\bR\tfollowing\x12\x1d\n" +
+	"\n" +
+	"site_group\x18\a \x01(\tR\tsiteGroup\x1a<\n" +
 	"\x0eAddressesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"C\n" +
@@ -2682,7 +2701,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04kind\x18\x01 \x01(\x0e2\x19.keelson.wire.v1.HangKindR\x04kind\x12\"\n" +
 	"\fmilliseconds\x18\x02 \x01(\x03R\fmilliseconds\x12\x10\n" +
 	"\x03why\x18\x03 \x01(\tR\x03why\x12\x12\n" +
-	"\x04full\x18\x04 \x01(\bR\x04full\"\xf0\x04\n" +
+	"\x04full\x18\x04 \x01(\bR\x04full\"\x8f\x05\n" +
 	"\x06Marker\x12\x1f\n" +
 	"\vcluster_uid\x18\x01 \x01(\tR\n" +
 	"clusterUid\x12 \n" +
@@ -2706,7 +2725,9 @@ const file_wire_proto_rawDesc = "" +
 	"\x06hollow\x18\x12 \x01(\bR\x06hollow\x12\x18\n" +
 	"\aversion\x18\x13 \x01(\tR\aversion\x12\x1c\n" +
 	"\tfollowing\x18\x14 \x01(\bR\tfollowing\x12\x12\n" +
-	"\x04feed\x18\x15 \x01(\tR\x04feed\"m\n" +
+	"\x04feed\x18\x15 \x01(\tR\x04feed\x12\x1d\n" +
+	"\n" +
+	"site_group\x18\x16 \x01(\tR\tsiteGroup\"m\n" +
 	"\x05GTIDs\x12\x1a\n" +
 	"\bexecuted\x18\x01 \x01(\tR\bexecuted\x12\x1a\n" +
 	"\breceived\x18\x02 \x01(\tR\breceived\x12\x14\n" +

@@ -65,7 +65,7 @@ func (r Runner) dispatch(ctx context.Context) (err error) {
 		return r.inspect(ctx, copies[0])
 	case task.KindReport:
 		return copies[0].PutReport(ctx, r.Task.Report)
-	case task.KindTablesCleanup, task.KindImportCheck, task.KindImportCopy, task.KindFeed: // these have no store
+	case task.KindTablesCleanup, task.KindImportCheck, task.KindImportCopy, task.KindFeed, task.KindSite: // these have no store
 	}
 	return task.Permanent(fmt.Errorf("unknown task kind %q", r.Task.Kind))
 }
@@ -73,6 +73,15 @@ func (r Runner) dispatch(ctx context.Context) (err error) {
 func (r Runner) begin(stage string, total int64) {
 	r.Log.Info("Stage started", "stage", stage)
 	r.Report.Begin(stage, total)
+}
+
+// Repository returns the task's directory in its first store.
+func (r Runner) Repository(ctx context.Context) (*repository.Repository, error) {
+	copies, err := r.open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return copies[0], nil
 }
 
 // open returns the repository in each store.

@@ -54,17 +54,9 @@ func (b clusterBackup) clone(ctx context.Context, directory string, manifest *pl
 	if err != nil {
 		return err
 	}
+	credentials.CAFile = b.donorCAFile()
 	scratch := filepath.Join(b.Task.WorkDir, "recipient")
-	// The recipient's own data is discarded, so it need not survive a crash.
-	flags := append(mycnf.DataFlags(b.Task.Cluster.Settings, nil),
-		"--innodb-redo-log-capacity=32M", "--innodb-doublewrite=OFF", "--innodb-flush-log-at-trx-commit=0")
-	if err := b.Programs.Initialize(ctx, scratch, flags...); err != nil {
-		return err
-	}
-	// A recipient must have every plugin that is active on the donor.
-	recipient, err := b.Programs.Start(ctx, scratch, append(flags,
-		"--plugin-load-add=mysql_clone.so;semisync_source.so;semisync_replica.so",
-		"--clone-ssl-ca="+b.donorCAFile(), "--clone-ssl-cert="+credentials.CertFile, "--clone-ssl-key="+credentials.KeyFile)...)
+	recipient, err := b.startRecipient(ctx, scratch, credentials)
 	if err != nil {
 		return err
 	}
@@ -84,7 +76,20 @@ func (b clusterBackup) clone(ctx context.Context, directory string, manifest *pl
 	return errors.Join(err, os.RemoveAll(scratch))
 }
 
-func (b clusterBackup) receive(ctx context.Context, recipient *tempserver.Server, directory string, from mysql.Donor) error {
+func (r Runner) startRecipient(ctx context.Context, scratch string, credentials source.Credentials) (*tempserver.Server, error) {
+	// The recipient's own data is discarded, so it need not survive a crash.
+	flags := append(mycnf.DataFlags(r.Task.Cluster.Settings, nil),
+		"--innodb-redo-log-capacity=32M", "--innodb-doublewrite=OFF", "--innodb-flush-log-at-trx-commit=0")
+	if err := r.Programs.Initialize(ctx, scratch, flags...); err != nil {
+		return nil, err
+	}
+	// A recipient must have every plugin that is active on the donor.
+	return r.Programs.Start(ctx, scratch, append(flags,
+		"--plugin-load-add=mysql_clone.so;semisync_source.so;semisync_replica.so",
+		"--clone-ssl-ca="+credentials.CAFile, "--clone-ssl-cert="+credentials.CertFile, "--clone-ssl-key="+credentials.KeyFile)...)
+}
+
+func (r Runner) receive(ctx context.Context, recipient *tempserver.Server, directory string, from mysql.Donor) error {
 	db, err := mysql.Open(mysql.Config{Socket: recipient.Socket, User: naming.AccountManager, Password: recipient.Password})
 	if err != nil {
 		return err
@@ -104,7 +109,7 @@ func (b clusterBackup) receive(ctx context.Context, recipient *tempserver.Server
 		case <-tick.C:
 		}
 		if progress, err := db.CloneProgress(ctx); err == nil {
-			b.Report.Update(func(s *task.Status) { s.Bytes, s.Total = progress.Bytes, progress.Estimate })
+			r.Report.Update(func(s *task.Status) { s.Bytes, s.Total = progress.Bytes, progress.Estimate })
 			if err := stall.Check(progress, time.Now()); err != nil {
 				return err
 			}

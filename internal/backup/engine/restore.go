@@ -79,7 +79,7 @@ func volumeIsFull(err error) bool {
 
 // explainFullVolume adds the remedy if the data does not fit.
 func explainFullVolume(err error) error {
-	if !volumeIsFull(err) {
+	if err == nil || !volumeIsFull(err) {
 		return err
 	}
 	return task.Permanent(fmt.Errorf("the backup and its binlogs do not fit on the restore Job's volume, which has the "+

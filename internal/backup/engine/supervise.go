@@ -39,6 +39,9 @@ func (r Runner) supervise(ctx context.Context) error {
 		return watchdog.Sample{Progress: r.Report.Status().Progress, Transferred: watchdog.Transferred(), Listed: listed.Load()}
 	}
 	return watchdog.Run(ctx, sample, func(ctx context.Context) error {
+		if r.Task.Site != nil {
+			return explainFullVolume(r.copySite(ctx))
+		}
 		if r.Task.Kind == task.KindInspect {
 			r.measureVolume()
 		}

@@ -3,13 +3,16 @@
 package source
 
 import (
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
@@ -44,6 +47,16 @@ func (c Credentials) DonorFlags(port int) []string {
 
 // Certificates returns the certificate and the CAs in a directory, as they are at each handshake.
 func Certificates(dir string) pki.Source { return certificates(dir) } //nolint:ireturn // the type has no other use
+
+// ServerTLS lets a backup pod admit one role of its cluster.
+func ServerTLS(c task.Cluster, role string) *tls.Config {
+	return pki.ServerTLS(Certificates(c.CredentialsDir), func(peer pki.Identity) error {
+		if peer.Role != role {
+			return fmt.Errorf("%w: %s may not use this port", pki.ErrIdentity, peer)
+		}
+		return pki.AcceptCluster(c.Namespace, c.Name)(peer)
+	}, time.Now)
+}
 
 func certificateFiles(dir string) Credentials {
 	return Credentials{

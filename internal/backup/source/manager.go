@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -142,4 +143,16 @@ func (c *Client) Lease(ctx context.Context, instance task.Instance) (Lease, erro
 		_, _ = stream.Recv() // nothing more is sent, so this returns when the lease ends
 	}()
 	return Lease{Settings: reply.GetSettings(), Lost: lost, Release: func() { end(); <-lost }}, nil
+}
+
+// CommitEmpty asks a primary that accepts writes to commit empty transactions with these GTIDs. It does not wait.
+func (c *Client) CommitEmpty(ctx context.Context, primary task.Instance, set gtid.Set) error {
+	conn, err := c.manager(primary)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	_, err = wire.NewInstanceClient(conn).CommitEmpty(ctx, &wire.CommitEmptyRequest{ClusterUid: c.timeline, Gtid: set.String()})
+	return err
 }

@@ -137,3 +137,9 @@ func checkDirectory(directory string) error {
 	}
 	return nil
 }
+
+// IsShared reports whether a storage path is valid and can be read from another Kubernetes cluster.
+func IsShared(path mysqlv1.StoragePath) bool {
+	location, err := ParseLocation(string(path))
+	return err == nil && location.Scheme != SchemeLocal
+}

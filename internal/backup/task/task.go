@@ -77,6 +77,7 @@ type Task struct {
 	Restore  *Restore  `json:"restore,omitempty"`
 	Report   *Report   `json:"report,omitempty"`
 	Import   *Import   `json:"import,omitempty"`
+	Site     *Site     `json:"site,omitempty"`
 	Tables   *Tables   `json:"tables,omitempty"`
 }
 

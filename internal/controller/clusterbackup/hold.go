@@ -12,9 +12,12 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/site"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -54,13 +57,26 @@ func (s *state) holdRequest() *wire.HoldRequest {
 	return &wire.HoldRequest{Enabled: true, Archived: archived}
 }
 
+// withSiteHold also keeps the binlogs that the other site lacks.
+func withSiteHold(request *wire.HoldRequest, cluster *mysqlv1.MySQLCluster) *wire.HoldRequest {
+	has, needs := site.NeedsBinlogs(cluster)
+	if !needs {
+		return request
+	}
+	if request.GetEnabled() {
+		archived, _ := gtid.Parse(request.GetArchived()) // the empty set holds everything
+		has = has.Intersect(archived)
+	}
+	return &wire.HoldRequest{Enabled: true, Archived: has.String()}
+}
+
 // holdBinlogs sends a hold periodically, and a release until every instance has accepted it. An unreachable instance is
 // not an error: it keeps its stored hold, and the cluster controller reports it.
 func (r *Reconciler) holdBinlogs(ctx context.Context, s *state) {
 	if r.Instances == nil || s.stopped() {
 		return
 	}
-	request, key := s.holdRequest(), client.ObjectKeyFromObject(s.cluster)
+	request, key := withSiteHold(s.holdRequest(), s.cluster), client.ObjectKeyFromObject(s.cluster)
 	target := holdTarget{s.cluster.UID, resources.Instances(s.cluster), request.GetEnabled()}
 	value, _ := r.holdsSent.Load(key)
 	last, _ := value.(sentHold)

@@ -68,6 +68,9 @@ func renew(issuer pki.CA, bundle []byte, live *corev1.Secret, s *state) (pki.Pai
 	if s.cluster.Spec.IsImported() { // the feed presents this certificate to the primary
 		request.DNSNames = []string{naming.ServiceHost(s.cluster.Namespace, naming.ServiceFeed(s.cluster.Name))}
 	}
+	if s.cluster.Spec.Sites != nil {
+		request.DNSNames = []string{naming.ServiceHost(s.cluster.Namespace, naming.SiteAgent(s.cluster.Name))}
+	}
 	if issuer.StaleAmong(bundle, pair, request, s.now) == "" {
 		return pair, nil
 	}

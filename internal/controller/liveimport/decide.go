@@ -100,7 +100,7 @@ func (t transition) withoutSource() {
 	switch {
 	case isCutOver(t.status) && !t.ha.Following:
 		t.say(mysqlv1.ReasonImportCompleted, completed)
-	case t.status.Step == mysqlv1.ImportDone, t.ha.Bootstrapped && !t.ha.Following, t.cluster.Status.Restore != nil:
+	case t.status.Step == mysqlv1.ImportDone, t.ha.Bootstrapped && !t.ha.Following, t.cluster.Status.Restore != nil, t.cluster.Spec.Sites != nil:
 		meta.RemoveStatusCondition(&t.cluster.Status.Conditions, string(mysqlv1.ConditionImported))
 	default:
 		t.say(mysqlv1.ReasonImportStalled, "bootstrap.recovery.import needs a source unless the PVCs hold a finished import; set spec.import")

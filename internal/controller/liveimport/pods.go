@@ -3,12 +3,9 @@
 package liveimport
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"strconv"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -18,11 +15,11 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task/call"
 	"github.com/keelson-dev/mysql-operator/internal/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 )
@@ -127,24 +124,7 @@ func (r *Reconciler) deleteUnusedFeed(ctx context.Context, cluster *mysqlv1.MySQ
 		kube.DeleteOwned(ctx, c, cluster, naming.SecretImporter(cluster.Name), &corev1.Secret{}))
 }
 
-// noStatus is the Fetcher for the feed's pod, which answers only through package control.
-type noStatus struct{}
-
-func (noStatus) Fetch(context.Context, string) (task.Status, error) { return task.Status{}, nil }
-
-func (r *Reconciler) askFeed(ctx context.Context, cluster *mysqlv1.MySQLCluster) (none control.Report, _ error) {
-	pod, err := taskpod.NewestPod(ctx, r.Tasks.Uncached, cluster.Namespace, backuppod.FeedSelector(cluster.Name))
-	if pod == nil {
-		return none, cmp.Or(err, fmt.Errorf("its pod does not exist; if this persists, see `kubectl describe deployment %s`", naming.ServiceFeed(cluster.Name)))
-	}
-	o, err := taskpod.ObservePod(ctx, r.Tasks.Uncached, noStatus{}, pod)
-	if o.PodIP == "" {
-		return none, cmp.Or(err, errors.New(o.Waiting))
-	}
-	identity, err := r.identity(ctx, cluster)
-	if err != nil {
-		return none, err
-	}
+func (r *Reconciler) askFeed(ctx context.Context, cluster *mysqlv1.MySQLCluster) (control.Report, error) {
 	ha := cluster.Status.HA
 	request := control.Request{
 		Status: *cluster.Status.Import, ClusterUID: ha.ClusterUID, Verify: verifyRequest(cluster), WantsCutover: wantsCutover(cluster),
@@ -154,22 +134,9 @@ func (r *Reconciler) askFeed(ctx context.Context, cluster *mysqlv1.MySQLCluster)
 			ManagerPort: naming.PortManager, MySQLPort: naming.PortMySQL,
 		},
 	}
-	feed := pki.AcceptOnly(pki.Identity{Namespace: cluster.Namespace, Cluster: cluster.Name, Role: naming.IdentityBackup})
-	return control.Send(ctx, net.JoinHostPort(o.PodIP, strconv.Itoa(task.StatusPort)), pki.ClientTLS(identity, feed, r.Clock.Now), request)
-}
-
-// identity issues the operator's certificate for one request, which costs about as much as its handshake.
-func (r *Reconciler) identity(ctx context.Context, cluster *mysqlv1.MySQLCluster) (*pki.Store, error) {
-	stored, errCA := r.secret(ctx, cluster, naming.SecretCA(cluster.Name))
-	trusted, errBundle := r.secret(ctx, cluster, naming.SecretTLS(cluster.Name))
-	ca, err := pki.ParseCA(stored[naming.KeyCACert], stored[naming.KeyCAKey])
-	if err := errors.Join(errCA, errBundle, err); err != nil {
-		return nil, err
-	}
-	pair, err := ca.Issue(pki.ClientRequest(cluster.Namespace, cluster.Name, naming.IdentityOperator), r.Clock.Now())
+	address, config, err := r.Tasks.Agent(ctx, cluster, naming.ServiceFeed(cluster.Name), backuppod.FeedSelector(cluster.Name), r.Clock.Now)
 	if err != nil {
-		return nil, err
+		return control.Report{}, err
 	}
-	identity := &pki.Store{}
-	return identity, identity.Set(pair, trusted[naming.KeyCACert])
+	return call.Send[control.Report](ctx, address, config, request)
 }

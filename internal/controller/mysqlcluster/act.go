@@ -28,6 +28,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/site"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -196,7 +197,7 @@ func (r *Reconciler) recordOrderResult(ctx context.Context, s *scope, o planner.
 // buildOrder builds the wire message for an order. Its header is the stored state that the decision was based on.
 func buildOrder(s *scope, o planner.Order) (any, error) {
 	ha := s.ha()
-	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Following: ha.Following, Addresses: s.state().Addresses()}
+	header := &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Following: ha.Following, SiteGroup: site.Group(s.cluster), Addresses: s.state().Addresses()}
 	switch o.Kind {
 	case planner.OrderInitialize:
 		return initializeOrder(s.cluster, header, o)
@@ -229,7 +230,7 @@ func buildRole(s *scope, header *wire.Order, o planner.Order) (*wire.RoleOrder, 
 		order.WaitFor = int32(o.WaitFor) //nolint:gosec // the list, and one more for each newcomer of an unfinished shrink
 		order.Open, order.Drain = o.Open, o.Drain
 		if o.Open && header.GetFollowing() {
-			host := naming.ServiceHost(s.cluster.Namespace, naming.ServiceFeed(s.cluster.Name))
+			host := naming.ServiceHost(s.cluster.Namespace, feedService(s.cluster))
 			order.Open, order.Feed = false, net.JoinHostPort(host, strconv.Itoa(naming.PortMySQL))
 		}
 		order.Replaces = fromMembers(o.Replaces, nil)

@@ -194,7 +194,7 @@ func (r *Reconciler) planAndApply(ctx context.Context, s *scope) kube.Outcome {
 		if err := r.decide(inPhase(ctx, "plan"), s); err != nil {
 			return out.Merge(kube.Retry(err))
 		}
-		if s.paused {
+		if !s.mayAct() {
 			return out
 		}
 		acted, stored := r.act(inPhase(ctx, "act"), s), s.ha().Revision != before

@@ -155,7 +155,8 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 	}
 	for _, c := range slices.DeleteFunc(slices.Clone(status.Conditions), spec.IsClusterCondition) {
 		if c.Type == string(mysqlv1.ConditionRouterReady) || c.Type == string(mysqlv1.ConditionPerformanceNormal) ||
-			c.Type == string(mysqlv1.ConditionInitialSQLApplied) || c.Type == string(mysqlv1.ConditionImported) {
+			c.Type == string(mysqlv1.ConditionInitialSQLApplied) || c.Type == string(mysqlv1.ConditionImported) ||
+			c.Type == string(mysqlv1.ConditionSitesReady) {
 			continue // other controllers own these
 		}
 		out.WithConditions(metav1ac.Condition().

@@ -19,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/rollout/upgrade"
+	"github.com/keelson-dev/mysql-operator/internal/site"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
 	"github.com/keelson-dev/mysql-operator/internal/version"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -33,7 +34,7 @@ func (r *Reconciler) reconcileVersions(ctx context.Context, s *scope) kube.Outco
 	}
 	ha, reported := s.ha(), s.observations[instance.Name].Snapshot
 	order := &wire.VersionOrder{
-		Order:       &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Following: ha.Following},
+		Order:       &wire.Order{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch, Revision: ha.Revision, Primary: ha.Primary, Following: ha.Following, SiteGroup: site.Group(s.cluster)},
 		Incarnation: reported.GetMarker().GetIncarnation(), Version: reported.GetMysqlVersion(),
 		Discard: command == upgrade.Discard,
 	}

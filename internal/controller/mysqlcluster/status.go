@@ -36,7 +36,7 @@ const stateUnreachable = "Unreachable"
 // buildStatus computes the whole status except ha.
 func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 	f := gatherFacts(s)
-	list := status.WithInitialSQL(s.withScaling(status.Conditions(f)), s.cluster)
+	list := status.WithSites(status.WithInitialSQL(s.withScaling(status.Conditions(f)), s.cluster), s.cluster)
 	out := mysqlv1.MySQLClusterStatus{
 		ObservedGeneration: s.cluster.Generation,
 		Phase:              s.scalingPhase(status.Phase(f, list)),
@@ -312,7 +312,7 @@ func sameStatus(a, b mysqlv1.MySQLClusterStatus) bool {
 	for _, st := range []*mysqlv1.MySQLClusterStatus{&a, &b} {
 		st.HA, st.Decisions, st.Rollout, st.ReadReplicas = nil, nil, nil, nil
 		st.Backup, st.Restore, st.Origin, st.Scaling = nil, nil, nil, nil
-		st.Autopilot, st.Import = nil, nil
+		st.Autopilot, st.Import, st.Sites = nil, nil, nil
 		// The order of the list depends on which field owner wrote last.
 		slices.SortFunc(st.Conditions, func(x, y metav1.Condition) int { return strings.Compare(x.Type, y.Type) })
 		for i := range st.Instances {

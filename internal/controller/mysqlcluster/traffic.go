@@ -22,11 +22,14 @@ import (
 // never selected.
 func (r *Reconciler) reconcileTraffic(ctx context.Context, s *scope) kube.Outcome {
 	ha := s.ha()
-	if ha.Following || !ha.Opened && !s.isClosedNewPrimary(ha.Primary) {
+	selected := ha.Primary
+	if ha.Following && s.cluster.Spec.Sites != nil {
+		selected = "none" // no instance has that name. Without a selector, the Service would keep its endpoints.
+	} else if ha.Following || !ha.Opened && !s.isClosedNewPrimary(ha.Primary) {
 		return kube.Done()
 	}
 	want := corev1ac.Service(naming.ServiceRW(s.cluster.Name), s.cluster.Namespace).
-		WithSpec(corev1ac.ServiceSpec().WithSelector(resources.InstanceSelector(s.cluster, ha.Primary)))
+		WithSpec(corev1ac.ServiceSpec().WithSelector(resources.InstanceSelector(s.cluster, selected)))
 	_, _, s.found.routeErr = kube.Apply(ctx, r.Client, naming.OwnerRole, kube.Services(), want)
 	return kube.From(s.found.routeErr)
 }

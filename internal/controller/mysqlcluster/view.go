@@ -37,7 +37,7 @@ func observedView(s *scope) planner.View {
 		view.Instances = append(view.Instances, s.withVersion(viewInstance(s, name)))
 	}
 	requestUpdateSwitchover(s, &view)
-	return view
+	return withSite(view, s.cluster)
 }
 
 func viewSpec(cluster *mysqlv1.MySQLCluster) planner.Spec {

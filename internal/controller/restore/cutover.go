@@ -54,7 +54,7 @@ func WhyNotStart(c *mysqlv1.MySQLCluster, members []Member, now time.Time) strin
 // CutoverObstacle returns what is in the way of a restore that has not replaced the data yet.
 func CutoverObstacle(c *mysqlv1.MySQLCluster, members []Member, backups spec.Backups, now time.Time) Obstacle {
 	step := c.Status.Restore.Step
-	running, awaited := operation.Of(c, now), awaitedBackup(backups)
+	running, awaited := otherOperations(c, now), awaitedBackup(backups)
 	if step == mysqlv1.RestorePreparing && awaited != nil { // later, the closed primary could not serve it
 		running = running.WithBackup(awaited.Name)
 	}

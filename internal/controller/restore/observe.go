@@ -23,6 +23,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+	"github.com/keelson-dev/mysql-operator/internal/site"
 )
 
 // load reads a cluster and its unfinished restores.
@@ -53,7 +54,7 @@ func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*sta
 func (r *Reconciler) observe(ctx context.Context, s *state) (f Facts, err error) {
 	cluster := s.cluster
 	restore := cluster.Status.Restore
-	f = Facts{Now: r.Clock.Now(), Canceled: true, PrimaryLost: lacksPrimary(cluster)}
+	f = Facts{Now: r.Clock.Now(), Requested: r.Clock.Now(), Canceled: !site.WantsRebuild(cluster), PrimaryLost: lacksPrimary(cluster)}
 	if at := slices.IndexFunc(s.restores, func(one *mysqlv1.MySQLRestore) bool { return string(one.UID) == restore.ID }); at >= 0 {
 		f.Requested, f.Canceled = s.restores[at].CreationTimestamp.Time, false
 	}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/site"
 )
 
 // needsRecovery reports whether bootstrap.recovery must start. It waits until the planner has found every volume
@@ -32,6 +33,9 @@ func (r *Reconciler) beginRecovery(ctx context.Context, s *state) error {
 	recovery := s.cluster.Spec.Bootstrap.Recovery
 	restore := &mysqlv1.ClusterRestoreStatus{
 		ID: string(s.cluster.UID), Step: mysqlv1.RestorePreparing, Message: "starting the restore Job", From: recovery.DeepCopy(),
+	}
+	if recovery.Standby && s.cluster.Spec.Sites != nil {
+		restore.From = site.CopySource(s.cluster.Spec.Sites)
 	}
 	if recovery.BackupRef != nil {
 		found, err := r.resolveBackup(ctx, s.cluster.Namespace, recovery.BackupRef.Name, recovery.StorageAccess)

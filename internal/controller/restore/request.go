@@ -58,7 +58,10 @@ func jobName(cluster *mysqlv1.MySQLCluster) string {
 // if the MySQLRestore is deleted.
 func jobPod(in resources.Input) (backuppod.Pod, error) {
 	cluster := in.Cluster
-	r := cluster.Status.Restore
+	r := withCurrentPeer(cluster)
+	if r.From.Standby {
+		return sitePod(in)
+	}
 	t := task.Task{Kind: task.KindRestore, Restore: &task.Restore{SnapshotID: r.From.SnapshotID}}
 	t.Timeline.ID = r.From.Timeline
 	var qualified bool
@@ -71,7 +74,7 @@ func jobPod(in resources.Input) (backuppod.Pod, error) {
 		t.Timeline.ID, t.Restore.GTIDSet = r.Point.Timeline, &r.Point.GTIDSet
 	} else {
 		err = setTarget(t.Restore, r.From.Target)
-		if r.Name != "" && cluster.Status.HA != nil {
+		if r.Name != "" && r.Name != naming.RestoreRebuild && cluster.Status.HA != nil {
 			t.Restore.Current = cluster.Status.HA.ClusterUID
 		}
 	}

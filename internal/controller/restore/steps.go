@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -136,6 +137,9 @@ func (t transition) say(message string) { t.restore.Message = kube.Truncate(mess
 func (t transition) abort(cause string) {
 	if step := t.restore.Step; (step == mysqlv1.RestoreClosing || step == mysqlv1.RestoreStopping) && t.status.HA != nil {
 		t.status.HA.Revision++
+	}
+	if t.restore.Name == naming.RestoreRebuild {
+		cause = strings.NewReplacer("create the MySQLRestore again", "rebuild again", "the MySQLRestore was deleted", "the rebuild was canceled").Replace(cause)
 	}
 	t.enter(mysqlv1.RestoreFailed, cause+"; the cluster's data was not changed")
 }
@@ -307,6 +311,11 @@ const (
 func (t transition) load() {
 	switch {
 	case t.served():
+		// Unlike a restore, another clone of a site has a later set.
+		t.restore.Point.GTIDSet = t.Job.Status.Restore.GTIDSet
+		if origin := t.status.Origin; origin != nil {
+			origin.GTIDSet = t.restore.Point.GTIDSet
+		}
 		t.say(describeLoading(t.status))
 	case t.Job.Unreachable == "":
 		t.restore.Source = ""

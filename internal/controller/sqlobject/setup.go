@@ -110,7 +110,9 @@ func primaryChanged(e event.UpdateEvent) bool {
 			return ""
 		}
 		ha := ptr.Deref(cluster.Status.HA, mysqlv1.HAStatus{})
-		return fmt.Sprintln(unavailable(cluster.Name, cluster), cluster.Generation, ha.ClusterUID, ha.Epoch, ha.Primary)
+		// A promoted site stays Available, and only the reason shows when it has opened.
+		available := ptr.Deref(meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionAvailable)), metav1.Condition{})
+		return fmt.Sprintln(unavailable(cluster.Name, cluster), available.Reason == string(mysqlv1.ReasonFollowing), cluster.Generation, ha.ClusterUID, ha.Epoch, ha.Primary)
 	}
 	return state(e.ObjectOld) != state(e.ObjectNew)
 }

@@ -11,6 +11,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task/call"
 	"github.com/keelson-dev/mysql-operator/internal/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/importer/outside"
 )
@@ -60,7 +61,7 @@ func (a *Agent) handle(life context.Context, r control.Request) (report control.
 }
 
 func (a *Agent) step(life context.Context, r control.Request, report *control.Report) error {
-	ctx, cancel := context.WithTimeout(life, control.WorkTimeout)
+	ctx, cancel := context.WithTimeout(life, call.WorkTimeout)
 	defer cancel()
 	if err := a.primary.moveTo(ctx, *a.Task.Cluster, r); err != nil {
 		return err

@@ -61,7 +61,7 @@ func TestRenamingAnUnreadTableDoesNotVerifyIt(t *testing.T) {
 func TestOnlyARecurringApplierErrorIsLasting(t *testing.T) {
 	numbering := feed.Numbering{UUID: "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa"}
 	killed, refused := [][]string{{"killed", ""}}, [][]string{{"refused", numbering.UUID + ":4"}}
-	var f applierFailure
+	var f feed.ApplierFailure
 	for _, c := range []struct {
 		second, current int64
 		rows            [][]string
@@ -79,9 +79,9 @@ func TestOnlyARecurringApplierErrorIsLasting(t *testing.T) {
 		{141, 103, nil, 3, "refused"},
 		{142, 103, nil, 4, ""},
 	} {
-		f.forgetIfPassed(numbering.UpTo(c.applied), time.Unix(c.current, 0))
-		f.record(c.rows, numbering.UpTo(c.applied), time.Unix(c.second, 0))
-		got := f.problem()
+		f.ForgetIfPassed(numbering.UpTo(c.applied), time.Unix(c.current, 0))
+		f.Record(c.rows, numbering.UpTo(c.applied), time.Unix(c.second, 0))
+		got := applierProblem(f)
 		if got == nil != (c.want == "") || got != nil && !strings.HasSuffix(got.Error(), c.want) ||
 			errors.As(got, &lastingError{}) != (c.want == "refused") {
 			t.Errorf("%+v: the problem is %#v", c, got)

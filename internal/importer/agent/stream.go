@@ -13,6 +13,7 @@ import (
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/source"
 	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
 	"github.com/keelson-dev/mysql-operator/internal/feed"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
@@ -42,7 +43,7 @@ type stream struct {
 	applied    gtid.Set
 	// unreachable is the error of the latest observation.
 	unreachable error
-	failure     applierFailure
+	failure     feed.ApplierFailure
 	// divergences counts the observations at which the cluster had transactions that the source lacked.
 	divergences int
 }
@@ -78,7 +79,7 @@ func (a *Agent) startStream(ctx, life context.Context, status mysqlv1.ImportStat
 		}
 	})
 	a.tasks.Go(func() {
-		if err := s.Serve(life, listener, a.serverTLS(naming.IdentityInstance)); err != nil {
+		if err := s.Serve(life, listener, source.ServerTLS(*a.Task.Cluster, naming.IdentityInstance)); err != nil {
 			a.Log.Error(err, "The feed has stopped")
 		}
 	})
@@ -115,7 +116,7 @@ func (s *stream) observe(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	applied, errPrimary := executed(ctx, s.primary.pool())
-	failures, _ := tables.Query(ctx, s.primary.pool(), applierFailures) // errPrimary reports a failure
+	failures, _ := tables.Query(ctx, s.primary.pool(), feed.ApplierFailures) // errPrimary reports a failure
 	point, errSource := s.source.Point(ctx, s.source.DB)
 	status := s.Status()
 	s.mu.Lock()
@@ -135,8 +136,8 @@ func (s *stream) observe(ctx context.Context) {
 		s.applied = applied
 		s.Applied(applied)
 		s.lag.advance(status, applied)
-		s.failure.forgetIfPassed(applied, s.lag.reached)
-		s.failure.record(failures, applied, time.Now())
+		s.failure.ForgetIfPassed(applied, s.lag.reached)
+		s.failure.Record(failures, applied, time.Now())
 	}
 }
 
@@ -154,7 +155,7 @@ func (s *stream) state() streamState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	state := streamState{lag: s.lag.seconds(time.Now()), sourceUUID: s.sourceUUID, divergences: s.divergences}
-	state.problem = cmp.Or(s.failure.problem(), feedProblem(status), s.unreachable)
+	state.problem = cmp.Or(applierProblem(s.failure), feedProblem(status), s.unreachable)
 	if s.numbering != nil && !s.applied.IsEmpty() {
 		for _, c := range s.numbering.Essential(status.Checkpoints, s.applied) {
 			state.checkpoints = append(state.checkpoints, c.String())
@@ -172,6 +173,17 @@ func feedProblem(status feed.Status) error {
 		return lastingError{status.LastError}
 	case status.State == feed.NoFollower:
 		return errors.New("waiting for the primary to connect to the feed, which it does not while a replica or a backup clones it")
+	}
+	return nil
+}
+
+func applierProblem(f feed.ApplierFailure) error {
+	switch cause, lasting := f.Cause(); {
+	case lasting:
+		return lastingError{errors.New("the cluster cannot apply a transaction, and never skips one; if no setting makes " +
+			"it valid, delete the cluster and its PVCs, and import again: " + cause)}
+	case cause != "":
+		return errors.New("the applier has stopped, and is being restarted")
 	}
 	return nil
 }

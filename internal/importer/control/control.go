@@ -3,27 +3,11 @@
 package control
 
 import (
-	"bytes"
-	"context"
-	"crypto/tls"
-	"encoding/json"
-	"fmt"
-	"io"
-	"net"
-	"net/http"
-	"time"
-
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 )
 
 const (
-	// Path is the only URL path.
-	Path = "/sync"
-	// MaxMessage limits a request and a report.
-	MaxMessage = 1 << 20
-	// WorkTimeout is how long the pod works on a request.
-	WorkTimeout = 8 * time.Second
 	// MaxLag is the lag in seconds from which no cutover begins.
 	MaxLag = 5
 )
@@ -91,32 +75,4 @@ type Final struct {
 	GTIDSet  string `json:"gtidSet"`
 	Position string `json:"position"`
 	Local    string `json:"local"`
-}
-
-// Send sends a request to HOST:PORT. It uses no proxy.
-func Send(ctx context.Context, address string, config *tls.Config, r Request) (report Report, _ error) {
-	const connectTimeout = 2 * time.Second
-	ctx, cancel := context.WithTimeout(ctx, WorkTimeout+connectTimeout)
-	defer cancel()
-	body, err := json.Marshal(r)
-	if err != nil {
-		return report, err
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+address+Path, bytes.NewReader(body))
-	if err != nil {
-		return report, err
-	}
-	config = config.Clone()
-	config.NextProtos = []string{"http/1.1"}
-	transport := http.Transport{TLSClientConfig: config, DisableKeepAlives: true, DialContext: (&net.Dialer{Timeout: connectTimeout}).DialContext}
-	response, err := transport.RoundTrip(request)
-	if err != nil {
-		return report, err
-	}
-	defer func() { _ = response.Body.Close() }()
-	if response.StatusCode != http.StatusOK {
-		return report, fmt.Errorf("unexpected response (%s)", response.Status)
-	}
-	err = json.NewDecoder(io.LimitReader(response.Body, MaxMessage)).Decode(&report)
-	return report, err
 }

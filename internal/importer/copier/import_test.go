@@ -17,6 +17,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task/call"
 	"github.com/keelson-dev/mysql-operator/internal/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -128,7 +129,7 @@ func (r *rig) verifiesEveryTable(t *testing.T) {
 	r.source.Exec(t, "SET sql_log_bin = 0; UPDATE shop.kinds SET t = NULL WHERE id = 5; CREATE TABLE shop.unlogged (id INT)")
 	const want = "[{`shop`.`kinds` the values of at least one row differ} {`shop`.`unlogged` the cluster lacks the table}]"
 	expectText(t, r.verify(t), want)
-	if _, err := control.Send(t.Context(), r.agentAddress, r.clientTLS(t, naming.IdentityBackup), r.request); err == nil {
+	if _, err := call.Send[control.Report](t.Context(), r.agentAddress, r.clientTLS(t, naming.IdentityBackup), r.request); err == nil {
 		t.Error("the feed obeys a backup pod")
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/source"
 	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task/call"
 	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
 	"github.com/keelson-dev/mysql-operator/internal/importer/agent"
 	"github.com/keelson-dev/mysql-operator/internal/importer/control"
@@ -186,7 +187,7 @@ func (r *rig) sync(t *testing.T, until func(control.Report) bool) (report contro
 	var err error
 	await(t, func() bool {
 		before := report.Problem
-		if report, err = control.Send(t.Context(), r.agentAddress, r.operator, r.request); report.Problem != before {
+		if report, err = call.Send[control.Report](t.Context(), r.agentAddress, r.operator, r.request); report.Problem != before {
 			t.Logf("%s: %q", r.request.Status.Step, report.Problem)
 		}
 		if stored := &r.request.Status; report.Verification != nil {

@@ -21,7 +21,8 @@ type Order struct {
 	Revision int64  `json:"revision"`
 	Primary  string `json:"primary,omitempty"`
 	// Following is part of the header, so that every volume of a following cluster has it.
-	Following bool `json:"following,omitempty"`
+	Following bool   `json:"following,omitempty"`
+	SiteGroup string `json:"siteGroup,omitempty"`
 
 	Role      wire.Role `json:"role,omitempty"`
 	InSync    []Member  `json:"inSync,omitempty"`
@@ -157,7 +158,7 @@ func (r Record) Wire(bootID string) *wire.Marker {
 		InSync: wireMembers(o.InSync), MinInSync: o.MinInSync,
 		Members: wireMembers(o.Members), WaitFor: o.WaitFor, Open: o.Open,
 		Drain: o.Drain, Acking: o.Acking, Source: o.Source, Series: r.Series, Doubt: r.Initialized && r.IsRelayLogSuspect(bootID), Hollow: r.SkipReason != "",
-		Version: r.Version, Following: o.Following, Feed: o.Feed,
+		Version: r.Version, Following: o.Following, Feed: o.Feed, SiteGroup: o.SiteGroup,
 	}
 }
 
@@ -167,7 +168,7 @@ func (r Record) WithRole(o *wire.RoleOrder) Record {
 	r = r.withHeader(o.GetOrder())
 	r.Order = Order{
 		Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary, Following: r.Order.Following, Role: o.GetRole(),
-		InSync: members(o.GetInSync()), MinInSync: o.GetMinInSync(),
+		InSync: members(o.GetInSync()), MinInSync: o.GetMinInSync(), SiteGroup: r.Order.SiteGroup,
 	}
 	switch o.GetRole() {
 	case wire.Role_ROLE_PRIMARY:
@@ -215,7 +216,7 @@ func (r Record) withHeader(o *wire.Order) Record {
 	r = r.Clone()
 	r.ClusterUID = o.GetClusterUid()
 	r.Order.Epoch, r.Order.Revision, r.Order.Primary = o.GetEpoch(), o.GetRevision(), o.GetPrimary()
-	r.Order.Following = o.GetFollowing()
+	r.Order.Following, r.Order.SiteGroup = o.GetFollowing(), o.GetSiteGroup()
 	return r
 }
 

@@ -3,6 +3,7 @@
 package role
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,9 @@ const (
 // follow opens a following primary (ADR 0074). It stays read-only, and starts the feed last.
 func (p *pass) follow(want Primary) error {
 	m := p.Memory
+	if err := cmp.Or(p.sweep(), p.stopWrites()); err != nil {
+		return err
+	}
 	if err := p.stayReadOnly(); err != nil {
 		return err
 	}
@@ -43,6 +47,30 @@ func (p *pass) follow(want Primary) error {
 	}
 	m.opened, m.follows, m.serves, m.closed = true, true, false, false
 	return feedPending(p.runFeed(want))
+}
+
+// stopWrites disconnects the clients of a primary that accepted writes until now. Commits get a moment to finish first.
+// A longer statement is killed, because the other site may already be open.
+func (p *pass) stopWrites() error {
+	if !p.Memory.serves {
+		return nil
+	}
+	switch err := p.do(p.DB.SetReadOnly); {
+	case err == nil:
+	case !errors.Is(err, mysql.ErrTimeout):
+		return err
+	case p.st.WaitSessions > 0 && (ackerMissing(p.st) || p.st.OldestWait > loginGrace):
+		// Killing its session would make the commit visible without an acknowledgement.
+		return PendingError{For: "not read-only yet: a commit waits for an acknowledgement"}
+	}
+	if err := p.blockWrites(); err != nil {
+		return err
+	}
+	if !p.st.SuperReadOnly {
+		return PendingError{For: "not read-only yet: a write is still running"}
+	}
+	p.Memory.serves, p.Memory.sweepAt = false, time.Now().Add(serviceUpdateDelay)
+	return nil
 }
 
 // feedPending keeps a failure of the feed from looking like a role that is not in effect, which would block changes of
@@ -93,7 +121,7 @@ func (p *pass) runFeed(want Primary) error {
 	switch {
 	case want.Donor:
 		return p.removeFeed(feedStopSlice)
-	case m.feed != want.Feed || !c.Configured || !c.Filtered:
+	case m.feed != want.Feed || !c.Configured || c.Filtered == want.Feed.Unfiltered:
 		return p.createFeed(want.Feed)
 	case c.Applier && c.Receiver != mysql.ReceiverOff:
 		m.feedRetry.running(now)

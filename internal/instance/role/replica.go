@@ -408,11 +408,8 @@ func (p *pass) goOnline() error {
 	if !p.Memory.attached {
 		return nil
 	}
-	if at := p.Memory.sweepAt; !at.IsZero() && time.Now().After(at) {
-		if err := p.DB.KillClientSessions(p.ctx); err != nil {
-			return err
-		}
-		p.Memory.sweepAt = time.Time{}
+	if err := p.sweep(); err != nil {
+		return err
 	}
 	if !p.st.Offline {
 		return nil
@@ -428,6 +425,17 @@ func (p *pass) goOnline() error {
 		p.Memory.demoted, p.Memory.sweepAt = false, time.Now().Add(serviceUpdateDelay)
 	}
 	return p.do(func(ctx context.Context) error { return p.DB.SetOffline(ctx, false) })
+}
+
+// sweep disconnects the clients that reached a former primary before the Service had changed.
+func (p *pass) sweep() error {
+	if at := p.Memory.sweepAt; !at.IsZero() && time.Now().After(at) {
+		if err := p.DB.KillClientSessions(p.ctx); err != nil {
+			return err
+		}
+		p.Memory.sweepAt = time.Time{}
+	}
+	return nil
 }
 
 func stuckOnTimeout(err error) error {

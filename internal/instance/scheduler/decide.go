@@ -3,6 +3,8 @@
 package scheduler
 
 import (
+	"strings"
+
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
@@ -35,7 +37,7 @@ type record struct {
 	eventID
 	enabled     bool
 	lastAltered int64
-	// cluster is the namespace and name of that primary's cluster.
+	// cluster is the namespace and name of that primary's cluster, and after a space its group of sites, if any.
 	cluster string
 }
 
@@ -78,7 +80,8 @@ func decide(events []event, records []record, cluster string, now int64) plan {
 // restore handles an event that no user has changed since it was recorded. A record of another cluster came with a
 // backup. Its event stays disabled, because it might delete the very rows that the copy was made to recover.
 func (p *plan) restore(e event, r record, cluster string) {
-	switch runs := r.enabled && r.cluster == cluster; {
+	own := sameOwner(r.cluster, cluster)
+	switch runs := r.enabled && own; {
 	case runs && e.status == statusDisabled: // mysqld disables an event whose schedule has ended
 		r.enabled = false
 		p.store = append(p.store, r)
@@ -86,5 +89,15 @@ func (p *plan) restore(e event, r record, cluster string) {
 		p.enable = append(p.enable, e)
 	case !runs && e.status != statusDisabled:
 		p.disable = append(p.disable, e)
+	case own && r.cluster != cluster: // the other site needs the group, and this one its name once it leaves the group
+		r.cluster = cluster
+		p.store = append(p.store, r)
 	}
+}
+
+// sameOwner reports whether two values of record.cluster name one cluster, or two sites of one group.
+func sameOwner(a, b string) bool {
+	nameA, groupA, _ := strings.Cut(a, " ")
+	nameB, groupB, _ := strings.Cut(b, " ")
+	return nameA == nameB || groupA != "" && groupA == groupB
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -57,7 +58,9 @@ func termOf(s *wire.Snapshot) term {
 type keeper struct {
 	paths   layout.Paths
 	cluster string
-	gauge   prometheus.Gauge
+	// group is that of the current pass.
+	group string
+	gauge prometheus.Gauge
 	// applied is the value that event_scheduler was given in this term as primary, and the process that got it. It is not
 	// set again, so an administrator can stop the events with SET GLOBAL.
 	applied    struct{ startID, value string }
@@ -122,6 +125,7 @@ func (k *keeper) pass(ctx context.Context, log logr.Logger, db *sql.DB, snapshot
 		}
 		return err
 	}
+	k.group = snapshot.GetMarker().GetSiteGroup()
 	return k.lead(ctx, log, session{conn}, snapshot.GetServer())
 }
 
@@ -168,7 +172,7 @@ func (k *keeper) plan(ctx context.Context, s session, state server) (plan, error
 	if err == nil && state.hasTable {
 		records, err = s.records(ctx)
 	}
-	return decide(events, records, k.cluster, state.now), err
+	return decide(events, records, strings.TrimSpace(k.cluster+" "+k.group), state.now), err
 }
 
 func (k *keeper) applySetting(ctx context.Context, s session, startID string) error {

@@ -20,7 +20,6 @@ import (
 // callers maps each method to the identity roles that may call it. A method without an entry is denied.
 func callers() map[string][]string {
 	operator := []string{naming.IdentityOperator}
-	instance := []string{naming.IdentityInstance}
 	return map[string][]string{
 		wire.Instance_Watch_FullMethodName:       operator,
 		wire.Instance_Initialize_FullMethodName:  operator,
@@ -29,7 +28,7 @@ func callers() map[string][]string {
 		wire.Instance_Rewind_FullMethodName:      operator,
 		wire.Instance_Ask_FullMethodName:         {naming.IdentityInstance, naming.IdentityOperator, naming.IdentityBackup},
 		wire.Instance_LendClone_FullMethodName:   {naming.IdentityInstance, naming.IdentityBackup},
-		wire.Instance_CommitEmpty_FullMethodName: instance,
+		wire.Instance_CommitEmpty_FullMethodName: {naming.IdentityInstance, naming.IdentityBackup},
 	}
 }
 

@@ -21,6 +21,8 @@ const (
 type batchReader struct {
 	socket     net.Conn
 	beforeRead func()
+	// unlimited is true if a read may wait for longer than readTimeout.
+	unlimited bool
 }
 
 // BeforeRead sets a function that is called whenever the received data is used up, so that a read may have to wait.
@@ -57,7 +59,7 @@ func (r *batchReader) Read(p []byte) (int, error) {
 			return 0, err
 		}
 		n, err := r.socket.Read(p)
-		if !errors.Is(err, os.ErrDeadlineExceeded) || time.Now().After(limit) {
+		if !errors.Is(err, os.ErrDeadlineExceeded) || !r.unlimited && time.Now().After(limit) {
 			return n, err
 		}
 	}

@@ -3,12 +3,11 @@
 package protocol
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"crypto/rand"
 	"crypto/rsa"
-	"crypto/sha1" //nolint:gosec // the protocol prescribes it
+	"crypto/sha1"
 	"crypto/sha256"
 	"crypto/subtle"
 	"crypto/tls"
@@ -48,8 +47,7 @@ func Dial(ctx context.Context, login Login) (*Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Conn{raw: &batchReader{socket: socket}}
-	c.transport = bufferedConn{Conn: timedConn{socket}, in: bufio.NewReaderSize(c.raw, socketBuffer)}
+	c := Resume(socket)
 	defer context.AfterFunc(ctx, c.Close)()
 	if err := c.handshake(login); err != nil {
 		c.Close()

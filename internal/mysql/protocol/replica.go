@@ -56,12 +56,11 @@ type Replica struct {
 
 // Accept logs a replica in and answers it until it asks for a dump. The context limits only that.
 func (s Server) Accept(ctx context.Context, socket net.Conn) (*Replica, error) {
-	c := &Conn{raw: &batchReader{socket: socket}, transport: timedConn{socket}}
-	defer context.AfterFunc(ctx, c.Close)()
-	if err := s.startTLS(ctx, c); err != nil {
+	c, err := s.Login(ctx, socket)
+	if err != nil {
 		return nil, err
 	}
-	err := s.login(c)
+	defer context.AfterFunc(ctx, c.Close)()
 	for err == nil {
 		var request []byte
 		if request, err = c.readPacket(); err != nil {

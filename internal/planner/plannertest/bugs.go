@@ -19,8 +19,8 @@ type Bug struct {
 	// Faults are the fault kinds that expose it; other kinds only make it rarer. Empty means all kinds.
 	Faults []string
 
-	// Following is true if only a following cluster exposes it.
-	Following bool
+	// Following and Site are true if only such a cluster exposes it.
+	Following, Site bool
 	// View and Decision alter the planner's input and output.
 	View     func(planner.View) planner.View
 	Decision func(planner.View, planner.Decision) planner.Decision

@@ -22,6 +22,8 @@ func TestPlantedBugsAreFound(t *testing.T) {
 				s := plannertest.Draw(seed).Only(bug.Faults...)
 				if bug.Following {
 					s = s.Following()
+				} else if bug.Site {
+					s = s.Site()
 				}
 				if r := plannertest.Play(s, plannertest.Options{}); r.Err != nil {
 					t.Fatalf("seed %d without the bug: %v", seed, r.Err)

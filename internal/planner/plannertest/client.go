@@ -56,6 +56,7 @@ func (c *client) scheduleWrite() {
 	c.w.after(c.w.between(c.every/2, c.every*3/2), func() {
 		if c.every > 0 {
 			c.w.writeOutside()
+			c.w.checkClosed()
 			c.tryWrite()
 			c.scheduleWrite()
 		}

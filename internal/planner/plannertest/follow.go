@@ -57,9 +57,9 @@ func (w *World) endOutside() {
 
 func (s *server) acceptsWrites() bool { return s.open && !s.follows && !s.stopped() }
 
-// switchFeed starts or ends the feed. It returns false while the end must wait for the feed's commits.
+// switchFeed starts or ends the feed. It returns false while the change must wait for commits.
 func (s *server) switchFeed(m *planner.Marker) bool {
-	if s.follows && !m.Following && s.waits() {
+	if s.follows != m.Following && (s.follows || s.open) && s.waits() {
 		return false
 	}
 	s.follows = m.Following
@@ -70,7 +70,7 @@ func (s *server) switchFeed(m *planner.Marker) bool {
 // fetch applies what the server lacks of the outside history. The feed also serves a primary that has been replaced,
 // and sends again what a rewind has removed.
 func (s *server) fetch() {
-	if !s.follows || s.fetching {
+	if !s.follows || s.fetching || !s.w.Spec.Follow {
 		return
 	}
 	s.fetching = true
@@ -90,7 +90,7 @@ func (s *server) fetch() {
 // caughtUp reports whether a primary has applied the outside history, and accepts writes if that has ended.
 func (w *World) caughtUp(s *server) bool {
 	if _, ended := w.outside.final.Get(); ended || !w.Spec.Follow {
-		return !s.follows
+		return s.follows == w.site.standby
 	}
 	return s.i.disk.executed.of(w.outside.source) == w.outside.committed
 }
@@ -109,6 +109,7 @@ func (w *World) checkWritable(s *server) {
 func followingBugs() []Bug {
 	return []Bug{
 		{Name: "forget following in an adoption", Following: true, View: hideFollowing, Breaks: "I11", Faults: []string{"lose status", "kill"}},
+		{Name: "reopen a standby site after a failover", Site: true, View: reopenAfterFailover, Breaks: "I11", Faults: []string{"kill", "promote"}},
 		{Name: "end following before the history is applied", Following: true, View: endAtOnce, Breaks: "I11"},
 	}
 }

@@ -214,7 +214,7 @@ func (w *World) view(ha planner.HA, see func(*Instance) observation) planner.Vie
 		}
 		v.Instances = append(v.Instances, p)
 	}
-	return v
+	return w.withSite(v)
 }
 
 // observe returns what the operator knows about an instance. On a healthy link, that is at most a second old.

@@ -26,6 +26,8 @@ type Scenario struct {
 	Fresh   bool
 	Clients []time.Duration // the write interval of each client
 	Faults  []Fault
+	// RoleChanges are when a site becomes a standby, and the primary site again, in turn.
+	RoleChanges []time.Duration
 	// EndAt is when the outside history of a following cluster ends; 0 means never.
 	EndAt time.Duration
 }
@@ -158,6 +160,10 @@ func (w *World) runFaults(s Scenario) {
 	end := s.EndAt
 	if end > 0 {
 		w.after(end, w.endOutside)
+	}
+	for _, at := range s.RoleChanges {
+		w.after(at, w.changeRole)
+		end = max(end, at)
 	}
 	for _, f := range s.Faults {
 		w.scheduleFault(f)

@@ -34,6 +34,9 @@ func TestSimulation(t *testing.T) {
 	t.Run("following", func(t *testing.T) {
 		simulate(t, func(n uint64) plannertest.Scenario { return plannertest.Draw(n).Following() })
 	})
+	t.Run("site", func(t *testing.T) {
+		simulate(t, func(n uint64) plannertest.Scenario { return plannertest.Draw(n).Site() })
+	})
 }
 
 func simulate(t *testing.T, draw func(uint64) plannertest.Scenario) {

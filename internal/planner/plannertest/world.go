@@ -32,6 +32,7 @@ type World struct {
 
 	// outside is the zero value unless the cluster follows or has followed.
 	outside outside
+	site    site
 	// scale is nil until ScaleTo is called.
 	scale *scaleModel
 	// version is the resourceVersion of what is stored.

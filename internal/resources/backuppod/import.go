@@ -6,8 +6,6 @@ import (
 	"cmp"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"k8s.io/utils/ptr"
@@ -76,10 +74,5 @@ func Feed(p Pod) (*appsv1ac.DeploymentApplyConfiguration, error) {
 
 // FeedService returns the Service from which a following primary replicates.
 func FeedService(c *mysqlv1.MySQLCluster) *corev1ac.ServiceApplyConfiguration {
-	port := corev1ac.ServicePort().WithName(naming.PortNameMySQL).WithProtocol(corev1.ProtocolTCP).
-		WithPort(naming.PortMySQL).WithTargetPort(intstr.FromInt32(naming.PortMySQL))
-	return resources.Inherit(c, corev1ac.Service(naming.ServiceFeed(c.Name), c.Namespace)).
-		WithLabels(resources.Labels(c)).
-		WithOwnerReferences(resources.Owner(c)).
-		WithSpec(corev1ac.ServiceSpec().WithSelector(FeedSelector(c.Name)).WithPorts(port))
+	return agentService(c, naming.ServiceFeed(c.Name), FeedSelector(c.Name), naming.PortNameMySQL, naming.PortMySQL)
 }

@@ -59,6 +59,8 @@ type layout struct {
 	env []corev1.EnvVar
 	// pvcs are the PVCs of local:// paths, without duplicates.
 	pvcs []string
+	// prefix keeps the volumes of a second store apart from those of the first.
+	prefix string
 }
 
 func (p Pod) layout() (*layout, error) {
@@ -85,7 +87,7 @@ func (p Pod) layout() (*layout, error) {
 	if p.Task.External != nil {
 		l.addExternal(p.External)
 	}
-	return l, nil
+	return l, l.addSite(p)
 }
 
 func emptyDir() corev1.VolumeSource {
@@ -104,7 +106,7 @@ func (l *layout) mount(name, path string, source corev1.VolumeSource) string {
 // mountSecret mounts a Secret as a directory. A subPath mount would not follow a renewed certificate.
 func (l *layout) mountSecret(volume string, source corev1.SecretVolumeSource) string {
 	source.DefaultMode = new(groupReadable)
-	return l.mount(volume, pathSecrets+volume, corev1.VolumeSource{Secret: &source})
+	return l.mount(l.prefix+volume, pathSecrets+l.prefix+volume, corev1.VolumeSource{Secret: &source})
 }
 
 // mountKey mounts one key of a Secret and returns the path of the file.
@@ -115,7 +117,7 @@ func (l *layout) mountKey(volume, secret, key string) string {
 }
 
 func (l *layout) addStores(paths []mysqlv1.StoragePath, access mysqlv1.StorageAccess) error {
-	if len(paths) == 0 && l.task.Kind.NeedsStore() {
+	if len(paths) == 0 && l.task.Kind.NeedsStore() && l.task.Site == nil {
 		return errors.New("no storage path is set")
 	}
 	l.task.Stores = nil
@@ -134,7 +136,7 @@ func (l *layout) addStores(paths []mysqlv1.StoragePath, access mysqlv1.StorageAc
 		case spec.SchemeLocal:
 			store.Mount = l.addPVC(location.Host)
 		case spec.SchemeNFS:
-			name := "nfs-" + strconv.Itoa(i)
+			name := l.prefix + "nfs-" + strconv.Itoa(i)
 			export := &corev1.NFSVolumeSource{Server: location.Host, Path: "/" + location.Path}
 			store.Mount = l.mount(name, pathStores+name, corev1.VolumeSource{NFS: export})
 		}

@@ -112,7 +112,7 @@ func inherit(cluster *mysqlv1.MySQLCluster, meta metav1.ObjectMeta) metav1.Objec
 // needsMySQL reports whether the task runs programs of the MySQL image.
 func (p Pod) needsMySQL() bool {
 	return !slices.Contains([]task.Kind{
-		task.KindArchive, task.KindFeed, task.KindTablesCleanup, task.KindDelete, task.KindInspect, task.KindReport,
+		task.KindArchive, task.KindFeed, task.KindSite, task.KindTablesCleanup, task.KindDelete, task.KindInspect, task.KindReport,
 	}, p.Task.Kind)
 }
 

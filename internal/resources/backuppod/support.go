@@ -7,6 +7,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
 
@@ -41,13 +42,17 @@ func NetworkPolicy(in resources.Input) *networkingv1ac.NetworkPolicyApplyConfigu
 	}
 	clone := ingressRule(naming.PortMySQL).
 		WithFrom(networkingv1ac.NetworkPolicyPeer().WithPodSelector(matching(resources.Selector(in.Cluster))))
+	rules := []*networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration{status, clone}
+	if in.Cluster.Spec.Sites != nil { // the other site's address is unknown; the link Secret protects the port
+		rules = append(rules, ingressRule(naming.PortLink))
+	}
 	return resources.Inherit(in.Cluster, networkingv1ac.NetworkPolicy(naming.BackupNetworkPolicy(in.Cluster.Name), in.Cluster.Namespace)).
 		WithLabels(resources.Labels(in.Cluster)).
 		WithOwnerReferences(resources.Owner(in.Cluster)).
 		WithSpec(networkingv1ac.NetworkPolicySpec().
 			WithPodSelector(matching(Selector(in.Cluster.Name))).
 			WithPolicyTypes(networkingv1.PolicyTypeIngress).
-			WithIngress(status, clone))
+			WithIngress(rules...))
 }
 
 func ingressRule(port int32) *networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration {
@@ -57,4 +62,12 @@ func ingressRule(port int32) *networkingv1ac.NetworkPolicyIngressRuleApplyConfig
 
 func matching(labels map[string]string) *metav1ac.LabelSelectorApplyConfiguration {
 	return metav1ac.LabelSelector().WithMatchLabels(labels)
+}
+
+func agentService(c *mysqlv1.MySQLCluster, name string, selector map[string]string, portName string, number int32) *corev1ac.ServiceApplyConfiguration {
+	port := corev1ac.ServicePort().WithName(portName).WithProtocol(corev1.ProtocolTCP).WithPort(number).WithTargetPort(intstr.FromInt32(number))
+	return resources.Inherit(c, corev1ac.Service(name, c.Namespace)).
+		WithLabels(resources.Labels(c)).
+		WithOwnerReferences(resources.Owner(c)).
+		WithSpec(corev1ac.ServiceSpec().WithSelector(selector).WithPorts(port))
 }

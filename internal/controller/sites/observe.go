@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package sites
+
+import (
+	"context"
+	"crypto/rand"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task/call"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/operation"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+	"github.com/keelson-dev/mysql-operator/internal/site"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+func delay(c *mysqlv1.MySQLCluster) time.Duration {
+	return ptr.Deref(c.Spec.Sites.Delay, metav1.Duration{}).Duration
+}
+
+func isPaused(c *mysqlv1.MySQLCluster) bool { return c.Annotations[naming.AnnotationPaused] == "true" }
+
+// observe asks a running agent even if other calls fail, because the site may have to close.
+func (r *Reconciler) observe(ctx context.Context, cluster *mysqlv1.MySQLCluster, m *memory) site.Facts {
+	f := site.Facts{Now: r.Clock.Now(), Random: rand.Text()[:12]}
+	if !site.HasOwnStatus(cluster) {
+		return f
+	}
+	r.refresh(ctx, cluster, m)
+	ha := clusterstate.HAOf(cluster)
+	snapshot := func(name string) *wire.Snapshot {
+		if o := r.Observe(instances.Key{Namespace: cluster.Namespace, Cluster: cluster.Name, Instance: name}); o.IsLive(f.Now) {
+			return o.Snapshot
+		}
+		return nil
+	}
+	f.Closed, f.Obstacle, f.Passwords = isClosed(ha, snapshot(ha.Primary)), obstacle(cluster, snapshot, f.Now), m.passwords
+	f.Backup = r.rebuildBackup(ctx, cluster)
+	request := site.Request{
+		State: site.StateOf(cluster), Primary: ha.Primary, Epoch: ha.Epoch, Members: ha.InSync,
+		Delay: delay(cluster), StopBefore: site.StopBefore(cluster), Urgent: r.isUrgent(cluster.Status, m),
+	}
+	request.State.Obstacle, request.State.Passwords = f.Obstacle, f.Passwords
+	address, config, err := r.Tasks.Agent(ctx, cluster, naming.SiteAgent(cluster.Name), backuppod.SiteSelector(cluster.Name), r.Clock.Now)
+	if err == nil {
+		f.Report, err = call.Send[site.Report](ctx, address, config, request)
+	}
+	if err != nil {
+		f.Report = site.Report{Silence: "waiting for this site's agent: " + err.Error()}
+	}
+	if m.unwritten != nil && f.Report.Silence != "" {
+		f.Report.Silence += "; " + m.unwritten.Error()
+	}
+	f.Now = r.Clock.Now()
+	return f
+}
+
+// isClosed reports whether the cluster can acknowledge no more writes. With an older revision, a command to open could
+// still be on its way.
+func isClosed(ha mysqlv1.HAStatus, primary *wire.Snapshot) bool {
+	return ha.Following && ha.Opened && primary.GetAppliedEpoch() == ha.Epoch && primary.GetAppliedRevision() == ha.Revision &&
+		primary.GetMarker().GetFollowing() && primary.GetServer().GetOpen() && primary.GetServer().GetSuperReadOnly()
+}
+
+// obstacle returns why a site cannot take part in a switchover now, or "".
+func obstacle(c *mysqlv1.MySQLCluster, snapshot func(instance string) *wire.Snapshot, now time.Time) string {
+	ha := clusterstate.HAOf(c)
+	switch answer := operation.Of(c, now).Ask(operation.SiteSwitchover); {
+	case isPaused(c):
+		return "the cluster is paused; remove the annotation " + naming.AnnotationPaused
+	case answer.Blocks():
+		return answer.Message
+	case !ha.Opened || ha.Step != "" || !snapshot(ha.Primary).GetServer().GetOpen():
+		return "the cluster has no open primary"
+	}
+	for _, m := range ha.InSync {
+		if marker := snapshot(m.Name).GetMarker(); marker == nil {
+			return m.Name + " does not report"
+		} else if marker.GetSiteGroup() == "" {
+			return m.Name + " does not know of the sites; if it runs the instance manager of an earlier release, run kubectl mysql restart"
+		}
+	}
+	return ""
+}
