@@ -68,6 +68,17 @@ e2e-import: import-sources $(TOOL_gotestsum) ## Import MySQL 5.7, 8.0, 8.4 and a
 		{ echo "NOT RUN: MySQL 8.4 comes from conda-forge; install micromamba (https://mamba.readthedocs.io)" >&2; exit 1; }
 	$(call on_cluster,$(call gotest,e2e-import,.,-tags e2e -count=1 -timeout 90m -run "^TestImport" ./test/e2e))
 
+# SWITCHOVERS is the number of switchovers by stream and by archive.
+SWITCHOVERS ?= 50
+SECOND_CLUSTER = $(DEVCLUSTER_NAME)-west
+
+.PHONY: e2e-sites
+e2e-sites: export MYSQL_VERSIONS = 8.4.2
+e2e-sites: $(TOOL_gotestsum) ## Test standby sites, also on a second development cluster (SWITCHOVERS=50, TESTS=…); needs micromamba.
+	trap '$(DEVCLUSTER) --name $(SECOND_CLUSTER) down --purge' EXIT; NODES=1 hack/on-cluster '$(SECOND_CLUSTER)' true; \
+	E2E_SECOND_KUBECONFIG="$$($(DEVCLUSTER) --name '$(SECOND_CLUSTER)' kubeconfig)" LOAD_MYSQL_VERSIONS=1 \
+	$(call on_cluster,$(call gotest,e2e-sites,.,-tags e2e -count=1 -timeout 120m -run "$(or $(TESTS),^TestSites)" ./test/e2e -sites.switchovers $(SWITCHOVERS)))
+
 .PHONY: e2e
 e2e: $(if $(E2E_KUBECONFIG),,test-slow test-devcluster) $(TOOL_gotestsum) ## Run all end-to-end tests; without E2E_KUBECONFIG, first test-slow and test-devcluster.
 	$(call on_cluster,$(call gotest,e2e,.,-tags e2e -count=1 -timeout 240m ./test/e2e))
@@ -170,6 +181,10 @@ bench-import: ## Measure an import's copy, following, memory and cutover (IMPORT
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
 	go test -tags bench -count=1 -timeout 0 -v -run '^TestImportBenchmark' ./internal/importer/copier -import.mib '$(IMPORT_MIB)'
 	$(call on_cluster,go test -tags e2e -count=1 -timeout 0 -v -run "^TestImportBesideOtherOperations" ./test/e2e -import.mib $(IMPORT_MIB))
+
+.PHONY: bench-sites
+bench-sites: ## Measure a switchover between sites, the standby's lag, and its cost to commits; needs sysbench.
+	$(call on_cluster,go test -tags e2e -count=1 -timeout 0 -v -run "^TestSitesBenchmark" ./test/e2e -sites.bench 30s)
 
 .PHONY: bench-snapshot
 bench-snapshot: ## Measure a snapshot backup against a physical one, on Kubernetes (SNAPSHOT_MIB=…, RUNS=…).

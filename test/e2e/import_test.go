@@ -235,11 +235,13 @@ func TestUpgradeOfTheCRDsInitializesNoImport(t *testing.T) {
 	late := early.DeepCopy()
 	late.Name = "late"
 	must(t, env.Create(t.Context(), early))
+	standby := newSites(t, "one_instance").west.c
+	must(t, env.Create(t.Context(), standby))
 	operatorImages{previous, d.Spec.Template.Spec.Containers[0].Image}.installPrevious(t)
 
 	control := manifest(t, early.Namespace, "two_instances")
 	eventually(t, time.Minute, func() error { return env.Create(t.Context(), control) })
-	admitted := []*mysqlv1.MySQLCluster{early}
+	admitted := []*mysqlv1.MySQLCluster{early, standby}
 	if err := env.Create(t.Context(), late); err != nil && strings.Contains(err.Error(), "denied the request") {
 		t.Logf("the previous release refuses the manifest: %v", err)
 	} else {
@@ -254,7 +256,7 @@ func TestUpgradeOfTheCRDsInitializesNoImport(t *testing.T) {
 
 func expectUninitialized(t *testing.T, c *mysqlv1.MySQLCluster) {
 	t.Helper()
-	if c.Spec.Import == nil || !c.Spec.IsImported() || c.Status.HA != nil && c.Status.HA.Opened {
+	if c.Spec.Sites == nil && (c.Spec.Import == nil || !c.Spec.IsImported()) || c.Status.HA != nil && c.Status.HA.Opened {
 		t.Errorf("%s has lost its import or is open: %+v, %+v", c.Name, c.Spec.Import, c.Status.HA)
 	}
 	expectNoWriteEndpoints(t, c)

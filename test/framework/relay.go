@@ -26,7 +26,7 @@ func (k *Kubernetes) APIServer() string { return strings.TrimPrefix(k.config.Hos
 
 // StartRelay forwards connections to target, which is a host and a port, until ctx is canceled.
 func StartRelay(ctx context.Context, target string) (*Relay, error) {
-	probe, err := new(net.Dialer).DialContext(ctx, "tcp", target)
+	probe, err := new(net.Dialer).DialContext(ctx, "udp", target) // it sends nothing, so the target need not be up
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", target, err)
 	}

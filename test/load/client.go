@@ -47,8 +47,8 @@ func clients(how options, kinds []object) []*client {
 
 // write commits writes through a session, and reconnects when the session is lost. A write with an unknown outcome is
 // not retried, and its number is not reused.
-func (w *client) write(ctx context.Context, hosts []*sql.DB, l *ledger.Ledger, first int) {
-	for at := first; ctx.Err() == nil; at++ {
+func (w *client) write(ctx context.Context, hosts []*sql.DB, l *ledger.Ledger) {
+	for at := 0; ctx.Err() == nil; at++ {
 		if err := w.session(ctx, hosts[at%len(hosts)], l); err != nil && ctx.Err() == nil {
 			time.Sleep(retryPause)
 		}

@@ -11,6 +11,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -23,7 +24,7 @@ func main() {
 	var how options
 	hosts := flag.String("host", "", "hosts to write to, separated by commas")
 	address := flag.String("address", "", "address of the host, if its name resolves only in a pod")
-	source := flag.String("source", "", "HOST:PORT of the source of an import, which is tried before the hosts")
+	source := flag.String("source", "", "HOST:PORT of the source of an import or of another site, which is tried before the hosts")
 	app := flag.String("app", "/app", "directory with the application's Secret")
 	flag.StringVar(&how.until, "until", "/tmp/stop", "stop when this file exists")
 	flag.IntVar(&how.writers, "writers", 4, "number of concurrent sessions")
@@ -31,6 +32,7 @@ func main() {
 	flag.DurationVar(&how.atMost, "at-most", time.Hour, "stop after this time")
 	flag.StringVar(&how.table, "table", "ledger", "table to write to; concurrent loads need different tables")
 	flag.BoolVar(&how.rowsOnly, "rows-only", false, "commit only single rows")
+	flag.BoolVar(&how.pinned, "pinned", false, "keep each session at one host, so that two hosts that accept writes both get some")
 	flag.Parse()
 	if err := run(target{names: strings.Split(*hosts, ","), address: *address, source: *source, app: *app}, how); err != nil {
 		fmt.Fprintln(os.Stderr, "load:", err)
@@ -40,10 +42,10 @@ func main() {
 
 // options control the amount and duration of the load.
 type options struct {
-	until, table  string
-	writers       int
-	pause, atMost time.Duration
-	rowsOnly      bool
+	until, table     string
+	writers          int
+	pause, atMost    time.Duration
+	rowsOnly, pinned bool
 }
 
 func run(where target, how options) error {
@@ -65,10 +67,7 @@ func run(where target, how options) error {
 	var sessions sync.WaitGroup
 	all := clients(how, kinds)
 	for n, w := range all {
-		if where.source != "" {
-			n = 0 // the other hosts may not exist yet
-		}
-		sessions.Go(func() { w.write(writing, hosts, &l, n) })
+		sessions.Go(func() { w.write(writing, hostsOf(n, hosts, where, how), &l) })
 	}
 	sessions.Wait()
 	if err := retry(ctx, func() error { return finish(ctx, hosts, &l, all) }); err != nil {
@@ -83,6 +82,18 @@ func run(where target, how options) error {
 		return err
 	}
 	return json.NewEncoder(os.Stdout).Encode(l.Report(found, marks...))
+}
+
+// hostsOf returns the hosts that a session tries, in order.
+func hostsOf(session int, hosts []*sql.DB, where target, how options) []*sql.DB {
+	switch first := session % len(hosts); {
+	case how.pinned:
+		return hosts[first : first+1]
+	case where.source != "": // the other hosts may not exist yet
+		return hosts
+	default:
+		return slices.Concat(hosts[first:], hosts[:first])
+	}
 }
 
 // readMarks reads a file with one Unix time in nanoseconds per line. A missing file means that there are no marks.
