@@ -826,6 +826,16 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
+          s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+          AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+          gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
+        displayName: Storage credentials
+        path: sites.peers[0].archive.s3SecretRef
+      - displayName: Secret
+        path: sites.peers[0].archive.s3SecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
+      - description: |-
           encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
           with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
         displayName: Encryption key
@@ -848,6 +858,17 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
+          encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+          with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+        displayName: Encryption key
+        path: sites.peers[0].archive.encryptionSecretRef
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - displayName: Secret
+        path: sites.peers[0].archive.encryptionSecretRef.name
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:Secret
+      - description: |-
           serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
           identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
         displayName: Service account
@@ -860,6 +881,14 @@ spec:
           identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
         displayName: Service account
         path: bootstrap.recovery.serviceAccountName
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:ServiceAccount
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+          identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
+        displayName: Service account
+        path: sites.peers[0].archive.serviceAccountName
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:ServiceAccount
         - urn:alm:descriptor:com.tectonic.ui:advanced
@@ -901,6 +930,12 @@ spec:
         path: import.source.tls.caSecretRef.name
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:Secret
+      - description: sites pairs this cluster with one in another Kubernetes cluster
+          or region. One of them is a read-only standby.
+        displayName: Sites
+        path: sites
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
           example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing
@@ -943,6 +978,9 @@ spec:
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
+      - description: sites is the state of spec.sites.
+        displayName: Sites
+        path: sites
       version: v1
     - description: |-
         MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that

@@ -676,6 +676,11 @@ spec:
                         maxLength: 330
                         pattern: ^([a-z0-9][-a-z0-9]*/)?[a-z0-9][-a-z0-9.]*$
                         type: string
+                      standby:
+                        description: |-
+                          standby takes the data from the peer in spec.sites: through its stream if it has one, and otherwise from its
+                          backups. It keeps an operator that does not know spec.sites from opening an empty cluster.
+                        type: boolean
                       storagePath:
                         description: storagePath is the location that the source cluster
                           was backed up to.
@@ -726,8 +731,8 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - message: set either backupRef (a MySQLBackup) or storagePath
-                      rule: has(self.__import__) && self.__import__ || has(self.backupRef)
-                        != has(self.storagePath)
+                      rule: has(self.__import__) && self.__import__ || has(self.standby)
+                        && self.standby || has(self.backupRef) != has(self.storagePath)
                     - message: import cannot be combined with backupRef, storagePath
                         or target
                       rule: '!(has(self.__import__) && self.__import__) || !(has(self.backupRef)
@@ -736,6 +741,10 @@ spec:
                         only; backupRef determines them
                       rule: '!has(self.backupRef) || !(has(self.sourceCluster) ||
                         has(self.timeline) || has(self.snapshotID))'
+                    - message: standby cannot be combined with backupRef, storagePath,
+                        target or import
+                      rule: '!(has(self.standby) && self.standby) || !(has(self.backupRef)
+                        || has(self.storagePath) || has(self.target) || has(self.__import__))'
                 type: object
               deletionPolicy:
                 default: Retain
@@ -3184,6 +3193,295 @@ spec:
                       rule: '!has(self.nodePort) || (has(self.type) && self.type !=
                         ''ClusterIP'')'
                 type: object
+              sites:
+                description: sites pairs this cluster with one in another Kubernetes
+                  cluster or region. One of them is a read-only standby.
+                properties:
+                  delay:
+                    description: delay keeps this site behind the other while it is
+                      the standby, from 1s to 24h. A promotion ends the delay.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: delay must be between 1s and 24h, for example 1h
+                      rule: duration(self) >= duration('1s') && duration(self) <=
+                        duration('24h')
+                  force:
+                    description: |-
+                      force promotes primary.site without the other site. Transactions that have not arrived are lost, and both sites
+                      accept writes unless the other one is down or fenced. It has no effect if the MySQLCluster is created with it.
+                    properties:
+                      beforeGTID:
+                        description: beforeGTID makes the standby stop before this
+                          transaction, written as UUID:NUMBER.
+                        maxLength: 96
+                        type: string
+                        x-kubernetes-validations:
+                        - message: beforeGTID must be one transaction, written as
+                            UUID:NUMBER, not a set or a range
+                          rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,17}$')
+                      term:
+                        description: term must equal primary.term.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 1
+                        type: integer
+                    required:
+                    - term
+                    type: object
+                  group:
+                    description: group names the pair of sites. It is the same at
+                      both.
+                    maxLength: 63
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    type: string
+                  peers:
+                    description: peers has one entry, which says how to reach the
+                      other site.
+                    items:
+                      description: SitePeer is the other site. With both stream and
+                        archive, the archive is used while the stream fails.
+                      properties:
+                        archive:
+                          description: archive reads the other site's backups and
+                            archived binlogs.
+                          properties:
+                            encryptionSecretRef:
+                              description: |-
+                                encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+                                with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+                              properties:
+                                name:
+                                  description: name of the object.
+                                  maxLength: 253
+                                  minLength: 1
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            s3SecretRef:
+                              description: |-
+                                s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+                                AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+                                gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
+                              properties:
+                                name:
+                                  description: name of the object.
+                                  maxLength: 253
+                                  minLength: 1
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            serviceAccountName:
+                              description: |-
+                                serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+                                identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
+                              maxLength: 253
+                              type: string
+                            sourceCluster:
+                              description: sourceCluster is the other site's MySQLCluster,
+                                as NAMESPACE/NAME.
+                              maxLength: 104
+                              minLength: 3
+                              pattern: ^[a-z0-9][-a-z0-9]*/[a-z][-a-z0-9]*$
+                              type: string
+                            storagePath:
+                              description: storagePath is the other site's spec.backup.storagePath.
+                              maxLength: 1024
+                              minLength: 1
+                              type: string
+                          required:
+                          - sourceCluster
+                          - storagePath
+                          type: object
+                        name:
+                          description: name is the other site's self.
+                          maxLength: 63
+                          minLength: 1
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          type: string
+                        stream:
+                          description: stream connects to the other site directly.
+                          properties:
+                            host:
+                              description: host is a DNS name or an IP address.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                              x-kubernetes-validations:
+                              - message: host must be a DNS name or an IP address,
+                                  without a port
+                                rule: self.matches('^([-.a-zA-Z0-9]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*)$')
+                            port:
+                              description: port is 7306 by default.
+                              format: int32
+                              maximum: 65535
+                              minimum: 1
+                              type: integer
+                            secretRef:
+                              description: |-
+                                secretRef names the link Secret. Its entry "key" has at least 32 random characters, and is the same at both sites.
+                                Whoever has it can read all data.
+                              properties:
+                                name:
+                                  description: name of the object.
+                                  maxLength: 253
+                                  minLength: 1
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                          required:
+                          - host
+                          - secretRef
+                          type: object
+                      required:
+                      - name
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set stream, archive or both
+                        rule: has(self.stream) || has(self.archive)
+                    maxItems: 1
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  primary:
+                    description: primary is the site that should accept writes. To
+                      switch over, name the other site with a higher term at both.
+                    properties:
+                      site:
+                        description: site is the name of that site.
+                        maxLength: 63
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      term:
+                        description: term numbers the period. It can only be raised.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 1
+                        type: integer
+                    required:
+                    - site
+                    - term
+                    type: object
+                  rebuild:
+                    description: |-
+                      rebuild backs up the standby, and then replaces its data with a copy of the primary site's. It acts once, and not
+                      at the primary site or if the MySQLCluster is created with it.
+                    properties:
+                      term:
+                        description: term must equal primary.term.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 1
+                        type: integer
+                    required:
+                    - term
+                    type: object
+                  self:
+                    description: self is the name of this site.
+                    maxLength: 63
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    type: string
+                  service:
+                    description: service configures the Service <name>-source, to
+                      which the other site's stream connects.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          annotations are added to the Service, for example to configure a cloud load balancer. They take precedence over
+                          inheritedMetadata. The prefix mysql.keelson.dev/ is reserved.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: the annotation prefix mysql.keelson.dev/ is reserved
+                            for the operator
+                          messageExpression: '''%s: the annotation prefix mysql.keelson.dev/
+                            is reserved for the operator''.format([self.filter(k,
+                            k.startsWith(''mysql.keelson.dev/''))])'
+                          rule: self.all(k, !k.startsWith('mysql.keelson.dev/'))
+                      loadBalancerSourceRanges:
+                        description: |-
+                          loadBalancerSourceRanges lists the CIDRs that may connect through the load balancer, for example 203.0.113.0/24. If
+                          it is empty, all addresses may.
+                        items:
+                          maxLength: 64
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      nodePort:
+                        description: |-
+                          nodePort is the port on each node for the types NodePort and LoadBalancer. If it is unset, Kubernetes allocates one,
+                          which stays the same until the Service is deleted or changed to ClusterIP.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                      type:
+                        description: type is ClusterIP (the default), NodePort or
+                          LoadBalancer.
+                        enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .loadBalancerSourceRanges
+                      message: loadBalancerSourceRanges requires type LoadBalancer;
+                        for other types, restrict clients with networkPolicy.clients
+                      rule: '!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges)
+                        == 0 || (has(self.type) && self.type == ''LoadBalancer'')'
+                    - fieldPath: .nodePort
+                      message: nodePort requires type NodePort or LoadBalancer
+                      rule: '!has(self.nodePort) || (has(self.type) && self.type !=
+                        ''ClusterIP'')'
+                required:
+                - group
+                - peers
+                - primary
+                - self
+                type: object
+                x-kubernetes-validations:
+                - fieldPath: .peers
+                  message: two sites cannot have one name; self is this site, and
+                    peers names the other
+                  rule: self.peers.all(p, p.name != self.self)
+                - fieldPath: .primary.site
+                  message: primary.site must be self or the name of the peer
+                  rule: self.primary.site == self.self || self.peers.exists(p, p.name
+                    == self.primary.site)
+                - message: group and self cannot be changed; create another cluster
+                  rule: self.group == oldSelf.group && self.self == oldSelf.self
+                - fieldPath: .primary.term
+                  message: the term cannot be lowered; to go back to the other site,
+                    name it with a higher term
+                  rule: self.primary.term >= oldSelf.primary.term
+                - fieldPath: .primary.term
+                  message: another primary site needs a higher term
+                  rule: self.primary.term != oldSelf.primary.term || self.primary.site
+                    == oldSelf.primary.site
+                - fieldPath: .force
+                  message: force.term must equal primary.term; remove force unless
+                    this promotion is to be forced
+                  rule: '!has(self.force) || self.force.term == self.primary.term'
+                - fieldPath: .rebuild
+                  message: rebuild.term must equal primary.term; remove rebuild unless
+                    the standby's data is to be replaced
+                  rule: '!has(self.rebuild) || self.rebuild.term == self.primary.term'
+                - fieldPath: .delay
+                  message: delay needs the peer's archive, which holds the transactions
+                    meanwhile
+                  rule: '!has(self.delay) || self.peers.all(p, has(p.archive))'
               storage:
                 description: storage configures the data volume of each instance.
                 properties:
@@ -3424,6 +3722,9 @@ spec:
               message: 'import applies only to a new cluster that has bootstrap: {recovery:
                 {import: true}}'
               rule: '!has(self.__import__) || self.?bootstrap.?recovery.?__import__.orValue(false)'
+            - fieldPath: .sites
+              message: finish the import and remove spec.import before you add sites
+              rule: '!has(self.__import__) || !has(self.sites)'
           status:
             default:
               observedGeneration: -1
@@ -4645,6 +4946,11 @@ spec:
                         maxLength: 330
                         pattern: ^([a-z0-9][-a-z0-9]*/)?[a-z0-9][-a-z0-9.]*$
                         type: string
+                      standby:
+                        description: |-
+                          standby takes the data from the peer in spec.sites: through its stream if it has one, and otherwise from its
+                          backups. It keeps an operator that does not know spec.sites from opening an empty cluster.
+                        type: boolean
                       storagePath:
                         description: storagePath is the location that the source cluster
                           was backed up to.
@@ -4695,8 +5001,8 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - message: set either backupRef (a MySQLBackup) or storagePath
-                      rule: has(self.__import__) && self.__import__ || has(self.backupRef)
-                        != has(self.storagePath)
+                      rule: has(self.__import__) && self.__import__ || has(self.standby)
+                        && self.standby || has(self.backupRef) != has(self.storagePath)
                     - message: import cannot be combined with backupRef, storagePath
                         or target
                       rule: '!(has(self.__import__) && self.__import__) || !(has(self.backupRef)
@@ -4705,6 +5011,10 @@ spec:
                         only; backupRef determines them
                       rule: '!has(self.backupRef) || !(has(self.sourceCluster) ||
                         has(self.timeline) || has(self.snapshotID))'
+                    - message: standby cannot be combined with backupRef, storagePath,
+                        target or import
+                      rule: '!(has(self.standby) && self.standby) || !(has(self.backupRef)
+                        || has(self.storagePath) || has(self.target) || has(self.__import__))'
                   id:
                     description: id distinguishes this restore from others.
                     maxLength: 64
@@ -5029,6 +5339,130 @@ spec:
                 description: selector selects the instances' pods (for /scale).
                 maxLength: 512
                 type: string
+              sites:
+                description: sites is the state of spec.sites.
+                properties:
+                  abortCause:
+                    description: abortCause is why it was aborted.
+                    maxLength: 2048
+                    type: string
+                  abortedTerm:
+                    description: abortedTerm is the last term whose switchover was
+                      aborted.
+                    format: int64
+                    type: integer
+                  closedGTIDSet:
+                    description: closedGTIDSet is what this site had when it was first
+                      seen to be read-only.
+                    maxLength: 65536
+                    type: string
+                  contactTime:
+                    description: contactTime is when the other site last reported.
+                      It and the figures below are updated every ten seconds.
+                    format: date-time
+                    type: string
+                  differentPasswords:
+                    description: differentPasswords names up to 32 accounts whose
+                      Secrets differ between the sites.
+                    items:
+                      maxLength: 512
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  divergedGTIDSet:
+                    description: divergedGTIDSet is what the standby has and the primary
+                      site lacks.
+                    maxLength: 65536
+                    type: string
+                  forcedTerm:
+                    description: forcedTerm is the force.term that has been carried
+                      out or ignored.
+                    format: int64
+                    type: integer
+                  lagSeconds:
+                    description: lagSeconds is the age of the oldest transaction that
+                      the standby lacks. It is absent if that is unknown.
+                    format: int64
+                    type: integer
+                  localGTIDSet:
+                    description: localGTIDSet has the no-op transactions that this
+                      site's instances have committed since.
+                    maxLength: 65536
+                    type: string
+                  missingTransactions:
+                    description: |-
+                      missingTransactions counts what the primary site is known to have and the standby lacks. It is absent until both
+                      have data.
+                    format: int64
+                    type: integer
+                  peerGTIDSet:
+                    description: peerGTIDSet is what the other site last reported
+                      to have.
+                    maxLength: 65536
+                    type: string
+                  peerRole:
+                    description: peerRole is the role that the other site last reported.
+                    maxLength: 32
+                    type: string
+                  peerTicket:
+                    description: peerTicket is the ticket of the other site.
+                    maxLength: 128
+                    type: string
+                  primary:
+                    description: primary is the newest term that this site knows.
+                      It is absent until the sites have agreed on one.
+                    properties:
+                      site:
+                        description: site is the name of that site.
+                        maxLength: 63
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      term:
+                        description: term numbers the period. It can only be raised.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 1
+                        type: integer
+                    required:
+                    - site
+                    - term
+                    type: object
+                  rebuildBackup:
+                    description: rebuildBackup is the MySQLBackup with this site's
+                      data from before its last rebuild.
+                    maxLength: 253
+                    type: string
+                  rebuiltTerm:
+                    description: rebuiltTerm is the rebuild.term that has been carried
+                      out or ignored.
+                    format: int64
+                    type: integer
+                  role:
+                    description: role is Primary, Closing, Standby, Forcing or Rebuilding.
+                    maxLength: 32
+                    type: string
+                  roleTime:
+                    description: roleTime is when the role began.
+                    format: date-time
+                    type: string
+                  ticket:
+                    description: ticket is what the other site must repeat to confirm
+                      a term. It keeps an old confirmation from opening this site.
+                    maxLength: 128
+                    type: string
+                  timeline:
+                    description: timeline identifies the data that these two sets
+                      describe.
+                    maxLength: 64
+                    type: string
+                  transport:
+                    description: transport is Stream or Archive while the standby
+                      follows.
+                    maxLength: 16
+                    type: string
+                type: object
             type: object
         required:
         - spec
@@ -5079,6 +5513,18 @@ spec:
             == ''Cutover'' || oldSelf.spec.?__import__.?phase.orValue(''Follow'')
             != ''Cutover'' || !(oldSelf.?status.?__import__.?step.orValue(''Checking'')
             in [''Opening'', ''Done''])'
+        - fieldPath: .spec.sites
+          message: sites can be removed only from the primary site; delete a standby,
+            or promote it first
+          rule: has(self.spec.sites) || !has(oldSelf.spec.sites) || oldSelf.?status.?sites.?role.orValue('Primary')
+            == 'Primary'
+        - fieldPath: .spec.sites
+          message: 'a standby must be a new cluster that has bootstrap: {recovery:
+            {standby: true}}'
+          optionalOldSelf: true
+          rule: '!has(self.spec.sites) || self.spec.sites.primary.site == self.spec.sites.self
+            || (oldSelf.hasValue() ? has(oldSelf.value().spec.sites) : has(self.spec.bootstrap)
+            && has(self.spec.bootstrap.recovery))'
     served: true
     storage: true
     subresources:

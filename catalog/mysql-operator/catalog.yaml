@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:30dda3a667d1c6633dbbd985a2cd58d6aaecca8ce889af6daae3df9c90d6c72a
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:614cb86230c7d6c6722826147719897b1c0a1aa8d1d87ff11537de14cfdc4af8
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -2805,6 +2805,16 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:Secret
         - description: |-
+            s3SecretRef names the Secret for s3://, azure:// and gs:// paths. The defaults are s3-credentials (with the keys
+            AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), azure-credentials (AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY) and
+            gcs-credentials (credentials.json). Further keys set the endpoint, the encryption and the storage class.
+          displayName: Storage credentials
+          path: sites.peers[0].archive.s3SecretRef
+        - displayName: Secret
+          path: sites.peers[0].archive.s3SecretRef.name
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:Secret
+        - description: |-
             encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
             with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
           displayName: Encryption key
@@ -2827,6 +2837,17 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:Secret
         - description: |-
+            encryptionSecretRef names a Secret whose key "identity" holds one or more age identities. Data is encrypted
+            with the first and decrypted with any of them. Keep a copy outside Kubernetes: it is required for a restore.
+          displayName: Encryption key
+          path: sites.peers[0].archive.encryptionSecretRef
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - displayName: Secret
+          path: sites.peers[0].archive.encryptionSecretRef.name
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:Secret
+        - description: |-
             serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
             identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
           displayName: Service account
@@ -2839,6 +2860,14 @@ properties:
             identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
           displayName: Service account
           path: bootstrap.recovery.serviceAccountName
+          x-descriptors:
+          - urn:alm:descriptor:io.kubernetes:ServiceAccount
+          - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: |-
+            serviceAccountName enables workload identity: backup pods run with this ServiceAccount and use its cloud
+            identity. The Secret then needs no key, and only an azure:// path needs the Secret, for the account's name.
+          displayName: Service account
+          path: sites.peers[0].archive.serviceAccountName
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:ServiceAccount
           - urn:alm:descriptor:com.tectonic.ui:advanced
@@ -2880,6 +2909,12 @@ properties:
           path: import.source.tls.caSecretRef.name
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:Secret
+        - description: sites pairs this cluster with one in another Kubernetes cluster
+            or region. One of them is a read-only standby.
+          displayName: Sites
+          path: sites
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: |-
             secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
             example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing
@@ -2922,6 +2957,9 @@ properties:
           path: conditions
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes.conditions
+        - description: sites is the state of spec.sites.
+          displayName: Sites
+          path: sites
         version: v1
       - description: |-
           MySQLCluster is a replicated MySQL cluster: one primary that accepts writes, and semi-synchronous replicas that
@@ -3460,7 +3498,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:30dda3a667d1c6633dbbd985a2cd58d6aaecca8ce889af6daae3df9c90d6c72a
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:614cb86230c7d6c6722826147719897b1c0a1aa8d1d87ff11537de14cfdc4af8
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -48,7 +48,7 @@ func (p *sitePair) link(t *testing.T, kubectl plugin) {
 func (s *testSite) addUser(t *testing.T) *mysqlv1.MySQLUser {
 	t.Helper()
 	user := &mysqlv1.MySQLUser{ObjectMeta: metav1.ObjectMeta{Namespace: s.c.Namespace, Name: "reports"}, Spec: mysqlv1.MySQLUserSpec{
-		MySQLClusterRef: mysqlv1.ClusterReference{Name: s.c.Name}, PasswordSecretRef: &mysqlv1.SecretKeyReference{Name: "link"},
+		MySQLClusterRef: mysqlv1.ClusterReference{Name: s.c.Name}, PasswordSecretRef: &mysqlv1.SecretKeyReference{ObjectReference: mysqlv1.ObjectReference{Name: "link"}},
 		Grants: []mysqlv1.Grant{{Privileges: []mysqlv1.Privilege{"SELECT"}, Database: "app"}},
 	}}
 	must(t, s.Create(t.Context(), user))

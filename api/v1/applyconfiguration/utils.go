@@ -188,6 +188,22 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.ServiceSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ServicesSpec"):
 		return &apiv1.ServicesSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SiteArchive"):
+		return &apiv1.SiteArchiveApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SiteForce"):
+		return &apiv1.SiteForceApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SitePeer"):
+		return &apiv1.SitePeerApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SiteRebuild"):
+		return &apiv1.SiteRebuildApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SitesSpec"):
+		return &apiv1.SitesSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SitesStatus"):
+		return &apiv1.SitesStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SiteStream"):
+		return &apiv1.SiteStreamApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("SiteTerm"):
+		return &apiv1.SiteTermApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("SQLObjectStatus"):
 		return &apiv1.SQLObjectStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("StorageAccess"):

@@ -1245,6 +1245,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: services
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ServicesSpec
+    - name: sites
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SitesSpec
     - name: storage
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.StorageSpec
@@ -1338,6 +1341,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: selector
       type:
         scalar: string
+    - name: sites
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SitesStatus
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLDatabase
   map:
     fields:
@@ -1854,6 +1860,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: sourceCluster
       type:
         scalar: string
+    - name: standby
+      type:
+        scalar: boolean
     - name: storagePath
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
@@ -2151,6 +2160,173 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rw
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ServiceSpec
+- name: com.github.keelson-dev.mysql-operator.api.v1.SiteArchive
+  map:
+    fields:
+    - name: encryptionSecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: s3SecretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+    - name: serviceAccountName
+      type:
+        scalar: string
+    - name: sourceCluster
+      type:
+        scalar: string
+    - name: storagePath
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.StoragePath
+- name: com.github.keelson-dev.mysql-operator.api.v1.SiteForce
+  map:
+    fields:
+    - name: beforeGTID
+      type:
+        scalar: string
+    - name: term
+      type:
+        scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.SitePeer
+  map:
+    fields:
+    - name: archive
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SiteArchive
+    - name: name
+      type:
+        scalar: string
+    - name: stream
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SiteStream
+- name: com.github.keelson-dev.mysql-operator.api.v1.SiteRebuild
+  map:
+    fields:
+    - name: term
+      type:
+        scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.SiteRole
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.SiteStream
+  map:
+    fields:
+    - name: host
+      type:
+        scalar: string
+    - name: port
+      type:
+        scalar: numeric
+    - name: secretRef
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+- name: com.github.keelson-dev.mysql-operator.api.v1.SiteTerm
+  map:
+    fields:
+    - name: site
+      type:
+        scalar: string
+    - name: term
+      type:
+        scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.SitesSpec
+  map:
+    fields:
+    - name: delay
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: force
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SiteForce
+    - name: group
+      type:
+        scalar: string
+    - name: peers
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.SitePeer
+          elementRelationship: atomic
+    - name: primary
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SiteTerm
+    - name: rebuild
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SiteRebuild
+    - name: self
+      type:
+        scalar: string
+    - name: service
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.ServiceSpec
+- name: com.github.keelson-dev.mysql-operator.api.v1.SitesStatus
+  map:
+    fields:
+    - name: abortCause
+      type:
+        scalar: string
+    - name: abortedTerm
+      type:
+        scalar: numeric
+    - name: closedGTIDSet
+      type:
+        scalar: string
+    - name: contactTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: differentPasswords
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: divergedGTIDSet
+      type:
+        scalar: string
+    - name: forcedTerm
+      type:
+        scalar: numeric
+    - name: lagSeconds
+      type:
+        scalar: numeric
+    - name: localGTIDSet
+      type:
+        scalar: string
+    - name: missingTransactions
+      type:
+        scalar: numeric
+    - name: peerGTIDSet
+      type:
+        scalar: string
+    - name: peerRole
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SiteRole
+    - name: peerTicket
+      type:
+        scalar: string
+    - name: primary
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SiteTerm
+    - name: rebuildBackup
+      type:
+        scalar: string
+    - name: rebuiltTerm
+      type:
+        scalar: numeric
+    - name: role
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SiteRole
+    - name: roleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: ticket
+      type:
+        scalar: string
+    - name: timeline
+      type:
+        scalar: string
+    - name: transport
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.StorageAccess
   map:
     fields:

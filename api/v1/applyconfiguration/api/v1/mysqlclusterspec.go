@@ -51,6 +51,8 @@ type MySQLClusterSpecApplyConfiguration struct {
 	// import moves a running MySQL server into this cluster. It requires bootstrap.recovery.import. Remove it when the
 	// old server is retired.
 	Import *ImportSpecApplyConfiguration `json:"import,omitempty"`
+	// sites pairs this cluster with one in another Kubernetes cluster or region. One of them is a read-only standby.
+	Sites *SitesSpecApplyConfiguration `json:"sites,omitempty"`
 	// initialSQL names SQL files that run once in the application's database, if it is empty.
 	InitialSQL *InitialSQLApplyConfiguration `json:"initialSQL,omitempty"`
 	// backup configures scheduled backups and the binlog archive for point-in-time recovery.
@@ -200,6 +202,14 @@ func (b *MySQLClusterSpecApplyConfiguration) WithBootstrap(value *BootstrapSpecA
 // If called multiple times, the Import field is set to the value of the last call.
 func (b *MySQLClusterSpecApplyConfiguration) WithImport(value *ImportSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
 	b.Import = value
+	return b
+}
+
+// WithSites sets the Sites field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Sites field is set to the value of the last call.
+func (b *MySQLClusterSpecApplyConfiguration) WithSites(value *SitesSpecApplyConfiguration) *MySQLClusterSpecApplyConfiguration {
+	b.Sites = value
 	return b
 }
 

@@ -47,6 +47,8 @@ type MySQLClusterStatusApplyConfiguration struct {
 	Backup *ClusterBackupStatusApplyConfiguration `json:"backup,omitempty"`
 	// restore is the progress of the most recent restore.
 	Restore *ClusterRestoreStatusApplyConfiguration `json:"restore,omitempty"`
+	// sites is the state of spec.sites.
+	Sites *SitesStatusApplyConfiguration `json:"sites,omitempty"`
 	// import is the progress of spec.import. Do not edit it.
 	Import *ImportStatusApplyConfiguration `json:"import,omitempty"`
 	// origin describes the restore that the current data came from.
@@ -202,6 +204,14 @@ func (b *MySQLClusterStatusApplyConfiguration) WithBackup(value *ClusterBackupSt
 // If called multiple times, the Restore field is set to the value of the last call.
 func (b *MySQLClusterStatusApplyConfiguration) WithRestore(value *ClusterRestoreStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
 	b.Restore = value
+	return b
+}
+
+// WithSites sets the Sites field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Sites field is set to the value of the last call.
+func (b *MySQLClusterStatusApplyConfiguration) WithSites(value *SitesStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	b.Sites = value
 	return b
 }
 

@@ -11,9 +11,12 @@ import (
 // RecoverySpecApplyConfiguration represents a declarative configuration of the RecoverySpec type for use
 // with apply.
 //
-// RecoverySpec creates the data of a new cluster from backups or a running server. Set one of backupRef, storagePath
-// and import.
+// RecoverySpec creates the data of a new cluster from backups or a running server. Set one of backupRef, storagePath,
+// import and standby.
 type RecoverySpecApplyConfiguration struct {
+	// standby takes the data from the peer in spec.sites: through its stream if it has one, and otherwise from its
+	// backups. It keeps an operator that does not know spec.sites from opening an empty cluster.
+	Standby *bool `json:"standby,omitempty"`
 	// import takes the data from the server in spec.import. It keeps an operator that does not know spec.import from
 	// opening an empty cluster.
 	Import *bool `json:"import,omitempty"`
@@ -38,6 +41,14 @@ type RecoverySpecApplyConfiguration struct {
 // apply.
 func RecoverySpec() *RecoverySpecApplyConfiguration {
 	return &RecoverySpecApplyConfiguration{}
+}
+
+// WithStandby sets the Standby field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Standby field is set to the value of the last call.
+func (b *RecoverySpecApplyConfiguration) WithStandby(value bool) *RecoverySpecApplyConfiguration {
+	b.Standby = &value
+	return b
 }
 
 // WithImport sets the Import field in the declarative configuration to the given value
