@@ -135,7 +135,7 @@ type SiteArchive struct {
 	StorageAccess `json:",inline"`
 }
 
-// SiteForce orders a forced promotion.
+// SiteForce requests a forced promotion.
 type SiteForce struct {
 	// term must equal primary.term.
 	// +kubebuilder:validation:Minimum=1
@@ -150,7 +150,7 @@ type SiteForce struct {
 	BeforeGTID string `json:"beforeGTID,omitempty"`
 }
 
-// SiteRebuild orders a rebuild of the standby.
+// SiteRebuild requests a rebuild of the standby.
 type SiteRebuild struct {
 	// term must equal primary.term.
 	// +kubebuilder:validation:Minimum=1
@@ -248,6 +248,12 @@ type SitesStatus struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Timeline string `json:"timeline,omitempty"`
+
+	// sourceTimeline identifies the data of the primary site that this standby last saw. If that site is recreated with
+	// other data, only a forced promotion opens either site.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	SourceTimeline string `json:"sourceTimeline,omitempty"`
 
 	// ticket is what the other site must repeat to confirm a term. It keeps an old confirmation from opening this site.
 	// +kubebuilder:validation:MaxLength=128

@@ -5447,6 +5447,12 @@ spec:
                     description: roleTime is when the role began.
                     format: date-time
                     type: string
+                  sourceTimeline:
+                    description: |-
+                      sourceTimeline identifies the data of the primary site that this standby last saw. If that site is recreated with
+                      other data, only a forced promotion opens either site.
+                    maxLength: 64
+                    type: string
                   ticket:
                     description: ticket is what the other site must repeat to confirm
                       a term. It keeps an old confirmation from opening this site.

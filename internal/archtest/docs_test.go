@@ -93,7 +93,7 @@ func TestPluginCommandsAreDocumented(t *testing.T) {
 	const page = "docs/reference/kubectl-mysql.md"
 	text := prose(t, page)
 	for _, use := range sourceMatches(t, "internal/plugin", `\bUse: +"([a-z-]+)[ "]`) {
-		if use != "kubectl-mysql" && !regexp.MustCompile("(?m)^\\| \\[[^|]*`"+use+"[ `]").MatchString(text) {
+		if use != "kubectl-mysql" && !regexp.MustCompile("(?m)^\\| \\[[^|]*[` ]"+use+"[ `]").MatchString(text) {
 			t.Errorf("the table of commands in %s lacks %s", page, use)
 		}
 	}

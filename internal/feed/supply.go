@@ -28,7 +28,8 @@ func (f Follower) Relay(ctx context.Context) Problem {
 }
 
 // SendFile sends the transactions of a binlog file that the follower lacks.
-func (f Follower) SendFile(ctx context.Context, file io.Reader) error {
+func (f Follower) SendFile(ctx context.Context, file io.Reader, except gtid.Set) error {
+	omitted := binlog.NewGTIDs(except)
 	defer f.w.out.Flush()
 	stream, err := binlog.NewStream(file)
 	for err == nil {
@@ -39,7 +40,7 @@ func (f Follower) SendFile(ctx context.Context, file io.Reader) error {
 		if tx.NewFile {
 			f.w.format, f.w.formatSent = stream.Format(), false
 		}
-		if err == nil && !f.w.has.Contains(tx.GTID) {
+		if err == nil && !f.w.has.Contains(tx.GTID) && !omitted.Contains(tx.GTID) {
 			err = f.w.send(ctx, &tx, stream.CopyBody)
 		}
 	}

@@ -26,6 +26,8 @@ const maxDecisions = 10
 type Decided struct {
 	HA    mysqlv1.HAStatus
 	Entry mysqlv1.DecisionStatus
+	// ResetSite makes a site join again, so that it needs a confirmation to accept writes.
+	ResetSite bool
 }
 
 // UpdateHA stores want.HA as status.ha with the next revision, and returns the stored state. It is the only writer of
@@ -42,6 +44,9 @@ func UpdateHA(ctx context.Context, c client.Client, uncached client.Reader, seen
 	stored := want.HA.DeepCopy()
 	stored.Revision = haVersion(seen).revision + 1
 	live.Status.HA = stored
+	if want.ResetSite && live.Status.Sites != nil {
+		live.Status.Sites.Ticket = ""
+	}
 	live.Status.Decisions = append(live.Status.Decisions, want.Entry)
 	live.Status.Decisions = live.Status.Decisions[max(0, len(live.Status.Decisions)-maxDecisions):]
 	switch err := c.Status().Update(ctx, live, client.FieldOwner(naming.OwnerStatus)); {

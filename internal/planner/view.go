@@ -128,6 +128,9 @@ func (h HA) ChangesPrimary() bool {
 	return h.Bootstrapped && (!h.Opened || h.Step == stepElect || h.Step == stepSwitchover)
 }
 
+// Adopts reports whether the state is the result of an adoption after that epoch.
+func (h HA) Adopts(after int64) bool { return h.Step == stepAdopt && h.Epoch > after }
+
 // pauseGrace is how long after its deadline a step still counts as in progress.
 const pauseGrace = 5 * time.Second
 

@@ -3,6 +3,7 @@
 package site
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -58,7 +59,7 @@ func Advance(before *mysqlv1.MySQLCluster, f Facts) mysqlv1.MySQLClusterStatus {
 
 func (t *transition) self() State {
 	s := StateOf(t.cluster)
-	s.Measured, s.Obstacle = t.Report.Measured, t.Obstacle
+	s.Measured, s.Obstacle = t.Report.Measured, cmp.Or(t.Obstacle, t.Report.Obstacle)
 	return s
 }
 
@@ -71,11 +72,11 @@ func (t *transition) enter(role mysqlv1.SiteRole) {
 	}
 	t.status.Role, t.status.RoleTime = role, metav1.NewTime(t.Now)
 	if role == mysqlv1.SitePrimary {
-		t.status.ClosedGTIDSet, t.status.LocalGTIDSet = nil, ""
+		t.status.ClosedGTIDSet, t.status.LocalGTIDSet, t.status.SourceTimeline = nil, "", ""
 	}
 }
 
-// join ignores force and rebuild, or a manifest in which they were forgotten would repeat them when it is applied again.
+// join ignores force and rebuild, or a manifest in which they were forgotten would repeat them in a new object.
 func (t *transition) join() {
 	t.status = &mysqlv1.SitesStatus{
 		Ticket:     string(t.cluster.UID) + "/" + t.Random,

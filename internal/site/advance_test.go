@@ -107,7 +107,7 @@ func TestRecreatedSiteIgnoresAForgottenForce(t *testing.T) {
 
 func TestForceWithAWrongTargetChangesNothing(t *testing.T) {
 	w := newWorld().settle()
-	for text, target := range map[string]gtid.Set{"already applied": w.acked, "has not reported": w.east.next()} {
+	for text, target := range map[string]gtid.Set{"already received": w.acked, "has not reported": w.east.next()} {
 		w.commit(term("west", 2))
 		w.west.force(2, target.String())
 		w.settle().west.expect(t, mysqlv1.SiteStandby, mysqlv1.ReasonSiteSwitchoverWaiting, text)
@@ -147,4 +147,25 @@ func TestMissingTransactionsOutlastTheAgent(t *testing.T) {
 	if s := w.settle().west.c.Status.Sites; ptr.Deref(s.MissingTransactions, 0) != 1 || s.LagSeconds != nil {
 		t.Errorf("got %+v, want one missing transaction and an unknown lag", s)
 	}
+}
+
+func TestPrimarySiteThatIsRecreatedFromTheStandbyStaysClosed(t *testing.T) {
+	w := newWorld().settle()
+	w.write(w.east)
+	w.create(w.east, w.east.c.Spec.Sites)
+	w.east.c.Status.HA.ClusterUID, w.east.executed = "copied", w.west.executed
+	w.settle().east.expect(t, mysqlv1.SiteStandby, mysqlv1.ReasonSiteUnconfirmed, "without its data")
+	w.commit(term("west", 2))
+	w.settle().west.expect(t, mysqlv1.SiteStandby, mysqlv1.ReasonSiteUnconfirmed, "without its data")
+	w.west.force(3, "")
+	w.commit(term("west", 3))
+	w.bug = func(_ *node, f *Facts) { f.Report.Drained = true }
+	w.settle().east.expect(t, mysqlv1.SiteStandby, mysqlv1.ReasonStandbySite, "")
+}
+
+func TestSwitchoverWaitsForAnObstacleOfTheAgent(t *testing.T) {
+	w := newWorld().settle()
+	w.bug = func(_ *node, f *Facts) { f.Report.Obstacle = "the link works in one direction" }
+	w.commit(term("west", 2))
+	w.settle().east.expect(t, mysqlv1.SitePrimary, mysqlv1.ReasonSiteSwitchoverWaiting, "one direction")
 }

@@ -60,10 +60,10 @@ func (t *transition) describeWork() finding {
 	case role == mysqlv1.SiteClosing:
 		return finding{mysqlv1.ReasonSwitchingSites, "stopping the writes, and waiting until the other site has them all"}
 	case role == mysqlv1.SiteForcing:
-		return finding{mysqlv1.ReasonSwitchingSites, "applying what can still be read before the forced promotion; " +
-			cmp.Or(t.Obstacle, t.Report.Problem, t.Report.Silence, "the other site still reports")}
+		return finding{mysqlv1.ReasonSwitchingSites, cmp.Or(t.whyNoForce(), "applying what can still be read before the forced promotion; "+
+			cmp.Or(t.Obstacle, t.Report.Problem, "that pauses while a replica or a backup clones the primary"))}
 	case role == mysqlv1.SitePrimary && ha.Following:
-		return finding{mysqlv1.ReasonSwitchingSites, "this site has been promoted; " + cmp.Or(t.Obstacle, "its primary is opening")}
+		return finding{mysqlv1.ReasonSwitchingSites, "this site holds the term; " + cmp.Or(t.Obstacle, "its primary is opening")}
 	case forceRequested(t.cluster):
 		return finding{mysqlv1.ReasonSiteSwitchoverWaiting, t.whyNoForce()}
 	case t.refusal != "":
@@ -109,6 +109,9 @@ func (t *transition) describeTerm() finding {
 			"name one with a higher term at both, and force it if both were written to", self.Primary.Term)}
 	case self.Primary.Term == 0:
 		return finding{mysqlv1.ReasonSiteUnconfirmed, "the sites have not agreed on a term; set the same spec.sites.primary at both"}
+	case peer.Timeline != "" && sourceLost(self, peer):
+		return finding{mysqlv1.ReasonSiteUnconfirmed, "the primary site was recreated without its data, so its last writes may be lost; " +
+			"force a higher term at the standby, which first applies the old archive if there is one"}
 	case self.Leads() && peer.Leads():
 		return finding{mysqlv1.ReasonSwitchingSites, "site " + peer.Name + " has not closed for the new term; fence it if this persists"}
 	case peer.Role == mysqlv1.SiteClosing:

@@ -27,7 +27,7 @@ func StopBefore(c *mysqlv1.MySQLCluster) gtid.Set {
 	return gtid.Set{}
 }
 
-// whyNoForce returns why a requested promotion does not begin, or "". With a mistyped target, the standby would apply
+// whyNoForce returns why a requested promotion cannot go on, or "". With a mistyped target, the standby would apply
 // the very transaction that the user wants to avoid.
 func (t *transition) whyNoForce() string {
 	self, target := t.self(), StopBefore(t.cluster)
@@ -37,10 +37,12 @@ func (t *transition) whyNoForce() string {
 		return ""
 	case t.status.ClosedGTIDSet == nil || self.Executed == nil:
 		return "the forced promotion waits for this site's primary and agent; " + cmp.Or(t.Obstacle, t.Report.Silence, "see the condition Available")
+	case t.cluster.Spec.Hibernate:
+		return "this site would hibernate after its promotion; set spec.hibernate to false"
 	case target.IsEmpty():
 		return ""
-	case self.Executed.Contains(target):
-		return "this site has already applied " + target.String() + "; correct force.beforeGTID, or restore a backup"
+	case self.Executed.Union(t.Report.Sent).Contains(target):
+		return "this site has already received " + target.String() + "; correct force.beforeGTID, or restore a backup"
 	case !known.Contains(target):
 		return "the other site has not reported the transaction " + target.String() + "; correct force.beforeGTID"
 	}
@@ -63,6 +65,7 @@ func (t *transition) force() {
 	case t.spec.Force == nil || t.spec.Primary != t.status.Primary:
 		t.status.ForcedTerm = 0
 		t.enter(mysqlv1.SiteStandby)
+	case t.whyNoForce() != "":
 	case t.confirmed() || t.Report.Drained:
 		t.enter(mysqlv1.SitePrimary)
 	}

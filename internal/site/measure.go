@@ -3,6 +3,7 @@
 package site
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -24,6 +25,7 @@ func (t *transition) measure() {
 	s, self := t.status, t.self()
 	s.LagSeconds, s.Transport = nil, self.Transport
 	if t.peer != nil {
+		t.recordPeerData()
 		t.measurePeer()
 	}
 	switch other := parse(s.PeerGTIDSet); {
@@ -37,16 +39,25 @@ func (t *transition) measure() {
 	}
 }
 
+func (t *transition) recordPeerData() {
+	s, peer := t.status, t.peer
+	if peer.Leads() && peer.Primary == s.Primary {
+		s.SourceTimeline = cmp.Or(peer.Timeline, s.SourceTimeline)
+	}
+	switch text := value(peer.Executed).String(); {
+	case t.self().LostSource(*peer):
+	case peer.Executed != nil && len(text) <= maxSet:
+		s.PeerGTIDSet = &text
+	case peer.Timeline == "":
+		s.PeerGTIDSet = nil
+	}
+}
+
 func (t *transition) measurePeer() {
 	s, peer := t.status, t.peer
 	primary, standby := t.pair()
 	s.PeerRole, s.ContactTime = peer.Role, new(metav1.NewTime(peer.Time).Rfc3339Copy())
-	if text := value(peer.Executed).String(); peer.Executed != nil && len(text) <= maxSet {
-		s.PeerGTIDSet = &text
-	} else if peer.Timeline == "" {
-		s.PeerGTIDSet = nil
-	}
-	if text := diverged(standby, primary).String(); !primary.unreadable() && !standby.unreadable() && len(text) <= maxSet {
+	if text := diverged(standby, primary).String(); primary.Leads() && !primary.unreadable() && !standby.unreadable() && len(text) <= maxSet {
 		s.DivergedGTIDSet = text
 	}
 	if t.inContact() {

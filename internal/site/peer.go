@@ -63,9 +63,12 @@ func (s State) CatchesUp() bool {
 	return s.holdsTerm() && s.Wanted.Term > 0 || s.Wanted.Site == s.Name && s.Wanted.Term > s.Primary.Term
 }
 
+// sourceLost reports whether acknowledged writes may be at neither site.
+func sourceLost(a, b State) bool { return a.LostSource(b) || b.LostSource(a) }
+
 // confirms is invariant I11: it reports whether the other site's state lets this one accept writes.
 func confirms(peer, self State) bool {
-	if peer.Role != mysqlv1.SiteStandby || peer.Closed == nil || peer.unreadable() || self.Executed == nil {
+	if peer.Role != mysqlv1.SiteStandby || peer.Closed == nil || peer.unreadable() || self.Executed == nil || sourceLost(self, peer) {
 		return false
 	}
 	return self.holdsTerm() && peer.Primary == self.Primary && peer.PeerTicket == self.Ticket &&

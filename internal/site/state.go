@@ -30,13 +30,14 @@ type State struct {
 	// Wanted is spec.sites.primary, unless that is yet to be forced.
 	Wanted mysqlv1.SiteTerm `json:"wanted"`
 	// These repeat status.sites. A site without data has an empty Closed set.
-	Role       mysqlv1.SiteRole `json:"role"`
-	Primary    mysqlv1.SiteTerm `json:"primary"`
-	Ticket     string           `json:"ticket"`
-	PeerTicket string           `json:"peerTicket"`
-	Timeline   string           `json:"timeline"`
-	Closed     *gtid.Set        `json:"closed"`
-	Local      gtid.Set         `json:"local"`
+	Role           mysqlv1.SiteRole `json:"role"`
+	Primary        mysqlv1.SiteTerm `json:"primary"`
+	Ticket         string           `json:"ticket"`
+	PeerTicket     string           `json:"peerTicket"`
+	Timeline       string           `json:"timeline"`
+	SourceTimeline string           `json:"sourceTimeline"`
+	Closed         *gtid.Set        `json:"closed"`
+	Local          gtid.Set         `json:"local"`
 	// Version is that of MySQL, or empty if it is unknown.
 	Version string `json:"version"`
 	// Obstacle is why the site cannot take part in a switchover now.
@@ -67,6 +68,10 @@ type Request struct {
 	Primary string                 `json:"primary"`
 	Epoch   int64                  `json:"epoch"`
 	Members []mysqlv1.MemberStatus `json:"members"`
+	// Incarnations are those of all instances that report.
+	Incarnations []string `json:"incarnations"`
+	// Diverged is true if status.sites has a diverged set.
+	Diverged bool `json:"diverged"`
 	// Delay and StopBefore hold transactions back.
 	Delay      time.Duration `json:"delay"`
 	StopBefore gtid.Set      `json:"stopBefore"`
@@ -80,6 +85,10 @@ type Report struct {
 	// Local are the no-ops that the current instances have committed since the site closed.
 	Local      gtid.Set `json:"local"`
 	PreparedXA bool     `json:"preparedXA"`
+	// Sent is what the primary has been given, applied or not.
+	Sent gtid.Set `json:"sent"`
+	// Obstacle is that of the published State.
+	Obstacle string `json:"obstacle"`
 	// Drained is true if a forced promotion has nothing more to wait for.
 	Drained bool `json:"drained"`
 	// Peer is the last state of the other site, or nil. Silence says why it is not current, and is empty if it is.
@@ -93,7 +102,8 @@ func StateOf(c *mysqlv1.MySQLCluster) State {
 	state := State{
 		Format: Format, Group: want.Group, Name: want.Self, Role: s.Role, Primary: s.Primary, Ticket: s.Ticket,
 		PeerTicket: s.PeerTicket, Timeline: s.Timeline, Closed: parse(s.ClosedGTIDSet), Local: value(parse(&s.LocalGTIDSet)),
-		Version: cmp.Or(ptr.Deref(c.Status.MySQL, mysqlv1.MySQLStatus{}).Version, c.Spec.Version),
+		SourceTimeline: s.SourceTimeline,
+		Version:        cmp.Or(ptr.Deref(c.Status.MySQL, mysqlv1.MySQLStatus{}).Version, c.Spec.Version),
 	}
 	if !forceRequested(c) {
 		state.Wanted = want.Primary
@@ -111,6 +121,11 @@ func (s State) Leads() bool { return s.Role == mysqlv1.SitePrimary || s.Role == 
 func (s State) Data() gtid.Set { return value(s.Executed).Subtract(s.Local) }
 
 func (s State) holdsTerm() bool { return s.Primary.Site == s.Name }
+
+// LostSource reports whether the primary site that this one followed has been recreated without its data.
+func (s State) LostSource(peer State) bool {
+	return s.SourceTimeline != "" && s.SourceTimeline != peer.Timeline && !peer.Leads()
+}
 
 // Knows reports whether the site has accepted the other as its peer.
 func (s State) Knows(peer State) bool {

@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	backupspec "github.com/keelson-dev/mysql-operator/internal/backup/spec"
 )
 
 // validateSites checks what the CRD's rules cannot.
@@ -25,14 +25,14 @@ func validateSites(c *mysqlv1.MySQLCluster, path *field.Path) field.ErrorList {
 
 func validateSiteArchive(c *mysqlv1.MySQLCluster, archive *mysqlv1.SiteArchive, path *field.Path) field.ErrorList {
 	errs := append(validateStoragePath(archive.StoragePath, c.Name, path.Child("storagePath")), validateAccess(archive.StorageAccess, path)...)
-	switch own, _ := spec.ForCluster(c); {
+	switch own, _ := backupspec.ForCluster(c); {
 	case len(errs) > 0:
-	case !spec.IsShared(archive.StoragePath):
+	case !backupspec.IsShared(archive.StoragePath):
 		errs = append(errs, field.Forbidden(path, "a PVC of the other site cannot be read; back it up to an object store or NFS"))
-	case !spec.IsShared(own.StoragePath) || own.BinlogArchive == mysqlv1.BinlogArchiveDisabled:
+	case !backupspec.IsShared(own.StoragePath) || own.BinlogArchive == mysqlv1.BinlogArchiveDisabled:
 		errs = append(errs, field.Forbidden(path, "the other site reads this one's archive too; set spec.backup with an object store or NFS, "+
 			"and keep the binlog archive enabled"))
-	case spec.SamePath(own.StoragePath, archive.StoragePath) && archive.SourceCluster == c.Namespace+"/"+c.Name:
+	case backupspec.SamePath(own.StoragePath, archive.StoragePath) && archive.SourceCluster == c.Namespace+"/"+c.Name:
 		errs = append(errs, field.Forbidden(path, "this is the cluster's own backup directory; give each site its own storagePath"))
 	}
 	return errs

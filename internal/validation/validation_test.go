@@ -327,10 +327,12 @@ func TestMessagesMatchCELRules(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		source = append(source, text...)
+		if !strings.HasSuffix(file, "_sites.go") {
+			source = append(source, text...)
+		}
 	}
-	// These rules are as old as spec.import, so no stored object violates them. Package liveimport tests them.
-	admissionOnly := regexp.MustCompile(`^(host must be|import cannot be removed|the cutover cannot be undone)`)
+	// These rules are as old as their fields, so no stored object violates them. Packages liveimport and sites test them.
+	admissionOnly := regexp.MustCompile(`^(host must be|import cannot be removed|the cutover cannot be undone|sites can be|finish the import)`)
 	said := map[string]bool{messageName: true, messageNameLength: true, messageImport: true}
 	for _, rows := range []map[string]row{createRows(), objectRows(), routerRows(), updateRows()} {
 		for _, r := range rows {

@@ -28,12 +28,12 @@ func examples() map[string]proto.Message {
 		"role-replica": replica(),
 		"role-fenced":  &wire.RoleOrder{Order: order(9, "db-0"), Role: wire.Role_ROLE_FENCED},
 		"role-follow": &wire.RoleOrder{
-			Order: &wire.Order{ClusterUid: "uid", Epoch: 2, Revision: 11, Primary: "db-0", Following: true},
+			Order: &wire.Order{ClusterUid: "uid", Epoch: 2, Revision: 11, Primary: "db-0", Following: true, SiteGroup: "orders"},
 			Role:  wire.Role_ROLE_PRIMARY, Members: members("")[:1], Feed: "db-feed:3306",
 		},
 		"snapshot-following": &wire.Snapshot{
 			Instance: "db-0", State: wire.State_STATE_RUNNING,
-			Marker: &wire.Marker{Epoch: 2, Revision: 11, Role: wire.Role_ROLE_PRIMARY, Following: true, Feed: "db-feed:3306"},
+			Marker: &wire.Marker{Epoch: 2, Revision: 11, Role: wire.Role_ROLE_PRIMARY, Following: true, Feed: "db-feed:3306", SiteGroup: "orders"},
 			Server: &wire.Server{Open: true, ReadOnly: true, Feed: &wire.Feed{
 				Receiver: wire.ReceiverState_RECEIVER_STATE_CONNECTING, ReceiverError: "refused", ApplierError: "duplicate key",
 			}},

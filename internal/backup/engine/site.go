@@ -5,6 +5,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -18,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/source"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -147,7 +149,10 @@ func (w *restoration) awaitCommitted(ctx context.Context) error {
 		conn, reply, err := link.Open(ctx, *w.Task.Site, link.Message{Kind: link.Exchange})
 		if err == nil {
 			_ = conn.Close() // the reply has been read
-			if state := reply.State; state != nil && state.Executed != nil && state.Executed.Contains(w.plan.Set) {
+			var state struct {
+				Executed *gtid.Set `json:"executed"`
+			}
+			if json.Unmarshal(reply.State, &state) == nil && state.Executed != nil && state.Executed.Contains(w.plan.Set) {
 				return nil
 			}
 		}

@@ -5,8 +5,6 @@ package repository
 import (
 	"bytes"
 	"context"
-	"encoding/json"
-	"fmt"
 )
 
 // siteFile is in the directory of a cluster that is a site.
@@ -18,10 +16,8 @@ func (r *Repository) PutSite(ctx context.Context, state any) error {
 }
 
 // Site reads what PutSite has stored.
-func (r *Repository) Site(ctx context.Context, state any) error {
+func (r *Repository) Site(ctx context.Context) ([]byte, error) {
 	var text bytes.Buffer
-	if err := r.get(ctx, r.key(siteFile), &text); err != nil {
-		return fmt.Errorf("read %s/%s: %w", r, siteFile, err)
-	}
-	return json.Unmarshal(text.Bytes(), state)
+	err := r.get(ctx, r.key(siteFile), &text)
+	return text.Bytes(), err
 }

@@ -25,6 +25,8 @@ const tailValidity = time.Minute
 type Tail struct {
 	Repository *Repository
 	Timeline   string
+	// Discarded is set by Read. It has the archived transactions that a later epoch is known to have discarded.
+	Discarded gtid.Set
 
 	// run and last are the position, as of listed.
 	run    string
@@ -77,12 +79,19 @@ func (t *Tail) locate(ctx context.Context, has gtid.Set) ([]plan.Segment, error)
 	if err != nil || len(runs) == 0 {
 		return nil, cmp.Or(err, fmt.Errorf("%s has no archived binlogs of timeline %s", t.Repository, t.Timeline))
 	}
+	history := plan.History{Runs: runs}
+	kept, _ := history.Archived()
+	t.Discarded = gtid.Set{}
+	for _, run := range runs {
+		t.Discarded = t.Discarded.Union(run.End.Subtract(kept))
+	}
+	has = has.Union(t.Discarded)
 	var gap error
 	for _, run := range runs {
 		if t.run, t.last = run.ID(), (plan.Segment{}); len(run.Segments) > 0 {
 			t.last = run.Segments[len(run.Segments)-1]
 		}
-		if has.Contains(plan.History{Runs: runs}.Committed(run.End, run.Epoch)) {
+		if has.Contains(run.End) {
 			continue
 		}
 		var rest []plan.Segment

@@ -70,7 +70,9 @@ func (r *Reconciler) persist(ctx context.Context, s *scope) kube.Outcome {
 	before, change := s.ha(), requestedChange(s)
 	// In a switchover, only the step that opens the new primary removes replicas that have no fault.
 	change.Switchover = change.Switchover && d.Reason == planner.ReasonOpening
-	stored, err := kube.UpdateHA(ctx, r.Client, r.Uncached, s.cluster, kube.Decided{HA: convert.HAFromPlanner(*d.Persist), Entry: journalEntry(s.view, d)})
+	stored, err := kube.UpdateHA(ctx, r.Client, r.Uncached, s.cluster, kube.Decided{
+		HA: convert.HAFromPlanner(*d.Persist), Entry: journalEntry(s.view, d), ResetSite: outdatesSite(s.cluster, d),
+	})
 	if err != nil {
 		return kube.Retry(err)
 	}

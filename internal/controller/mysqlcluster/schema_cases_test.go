@@ -29,7 +29,11 @@ func fieldEdits() map[string]fieldEdit {
 	maps.Copy(edits, map[string]fieldEdit{
 		"allowedNamespaces": {value: "[{selector: {}}]", test: "test/e2e/sharing_test.go:TestDeclaredBinlogConsumer", uses: "allowTenant"},
 		"import":            {value: "{source: {host: a, secretRef: {name: a}}}", refused: true},
-		"initialSQL":        {value: "{configMapRef: {name: a}}", test: "test/e2e/initialsql_test.go:TestInitialSQLRunsBeforeReady", uses: "Spec.InitialSQL"},
+		"sites": {
+			value: "{group: a, self: a, primary: {site: a, term: 1}, peers: [{name: b, stream: {host: b, secretRef: {name: b}}}]}",
+			test:  "test/e2e/sites_test.go:TestSitesRefuseAWrongPeer", uses: "s.Sites",
+		},
+		"initialSQL": {value: "{configMapRef: {name: a}}", test: "test/e2e/initialsql_test.go:TestInitialSQLRunsBeforeReady", uses: "Spec.InitialSQL"},
 
 		"secretTemplate.annotations": {value: "{a: b}", changes: "connection Secret"},
 		"secretTemplate.data":        {value: "{a: b}", changes: "connection Secret"},

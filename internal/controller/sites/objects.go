@@ -24,6 +24,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
 	"github.com/keelson-dev/mysql-operator/internal/site"
+	"github.com/keelson-dev/mysql-operator/internal/validation"
 )
 
 // rebuildRetentionDays is long, because the backup may be the only copy of acknowledged writes.
@@ -50,6 +51,9 @@ func (r *Reconciler) refresh(ctx context.Context, cluster *mysqlv1.MySQLCluster,
 }
 
 func (r *Reconciler) writeAgent(ctx context.Context, cluster *mysqlv1.MySQLCluster) error {
+	if err := validation.Validate(cluster).ToAggregate(); err != nil {
+		return err // a running agent keeps its settings
+	}
 	pod := backuppod.ForSite(resources.Input{Cluster: cluster, Platform: r.Platform})
 	if err := r.Tasks.Prepare(ctx, &pod); err != nil {
 		return err

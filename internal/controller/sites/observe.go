@@ -5,6 +5,7 @@ package sites
 import (
 	"context"
 	"crypto/rand"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -47,6 +48,7 @@ func (r *Reconciler) observe(ctx context.Context, cluster *mysqlv1.MySQLCluster,
 		State: site.StateOf(cluster), Primary: ha.Primary, Epoch: ha.Epoch, Members: ha.InSync,
 		Delay: delay(cluster), StopBefore: site.StopBefore(cluster), Urgent: r.isUrgent(cluster.Status, m),
 	}
+	request.Diverged, request.Incarnations = cluster.Status.Sites.DivergedGTIDSet != "", incarnations(cluster, snapshot)
 	request.State.Obstacle, request.State.Passwords = f.Obstacle, f.Passwords
 	address, config, err := r.Tasks.Agent(ctx, cluster, naming.SiteAgent(cluster.Name), backuppod.SiteSelector(cluster.Name), r.Clock.Now)
 	if err == nil {
@@ -60,6 +62,19 @@ func (r *Reconciler) observe(ctx context.Context, cluster *mysqlv1.MySQLCluster,
 	}
 	f.Now = r.Clock.Now()
 	return f
+}
+
+// incarnations includes a former primary that has not rejoined, whose no-ops would otherwise count as diverged data.
+func incarnations(c *mysqlv1.MySQLCluster, snapshot func(instance string) *wire.Snapshot) (all []string) {
+	for _, m := range clusterstate.HAOf(c).InSync {
+		all = append(all, m.Incarnation)
+	}
+	for _, i := range c.Status.Instances {
+		if one := snapshot(i.Name).GetMarker().GetIncarnation(); one != "" && !slices.Contains(all, one) {
+			all = append(all, one)
+		}
+	}
+	return all
 }
 
 // isClosed reports whether the cluster can acknowledge no more writes. With an older revision, a command to open could

@@ -55,11 +55,13 @@ func (p *pass) stopWrites() error {
 	if !p.Memory.serves {
 		return nil
 	}
-	switch err := p.do(p.DB.SetReadOnly); {
-	case err == nil:
-	case !errors.Is(err, mysql.ErrTimeout):
+	if err := p.DB.SetReadOnly(p.ctx); err != nil && !errors.Is(err, mysql.ErrTimeout) {
 		return err
-	case p.st.WaitSessions > 0 && (ackerMissing(p.st) || p.st.OldestWait > loginGrace):
+	}
+	if err := p.refresh(); err != nil {
+		return err
+	}
+	if p.commitIsBlocked() {
 		// Killing its session would make the commit visible without an acknowledgement.
 		return PendingError{For: "not read-only yet: a commit waits for an acknowledgement"}
 	}
@@ -71,6 +73,10 @@ func (p *pass) stopWrites() error {
 	}
 	p.Memory.serves, p.Memory.sweepAt = false, time.Now().Add(serviceUpdateDelay)
 	return nil
+}
+
+func (p *pass) commitIsBlocked() bool {
+	return p.st.WaitSessions > 0 && (ackerMissing(p.st) || p.st.OldestWait > loginGrace)
 }
 
 // feedPending keeps a failure of the feed from looking like a role that is not in effect, which would block changes of
@@ -104,7 +110,7 @@ func (p *pass) stayReadOnly() error {
 			return err
 		}
 	}
-	if p.st.WaitSessions > 0 && (ackerMissing(p.st) || p.st.OldestWait > loginGrace) {
+	if p.commitIsBlocked() {
 		return PendingError{For: "not read-only for privileged accounts yet: a commit waits for an acknowledgement"}
 	}
 	if err := p.do(p.DB.SetReadOnly); errors.Is(err, mysql.ErrTimeout) {

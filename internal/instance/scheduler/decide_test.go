@@ -34,6 +34,8 @@ func TestDecideRestoresOnlyRecordedVersions(t *testing.T) {
 		"never recorded":           {replicated, nil, plan{unrecorded: []eventID{id}}},
 		"copy of a replica":        {replicated, foreign, plan{disable: replicated}},
 		"copy of a primary":        {is(statusEnabled, 50), foreign, plan{disable: is(statusEnabled, 50)}},
+		"copy of a site":           {replicated, []record{{id, true, 50, "shop/other orders"}}, plan{disable: replicated}},
+		"no longer a site":         {is(statusEnabled, 50), []record{{id, true, 50, own + " orders"}}, plan{store: enabled}},
 		"enabled in the copy":      {is(statusEnabled, 60), foreign, plan{store: []record{{id, true, 60, own}}}},
 	} {
 		if got := decide(c.events, c.records, own, now); !reflect.DeepEqual(got, c.want) {

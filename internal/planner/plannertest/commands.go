@@ -24,6 +24,7 @@ func commands() map[string]func(*script, []string) error {
 
 		// The server that a cluster follows.
 		"write-outside": noArgs(func(s *script) { s.w.writeOutside() }),
+		"change-role":   noArgs(func(s *script) { s.w.changeRole() }),
 		"end-outside":   noArgs(func(s *script) { s.w.endOutside() }),
 
 		// Processes, pods and nodes.

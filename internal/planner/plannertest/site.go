@@ -10,8 +10,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
-// site is the role of a cluster that accepts writes, closes for another site, and may open again. The two sites together
-// are simulated in package site.
+// site is the role of a cluster that accepts writes, closes for another site, and may open again. The two sites
+// together are simulated in package site.
 type site struct {
 	// standby and promoted are the stored role; both are false until it first changes.
 	standby, promoted bool

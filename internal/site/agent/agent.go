@@ -110,8 +110,13 @@ func (a *Agent) handle(ctx context.Context, r site.Request) site.Report {
 	a.observe(ctx)
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	state, sent := a.state(), binlog.NewGTIDs(a.progress.sent)
+	if a.progress.admitted.Number > 0 {
+		sent.Add(a.progress.admitted)
+	}
 	return site.Report{
-		Measured: a.state().Measured, Local: a.noOps(a.sample.executed), PreparedXA: a.sample.preparedXA,
+		Sent: sent.Set(), Obstacle: state.Obstacle,
+		Measured: state.Measured, Local: a.noOps(a.sample.executed), PreparedXA: a.sample.preparedXA,
 		Peer: a.contact.peer, Silence: a.contact.silence(time.Now()),
 		Drained: r.State.Role == mysqlv1.SiteForcing && a.sample.known && a.progress.drained(time.Now(), a.archive != nil),
 	}
@@ -123,7 +128,7 @@ func (a *Agent) state() site.State {
 	if s.Time = now; now.Sub(a.requested) > operatorTimeout {
 		s.Obstacle = "the operator is not running"
 	}
-	if err := a.contact.streamErr; err != nil && a.archive == nil { // after a switchover, this site could not follow
+	if err := a.contact.streamErr; err != nil && a.Task.Site.Archive == nil { // after a switchover, this site could not follow
 		s.Obstacle = cmp.Or(s.Obstacle, err.Error())
 	}
 	if s.Obstacle = cmp.Or(s.Obstacle, a.sample.problem); !a.sample.known {
@@ -144,8 +149,8 @@ func (a *Agent) noOps(set gtid.Set) gtid.Set {
 	s := a.request.State
 	own := set.Intersect(s.Local)
 	if s.Closed != nil {
-		for _, m := range a.request.Members {
-			own = own.Union(set.WithUUIDPrefix(m.Incarnation).Subtract(*s.Closed))
+		for _, incarnation := range a.request.Incarnations {
+			own = own.Union(set.WithUUIDPrefix(incarnation).Subtract(*s.Closed))
 		}
 	}
 	return own
@@ -161,8 +166,8 @@ func (a *Agent) every(ctx context.Context, normal, urgent time.Duration, work fu
 	for last := (time.Time{}); sleep(ctx, tick); {
 		var due bool
 		a.locked(func() {
-			hurry := a.request.Urgent && time.Since(a.requested) < operatorTimeout
-			due = !a.requested.IsZero() && (time.Since(last) >= normal || hurry && time.Since(last) >= urgent)
+			isUrgent := a.request.Urgent && time.Since(a.requested) < operatorTimeout
+			due = !a.requested.IsZero() && (time.Since(last) >= normal || isUrgent && time.Since(last) >= urgent)
 		})
 		if due {
 			last = time.Now()

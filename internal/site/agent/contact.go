@@ -5,6 +5,7 @@ package agent
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"strings"
 	"sync"
@@ -75,11 +76,17 @@ func (c *contact) silence(now time.Time) string {
 	return "no recent state has arrived"
 }
 
-func checkFormat(s *site.State) error {
-	if s == nil || s.Format != site.Format {
-		return errors.New("the other site's state has an unknown format; run the same release of the operator at both")
+func decode(text json.RawMessage) (*site.State, error) {
+	s := &site.State{}
+	if json.Unmarshal(text, s) != nil || s.Format != site.Format {
+		return nil, errors.New("the other site's state has an unknown format; run the same release of the operator at both")
 	}
-	return nil
+	return s, nil
+}
+
+func encode(s site.State) json.RawMessage {
+	text, _ := json.Marshal(s) //nolint:errchkjson // none of its types can fail
+	return text
 }
 
 func (a *Agent) published() (s site.State) {
@@ -90,14 +97,15 @@ func (a *Agent) published() (s site.State) {
 func (a *Agent) exchange(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	conn, reply, err := link.Open(ctx, *a.Task.Site, link.Message{Kind: link.Exchange, State: new(a.published())})
+	conn, reply, err := link.Open(ctx, *a.Task.Site, link.Message{Kind: link.Exchange, State: encode(a.published())})
+	var state *site.State
 	if err == nil {
 		_ = conn.Close() // the reply has been read
-		err = checkFormat(reply.State)
+		state, err = decode(reply.State)
 	}
 	a.locked(func() {
 		if a.contact.streamErr = err; err == nil {
-			a.contact.fromStream(time.Now(), reply.State)
+			a.contact.fromStream(time.Now(), state)
 		}
 	})
 }
@@ -131,10 +139,10 @@ func (a *Agent) publish(ctx context.Context, own *repository.Repository) {
 func (a *Agent) fetch(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, streamTimeout)
 	defer cancel()
-	state := &site.State{}
-	err := a.archive.Site(ctx, state)
+	text, err := a.archive.Site(ctx)
+	state, invalid := decode(text)
 	a.locked(func() {
-		if a.contact.archiveErr = cmp.Or(err, checkFormat(state)); a.contact.archiveErr == nil {
+		if a.contact.archiveErr = cmp.Or(err, invalid); a.contact.archiveErr == nil {
 			a.contact.fromArchive(time.Now(), state)
 		}
 	})

@@ -113,8 +113,8 @@ func (a *Agent) read(ctx context.Context, r site.Request) (s sample, err error) 
 	return s, cmp.Or(err, checkPrimary(p.conn))
 }
 
-// checkPrimary fails on an instance that has become a replica since the operator named it. Its set may be older than the
-// standby's, which would then seem to have diverged.
+// checkPrimary fails on an instance that has become a replica since the operator named it. Its set may be older than
+// the standby's, which would then seem to have diverged.
 func checkPrimary(conn *protocol.Conn) error {
 	rows, err := query(conn, `SELECT 1 FROM mysql.user WHERE User = '`+naming.AccountCatchup+`' AND account_locked = 'N'`)
 	if err == nil && len(rows) == 0 {
@@ -144,6 +144,9 @@ func (a *Agent) observe(ctx context.Context) {
 	} else if a.feed.Applied(s.executed); peer != nil && r.State.Leads() {
 		s.diverged = peer.Data().Subtract(s.executed)
 	}
+	if peer != nil && r.State.LostSource(*peer) {
+		peer = nil // its set says nothing about the old archive
+	}
 	status := a.feed.Status()
 	a.locked(func() {
 		if a.sample = s; s.known {
@@ -153,8 +156,8 @@ func (a *Agent) observe(ctx context.Context) {
 	})
 }
 
-// commitNoOps gives the primary site the GTIDs of the standby's no-ops. Once those are purged from the standby's binlogs,
-// this site could otherwise not follow it.
+// commitNoOps gives the primary site the GTIDs of the standby's no-ops. Once those are purged from the standby's
+// binlogs, this site could otherwise not follow it.
 func (a *Agent) commitNoOps(ctx context.Context) {
 	const batch = 100
 	var missing gtid.Set

@@ -8,6 +8,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/feed"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/site"
 )
 
@@ -30,6 +31,8 @@ type progress struct {
 	sent            gtid.Set
 	sentAt          time.Time
 	connected, idle bool
+	// admitted is the last transaction whose sending has begun.
+	admitted binlog.GTID
 }
 
 // reading is the state of the current route.
@@ -102,7 +105,7 @@ func (p *progress) drained(now time.Time, hasArchive bool) bool { //nolint:reviv
 		return false
 	case p.stopped || p.ended.After(p.began):
 		return true
-	case p.transport != "" && p.failure == "": // a large transaction may be on its way
+	case p.transport == site.ByStream && p.failure == "": // a large transaction may be on its way
 		return false
 	}
 	return !hasArchive || quiet > archiveGrace

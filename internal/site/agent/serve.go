@@ -51,10 +51,10 @@ func (a *Agent) answer(ctx context.Context, conn net.Conn, request link.Message)
 		return errors.New("the agent is waiting for its operator")
 	case request.Kind == link.Exchange:
 		// Only the address in the spec introduces a peer. Another caller must not displace its state.
-		if checkFormat(request.State) == nil && self.Knows(*request.State) {
-			a.locked(func() { a.contact.fromStream(time.Now(), request.State) })
+		if state, err := decode(request.State); err == nil && self.Knows(*state) {
+			a.locked(func() { a.contact.fromStream(time.Now(), state) })
 		}
-		return link.Send(conn, link.Message{State: &self})
+		return link.Send(conn, link.Message{State: encode(self)})
 	case refusal != "":
 		return errors.New(refusal)
 	case request.Kind == link.Binlog:

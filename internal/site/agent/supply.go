@@ -9,6 +9,8 @@ import (
 	"net"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/feed"
@@ -44,12 +46,13 @@ func (a *Agent) delay() time.Duration {
 
 // wantedRoute avoids the stream during a delay, because the other site ends a dump that is not read.
 func (a *Agent) wantedRoute() (next route) {
-	if a.contact.peer == nil {
+	self, peer := a.state(), ptr.Deref(a.contact.peer, site.State{})
+	if peer.Executed = a.contact.executed; peer.Executed == nil || self.LostSource(peer) {
+		// Nothing is known of the source, but its archive may have more.
+		if self.Role == mysqlv1.SiteForcing && a.archive != nil && !a.request.Diverged {
+			next.timeline = self.SourceTimeline
+		}
 		return next
-	}
-	self, peer := a.state(), *a.contact.peer
-	if peer.Executed = a.contact.executed; peer.Executed == nil && self.Role == mysqlv1.SiteForcing {
-		peer.Executed = self.Closed // the site lost its primary before its agent; its archive is still valid
 	}
 	if site.CheckNames(self, a.Task.Site.Peer, peer.Group, peer.Name) != "" || !site.Follows(self, peer) {
 		return next
@@ -130,7 +133,7 @@ func (a *Agent) readArchive(ctx context.Context, to feed.Follower, tail *reposit
 	})
 	found, err := tail.Read(ctx, to.Has(), func(file io.Reader) error {
 		a.locked(func() { a.progress.reading = reading{transport: site.ByArchive} })
-		return to.SendFile(ctx, file)
+		return to.SendFile(ctx, io.TeeReader(file, archiveReads{a}), tail.Discarded)
 	})
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -150,6 +153,14 @@ func (a *Agent) readArchive(ctx context.Context, to feed.Follower, tail *reposit
 	return failureInterval
 }
 
+// archiveReads records that bytes arrive. A read from a lost NFS server neither fails nor returns.
+type archiveReads struct{ *Agent }
+
+func (r archiveReads) Write(p []byte) (int, error) {
+	r.locked(func() { r.progress.sentAt = time.Now() })
+	return len(p), nil
+}
+
 func (a *Agent) admit(tx *binlog.Transaction) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -158,5 +169,9 @@ func (a *Agent) admit(tx *binlog.Transaction) bool {
 	if delay := a.delay(); delay > 0 && time.Since(tx.Committed) < delay {
 		return false
 	}
-	return !a.progress.stopped && a.route != (route{})
+	if a.progress.stopped || a.route == (route{}) {
+		return false
+	}
+	a.progress.admitted = tx.GTID
+	return true
 }

@@ -17,7 +17,6 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/site"
 )
 
 const (
@@ -46,8 +45,9 @@ type Message struct {
 	From  string `json:"from,omitempty"`
 	Error string `json:"error,omitempty"`
 
-	State *site.State `json:"state,omitempty"`
-	Offer *Offer      `json:"offer,omitempty"`
+	// State is a site.State. Backup pods, which use this package, do not depend on the API types.
+	State json.RawMessage `json:"state,omitempty"`
+	Offer *Offer          `json:"offer,omitempty"`
 }
 
 // Offer describes a leased donor.

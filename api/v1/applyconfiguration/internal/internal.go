@@ -2318,6 +2318,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: roleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: sourceTimeline
+      type:
+        scalar: string
     - name: ticket
       type:
         scalar: string

@@ -7,7 +7,7 @@ package v1
 // SiteForceApplyConfiguration represents a declarative configuration of the SiteForce type for use
 // with apply.
 //
-// SiteForce orders a forced promotion.
+// SiteForce requests a forced promotion.
 type SiteForceApplyConfiguration struct {
 	// term must equal primary.term.
 	Term *int64 `json:"term,omitempty"`

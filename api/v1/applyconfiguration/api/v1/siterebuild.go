@@ -7,7 +7,7 @@ package v1
 // SiteRebuildApplyConfiguration represents a declarative configuration of the SiteRebuild type for use
 // with apply.
 //
-// SiteRebuild orders a rebuild of the standby.
+// SiteRebuild requests a rebuild of the standby.
 type SiteRebuildApplyConfiguration struct {
 	// term must equal primary.term.
 	Term *int64 `json:"term,omitempty"`

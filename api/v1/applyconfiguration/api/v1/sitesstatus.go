@@ -45,6 +45,9 @@ type SitesStatusApplyConfiguration struct {
 	LocalGTIDSet *string `json:"localGTIDSet,omitempty"`
 	// timeline identifies the data that these two sets describe.
 	Timeline *string `json:"timeline,omitempty"`
+	// sourceTimeline identifies the data of the primary site that this standby last saw. If that site is recreated with
+	// other data, only a forced promotion opens either site.
+	SourceTimeline *string `json:"sourceTimeline,omitempty"`
 	// ticket is what the other site must repeat to confirm a term. It keeps an old confirmation from opening this site.
 	Ticket *string `json:"ticket,omitempty"`
 	// peerTicket is the ticket of the other site.
@@ -184,6 +187,14 @@ func (b *SitesStatusApplyConfiguration) WithLocalGTIDSet(value string) *SitesSta
 // If called multiple times, the Timeline field is set to the value of the last call.
 func (b *SitesStatusApplyConfiguration) WithTimeline(value string) *SitesStatusApplyConfiguration {
 	b.Timeline = &value
+	return b
+}
+
+// WithSourceTimeline sets the SourceTimeline field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SourceTimeline field is set to the value of the last call.
+func (b *SitesStatusApplyConfiguration) WithSourceTimeline(value string) *SitesStatusApplyConfiguration {
+	b.SourceTimeline = &value
 	return b
 }
 
