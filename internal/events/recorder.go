@@ -3,9 +3,12 @@
 package events
 
 import (
+	"fmt"
+	"slices"
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
@@ -61,11 +64,20 @@ type Object interface {
 
 // Publish publishes an object's events, except those that exceed the rate limit.
 func (r *Recorder) Publish(object Object, list []Event) {
-	for _, e := range list {
+	for n, e := range list {
 		if r.allow(key{object.GetUID(), e}) {
-			r.sink.Eventf(object, nil, e.Type, string(e.Reason), e.Action, "%s", kube.Truncate(e.Note, maxNote))
+			r.sink.Eventf(object, distinguish(object, e, list[:n]), e.Type, string(e.Reason), e.Action, "%s", kube.Truncate(e.Note, maxNote))
 		}
 	}
+}
+
+// distinguish returns a related object for an event whose reason has occurred before. client-go would otherwise count
+// it as a repetition and drop its note.
+func distinguish(object Object, e Event, earlier []Event) runtime.Object { //nolint:ireturn // as the sink takes it
+	if !slices.ContainsFunc(earlier, func(other Event) bool { return other.Reason == e.Reason }) {
+		return nil
+	}
+	return &corev1.ObjectReference{UID: object.GetUID(), FieldPath: fmt.Sprintf("events[%d]", len(earlier))}
 }
 
 func (r *Recorder) allow(k key) bool {

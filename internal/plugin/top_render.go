@@ -17,7 +17,7 @@ import (
 
 const (
 	topOrderNames = "load, rate, latency, examined or errors"
-	// topTextWidth is how many characters of a statement are shown without --wide.
+	// topTextWidth is how many bytes of a statement are shown without --wide.
 	topTextWidth = 80
 )
 
@@ -120,8 +120,8 @@ func shortLatency(seconds float64) string {
 }
 
 func (o topOptions) statement(text string) string {
-	if runes := []rune(text); !o.wide && len(runes) > topTextWidth {
-		return string(runes[:topTextWidth]) + "..."
+	if !o.wide {
+		return activity.Abbreviate(text, topTextWidth)
 	}
 	return text
 }

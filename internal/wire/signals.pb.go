@@ -311,6 +311,10 @@ type Sample struct {
 	Commits                  int64                  `protobuf:"varint,20,opt,name=commits,proto3" json:"commits,omitempty"`
 	CommitSeconds            float64                `protobuf:"fixed64,21,opt,name=commit_seconds,json=commitSeconds,proto3" json:"commit_seconds,omitempty"`
 	OldestTransactionSeconds int64                  `protobuf:"varint,22,opt,name=oldest_transaction_seconds,json=oldestTransactionSeconds,proto3" json:"oldest_transaction_seconds,omitempty"`
+	WaitsKnown               bool                   `protobuf:"varint,23,opt,name=waits_known,json=waitsKnown,proto3" json:"waits_known,omitempty"`
+	IoSeconds                float64                `protobuf:"fixed64,24,opt,name=io_seconds,json=ioSeconds,proto3" json:"io_seconds,omitempty"`
+	LockSeconds              float64                `protobuf:"fixed64,25,opt,name=lock_seconds,json=lockSeconds,proto3" json:"lock_seconds,omitempty"`
+	OtherSeconds             float64                `protobuf:"fixed64,26,opt,name=other_seconds,json=otherSeconds,proto3" json:"other_seconds,omitempty"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -499,6 +503,34 @@ func (x *Sample) GetOldestTransactionSeconds() int64 {
 	return 0
 }
 
+func (x *Sample) GetWaitsKnown() bool {
+	if x != nil {
+		return x.WaitsKnown
+	}
+	return false
+}
+
+func (x *Sample) GetIoSeconds() float64 {
+	if x != nil {
+		return x.IoSeconds
+	}
+	return 0
+}
+
+func (x *Sample) GetLockSeconds() float64 {
+	if x != nil {
+		return x.LockSeconds
+	}
+	return 0
+}
+
+func (x *Sample) GetOtherSeconds() float64 {
+	if x != nil {
+		return x.OtherSeconds
+	}
+	return 0
+}
+
 var File_signals_proto protoreflect.FileDescriptor
 
 const file_signals_proto_rawDesc = "" +
@@ -518,7 +550,7 @@ const file_signals_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\x05R\aversion\x121\n" +
 	"\asamples\x18\x02 \x03(\v2\x17.keelson.wire.v1.SampleR\asamples\x125\n" +
 	"\tsummaries\x18\x03 \x03(\v2\x17.keelson.wire.v1.SampleR\tsummaries\x12\x14\n" +
-	"\x05state\x18\x04 \x01(\fR\x05state\"\xb2\x06\n" +
+	"\x05state\x18\x04 \x01(\fR\x05state\"\xba\a\n" +
 	"\x06Sample\x12+\n" +
 	"\x11unix_milliseconds\x18\x01 \x01(\x03R\x10unixMilliseconds\x123\n" +
 	"\x15duration_microseconds\x18\x02 \x01(\x03R\x14durationMicroseconds\x12\x18\n" +
@@ -550,7 +582,13 @@ const file_signals_proto_rawDesc = "" +
 	"\rpages_flushed\x18\x13 \x01(\x03R\fpagesFlushed\x12\x18\n" +
 	"\acommits\x18\x14 \x01(\x03R\acommits\x12%\n" +
 	"\x0ecommit_seconds\x18\x15 \x01(\x01R\rcommitSeconds\x12<\n" +
-	"\x1aoldest_transaction_seconds\x18\x16 \x01(\x03R\x18oldestTransactionSeconds2\xb7\x01\n" +
+	"\x1aoldest_transaction_seconds\x18\x16 \x01(\x03R\x18oldestTransactionSeconds\x12\x1f\n" +
+	"\vwaits_known\x18\x17 \x01(\bR\n" +
+	"waitsKnown\x12\x1d\n" +
+	"\n" +
+	"io_seconds\x18\x18 \x01(\x01R\tioSeconds\x12!\n" +
+	"\flock_seconds\x18\x19 \x01(\x01R\vlockSeconds\x12#\n" +
+	"\rother_seconds\x18\x1a \x01(\x01R\fotherSeconds2\xb7\x01\n" +
 	"\aSignals\x12F\n" +
 	"\x04Read\x12\x1f.keelson.wire.v1.SignalsRequest\x1a\x1d.keelson.wire.v1.SignalsReply\x12d\n" +
 	"\x10AcknowledgeKills\x12(.keelson.wire.v1.AcknowledgeKillsRequest\x1a&.keelson.wire.v1.AcknowledgeKillsReplyB:Z8github.com/keelson-dev/mysql-operator/internal/wire;wireb\x06proto3"

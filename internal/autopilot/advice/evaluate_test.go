@@ -138,10 +138,11 @@ func TestSuggestedChangesKeepNamesAsText(t *testing.T) {
 	result := evaluate(cluster(), signals.Report{
 		Offenders: []signals.Offender{{Rule: signals.IdleTransaction, User: `a"b`}, {Rule: signals.LongQuery, ChangedRows: 10_001}},
 		Schema: &signals.Schema{
+			KnowsKeys: true,
 			Redundant: []signals.Index{odd, {Name: "escape\x1b[2J"}}, Unused: []signals.Index{{Name: "only here"}, everywhere},
 			AutoIncrements: []signals.AutoIncrement{{Schema: "s", Table: "t", Column: "i d", Type: "int unsigned"}, {Type: "bigint unsigned"}},
 		},
-	}, signals.Report{Schema: &signals.Schema{Redundant: []signals.Index{odd}, Unused: []signals.Index{everywhere}}})
+	}, signals.Report{Schema: &signals.Schema{Redundant: []signals.Index{{Name: "by 0.3.0"}}, Unused: []signals.Index{everywhere}}})
 	var got []string
 	for _, r := range result.Recommendations {
 		got = append(got, r.Reason+" "+r.Patch+r.SQL)
@@ -154,7 +155,7 @@ func TestSuggestedChangesKeepNamesAsText(t *testing.T) {
 		"AutoIncrementNearLimit ",
 		`IdleTransaction {"spec":{"autopilot":{"guard":{"maxIdleInTransaction":"5m0s","users":["a\"b"]},"mode":"Auto"}}}`,
 		"LongQuery ",
-		"RedundantIndex ALTER TABLE `a``; DROP`.`t` DROP INDEX `i```;",
+		"RedundantIndex ALTER TABLE `a``; DROP`.`t` ALTER INDEX `i``` INVISIBLE;",
 		"RedundantIndex ",
 		"UnusedIndex ALTER TABLE `s`.`t` ALTER INDEX `u` INVISIBLE;",
 	}

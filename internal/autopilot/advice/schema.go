@@ -17,13 +17,17 @@ import (
 func redundantIndexes(reports []signals.Report) (found []recommendation) {
 	for _, r := range reports {
 		for _, x := range r.Schema.Redundant {
+			if !r.Schema.KnowsKeys {
+				break
+			}
 			table := identifier.Quote(x.Schema, x.Table)
 			found = append(found, recommendation{
 				Job: mysqlv1.JobAdvice, Subject: identifier.Quote(x.Schema, x.Table, x.Name),
-				Message: fmt.Sprintf("Index %s of %s is redundant, and slows down writes. Drop it unless an index hint names it",
+				Message: fmt.Sprintf("Index %s of %s is redundant, and slows down writes. Unless an index hint names it, make it "+
+					"invisible, and drop it if no query becomes slower",
 					identifier.Quote(x.Name), table),
-				Evidence: fmt.Sprintf("Index %s starts with the same columns", identifier.Quote(x.CoveredBy)),
-				SQL:      fmt.Sprintf("ALTER TABLE %s DROP INDEX %s;", table, identifier.Quote(x.Name)),
+				Evidence: fmt.Sprintf("Index %s sorts the rows in the same order", identifier.Quote(x.CoveredBy)),
+				SQL:      fmt.Sprintf("ALTER TABLE %s ALTER INDEX %s INVISIBLE;", table, identifier.Quote(x.Name)),
 			})
 		}
 	}

@@ -27,19 +27,28 @@ func usesMoreThan(cores float64) condition {
 }
 
 func growCPU(v *view) *Action {
-	primary, size := v.primary(), v.value(CPU)
+	size := v.value(CPU)
 	request := cpuRequest(v, size)
-	if request == 0 || !v.holds(primary.Samples, 1, usesMoreThan(highCPU*request)) {
+	var name string
+	var sum signals.Sample
+	for k := range v.Instances {
+		// The CPU of a replica that serves no client goes into a backup, a clone or catching up.
+		if i := &v.Instances[k]; (i.Primary || i.ServesReads && !v.Cloning) && v.holds(i.Samples, 1, usesMoreThan(highCPU*request)) {
+			if own := v.before(i.Samples); own.CPU() > sum.CPU() {
+				name, sum = i.Name, own
+			}
+		}
+	}
+	if request == 0 || name == "" {
 		return nil
 	}
-	sum := v.before(primary.Samples)
 	return &Action{
 		Change: Change{
 			Job: CPU, Reason: HighCPUUse, From: size, To: max(scale(size, growFactor, 1), size+1),
 			Evidence: fmt.Sprintf("%s used %.0f%% of its CPU request of %.0fm for %s",
-				primary.Name, sum.CPU()/request*percentage, request*milli, v.policy.Window),
+				name, sum.CPU()/request*percentage, request*milli, v.policy.Window),
 		},
-		Before: Measurement{Instance: primary.Name, Traffic: sum.PerSecond(sum.Statements), Cost: sum.CPU() / request},
+		Before: Measurement{Instance: name, Traffic: sum.PerSecond(sum.Statements), Cost: sum.CPU() / request},
 	}
 }
 
@@ -69,6 +78,6 @@ func measureCPU(v *view, a *Action) outcome {
 		helped:   use < highCPU || traffic >= throughputGain*a.Before.Traffic,
 		message: fmt.Sprintf("CPU use went from %.0f%% to %.0f%% of the request, and statements per second from %.0f to %.0f",
 			a.Before.Cost*percentage, use*percentage, a.Before.Traffic, traffic),
-		remedy: "set the CPU request in spec.resources to what the primary uses, or look for costly queries",
+		remedy: "set the CPU request in spec.resources to what the instances use, or look for costly queries",
 	}
 }

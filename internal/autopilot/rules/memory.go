@@ -72,12 +72,17 @@ func shrinkMemory(v *view) *Action {
 	}}
 }
 
-// canResizePool reports whether more or less memory changes the buffer pool, and no transaction would delay that.
-func canResizePool(v *view) bool {
-	return !v.policy.PoolFixed && v.every(func(i *Instance) bool {
-		samples := v.recent(i.Samples, 1)
-		return len(samples) == 0 || samples[len(samples)-1].OldestTransaction <= longTransaction
-	})
+// poolObstacle returns why more or less memory would not change the buffer pool at once, or "".
+func poolObstacle(v *view) string {
+	if v.policy.PoolFixed {
+		return "spec.mysql sets innodb_buffer_pool_size"
+	}
+	for _, i := range v.Instances {
+		if samples := v.recent(i.Samples, 1); len(samples) > 0 && samples[len(samples)-1].OldestTransaction > longTransaction {
+			return fmt.Sprintf("a transaction on %s is older than %s, and would hold up the resize of the buffer pool", i.Name, longTransaction)
+		}
+	}
+	return ""
 }
 
 func measureMemory(v *view, a *Action) outcome {

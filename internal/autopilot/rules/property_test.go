@@ -105,7 +105,7 @@ func simulate(r *rand.Rand, w *world, c curve) error {
 	check := checker{curve: c, w: w, finished: map[rules.Job]rules.Record{}, turns: map[rules.Job]int{}}
 	for range c.windows {
 		if faults {
-			w.cluster.Busy, w.cluster.Action = r.IntN(5) == 0, []rules.Progress{{}, {}, {}, {Pending: "slow"}, {Obstacle: "quota"}}[r.IntN(5)]
+			w.cluster.Busy, w.cluster.Action = [5]string{"not Ready"}[r.IntN(5)], []rules.Progress{{}, {}, {}, {Pending: "slow"}, {Obstacle: "quota"}}[r.IntN(5)]
 			if r.IntN(30) == 0 {
 				w.cluster.PrimarySince = w.now
 			}
@@ -121,7 +121,7 @@ func simulate(r *rand.Rand, w *world, c curve) error {
 		if !w.last.Started {
 			continue
 		}
-		if running || w.cluster.Busy || w.now.Sub(w.cluster.PrimarySince) < 2*window {
+		if running || w.cluster.Busy != "" || w.now.Sub(w.cluster.PrimarySince) < 2*window {
 			return fmt.Errorf("%+v started at the wrong time", w.state.Action)
 		}
 		if err := check.start(w.state.Action); err != nil {

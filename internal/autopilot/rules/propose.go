@@ -52,9 +52,11 @@ func Propose(c Cluster, p Policy, s State, now time.Time) Decision {
 		// Instances that are being killed cannot wait for another action.
 		v.interrupt(&d)
 		v.start(&d, kill)
+	case v.cloneYields():
+		v.finish(&d, Inconclusive, "more CPU was needed before the clone had finished")
 	case v.state.Action != nil:
 		v.advance(&d)
-	case v.mayStart():
+	default:
 		if a := v.choose(); a != nil {
 			v.start(&d, a)
 		}
@@ -104,27 +106,36 @@ func (s *State) set(p Policy, job Job, value int64) {
 
 func (v *view) permitted(job Job) bool { return v.policy.Auto && v.policy.Bounds[job].Permitted }
 
-func (v *view) mayStart() bool {
-	return v.policy.Auto && !v.Busy && v.Pods.Pending == "" && v.now.Sub(v.PrimarySince) >= v.windows(primaryWindows)
-}
-
 // choose returns the most urgent change that may start. Every increase comes before any reduction.
 func (v *view) choose() *Action {
 	for _, job := range Jobs() {
-		// Undoing a reduction never waits.
-		if v.permitted(job) && (!v.coolingDown(job) || v.state.Last[job].Reason.IsReduction()) {
-			if a := rulesOf(job).grow(v); a != nil && v.bound(a) && v.safe(a) {
-				return a
-			}
+		if a := v.increase(job); a != nil {
+			return a
 		}
 	}
 	return v.chooseReduction()
 }
 
+// increase returns a job's increase if it is needed and may start.
+func (v *view) increase(job Job) *Action {
+	if v.permitted(job) {
+		if a := rulesOf(job).grow(v); a != nil && v.bound(a) && v.obstacle(a) == "" {
+			return a
+		}
+	}
+	return nil
+}
+
+// cloneYields reports whether to stop waiting for a new read replica, which can take hours. The clone continues.
+func (v *view) cloneYields() bool {
+	a := v.state.Action
+	return a != nil && a.Reason == HighReadLoad && a.Phase == Applying && v.Cloning && v.increase(CPU) != nil
+}
+
 func (v *view) chooseReduction() *Action {
 	for _, job := range Jobs() {
 		if v.permitted(job) && !v.coolingDown(job) && v.value(job) > v.floor(job) {
-			if a := rulesOf(job).shrink(v); a != nil && v.bound(a) && v.safe(a) && rulesOf(job).grow(v) == nil {
+			if a := rulesOf(job).shrink(v); a != nil && v.bound(a) && v.obstacle(a) == "" && rulesOf(job).grow(v) == nil {
 				return a
 			}
 		}
@@ -153,15 +164,4 @@ func (v *view) bound(a *Action) bool {
 	}
 	a.To = min(a.To, v.policy.Bounds[a.Job].Max)
 	return a.To > a.From
-}
-
-// safe reports whether the instances can take a change now.
-func (v *view) safe(a *Action) bool {
-	switch {
-	case a.Job == Memory:
-		return canResizePool(v)
-	case a.Reason == RedoLogFull:
-		return canGrowRedoLog(v, a)
-	}
-	return true
 }

@@ -246,12 +246,12 @@ func TestOutOfMemoryAddsHeadroomOncePerKill(t *testing.T) {
 	w := newWorld()
 	w.run(2, busyCPU)
 	killed := w.now
-	w.cluster.Busy, w.adjust = true, func(c *rules.Cluster) { c.Instances[1].OutOfMemoryAt = killed }
+	w.cluster.Busy, w.adjust = "not Ready", func(c *rules.Cluster) { c.Instances[1].OutOfMemoryAt = killed }
 	pool := w.sizes().pool
 	w.run(10, busyCPU)
 	w.expect(t, "HighCPUUse 1000m 1500m Inconclusive", "OutOfMemory 1024Mi 1228Mi Kept")
 	killed = w.now
-	w.cluster.Busy = false
+	w.cluster.Busy = ""
 	w.run(400, demand{cores: 0.7})
 	if w.value(rules.Memory) != 1473*mi || w.sizes().pool != pool {
 		t.Errorf("memory %dMi, pool %dMi (was %dMi): %q", w.value(rules.Memory)/mi, w.sizes().pool/mi, pool/mi, w.summary())

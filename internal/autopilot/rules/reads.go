@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// highReadLoad and lowReadLoad are seconds in client statements per second and requested CPU.
+	// highReadLoad and lowReadLoad are signals.Sample.WorkLoad per requested CPU.
 	highReadLoad, lowReadLoad = 0.7, 0.5
 	lowReadWindows            = 6
 	// leastShare is the part of an equal share of statements that a new read replica must receive.
@@ -44,7 +44,7 @@ func addStatements(sum, other []signals.Sample) []signals.Sample {
 		weight := ratio(float64(sum[k].Duration), float64(other[0].Duration))
 		sum[kept] = sum[k]
 		sum[kept].Statements += int64(float64(other[0].Statements) * weight)
-		sum[kept].StatementSeconds += other[0].StatementSeconds * weight
+		sum[kept].StatementSeconds += other[0].WorkLoad() * sum[k].Duration.Seconds()
 		kept++
 	}
 	return sum[:kept]
@@ -61,7 +61,7 @@ func readCapacity(v *view, servers int) float64 {
 func addReadReplica(v *view) *Action {
 	traffic, servers := readTraffic(v, 1)
 	capacity := readCapacity(v, servers)
-	if !v.holds(traffic, 1, func(s *signals.Sample) bool { return s.Load() > highReadLoad*capacity }) {
+	if !v.holds(traffic, 1, func(s *signals.Sample) bool { return s.WorkLoad() > highReadLoad*capacity }) {
 		return nil
 	}
 	sum, count := v.before(traffic), v.value(ReadReplicas)
@@ -69,9 +69,9 @@ func addReadReplica(v *view) *Action {
 		Change: Change{
 			Job: ReadReplicas, Reason: HighReadLoad, From: count, To: count + 1,
 			Evidence: fmt.Sprintf("the read load was %.2f per requested CPU for %s (instances serving reads: %d)",
-				sum.Load()/capacity, v.policy.Window, servers),
+				sum.WorkLoad()/capacity, v.policy.Window, servers),
 		},
-		Before: Measurement{Traffic: sum.PerSecond(sum.Statements), Cost: sum.Load() / capacity},
+		Before: Measurement{Traffic: sum.PerSecond(sum.Statements), Cost: sum.WorkLoad() / capacity},
 	}
 }
 
@@ -81,8 +81,8 @@ func removeReadReplica(v *view) *Action {
 		return nil // the Service would have no endpoint
 	}
 	capacity := readCapacity(v, servers-1)
-	low := func(s *signals.Sample) bool { return s.Load() < lowReadLoad*capacity }
-	high := func(s *signals.Sample) bool { return s.Load() > highReadLoad*capacity }
+	low := func(s *signals.Sample) bool { return s.WorkLoad() < lowReadLoad*capacity }
+	high := func(s *signals.Sample) bool { return s.WorkLoad() > highReadLoad*capacity }
 	if !v.holds(traffic, 1, low) || !v.calm(ReadReplicas, traffic, lowReadWindows, low, high) {
 		return nil
 	}
@@ -90,7 +90,7 @@ func removeReadReplica(v *view) *Action {
 	return &Action{Change: Change{
 		Job: ReadReplicas, Reason: LowReadLoad, From: count, To: count - 1,
 		Evidence: fmt.Sprintf("with one replica fewer, the read load would have been below %.1f per requested CPU for %s, and %.2f lately",
-			lowReadLoad, v.windows(lowReadWindows), v.before(traffic).Load()/capacity),
+			lowReadLoad, v.windows(lowReadWindows), v.before(traffic).WorkLoad()/capacity),
 	}}
 }
 

@@ -2,9 +2,12 @@
 
 package rules
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
-// recommend lists the increases that are needed but will not be made, and the recent ones that did not work.
+// recommend lists the increases that are needed but not being made, and the recent ones that did not work.
 func (v *view) recommend(d *Decision) {
 	// Each new attempt is pending for a moment, which must not withdraw the recommendation.
 	if v.state.Action == nil && (v.Pods.Obstacle != "" || v.Pods.Pending != "" && v.recommended(NotApplied)) {
@@ -56,7 +59,7 @@ func (v *view) recommendAfterFailure(d *Decision, job Job) bool {
 		Job: job, Reason: reason, Evidence: last.Evidence,
 		Message: fmt.Sprintf("The change from %s to %s did not work: %s.", from, to, last.Message),
 	})
-	if job == Placement {
+	if job == Placement || v.permitted(job) && v.needed(job) != nil {
 		d.AtBound = append(d.AtBound, job)
 	}
 	return true
@@ -81,7 +84,7 @@ func (v *view) recommendIncrease(d *Decision, a *Action) {
 	case a.Job == Tuning && !hasSpace(v, a):
 		r.Message = "A volume has no room for a larger redo log. Raise spec.storage.size."
 	case v.permitted(a.Job):
-		return // the job acts as soon as it may
+		r.Message = describe(a) + " The autopilot has not done so, because " + cmp.Or(v.whyWaiting(a), "the need has not lasted for a whole window") + "."
 	default:
 		r.Message, r.To, r.Target = describe(a), a.To, a.Target
 	}

@@ -80,8 +80,10 @@ type Bounds struct {
 // Cluster is what is known about a cluster now.
 type Cluster struct {
 	Instances []Instance
-	// Busy is true if the cluster is not Ready or another operation is under way.
-	Busy bool
+	// Busy says that the cluster is not Ready or which operation is under way, and is otherwise empty.
+	Busy string
+	// Cloning is true while an instance is the donor or the recipient of a clone or a backup.
+	Cloning bool
 	// PrimarySince is when the primary last changed.
 	PrimarySince time.Time
 	// Pods tells how far the pods have received the applied values.

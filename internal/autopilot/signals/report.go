@@ -92,6 +92,8 @@ type CostlyQuery struct {
 type Schema struct {
 	// Redundant lists indexes that another index makes unnecessary.
 	Redundant []Index `json:"redundant,omitempty"`
+	// KnowsKeys is false for the instance manager of release 0.3.0, whose Redundant lists indexes that queries need.
+	KnowsKeys bool `json:"knowsKeys,omitzero"`
 	// Unused lists non-unique indexes that this instance has not read in 30 days of uptime.
 	Unused []Index `json:"unused,omitempty"`
 	// AutoIncrements lists the columns that have used more than 60% of their range.

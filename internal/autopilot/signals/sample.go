@@ -22,6 +22,10 @@ type Sample struct {
 	// includes the applier or the instance manager.
 	Statements       int64
 	StatementSeconds float64
+	// These are the parts of StatementSeconds in which sessions waited; the rest is CPU. WaitsKnown is false if no session
+	// was seen at work, and in the samples of release 0.3.0.
+	WaitsKnown                           bool
+	IOSeconds, LockSeconds, OtherSeconds float64
 
 	// CPUKnown is false if the container's cgroup could not be read. CPUSeconds is the container's CPU time.
 	CPUKnown   bool
@@ -52,6 +56,16 @@ type Sample struct {
 
 // Load returns the seconds spent in client statements per second.
 func (s Sample) Load() float64 { return ratio(s.StatementSeconds, s.Duration.Seconds()) }
+
+// WorkLoad returns the part of the load that more servers can relieve, which is CPU and I/O.
+func (s Sample) WorkLoad() float64 {
+	return ratio(max(s.StatementSeconds-s.LockSeconds-s.OtherSeconds, 0), s.Duration.Seconds())
+}
+
+// CPULoad returns the mean number of sessions that used a CPU or waited for one.
+func (s Sample) CPULoad() float64 {
+	return max(s.WorkLoad()-ratio(s.IOSeconds, s.Duration.Seconds()), 0)
+}
 
 // CPU returns the container's CPU use in cores. It is meaningful only if CPUKnown is true.
 func (s Sample) CPU() float64 { return ratio(s.CPUSeconds, s.Duration.Seconds()) }
@@ -86,6 +100,10 @@ func Merge(samples []Sample) Sample {
 		sum.Duration += s.Duration
 		sum.Statements += s.Statements
 		sum.StatementSeconds += s.StatementSeconds
+		sum.WaitsKnown = sum.WaitsKnown || s.WaitsKnown
+		sum.IOSeconds += s.IOSeconds
+		sum.LockSeconds += s.LockSeconds
+		sum.OtherSeconds += s.OtherSeconds
 		sum.CPUKnown = sum.CPUKnown && s.CPUKnown
 		sum.CPUSeconds += s.CPUSeconds
 		sum.PoolFreePages = min(sum.PoolFreePages, s.PoolFreePages)

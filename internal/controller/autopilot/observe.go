@@ -132,7 +132,7 @@ func (s *scope) reports() []signals.Report {
 func (s *scope) facts() rules.Cluster {
 	// A volume at 80% is reported as almost full, and may be expanded.
 	const usableShare = 0.8
-	c := rules.Cluster{Busy: s.busy(), PrimarySince: primarySince(s.cluster)}
+	c := rules.Cluster{Busy: s.busy(), Cloning: slices.ContainsFunc(s.instances, (*instance).clones), PrimarySince: primarySince(s.cluster)}
 	for _, i := range s.instances {
 		name, volume := i.pod.Name, i.observed.Snapshot.GetVolume()
 		report := ptr.Deref(i.report, signals.Report{})
@@ -160,17 +160,27 @@ func (s *scope) readReplica(count int64) string {
 	return naming.ReadReplica(s.cluster.Name, int(count-1))
 }
 
-// busy reports whether the cluster is unhealthy, or a rollout, scaling, restore, backup or clone is under way.
-func (s *scope) busy() bool {
+// busy returns what is wrong with the cluster or which operation is under way, or "".
+func (s *scope) busy() string {
 	c := s.cluster
-	if c.Status.ObservedGeneration != c.Generation || !isTrue(c, mysqlv1.ConditionReady) || !isTrue(c, mysqlv1.ConditionUpToDate) ||
-		isTrue(c, mysqlv1.ConditionProgressing) || s.mustWait(operation.Tuning) {
-		return true
+	switch answer := operation.Of(c, s.now).Ask(operation.Tuning); {
+	case answer.Blocks():
+		return "it is " + answer.Message
+	case c.Status.HA.Step != "":
+		return "the primary is changing"
+	case !isTrue(c, mysqlv1.ConditionReady):
+		return "the cluster is not Ready"
+	case c.Status.ObservedGeneration != c.Generation || !isTrue(c, mysqlv1.ConditionUpToDate),
+		slices.ContainsFunc(s.instances, func(i *instance) bool { return !i.readReplica && !s.hasGoal(i.pod) }):
+		return "an instance does not have the current spec; see the condition UpToDate"
+	case isTrue(c, mysqlv1.ConditionProgressing):
+		return "the operator is changing the cluster; see the condition Progressing"
 	}
-	return slices.ContainsFunc(s.instances, func(i *instance) bool {
-		reported := i.observed.Snapshot
-		return reported.GetLending() || reported.GetState() == wire.State_STATE_CLONING || !i.readReplica && !s.hasGoal(i.pod)
-	})
+	return ""
+}
+
+func (i *instance) clones() bool {
+	return i.observed.Snapshot.GetLending() || i.observed.Snapshot.GetState() == wire.State_STATE_CLONING
 }
 
 // mustWait reports whether the primary is changing, or another operation is in the way of a request.

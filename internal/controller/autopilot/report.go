@@ -118,8 +118,10 @@ func (r *Reconciler) export(s *scope, d rules.Decision, found advice.Result) {
 
 // announceActions records an event and an audit record for each step of an action.
 func (r *Reconciler) announceActions(s *scope, d rules.Decision, kills []mysqlv1.AutopilotRecord) {
+	var list []events.Event
+	defer func() { r.Events.Publish(s.cluster, list) }()
 	announce := func(e events.Event, c mysqlv1.AutopilotChange) {
-		r.Events.Publish(s.cluster, []events.Event{e})
+		list = append(list, e)
 		action := audit.Action{
 			Name: string(e.Reason), From: c.From, To: c.To, Reason: e.Note,
 			Key: fmt.Sprintln(c.Job, c.StartTime.UTC().Format(time.RFC3339), c.From, c.To, c.Evidence),

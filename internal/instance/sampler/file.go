@@ -73,3 +73,9 @@ func writeHistory(path string, data []byte) error {
 	}
 	return nil
 }
+
+// StoredSummaries returns the summaries on the volume, oldest first. They lack up to one window.
+func StoredSummaries(paths layout.Paths) ([]signals.Sample, error) {
+	h, err := readHistory(filePath(paths))
+	return h.summaries, err
+}

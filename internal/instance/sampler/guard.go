@@ -99,7 +99,7 @@ const sessionsQuery = `SELECT t.PROCESSLIST_ID, COALESCE(t.PROCESSLIST_USER, '')
 	COALESCE(s.EVENT_ID, 0), IF(s.END_EVENT_ID IS NULL, COALESCE(s.EVENT_NAME, ''), ''), COALESCE(s.TIMER_WAIT DIV 1000000000, 0),
 	(SELECT COUNT(*) FROM performance_schema.events_statements_current n
 		WHERE n.THREAD_ID = t.THREAD_ID AND n.NESTING_EVENT_LEVEL > 0 AND n.END_EVENT_ID IS NULL),
-	x.trx_id IS NOT NULL, COALESCE(x.trx_rows_modified, 0),
+	x.trx_state <=> 'LOCK WAIT', x.trx_id IS NOT NULL, COALESCE(x.trx_rows_modified, 0),
 	COALESCE(LEAST(t.PROCESSLIST_TIME, TIMESTAMPDIFF(SECOND, x.trx_started, NOW())), 0)
 FROM performance_schema.threads t
 LEFT JOIN information_schema.INNODB_TRX x ON x.trx_mysql_thread_id = t.PROCESSLIST_ID
@@ -122,7 +122,7 @@ func querySessions(ctx context.Context, conn *sql.Conn, filter string) ([]guard.
 	)
 	columns := []any{
 		&r.Connection, &r.User, &r.Idle, &r.state, &r.text, &r.Event, &r.event, &r.runningMilliseconds, &r.nested,
-		&r.Transaction, &r.ChangedRows, &r.idleSeconds,
+		&r.Blocked, &r.Transaction, &r.ChangedRows, &r.idleSeconds,
 	}
 	if err := statements.Each(ctx, conn, sessionsQuery+"("+filter+")", columns, func() { rows = append(rows, r) }); err != nil {
 		return nil, fmt.Errorf("read the sessions: %w", err)
@@ -175,7 +175,7 @@ func (r sessionRow) session() guard.Session {
 	// procedure half done.
 	isSelect := r.event == "statement/sql/select" || r.isPrepared() && r.nested == 0 && guard.IsSelect(r.text)
 	s.Age, s.Select = time.Duration(r.runningMilliseconds)*time.Millisecond, isSelect && !isCommitting(r.state)
-	s.Text = shorten(statements.Normalize(r.text))
+	s.Text, s.Blocked = shorten(statements.Normalize(r.text)), s.Blocked || signals.WaitsForLock(r.state)
 	return s
 }
 

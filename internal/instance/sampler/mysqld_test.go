@@ -64,6 +64,9 @@ func TestWithMysqld(t *testing.T) {
 	t.Run("sample", f.sampleMeasuresTheWork)
 	t.Run("long queries", f.guardCancelsOnlyListedSelects)
 	t.Run("idle transactions", f.guardClosesOnlyBlockers)
+	t.Run("lock queue", f.guardEndsOnlyTheRootBlocker)
+	t.Run("wait classes", f.waitsAreClassified)
+	t.Run("missing indexes", f.onlyMissingIndexesCount)
 	t.Run("dropped index", f.droppedIndexIsDetected)
 	t.Run("schema", f.schemaIsInspected)
 }
@@ -92,7 +95,7 @@ func (f fixture) client(t *testing.T, user string, setup ...string) client {
 	return c
 }
 
-// block starts a statement in a new session, and returns when it waits for a lock.
+// block starts a statement in a new session, and returns when it waits for a lock or sleeps.
 func (f fixture) block(t *testing.T, user, statement string, args ...any) (id int64, result <-chan error) {
 	t.Helper()
 	c, done := f.client(t, user), make(chan error, 1)
@@ -106,7 +109,7 @@ func (f fixture) block(t *testing.T, user, statement string, args ...any) (id in
 		}
 		var waits bool
 		must(t, f.manager.QueryRowContext(t.Context(), `SELECT COUNT(*) FROM performance_schema.threads WHERE PROCESSLIST_ID = ?
-			AND (PROCESSLIST_STATE LIKE '%metadata lock' OR THREAD_ID IN (SELECT REQUESTING_THREAD_ID FROM performance_schema.data_lock_waits))`,
+			AND (PROCESSLIST_STATE RLIKE 'metadata lock|User sleep' OR THREAD_ID IN (SELECT REQUESTING_THREAD_ID FROM performance_schema.data_lock_waits))`,
 			c.id).Scan(&waits))
 		return waits
 	})
@@ -147,18 +150,17 @@ func killed(r signals.Report) (connections []int64) {
 }
 
 func (f fixture) guardCancelsOnlyListedSelects(t *testing.T) {
-	holder := f.client(t, "other", "CREATE PROCEDURE p() SELECT v FROM small WHERE id = 1 FOR UPDATE", "BEGIN", "UPDATE small SET v = 1 WHERE id = 1")
-	var spared []<-chan error
-	spare := func(_ int64, result <-chan error) { spared = append(spared, result) }
-	spare(f.block(t, "other", "SELECT v FROM small WHERE id = 1 FOR UPDATE"))
-	spare(f.block(t, "app", "UPDATE small SET v = 2 WHERE id = 1"))
-	spare(f.block(t, "app", "UPDATE small SET v = ? WHERE id = 1", 3))
-	spare(f.block(t, "app", "CALL p()"))
-	f.server.Query(t, "CREATE PROCEDURE shop.q(n INT) SELECT v FROM small WHERE id = n FOR UPDATE")
-	spare(f.block(t, "app", "CALL q(?)", 1))
-	plain, plainResult := f.block(t, "app", "SELECT 'secret' FROM small WHERE id = 1 FOR UPDATE")
-	prepared, preparedResult := f.block(t, "app", "/* c */ SELECT ?, v FROM small WHERE id = 1 FOR UPDATE", "secret")
-	spare(f.block(t, "app", "ALTER TABLE small COMMENT 'x'"))
+	const slow = "SELECT v FROM small WHERE id + SLEEP(600) = 0"
+	f.client(t, "other", "CREATE PROCEDURE p(n INT) "+slow, "CREATE TABLE slow (v INT)")
+	spared := map[int64]<-chan error{}
+	spare := func(id int64, result <-chan error) { spared[id] = result }
+	spare(f.block(t, "other", slow))
+	spare(f.block(t, "app", "INSERT INTO slow SELECT SLEEP(600)"))
+	spare(f.block(t, "app", "INSERT INTO slow SELECT SLEEP(?)", 600))
+	spare(f.block(t, "app", "CALL p(1)"))
+	spare(f.block(t, "app", "CALL p(?)", 1))
+	plain, plainResult := f.block(t, "app", slow+" AND 'secret' <> ''")
+	prepared, preparedResult := f.block(t, "app", "/* c */ "+slow+" AND ? <> ''", "secret")
 
 	g := signals.Guard{Users: []string{"app"}, MaxQueryTime: time.Second}
 	if r := f.guard(t, g, func(r signals.Report) bool { return len(r.Offenders) > 0 }); len(r.Kills) > 0 || r.Offenders[0].Connection != plain {
@@ -180,10 +182,12 @@ func (f fixture) guardCancelsOnlyListedSelects(t *testing.T) {
 			t.Errorf("a long query ended with %v", err)
 		}
 	}
-	_, err := holder.ExecContext(t.Context(), "COMMIT")
-	must(t, err)
-	for _, result := range spared {
-		must(t, <-result)
+	for id, result := range spared {
+		if len(result) > 0 {
+			t.Errorf("connection %d was interrupted", id)
+		}
+		f.server.Query(t, fmt.Sprint("KILL QUERY ", id))
+		<-result
 	}
 }
 
@@ -307,11 +311,14 @@ func (f fixture) droppedIndexIsDetected(t *testing.T) {
 func (f fixture) schemaIsInspected(t *testing.T) {
 	f.server.Query(t, "CREATE DATABASE `a.b`; USE `a.b`;"+
 		"CREATE TABLE `t``1` (id TINYINT AUTO_INCREMENT PRIMARY KEY, a INT, b INT, c INT, d INT, e INT, body TEXT,"+
-		" KEY a (a), KEY ab (a, b), UNIQUE b (b), KEY used (c), KEY unused (d), KEY hidden (d) INVISIBLE, KEY e (e), FULLTEXT (body)) AUTO_INCREMENT = 100;"+
+		" KEY a (a), KEY ab (a, id, b), UNIQUE b (b), KEY used (c), KEY unused (d), KEY hidden (d) INVISIBLE, KEY e (e), FULLTEXT (body)) AUTO_INCREMENT = 100;"+
 		"CREATE TABLE child (id INT UNSIGNED AUTO_INCREMENT PRIMARY KEY, Parent TINYINT, FOREIGN KEY (parent) REFERENCES `t``1` (id)) AUTO_INCREMENT = 2000000000;"+
 		"SELECT a FROM `t``1` FORCE INDEX (used) WHERE c = 1; SELECT e FROM `t``1` FORCE INDEX (e) WHERE e = 1")
+	// WHERE tenant_id = ? ORDER BY id needs the index tenant.
+	f.server.Query(t, "CREATE TABLE shop.orders (id INT PRIMARY KEY, tenant_id INT, created DATETIME, KEY tenant (tenant_id), KEY tenant_date (tenant_id, created))")
 	in, now := &inspector{}, time.Now()
 	want := &signals.Schema{
+		KnowsKeys:      true,
 		Redundant:      []signals.Index{{Schema: "a.b", Table: "t`1", Name: "a", CoveredBy: "ab"}},
 		AutoIncrements: []signals.AutoIncrement{{Schema: "a.b", Table: "t`1", Column: "id", Type: "tinyint", Percent: 78}},
 	}

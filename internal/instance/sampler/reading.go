@@ -11,12 +11,12 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/anomaly"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/guard"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
 
-// maxText bounds the text of a statement in a finding, in characters.
-const maxText = 200
+// maxText bounds the text of a statement in a finding, in bytes.
+const maxText = 300
 
 // reading is the state of the server at one moment. Two readings make a sample.
 type reading struct {
@@ -116,18 +116,12 @@ func usageOf(q statements.Query) anomaly.Usage {
 		Query: signals.Query{Schema: q.Schema, Digest: q.Digest, Text: shorten(q.Text)},
 		Calls: count(q.Calls), Seconds: q.Seconds,
 	}
-	// Other statements return no rows, so every large UPDATE would appear to lack an index.
-	if guard.IsSelect(q.Text) {
-		u.RowsExamined, u.Rows = count(q.RowsExamined), count(q.RowsSent)
+	if activity.MayLackIndex(q.Text, q.Scans) {
+		u.RowsExamined, u.Rows = count(q.RowsExamined), count(q.RowsSent+q.RowsAffected)
 	}
 	return u
 }
 
 func count(n uint64) int64 { return int64(n) } //nolint:gosec // the work of one sample is far below 2^63
 
-func shorten(text string) string {
-	if runes := []rune(text); len(runes) > maxText {
-		return string(runes[:maxText]) + "..."
-	}
-	return text
-}
+func shorten(text string) string { return activity.Abbreviate(text, maxText) }

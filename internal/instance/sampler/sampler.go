@@ -35,6 +35,9 @@ type sampler struct {
 	startID  string
 	work     *statements.Reader
 	previous *reading
+	// waits were seen since previous. busy is true if the last sample had load.
+	waits signals.Waits
+	busy  bool
 
 	saved                  time.Time
 	unsaved                bool
@@ -65,13 +68,9 @@ func (s *sampler) Run(ctx context.Context, env component.Env) error {
 		s.save(env.Log, max(settings.Window, minSaveInterval))
 		// A slow pass is followed by a pause, so that the sampler never keeps an overloaded server busy.
 		interval := settings.Window / signals.SamplesPerWindow
-		select {
-		case <-ctx.Done():
+		if s.watchWaits(ctx, db, max(interval-time.Since(started), interval/2)); ctx.Err() != nil {
 			s.save(env.Log, 0)
 			return nil
-		case <-s.store.changed:
-			s.previous = nil // the sample would have the length of neither window
-		case <-time.After(max(interval-time.Since(started), interval/2)):
 		}
 	}
 }
@@ -108,15 +107,21 @@ func (s *sampler) pass(ctx context.Context, db *sql.DB, snapshot *wire.Snapshot,
 }
 
 func (s *sampler) sample(ctx context.Context, conn *sql.Conn, snapshot *wire.Snapshot, previous *reading) (err error) {
+	waits := s.waits
+	s.waits = signals.Waits{}
 	if s.previous, err = read(ctx, conn, s.work, s.paths.Cgroup); err != nil || previous == nil {
 		return err
 	}
 	if sample, usage, ok := s.previous.since(previous); ok {
 		sample.Primary, sample.SlowDisk = snapshot.GetServer().GetOpen(), snapshot.GetVolume().GetSlow()
+		if s.busy = sample.Load() >= idleLoad; s.busy {
+			err = observeWaits(ctx, conn, &waits)
+		}
+		waits.Split(&sample)
 		s.store.update(func(h *history) { h.add(sample, usage) })
 		s.unsaved = true
 	}
-	return nil
+	return err
 }
 
 // save writes the history if it has an urgent change, or any change and was last written an interval ago.

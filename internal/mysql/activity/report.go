@@ -32,6 +32,8 @@ type Work struct {
 	RowsExamined uint64  `json:"rowsExamined"`
 	RowsSent     uint64  `json:"rowsSent"`
 	Seconds      float64 `json:"seconds"`
+	RowsAffected uint64  `json:"rowsAffected"`
+	Scans        uint64  `json:"scans"`
 }
 
 // Query is the finished statements that differ only in their literals.

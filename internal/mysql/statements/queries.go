@@ -12,15 +12,19 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
 )
 
 const (
-	digestQuery = Select + `COUNT_STAR, SUM_TIMER_WAIT, SUM_ERRORS, SUM_ROWS_EXAMINED, SUM_ROWS_SENT, COALESCE(SCHEMA_NAME, ''),
+	digestQuery = Select + `COUNT_STAR, SUM_TIMER_WAIT, SUM_ERRORS, SUM_ROWS_EXAMINED, SUM_ROWS_SENT, SUM_ROWS_AFFECTED, SUM_NO_INDEX_USED,
+		COALESCE(SCHEMA_NAME, ''),
 		COALESCE(LEFT(DIGEST, 16), '` + Overflow + `'), COALESCE(DIGEST_TEXT, ''), UNIX_TIMESTAMP(FIRST_SEEN)
 		FROM performance_schema.events_statements_summary_by_digest WHERE UNIX_TIMESTAMP(LAST_SEEN) >= `
 	// A statement with a name is run by the SQL statement EXECUTE, which the digest table counts. IS NULL would find no
 	// row, because the index on the name mishandles it. See runningQuery for the join.
 	preparedQuery = Select + `p.COUNT_EXECUTE, p.SUM_TIMER_EXECUTE, p.SUM_ERRORS, p.SUM_ROWS_EXAMINED, p.SUM_ROWS_SENT,
+		p.SUM_ROWS_AFFECTED, p.SUM_NO_INDEX_USED,
 		p.OWNER_THREAD_ID, p.STATEMENT_ID, COALESCE(t.PROCESSLIST_USER, ''), COALESCE(t.PROCESSLIST_DB, ''), p.SQL_TEXT
 		FROM performance_schema.threads t STRAIGHT_JOIN performance_schema.prepared_statements_instances p ON p.OWNER_THREAD_ID + 0 = t.THREAD_ID
 		WHERE COALESCE(p.STATEMENT_NAME, '') = '' AND p.COUNT_EXECUTE > 0`
@@ -166,7 +170,7 @@ func (q *queries) add(key Key, text string, more Stats) {
 	key.Schema = Printable(key.Schema)
 	t, found := q.known[key]
 	if !found {
-		t.Key, t.Text = key, Printable(text)
+		t.Key, t.Text = key, Printable(activity.Abbreviate(text, MaxText))
 	}
 	t.Stats, t.lastRun = t.add(more), q.reads
 	q.known[key] = t

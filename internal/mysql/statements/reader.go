@@ -84,5 +84,5 @@ func readMode(ctx context.Context, db Querier) (mode serverMode, err error) {
 }
 
 func (c *counters) columns() []any {
-	return []any{&c.calls, &c.picoseconds, &c.errors, &c.examined, &c.sent}
+	return []any{&c.calls, &c.picoseconds, &c.errors, &c.examined, &c.sent, &c.affected, &c.scans}
 }

@@ -15,6 +15,8 @@ const (
 type Stats struct {
 	Calls, Errors, RowsExamined, RowsSent uint64
 	Seconds                               float64
+	// Scans counts the executions that read a table without an index.
+	RowsAffected, Scans uint64
 }
 
 // Sub returns the increase since an earlier value of the same counters.
@@ -25,7 +27,7 @@ func (s Stats) Sub(earlier Stats) Stats {
 	return Stats{
 		Calls: s.Calls - earlier.Calls, Errors: increase(earlier.Errors, s.Errors),
 		RowsExamined: increase(earlier.RowsExamined, s.RowsExamined), RowsSent: increase(earlier.RowsSent, s.RowsSent),
-		Seconds: max(0, s.Seconds-earlier.Seconds),
+		Seconds: max(0, s.Seconds-earlier.Seconds), RowsAffected: increase(earlier.RowsAffected, s.RowsAffected), Scans: increase(earlier.Scans, s.Scans),
 	}
 }
 
@@ -33,6 +35,7 @@ func (s Stats) add(more Stats) Stats {
 	return Stats{
 		Calls: s.Calls + more.Calls, Errors: s.Errors + more.Errors, RowsExamined: s.RowsExamined + more.RowsExamined,
 		RowsSent: s.RowsSent + more.RowsSent, Seconds: s.Seconds + more.Seconds,
+		RowsAffected: s.RowsAffected + more.RowsAffected, Scans: s.Scans + more.Scans,
 	}
 }
 
@@ -92,7 +95,7 @@ const picosecond = 1e-12
 // counters is a row of a summary table.
 //
 //nolint:recvcheck // only scanning needs a pointer
-type counters struct{ calls, picoseconds, errors, examined, sent uint64 }
+type counters struct{ calls, picoseconds, errors, examined, sent, affected, scans uint64 }
 
 // since returns the increase over an earlier value of the row.
 func (c counters) since(earlier counters) Stats {
@@ -105,6 +108,7 @@ func (c counters) since(earlier counters) Stats {
 	return Stats{
 		Calls: c.calls - earlier.calls, Errors: increase(earlier.errors, c.errors),
 		RowsExamined: increase(earlier.examined, c.examined), RowsSent: increase(earlier.sent, c.sent),
+		RowsAffected: increase(earlier.affected, c.affected), Scans: increase(earlier.scans, c.scans),
 		Seconds: float64(c.picoseconds-earlier.picoseconds) * picosecond,
 	}
 }

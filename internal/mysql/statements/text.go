@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
 )
 
 // MaxText is the maximum length of a query's text in bytes.
@@ -39,7 +41,7 @@ func Normalize(sql string) string {
 		sql = sql[length:]
 	}
 	text := strings.Join(strings.Fields(out.String()), " ")
-	return Printable(rowList.ReplaceAllString(valueList.ReplaceAllString(text, "(...)"), "(...)"))
+	return Printable(activity.Abbreviate(rowList.ReplaceAllString(valueList.ReplaceAllString(text, "(...)"), "(...)"), MaxText))
 }
 
 // nextToken returns what replaces the first token, and the length of that token.

@@ -8,7 +8,8 @@ import (
 )
 
 const (
-	byUserQuery = Select + `COUNT_STAR, SUM_TIMER_WAIT, SUM_ERRORS, SUM_ROWS_EXAMINED, SUM_ROWS_SENT, COALESCE(USER, ''), EVENT_NAME
+	byUserQuery = Select + `COUNT_STAR, SUM_TIMER_WAIT, SUM_ERRORS, SUM_ROWS_EXAMINED, SUM_ROWS_SENT, SUM_ROWS_AFFECTED, SUM_NO_INDEX_USED,
+		COALESCE(USER, ''), EVENT_NAME
 		FROM performance_schema.events_statements_summary_by_user_by_event_name WHERE COUNT_STAR > 0`
 	// The addition forces a hash join. An index lookup in performance_schema scans the whole table for each row.
 	runningQuery = Select + `COALESCE(t.PROCESSLIST_USER, ''), s.EVENT_NAME, COALESCE(s.TIMER_WAIT, 0)
@@ -18,12 +19,12 @@ const (
 		FROM performance_schema.events_statements_histogram_global WHERE COUNT_BUCKET > 0`
 )
 
-// activity identifies a row of the summary by user.
-type activity struct{ user, event string }
+// userEvent identifies a row of the summary by user.
+type userEvent struct{ user, event string }
 
 // sample is one look at the tables that the totals come from.
 type sample struct {
-	byUser map[activity]counters
+	byUser map[userEvent]counters
 	// running is how many seconds the unfinished client statements have taken.
 	running float64
 	latency Histogram
@@ -41,9 +42,9 @@ type totals struct {
 }
 
 func (t *totals) read(ctx context.Context, db Querier) error {
-	s := sample{byUser: map[activity]counters{}}
+	s := sample{byUser: map[userEvent]counters{}}
 	var (
-		a                  activity
+		a                  userEvent
 		c                  counters
 		picoseconds, count uint64
 	)

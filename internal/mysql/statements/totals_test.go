@@ -11,7 +11,7 @@ import (
 const second = 1e12
 
 func clientSample(calls, picoseconds uint64, running float64) sample {
-	return sample{byUser: map[activity]counters{{"app", "statement/sql/select"}: {calls: calls, picoseconds: picoseconds}}, running: running}
+	return sample{byUser: map[userEvent]counters{{"app", "statement/sql/select"}: {calls: calls, picoseconds: picoseconds}}, running: running}
 }
 
 func TestTotalsNeverDecrease(t *testing.T) {
@@ -48,8 +48,8 @@ func TestTimerOverflowIsNotAReset(t *testing.T) {
 
 func TestHistogramOmitsOtherSessions(t *testing.T) {
 	s := clientSample(10, second, 0)
-	s.byUser[activity{"keelson", "statement/sql/select"}] = counters{calls: 5, picoseconds: second / 1000}
-	s.byUser[activity{"cdc", "statement/com/Binlog Dump GTID"}] = counters{calls: 1, picoseconds: 3600 * second}
+	s.byUser[userEvent{"keelson", "statement/sql/select"}] = counters{calls: 5, picoseconds: second / 1000}
+	s.byUser[userEvent{"cdc", "statement/com/Binlog Dump GTID"}] = counters{calls: 1, picoseconds: 3600 * second}
 	s.latency.Counts[bucketOf(0.1)], s.latency.Counts[buckets-1] = 10, 1
 	s.latency.Counts[bucketOf(0.0001)], s.latency.Counts[bucketOf(0.0005)] = 4, 3
 	var total totals

@@ -23,7 +23,7 @@ type Usage struct {
 	Query   signals.Query
 	Calls   int64
 	Seconds float64
-	// Rows counts the rows returned.
+	// Rows counts the rows returned or changed.
 	RowsExamined, Rows int64
 }
 

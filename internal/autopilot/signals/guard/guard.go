@@ -47,6 +47,8 @@ type State struct {
 	Times []time.Time `json:"times,omitempty"`
 
 	sightings []sighting
+	// blocked has the sessions as they were when their current statement was last seen to wait.
+	blocked map[int64]Session
 }
 
 // Decide verifies earlier kills, notes the offenders that it may not kill, and returns the oldest one that it may.
@@ -55,7 +57,7 @@ func (g *State) Decide(sessions []Session, settings signals.Settings, now time.T
 	g.verify(sessions, settings.Window, now)
 	g.expire(settings.Window, now)
 	enforce := settings.Guard.Enforce && len(settings.Guard.Users) > 0 && !g.stopped(settings.Window, now)
-	oldestFirst := slices.SortedStableFunc(slices.Values(sessions), func(a, b Session) int { return cmp.Compare(b.Age, a.Age) })
+	oldestFirst := slices.SortedStableFunc(slices.Values(g.withoutWaits(sessions)), func(a, b Session) int { return cmp.Compare(b.Age, a.Age) })
 	for _, s := range oldestFirst {
 		o, offends := s.offense(settings.Guard)
 		switch {
@@ -67,6 +69,22 @@ func (g *State) Decide(sessions []Session, settings signals.Settings, now time.T
 		}
 	}
 	return target, found
+}
+
+// withoutWaits counts the age of a statement from its last wait. Otherwise the victims of a lock would be canceled just
+// after its release.
+func (g *State) withoutWaits(sessions []Session) []Session {
+	before, sessions := g.blocked, slices.Clone(sessions)
+	g.blocked = map[int64]Session{}
+	for i, s := range sessions {
+		switch last, seen := before[s.Connection]; {
+		case s.Blocked:
+			g.blocked[s.Connection] = s
+		case seen && last.Event == s.Event && !s.Idle:
+			g.blocked[s.Connection], sessions[i].Age = last, s.Age-last.Age
+		}
+	}
+	return sessions
 }
 
 // Confirm reports whether the target may still be killed, according to a second reading of its session. That reading

@@ -27,6 +27,8 @@ type Session struct {
 	ChangedRows int64
 	// Idle is true if the server waits for the client, and Blocks if another session waits for one of its locks.
 	Idle, Blocks bool
+	// Blocked is true while the session waits for a lock. Ending it would leave the cause.
+	Blocked bool
 }
 
 // offense returns the rule that the session breaks.
@@ -34,7 +36,7 @@ func (s Session) offense(g signals.Guard) (signals.Offender, bool) {
 	o := signals.Offender{User: s.User, Connection: s.Connection, Age: s.Age, ChangedRows: s.ChangedRows}
 	switch {
 	case len(g.Users) > 0 && !slices.Contains(g.Users, s.User):
-	case s.Select && exceeds(s.Age, g.MaxQueryTime):
+	case s.Select && !s.Blocked && exceeds(s.Age, g.MaxQueryTime):
 		o.Rule, o.Text = signals.LongQuery, s.Text
 	case s.Idle && s.Transaction && s.Blocks && exceeds(s.Age, g.MaxIdleInTransaction):
 		o.Rule = signals.IdleTransaction

@@ -31,14 +31,15 @@ type Part struct {
 const primaryKey = "PRIMARY"
 
 // covers reports whether x makes other unnecessary. Of two equal indexes, exactly one covers the other.
-func (x Index) covers(other Index) bool {
+func (t Table) covers(x, other Index) bool {
 	n := len(other.Parts)
 	if other.Name == primaryKey || n > len(x.Parts) || !slices.Equal(other.Parts, x.Parts[:n]) ||
 		slices.ContainsFunc(other.Parts, func(p Part) bool { return p.Column == "" }) {
 		return false
 	}
 	if n < len(x.Parts) {
-		return !other.Unique // a longer index does not enforce its constraint
+		// A longer index does not enforce its constraint. The primary key holds whole rows, so it is slower to scan.
+		return !other.Unique && x.Name != primaryKey && t.continuesWithKey(x, other)
 	}
 	if x.Unique != other.Unique {
 		return x.Unique
@@ -46,10 +47,25 @@ func (x Index) covers(other Index) bool {
 	return x.Name == primaryKey || x.Name < other.Name
 }
 
+// continuesWithKey reports whether x sorts the rows as its prefix does. InnoDB appends the primary key to every index,
+// so (a) serves WHERE a = ? ORDER BY id, and (a, b) does not.
+func (t Table) continuesWithKey(x, prefix Index) bool {
+	at := slices.IndexFunc(t.Indexes, func(i Index) bool { return i.Name == primaryKey })
+	if at < 0 {
+		return false // a unique or an invisible key may take its place
+	}
+	extended := func(i Index) []Part {
+		key := slices.DeleteFunc(slices.Clone(t.Indexes[at].Parts), func(p Part) bool { return slices.Contains(i.Parts, p) })
+		return slices.Concat(i.Parts, key)
+	}
+	long, short := extended(x), extended(prefix)
+	return len(long) >= len(short) && slices.Equal(long[:len(short)], short)
+}
+
 // coveredBy returns an index that covers x and is not redundant itself, or nothing.
 func (t Table) coveredBy(x Index) string {
 	for _, other := range t.Indexes {
-		if other.covers(x) && !slices.ContainsFunc(t.Indexes, func(third Index) bool { return third.covers(other) }) {
+		if t.covers(other, x) && !slices.ContainsFunc(t.Indexes, func(third Index) bool { return t.covers(third, other) }) {
 			return other.Name
 		}
 	}

@@ -89,6 +89,7 @@ func (in *Inspection) AddAutoIncrement(column signals.AutoIncrement, next uint64
 func (in *Inspection) Finish() *signals.Schema {
 	in.usage.unusedSince = in.unusedSince
 	found := in.found
+	found.KnowsKeys = true
 	slices.SortStableFunc(found.AutoIncrements, func(a, b signals.AutoIncrement) int { return cmp.Compare(b.Percent, a.Percent) })
 	found.AutoIncrements = found.AutoIncrements[:min(len(found.AutoIncrements), maxFindings)]
 	return &found

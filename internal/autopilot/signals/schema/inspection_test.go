@@ -34,7 +34,8 @@ func inspect(u *Usage, at time.Time, t Table) *signals.Schema {
 
 func TestRedundantIndexes(t *testing.T) {
 	for definition, want := range map[string]string{
-		"x=a y=a,b": "x<y", "x=a y=a": "y<x", "x=a y!=a": "x<y", "A!=a PRIMARY!=a": "A<PRIMARY", "x=a y=a,b z=a,b,c": "x<z y<z",
+		"PRIMARY!=id x=a y=a,b": "", "PRIMARY!=id x=a y=a,id z=a,id,c": "x<z y<z", "PRIMARY!=a,b x=a": "",
+		"x=a y=a,b": "", "x=a y=a": "y<x", "x=a y!=a": "x<y", "A!=a PRIMARY!=a": "A<PRIMARY",
 		"x!=a y=a,b": "", "x!=a y!=a,b": "", "x=b y=a,b": "", "x=a,b- y=a,b,c": "", "x=a y=a+,b": "", "x=? y=?": "", "PRIMARY!=a": "",
 	} {
 		var got []string
@@ -48,7 +49,7 @@ func TestRedundantIndexes(t *testing.T) {
 }
 
 func TestIndexIsUnusedOnlyAfterThirtyDays(t *testing.T) {
-	const old = "old=a used=b unique!=c short=d long=d,e"
+	const old = "old=a used=b unique!=c short=d long=d,id PRIMARY!=id"
 	u, before := &Usage{}, table(old)
 	inspect(u, now, before)
 	before.Indexes[1].Needed = true
