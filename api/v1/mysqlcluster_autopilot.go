@@ -177,6 +177,10 @@ type AutopilotValues struct {
 	// +optional
 	MemoryHeadroom *resource.Quantity `json:"memoryHeadroom,omitempty"`
 
+	// memoryOnTrial is the part of the memory that the buffer pool does without for a day, before the limit is lowered.
+	// +optional
+	MemoryOnTrial *resource.Quantity `json:"memoryOnTrial,omitempty"`
+
 	// settings are MySQL system variables.
 	// +kubebuilder:validation:MaxProperties=8
 	// +optional

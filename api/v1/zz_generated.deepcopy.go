@@ -338,6 +338,11 @@ func (in *AutopilotValues) DeepCopyInto(out *AutopilotValues) {
 		x := (*in).DeepCopy()
 		*out = &x
 	}
+	if in.MemoryOnTrial != nil {
+		in, out := &in.MemoryOnTrial, &out.MemoryOnTrial
+		x := (*in).DeepCopy()
+		*out = &x
+	}
 	if in.Settings != nil {
 		in, out := &in.Settings, &out.Settings
 		*out = make(map[string]string, len(*in))

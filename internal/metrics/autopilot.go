@@ -13,12 +13,13 @@ type AutopilotState struct {
 	// AtBound has an entry for every task.
 	AtBound                           map[string]bool
 	GuardStopped, PerformanceAbnormal bool
+	AutoIncrementUsed                 float64
 }
 
 // Autopilot holds the autopilot's metrics. A job is labeled task, because Prometheus reserves the label job.
 type Autopilot struct {
-	atBound, guardStopped, abnormal *prometheus.GaugeVec
-	actions                         *prometheus.CounterVec
+	atBound, guardStopped, abnormal, autoIncrement *prometheus.GaugeVec
+	actions                                        *prometheus.CounterVec
 }
 
 // NewAutopilot creates the autopilot's metrics and registers them.
@@ -27,14 +28,15 @@ func NewAutopilot(registry prometheus.Registerer) (*Autopilot, error) {
 		return prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: prefix + name, Help: help}, append([]string{"namespace", "cluster"}, labels...))
 	}
 	m := &Autopilot{
-		atBound:      gauge("autopilot_at_bound", "1 if a job of the autopilot needs to act but has used up what it is permitted.", "task"),
-		guardStopped: gauge("autopilot_guard_stopped", "1 if the query guard has stopped because it interrupted too many sessions."),
-		abnormal:     gauge("performance_abnormal", "1 if PerformanceNormal is False and the baseline covers at least a day."),
+		atBound:       gauge("autopilot_at_bound", "1 if a job of the autopilot needs to act but has used up what it is permitted.", "task"),
+		guardStopped:  gauge("autopilot_guard_stopped", "1 if the query guard has stopped because it interrupted too many sessions."),
+		abnormal:      gauge("performance_abnormal", "1 if PerformanceNormal is False and the baseline covers at least a day."),
+		autoIncrement: gauge("auto_increment_used_ratio", "The largest share of its range that an AUTO_INCREMENT column has used, or 0 up to 0.6."),
 		actions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "autopilot_actions_total", Help: "Finished actions of the autopilot: Kept, Reverted, Inconclusive or Failed.",
 		}, []string{"namespace", "cluster", "task", "result"}),
 	}
-	for _, c := range []prometheus.Collector{m.atBound, m.guardStopped, m.abnormal, m.actions} {
+	for _, c := range []prometheus.Collector{m.atBound, m.guardStopped, m.abnormal, m.autoIncrement, m.actions} {
 		if err := registry.Register(c); err != nil {
 			return nil, fmt.Errorf("register autopilot metrics: %w", err)
 		}
@@ -49,6 +51,7 @@ func (m *Autopilot) Observe(c Cluster, state AutopilotState) {
 		m.atBound.WithLabelValues(c.Namespace, c.Name, task).Set(value[atBound])
 	}
 	m.guardStopped.WithLabelValues(c.Namespace, c.Name).Set(value[state.GuardStopped])
+	m.autoIncrement.WithLabelValues(c.Namespace, c.Name).Set(state.AutoIncrementUsed)
 	m.abnormal.WithLabelValues(c.Namespace, c.Name).Set(value[state.PerformanceAbnormal])
 }
 
@@ -60,7 +63,7 @@ func (m *Autopilot) Actions(c Cluster, task, result string) prometheus.Counter {
 // Forget removes the series of a cluster.
 func (m *Autopilot) Forget(c Cluster) {
 	labels := prometheus.Labels{"namespace": c.Namespace, "cluster": c.Name}
-	for _, v := range []*prometheus.MetricVec{m.atBound.MetricVec, m.guardStopped.MetricVec, m.abnormal.MetricVec, m.actions.MetricVec} {
+	for _, v := range []*prometheus.MetricVec{m.atBound.MetricVec, m.guardStopped.MetricVec, m.abnormal.MetricVec, m.autoIncrement.MetricVec, m.actions.MetricVec} {
 		v.DeletePartialMatch(labels)
 	}
 }

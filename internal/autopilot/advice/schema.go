@@ -12,7 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
-// The functions in this file take only reports that have a Schema.
+// The unexported functions in this file take only reports that have a Schema.
 
 func redundantIndexes(reports []signals.Report) (found []recommendation) {
 	for _, r := range reports {
@@ -80,4 +80,14 @@ func autoIncrement(c signals.AutoIncrement) recommendation {
 		"meanwhile; add any COMMENT or INVISIBLE attribute that the column has"
 	r.SQL = fmt.Sprintf("ALTER TABLE %s MODIFY %s %s NOT NULL AUTO_INCREMENT;", table, identifier.Quote(c.Column), wider)
 	return r
+}
+
+// AutoIncrementUsed returns the largest share of its range that a reported column has used.
+func AutoIncrementUsed(reports []signals.Report) (share float64) {
+	for _, r := range reports {
+		if r.Schema != nil && len(r.Schema.AutoIncrements) > 0 {
+			share = max(share, float64(r.Schema.AutoIncrements[0].Percent)/100)
+		}
+	}
+	return share
 }

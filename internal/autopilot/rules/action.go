@@ -36,10 +36,10 @@ func (v *view) applyTimeout(job Job) time.Duration {
 
 func (v *view) start(d *Decision, a *Action) {
 	a.Start, a.Phase, a.Deadline = v.now, Applying, v.now.Add(v.applyTimeout(a.Job))
-	v.state.set(v.policy, a.Job, a.To)
 	if a.Reason == OutOfMemory {
-		v.state.Headroom += a.To - a.From
+		v.state.Headroom += a.To - a.From + v.state.OnTrial
 	}
+	v.assign(a, a.To)
 	v.state.Action, d.Started = a, true
 }
 
@@ -49,7 +49,7 @@ func (v *view) advance(d *Decision) {
 	switch {
 	case a.Phase == Reverting:
 		v.awaitRevert(d)
-	case !v.policy.Bounds[a.Job].Permitted || v.value(a.Job) != a.To:
+	case !v.policy.Bounds[a.Job].Permitted || v.assigned(a.Job) != a.To:
 		v.finish(d, Inconclusive, "the spec changed")
 	case !v.policy.Auto && a.Phase == Applying:
 		v.revert(d, "the mode changed before the change was applied")
@@ -107,6 +107,8 @@ func (v *view) verify(d *Decision) {
 	case v.now.Before(a.Deadline):
 	case a.Reason == OutOfMemory:
 		v.finish(d, Kept, "no instance ran out of memory again")
+	case a.Reason == DailyPeak || a.Reason == PoolRestored:
+		v.finish(d, Kept, "the capacity is in place")
 	case a.Job != Placement && v.PrimarySince.After(a.Start):
 		v.finish(d, Inconclusive, "the primary changed")
 	case !a.Reason.IsReduction():
@@ -145,7 +147,7 @@ func (v *view) revert(d *Decision, cause string) {
 	if a.Reason == OutOfMemory {
 		v.state.Headroom = max(v.state.Headroom-(a.To-a.From), 0)
 	}
-	v.state.set(v.policy, a.Job, a.From)
+	v.assign(a, a.From)
 	a.Phase, a.Message, a.Deadline = Reverting, cause, v.now.Add(v.applyTimeout(a.Job))
 	d.Reverting = true
 }
@@ -166,6 +168,7 @@ func (v *view) finish(d *Decision, result Result, message string) {
 	r.Message = message
 	cooldown := cooldownWindows
 	switch {
+	case r.Reason == LowCPUUse && result == Reverted && expectedCPU(v) > highCPU*cpuRequest(v, r.To): // only badly timed
 	case result == Reverted || result == Failed:
 		cooldown = dayWindows
 	case r.Job == Placement:

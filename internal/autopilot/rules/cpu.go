@@ -40,11 +40,11 @@ func growCPU(v *view) *Action {
 		}
 	}
 	if request == 0 || name == "" {
-		return nil
+		return growBeforePeak(v)
 	}
 	return &Action{
 		Change: Change{
-			Job: CPU, Reason: HighCPUUse, From: size, To: max(scale(size, growFactor, 1), size+1),
+			Job: CPU, Reason: HighCPUUse, From: size, To: max(scale(size, cpuStep(sum, request), 1), size+1),
 			Evidence: fmt.Sprintf("%s used %.0f%% of its CPU request of %.0fm for %s",
 				name, sum.CPU()/request*percentage, request*milli, v.policy.Window),
 		},
@@ -57,7 +57,7 @@ func shrinkCPU(v *view) *Action {
 	to, request := scale(size, shrinkFactor, 1), cpuRequest(v, size)
 	low := func(s *signals.Sample) bool { return s.CPUKnown && s.CPU() < lowCPU*request }
 	high := usesMoreThan(highCPU * cpuRequest(v, to))
-	if !v.every(func(i *Instance) bool {
+	if expectedCPU(v) > highCPU*cpuRequest(v, to) || !v.every(func(i *Instance) bool {
 		return v.holds(i.Samples, 1, low) && v.calm(CPU, i.Samples, lowCPUWindows, low, high)
 	}) {
 		return nil

@@ -24,13 +24,19 @@ const (
 	longTransaction = 10 * time.Second
 )
 
+func isFull(s *signals.Sample) bool {
+	return float64(s.PoolFreePages-keptFreePages*s.PoolInstances) <= fullFreeRatio*float64(s.PoolPages)
+}
+
 func missesOften(s *signals.Sample) bool {
-	full := float64(s.PoolFreePages-keptFreePages*s.PoolInstances) <= fullFreeRatio*float64(s.PoolPages)
-	return full && s.Statements > 0 && s.MissRatio() > highMissRatio && s.PerSecond(s.PoolMisses) > highMissRate
+	return isFull(s) && s.Statements > 0 && s.MissRatio() > highMissRatio && s.PerSecond(s.PoolMisses) > highMissRate
 }
 
 // growMemory looks at the busiest of the instances whose pool is too small.
 func growMemory(v *view) *Action {
+	if v.state.OnTrial > 0 {
+		return restorePool(v)
+	}
 	var name string
 	var sum signals.Sample
 	for k := range v.Instances {
@@ -63,7 +69,7 @@ func shrinkMemory(v *view) *Action {
 	if !v.every(func(i *Instance) bool {
 		return v.holds(i.Samples, 1, unused) && v.calm(Memory, i.Summaries, dayWindows, unused, missesOften)
 	}) {
-		return nil
+		return tryPool(v)
 	}
 	size := v.value(Memory)
 	return &Action{Change: Change{

@@ -86,6 +86,10 @@ func Bounded(s State, p Policy) State {
 		}
 	}
 	s.Headroom = min(s.Headroom, s.Value(p, Memory)-p.Bounds[Memory].Floor)
+	s.OnTrial = min(s.OnTrial, s.Value(p, Memory)-p.Bounds[Memory].Floor-s.Headroom)
+	if !p.Auto {
+		s.OnTrial = 0 // nothing would end the trial if it failed
+	}
 	return s
 }
 

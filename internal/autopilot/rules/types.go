@@ -35,6 +35,9 @@ const (
 	LowReadLoad      Reason = "LowReadLoad"
 	HighCPUUse       Reason = "HighCPUUse"
 	LowCPUUse        Reason = "LowCPUUse"
+	DailyPeak        Reason = "DailyPeak"
+	PoolTrial        Reason = "BufferPoolTrial"
+	PoolRestored     Reason = "BufferPoolRestored"
 	BufferPoolMisses Reason = "BufferPoolMisses"
 	BufferPoolUnused Reason = "BufferPoolUnused"
 	OutOfMemory      Reason = "OutOfMemory"
@@ -53,7 +56,7 @@ const (
 
 // IsReduction reports whether the rule takes capacity away.
 func (r Reason) IsReduction() bool {
-	return r == LowReadLoad || r == LowCPUUse || r == BufferPoolUnused || r == RedoLogUnused
+	return r == LowReadLoad || r == LowCPUUse || r == BufferPoolUnused || r == PoolTrial || r == RedoLogUnused
 }
 
 // Policy is what the spec permits.
@@ -107,6 +110,7 @@ type Instance struct {
 	// SpareBytes is how much the volume can take before it is almost full.
 	SpareBytes         int64
 	Samples, Summaries []signals.Sample
+	Outlook            signals.Outlook
 }
 
 // Progress is the state of carrying out a change. The zero value means that it is complete.
@@ -181,7 +185,9 @@ type State struct {
 	// Applied holds the values that are above their floor.
 	Applied map[Job]int64
 	// Headroom is the part of the memory that was added after out-of-memory kills.
-	Headroom      int64
+	Headroom int64
+	// OnTrial is the part of the memory that the buffer pool does without, until the limit is lowered.
+	OnTrial       int64
 	Action        *Action
 	CooldownUntil map[Job]time.Time
 	// LastAction is when each job last finished an action, and Last is that action if it is still in the history.

@@ -71,7 +71,7 @@ type sizes struct {
 func (w *world) sizes() sizes {
 	return sizes{
 		cores: float64(w.value(rules.CPU)) / 1000, servers: float64(2 + w.value(rules.ReadReplicas)),
-		pool: (w.value(rules.Memory) - w.state.Headroom - 400*mi) * 3 / 4, redo: w.value(rules.Tuning),
+		pool: (w.value(rules.Memory) - w.state.Headroom - w.state.OnTrial - 400*mi) * 3 / 4, redo: w.value(rules.Tuning),
 	}
 }
 
@@ -116,11 +116,12 @@ var names = []string{"db-0", "db-1", "db-2", "read-0", "read-1", "read-2", "read
 
 func (w *world) decide() {
 	c, count := w.cluster, 3+int(w.value(rules.ReadReplicas))
+	outlook := signals.OutlookAt(w.summaries, w.now)
 	c.Instances = make([]rules.Instance, count)
 	for n := range c.Instances {
 		c.Instances[n] = rules.Instance{
 			Name: names[n], Node: names[n], Primary: n == 0, InSync: n < 3, ServesReads: n > 0, Newest: n >= 3 && n == count-1,
-			SpareBytes: 8192 * mi, Samples: w.samples, Summaries: w.summaries,
+			SpareBytes: 8192 * mi, Samples: w.samples, Summaries: w.summaries, Outlook: outlook,
 		}
 	}
 	if w.adjust != nil {

@@ -45,6 +45,7 @@ type Report struct {
 	// observed, up to seven days.
 	Learned bool          `json:"learned,omitzero"`
 	History time.Duration `json:"history,omitzero"`
+	Outlook Outlook       `json:"outlook,omitzero"`
 	// Anomalies lists the statements that are abnormally slow, worst first.
 	Anomalies []Anomaly `json:"anomalies,omitempty"`
 	// Costly lists the statements that examine many rows for each row that they return, worst first.

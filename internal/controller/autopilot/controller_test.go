@@ -150,7 +150,7 @@ func TestRecommendationsChangeNothingAndTheirPatchesApply(t *testing.T) {
 		s.Resources.Limits.Memory().String(), s.Resources.Requests.Memory().String(), s.Resources.Requests.Cpu().String(),
 		s.MySQL.Config["innodb_redo_log_capacity"],
 	}
-	if want := []string{"768Mi", "384Mi", "300m", "256M"}; !slices.Equal(got, want) || s.ReadReplicas != 1 {
+	if want := []string{"768Mi", "384Mi", "800m", "256M"}; !slices.Equal(got, want) || s.ReadReplicas != 1 {
 		t.Errorf("the patches gave %q and %d read replicas, want %q and 1", got, s.ReadReplicas, want)
 	}
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package autopilot
+package autopilot_test
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
+	"github.com/keelson-dev/mysql-operator/internal/controller/autopilot"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 )
@@ -33,16 +33,16 @@ func TestEachKillOfTheGuardGetsItsOwnEvent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &Reconciler{Metrics: counters, Events: events.NewRecorder(broadcaster.NewRecorder(server.Client(t).Scheme(), "test"), clock.RealClock{})}
-	s := &scope{cluster: &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: server.Namespace(t), Name: "db", UID: "uid"}}}
+	r := &autopilot.Reconciler{Metrics: counters, Events: events.NewRecorder(broadcaster.NewRecorder(server.Client(t).Scheme(), "test"), clock.RealClock{})}
+	c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: server.Namespace(t), Name: "db", UID: "uid"}}
 	kills := make([]mysqlv1.AutopilotRecord, 10)
 	for n := range kills {
 		kills[n].Evidence = fmt.Sprint("Connection ", n)
 	}
-	r.announceActions(s, rules.Decision{}, kills)
+	r.AnnounceKills(c, kills)
 	notes := map[string]bool{}
 	err = wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
-		list, err := api.Events(s.cluster.Namespace).List(ctx, metav1.ListOptions{})
+		list, err := api.Events(c.Namespace).List(ctx, metav1.ListOptions{})
 		for _, e := range list.Items {
 			notes[e.Note] = true
 		}

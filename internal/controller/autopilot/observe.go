@@ -146,7 +146,7 @@ func (s *scope) facts() rules.Cluster {
 			Newest:        name == s.readReplica(s.state.Value(s.policy, rules.ReadReplicas)),
 			OutOfMemoryAt: s.outOfMemoryAt(i),
 			SpareBytes:    int64(usableShare*float64(volume.GetSizeBytes())) - volume.GetUsedBytes(),
-			Samples:       report.Samples, Summaries: report.Summaries,
+			Samples:       report.Samples, Summaries: report.Summaries, Outlook: report.Outlook,
 		})
 	}
 	return c

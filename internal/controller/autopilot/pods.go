@@ -51,7 +51,7 @@ func (s *scope) mark() string {
 	}
 	retry := ptr.Deref(s.cluster.Status.Rollout, mysqlv1.RolloutStatus{}).RestartRequest
 	sum := sha256.Sum256(fmt.Appendln(nil, s.cluster.Generation, s.goal.Name, retry,
-		applied[rules.CPU], applied[rules.Memory], s.state.Headroom, applied[rules.Tuning]))
+		applied[rules.CPU], applied[rules.Memory], s.state.Headroom+s.state.OnTrial, applied[rules.Tuning]))
 	const enough = 8 // bytes; it only has to distinguish the values of one cluster
 	if s.resizes() {
 		return fmt.Sprintf("%s%x", markResized, sum[:enough])
@@ -162,7 +162,7 @@ func (r *Reconciler) applySettings(ctx context.Context, s *scope, i *instance, t
 	if err != nil {
 		return rollout.OnlineResult{}, err
 	}
-	request := &wire.SettingsRequest{Settings: string(text), MemoryBytes: resize.Memory(target) - s.state.Headroom}
+	request := &wire.SettingsRequest{Settings: string(text), MemoryBytes: resize.Memory(target) - s.state.Headroom - s.state.OnTrial}
 	reply, err := r.Instances.ApplySettings(ctx, i.key, request)
 	if err != nil {
 		// The action's deadline must be able to pass, so this is not an error of the reconcile.

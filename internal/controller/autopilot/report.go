@@ -100,6 +100,7 @@ func (s *scope) metricsName() metrics.Cluster {
 
 func (r *Reconciler) export(s *scope, d rules.Decision, found advice.Result) {
 	state := metrics.AutopilotState{AtBound: map[string]bool{}, GuardStopped: found.GuardStopped, PerformanceAbnormal: found.Abnormal}
+	state.AutoIncrementUsed = advice.AutoIncrementUsed(s.reports())
 	var acting []string
 	for _, job := range rules.Jobs() {
 		state.AtBound[string(job)] = slices.Contains(d.AtBound, job)

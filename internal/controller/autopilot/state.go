@@ -38,6 +38,9 @@ func readState(stored mysqlv1.AutopilotStatus, readReplicas int32, resources cor
 	if headroom := stored.Applied.MemoryHeadroom; headroom != nil {
 		s.Headroom = headroom.Value()
 	}
+	if trial := stored.Applied.MemoryOnTrial; trial != nil {
+		s.OnTrial = trial.Value()
+	}
 	for job, t := range stored.CooldownUntil {
 		s.CooldownUntil[rules.Job(job)] = t.Time
 	}
@@ -112,6 +115,9 @@ func (s *scope) stateStatus(state rules.State) mysqlv1.AutopilotStatus {
 	out.Applied.Resources, out.Basis.Resources = only(effectiveResources(spec, state), resized...), only(spec, resized...)
 	if state.Headroom > 0 {
 		out.Applied.MemoryHeadroom = resource.NewQuantity(state.Headroom, resource.BinarySI)
+	}
+	if state.OnTrial > 0 {
+		out.Applied.MemoryOnTrial = resource.NewQuantity(state.OnTrial, resource.BinarySI)
 	}
 	out.Applied.Settings = appliedSettings(state)
 	for job, t := range state.CooldownUntil {

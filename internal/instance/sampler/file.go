@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/schema"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -78,4 +79,25 @@ func writeHistory(path string, data []byte) error {
 func StoredSummaries(paths layout.Paths) ([]signals.Sample, error) {
 	h, err := readHistory(filePath(paths))
 	return h.summaries, err
+}
+
+// readUsage starts the count again if the file is missing or damaged.
+func readUsage(path string) (usage schema.Usage) {
+	data, _ := os.ReadFile(path) //nolint:gosec // a fixed name on the data volume
+	if json.Unmarshal(data, &usage) != nil {
+		return schema.Usage{}
+	}
+	return usage
+}
+
+// writeUsage removes a file that it cannot replace, which could name an index that has been used since.
+func writeUsage(path string, usage schema.Usage) error {
+	data, err := json.Marshal(usage)
+	if err == nil {
+		err = writeHistory(path, data)
+	}
+	if err != nil {
+		_ = os.Remove(path) // the first error says more
+	}
+	return err
 }

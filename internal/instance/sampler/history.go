@@ -73,7 +73,7 @@ func (h *history) report(now time.Time) signals.Report {
 	}
 	r.Samples = since(h.samples, now.Add(-sampleWindows*h.Window))
 	r.Summaries = since(h.summaries, now.Add(-summaryWindows*h.Window))
-	r.Schema = h.schema
+	r.Schema, r.Outlook = h.schema, signals.OutlookAt(h.summaries, now)
 	h.Detector.Report(&r, h.Window)
 	// Only a sample can withdraw a finding, so those of a fenced instance would otherwise last as long as it is fenced.
 	if n := len(r.Samples); n == 0 || now.Sub(r.Samples[n-1].Time) > staleWindows*h.Window {

@@ -32,7 +32,8 @@ const (
 type inspector struct {
 	store *store
 
-	// usage belongs to the mysqld process startID.
+	// file holds usage. startID is the mysqld process of the last inspection.
+	file    string
 	startID string
 	usage   schema.Usage
 	errors  failures
@@ -59,13 +60,14 @@ func (in *inspector) Run(ctx context.Context, env component.Env) error {
 			continue
 		}
 		if id := snapshot.GetServer().GetStartId(); id != in.startID {
-			in.startID, in.usage = id, schema.Usage{}
+			in.startID, in.usage = id, readUsage(in.file)
 		}
 		started := time.Now()
 		found, err := in.inspect(ctx, db, started)
 		last, windows, pause = time.Now(), inspectWindows, pauseFactor*time.Since(started)
 		if err == nil {
 			in.store.update(func(h *history) { h.schema = found })
+			err = writeUsage(in.file, in.usage)
 		}
 		if ctx.Err() == nil {
 			in.errors.log(env.Log, err, "Failed to inspect the schema for the autopilot's advice")

@@ -31,7 +31,7 @@ func New(paths layout.Paths) (sampling, inspecting component.Registration) {
 			Callers: map[string][]string{"Read": operator, "AcknowledgeKills": operator},
 		}},
 	}
-	return sampling, component.Registration{Name: "schema", Component: &inspector{store: s}}
+	return sampling, component.Registration{Name: "schema", Component: &inspector{store: s, file: filePath(paths) + ".indexes"}}
 }
 
 // service answers the operator from memory.

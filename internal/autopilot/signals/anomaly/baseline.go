@@ -15,6 +15,8 @@ const (
 	retention = 7 * day
 	// percentile is the share of the samples that a baseline covers.
 	percentile = 0.95
+	// peakSamples is half of the slow samples that an anomaly needs, which may span two hours.
+	peakSamples = 8
 	// bucketsPerDoubling makes a baseline at most 9% higher than the exact percentile.
 	bucketsPerDoubling = 8
 )
@@ -54,6 +56,9 @@ type baseline struct {
 	// Held holds slow samples by the hour, until they are a day old. Learning them at once would hide a regression, and
 	// never learning them would report every daily peak.
 	Held histograms `json:"held,omitempty"`
+	// Peaks has the median latency in seconds of each hour with slow samples, by the hours since 1970. A nightly batch is
+	// too short to reach the percentile.
+	Peaks map[int64]float32 `json:"peaks,omitempty"`
 }
 
 // age learns the held samples that are a day old, and forgets the samples that have expired.
@@ -70,6 +75,7 @@ func (b *baseline) age(now time.Time) {
 		return true
 	})
 	b.Days = slices.DeleteFunc(b.Days, func(h *histogram) bool { return now.Sub(h.Start) >= retention+day })
+	maps.DeleteFunc(b.Peaks, func(hour int64, _ float32) bool { return hour < hourOf(now.Add(-retention))-1 })
 }
 
 // latency returns the 95th percentile in seconds, and the number of executions that it is based on.
@@ -82,11 +88,46 @@ func (b *baseline) latency() (seconds float64, calls int64) {
 			total += n
 		}
 	}
+	return quantile(all, percentile*float64(total)), calls
+}
+
+// quantile returns the latency that a number of samples do not exceed.
+func quantile(buckets map[int]int, samples float64) float64 {
 	seen := 0
-	for _, bucket := range slices.Sorted(maps.Keys(all)) {
-		if seen += all[bucket]; float64(seen) >= percentile*float64(total) {
-			return math.Exp2(float64(bucket) / bucketsPerDoubling), calls
+	for _, bucket := range slices.Sorted(maps.Keys(buckets)) {
+		if seen += buckets[bucket]; float64(seen) >= samples {
+			return math.Exp2(float64(bucket) / bucketsPerDoubling)
 		}
 	}
-	return 0, 0
+	return 0
+}
+
+func hourOf(t time.Time) int64 { return t.Unix() / int64(time.Hour/time.Second) }
+
+// hold adds a slow sample. A few of them make no peak, or outliers would hide a regression.
+func (b *baseline) hold(now time.Time, latency float64, calls int64) {
+	h, total := b.Held.at(now.Truncate(time.Hour)), 0
+	h.add(latency, calls)
+	for _, n := range h.Buckets {
+		total += n
+	}
+	if total < peakSamples {
+		return
+	}
+	if b.Peaks == nil {
+		b.Peaks = map[int64]float32{}
+	}
+	b.Peaks[hourOf(now)] = float32(quantile(h.Buckets, float64(total)/2))
+}
+
+// atThisTime returns the latency that two earlier days reached at this time of day, or 0. The adjacent hours count too,
+// for a batch that starts late and for daylight saving time.
+func (b *baseline) atThisTime(now time.Time) float64 {
+	var days [retention / day]float32
+	for n := range days {
+		hour := hourOf(now.Add(-time.Duration(n+1) * day))
+		days[n] = max(b.Peaks[hour-1], b.Peaks[hour], b.Peaks[hour+1])
+	}
+	slices.Sort(days[:])
+	return float64(days[len(days)-2])
 }

@@ -72,7 +72,9 @@ func (s *statement) observe(u Usage, now time.Time, window time.Duration) {
 	latency := u.Seconds / float64(u.Calls)
 	slow := usual > 0 && latency >= slowFactor*usual
 	if slow {
-		s.Baseline.Held.at(now.Truncate(time.Hour)).add(latency, u.Calls)
+		s.Baseline.hold(now, latency, u.Calls)
+		usual = max(usual, s.Baseline.atThisTime(now))
+		slow = latency >= slowFactor*usual
 	} else {
 		s.Baseline.Days.at(now.Truncate(day)).add(latency, u.Calls)
 	}

@@ -23,23 +23,28 @@ const (
 	maxUnused   = 200
 )
 
-// Usage remembers since when each index has been unused. The server's counters alone would not do: they are zero for an
+// Usage remembers how long each index has been unused. The server's counters alone would not do: they are zero for an
 // index that was created a minute ago, and after any ALTER TABLE. The zero value is ready to use.
+//
+// Its JSON form is stored on the volume. Time counts only between two inspections of one mysqld process.
 type Usage struct {
-	unusedSince map[string]int64
+	// Unused has the seconds for each index.
+	Unused map[string]int64 `json:"unused"`
+
+	inspected time.Time
 }
 
 // Inspection collects the findings of one pass over all tables.
 type Inspection struct {
-	usage       *Usage
-	now         time.Time
-	unusedSince map[string]int64
-	found       signals.Schema
+	usage  *Usage
+	now    time.Time
+	unused map[string]int64
+	found  signals.Schema
 }
 
 // Inspect starts an inspection.
 func (u *Usage) Inspect(now time.Time) *Inspection {
-	return &Inspection{usage: u, now: now, unusedSince: map[string]int64{}}
+	return &Inspection{usage: u, now: now, unused: map[string]int64{}}
 }
 
 // AddTable checks the indexes of a table.
@@ -65,9 +70,12 @@ func (in *Inspection) AddTable(t Table) {
 
 func (in *Inspection) addUnused(x signals.Index) {
 	key := x.Schema + "\x00" + x.Table + "\x00" + x.Name
-	since := cmp.Or(in.usage.unusedSince[key], in.now.Unix())
-	in.unusedSince[key] = since
-	if in.now.Sub(time.Unix(since, 0)) >= unusedAfter && len(in.found.Unused) < maxUnused {
+	seconds, known := in.usage.Unused[key]
+	if known && !in.usage.inspected.IsZero() {
+		seconds += int64(in.now.Sub(in.usage.inspected).Seconds())
+	}
+	in.unused[key] = seconds
+	if time.Duration(seconds)*time.Second >= unusedAfter && len(in.found.Unused) < maxUnused {
 		in.found.Unused = append(in.found.Unused, x)
 	}
 }
@@ -87,7 +95,7 @@ func (in *Inspection) AddAutoIncrement(column signals.AutoIncrement, next uint64
 
 // Finish returns the findings, and updates the Usage.
 func (in *Inspection) Finish() *signals.Schema {
-	in.usage.unusedSince = in.unusedSince
+	in.usage.Unused, in.usage.inspected = in.unused, in.now
 	found := in.found
 	found.KnowsKeys = true
 	slices.SortStableFunc(found.AutoIncrements, func(a, b signals.AutoIncrement) int { return cmp.Compare(b.Percent, a.Percent) })

@@ -3,6 +3,7 @@
 package schema
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -80,6 +81,21 @@ func TestAutoIncrementIsComparedWithItsType(t *testing.T) {
 		in.AddAutoIncrement(signals.AutoIncrement{Type: tc.columnType}, tc.next)
 		if got := append(in.Finish().AutoIncrements, signals.AutoIncrement{})[0]; got.Percent != tc.percent {
 			t.Errorf("%+v: got %+v", tc, got)
+		}
+	}
+}
+
+func TestUnusedTimeOutlastsARestartAndOmitsTheDowntime(t *testing.T) {
+	before, after := &Usage{}, &Usage{}
+	inspect(before, now, table("x=a"))
+	inspect(before, now.Add(unusedAfter/2), table("x=a"))
+	stored, err := json.Marshal(before)
+	if err != nil || json.Unmarshal(stored, after) != nil {
+		t.Fatal(err)
+	}
+	for want, at := range []time.Duration{2 * unusedAfter, 5 * unusedAfter / 2} {
+		if got := inspect(after, now.Add(at), table("x=a")).Unused; len(got) != want {
+			t.Errorf("after %s: got %+v, want %d", at, got, want)
 		}
 	}
 }
