@@ -11,7 +11,7 @@ import (
 
 // addRouterController adds the controller of spec.router. It shares the dependencies of the cluster controller.
 func addRouterController(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, pool router.ReadsSetter) error {
-	routers := &router.Reconciler{Client: shared.Client, Platform: shared.Platform, Instances: pool, Clock: shared.Clock}
+	routers := &router.Reconciler{Client: shared.Client, Platform: shared.Platform, Instances: pool, Clock: shared.Clock, Metrics: shared.Metrics}
 
 	return routers.SetupWithManager(mgr)
 }

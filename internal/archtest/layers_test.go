@@ -85,7 +85,7 @@ var layers = []row{
 
 	{path: "internal/mysql", layer: layerAdapters, may: []string{"internal/gtid", "internal/version", "internal/mysql/identifier"}, ban: kubernetes, why: "client for one mysqld"},
 	{path: "internal/mysql/admin", layer: layerAdapters, may: []string{"internal/grants", "internal/mysql"}, ban: kubernetes, why: "manages the databases and accounts of one mysqld"},
-	{path: "internal/mysql/statements", layer: layerAdapters, may: []string{"internal/naming"}, ban: kubernetes, why: "reads the statement statistics of one mysqld"},
+	{path: "internal/mysql/statements", layer: layerAdapters, may: []string{"internal/mysql/activity", "internal/naming"}, ban: kubernetes, why: "reads the statement statistics of one mysqld"},
 	{path: "internal/mysql/script", layer: layerAdapters, may: []string{"internal/textfile", "internal/innodb"}, ban: kubernetes, why: "runs users' SQL files on one mysqld"},
 	{path: "internal/pki", layer: layerAdapters, may: []string{"internal/textfile", "internal/naming"}, ban: []string{"k8s.io/"}, why: "issues and verifies certificates"},
 	{path: "internal/objectstore", layer: layerAdapters, may: []string{"internal/textfile", "internal/backoff"}, ban: kubernetes, why: "client for one bucket"},

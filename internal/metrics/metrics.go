@@ -27,6 +27,7 @@ type Operator struct {
 	instances      *prometheus.GaugeVec
 	failing        *prometheus.GaugeVec
 	expiry         *prometheus.GaugeVec
+	routers        *prometheus.GaugeVec
 }
 
 // New creates and registers the metrics.
@@ -65,13 +66,16 @@ func New(registry prometheus.Registerer) (*Operator, error) {
 		failing: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: prefix + "cluster_reconcile_failing", Help: "Whether the last reconcile of the cluster had an error.",
 		}, byCluster),
+		routers: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: prefix + "router_ready_pods", Help: "Number of available router pods. Omitted without a router and during hibernation.",
+		}, byCluster),
 		expiry: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: prefix + "cluster_certificate_expiry_timestamp_seconds", Help: "When the first certificate of an instance expires, including the one from spec.tls.secretRef.",
 		}, byCluster),
 	}
 	for _, c := range []prometheus.Collector{
 		m.reconciles, m.duration, m.requests, m.decisions, m.orders, m.primaryChanges, m.epoch, m.inSync, m.instances,
-		m.failing, m.expiry,
+		m.failing, m.expiry, m.routers,
 	} {
 		if err := registry.Register(c); err != nil {
 			return nil, fmt.Errorf("register metric: %w", err)
@@ -134,6 +138,14 @@ func (m *Operator) ObserveFailing(c Cluster, failing float64) {
 func (m *Operator) ObserveCertificateExpiry(c Cluster, at time.Time) {
 	m.expiry.WithLabelValues(c.Namespace, c.Name).Set(float64(at.Unix()))
 }
+
+// ObserveRouter records the available pods of a cluster's router.
+func (m *Operator) ObserveRouter(c Cluster, ready int32) {
+	m.routers.WithLabelValues(c.Namespace, c.Name).Set(float64(ready))
+}
+
+// ForgetRouter removes the series of a cluster that should have no router pods.
+func (m *Operator) ForgetRouter(c Cluster) { m.routers.DeleteLabelValues(c.Namespace, c.Name) }
 
 // Forget removes the series of a deleted cluster.
 func (m *Operator) Forget(c Cluster) {

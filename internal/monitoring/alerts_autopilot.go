@@ -19,6 +19,12 @@ func (c Cluster) autopilotAlerts() []Alert {
 			Description: "The load remains too high. Raise the bound or reduce the load. " + c.run("advise"),
 		},
 		{
+			Name: "MySQLAutoIncrementNearLimit", For: "15m", Severity: severityWarning,
+			Expr:        "max(" + c.ofOperator("mysql_operator_auto_increment_used_ratio{SCOPE}") + ") > 0.8",
+			Summary:     "An AUTO_INCREMENT column of " + c.id() + " has used {{ $value | humanizePercentage }} of its range.",
+			Description: "Inserts fail at the limit. Widen the column. " + c.run("advise"),
+		},
+		{
 			Name: "MySQLQueryGuardStopped", For: "0m", Severity: severityWarning,
 			Expr:        "max(" + c.ofOperator("mysql_operator_autopilot_guard_stopped{SCOPE}") + ") == 1",
 			Summary:     "The query guard of " + c.id() + " has stopped, because it interrupted too many sessions.",

@@ -21,6 +21,14 @@ func (c Cluster) operationAlerts() []Alert {
 			Description: "Changes to the spec may not take effect. " + c.run("why"),
 		},
 		{
+			// A router pod is not Ready until it has reached an instance, and missing instances have their own alerts.
+			Name: "MySQLRouterUnavailable", For: "2m", Severity: severityCritical,
+			Expr: "max(" + c.ofOperator("mysql_operator_router_ready_pods{SCOPE}") + ") == 0 and max(" +
+				c.ofOperator("mysql_operator_cluster_ready_instances{SCOPE}") + ") > 0",
+			Summary:     "The router of " + c.id() + " has no ready pod.",
+			Description: "Clients of the router cannot connect. The condition RouterReady gives the cause. " + c.run("why"),
+		},
+		{
 			// Without round, extrapolation would make three changes exceed 3.
 			Name: "MySQLFrequentVersionChanges", For: "0m", Severity: severityWarning,
 			Expr:        "round(sum(" + c.ofOperator("increase(mysql_operator_version_changes_total{SCOPE}[1d])") + ")) > 3",

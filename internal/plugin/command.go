@@ -104,7 +104,7 @@ Commands that change something send a request, which the operator executes or re
 	root.AddCommand(statusCommand(open), whyCommand(open), promoteCommand(open), restartCommand(open),
 		fenceCommand(open), unfenceCommand(open), backupCommand(open), backupsCommand(open), restoreCommand(open),
 		historyCommand(open), shellCommand(open), logsCommand(open), topCommand(open), reportCommand(open), adviseCommand(open),
-		importCommand(open), cutoverCommand(open), sitesCommand(open))
+		importCommand(open), cutoverCommand(open), sitesCommand(open), sessionsCommand(open), killCommand(open))
 	return root
 }
 

@@ -56,9 +56,7 @@ func run(t *testing.T, reacts interceptor.Funcs, objects []client.Object, input 
 		Connect: func(genericclioptions.RESTClientGetter, genericiooptions.IOStreams) (client.Client, error) {
 			return api, nil
 		},
-		Exec: func(context.Context, genericclioptions.RESTClientGetter, types.NamespacedName, Process) error {
-			return nil
-		},
+		Exec: managers(nil).Exec,
 		ReadMetrics: func(context.Context, genericclioptions.RESTClientGetter, types.NamespacedName) ([]byte, error) {
 			return []byte(lagMetric + " 7\n"), nil
 		},

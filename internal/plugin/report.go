@@ -6,12 +6,12 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"math"
 	"slices"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/diagnosis"
@@ -23,8 +23,8 @@ func reportCommand(open opener) *cobra.Command {
 		Use:   "report NAME [INSTANCE]",
 		Short: "Collect a diagnosis report",
 		Long: `Print a diagnosis report about one instance or about all, as YAML: the probable cause of a failure, container states,
-pod events, the last log lines, the PVC, the node and the operator's recent decisions. Secrets and SQL literals are
-omitted. The command works while the operator is down.`,
+pod events, the last log lines, the PVC, the node, the operator's recent decisions, exhausted connections, lock pile-ups
+and the last deadlock. Secrets and SQL literals are omitted. The command works while the operator is down.`,
 		Example:           "  kubectl mysql report my-cluster > report.yaml",
 		Args:              cobra.RangeArgs(1, 2),
 		ValidArgsFunction: complete(open, true),
@@ -56,9 +56,13 @@ func (s session) diagnose(ctx context.Context, c *mysqlv1.MySQLCluster, args []s
 		}
 		all = append(all, facts)
 	}
-	text, err := diagnosis.Build(s.Clock.Now(), c, all).Encode(math.MaxInt)
+	text, err := yaml.Marshal(struct {
+		diagnosis.Report
+
+		Sessions []sessionFindings `json:"sessions,omitempty"`
+	}{diagnosis.Build(s.Clock.Now(), c, all), s.checkSessions(ctx, c, names)})
 	if err != nil {
-		return err
+		return fmt.Errorf("encode the report: %w", err)
 	}
 	if _, err := s.Streams.Out.Write(text); err != nil {
 		return fmt.Errorf("write the report: %w", err)

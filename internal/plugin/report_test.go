@@ -11,7 +11,7 @@ import (
 )
 
 func TestReportIsPrintedDespiteMissingObjects(t *testing.T) {
-	r := runTool(t, Tool{}, healthy(), nil, "report", "orders")
+	r := runTool(t, managers(nil), healthy(), nil, "report", "orders")
 	var report diagnosis.Report
 	if err := yaml.UnmarshalStrict([]byte(r.out), &report); err != nil || r.err != nil || len(report.Instances) != 3 {
 		t.Fatalf("the output is %s, %v, %v", r.out, r.err, err)

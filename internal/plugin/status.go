@@ -29,12 +29,15 @@ missing, and "+3" means 3 that the primary does not have. It is updated only whe
 each transaction.
 
 If a replica lags too much to serve reads, the command samples it for five seconds and estimates when it will catch up.
-This requires the get permission on pods/proxy.`,
+This requires the get permission on pods/proxy. With pods/exec, it also shows exhausted connections and lock pile-ups.`,
 		Example:           "  kubectl mysql status my-cluster -n shop",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: complete(open, false),
 		RunE: onCluster(open, func(ctx context.Context, s session, cluster *mysqlv1.MySQLCluster, _ []string) error {
 			s.print(paragraphs(s.staleNotice(ctx, cluster), renderStatus(cluster)))
+			if problems := s.clientProblems(ctx, cluster); len(problems) > 0 {
+				s.print("\n" + paragraphs(problems...))
+			}
 			if text := s.forecasts(ctx, cluster); text != "" {
 				s.print("\n" + text)
 			}

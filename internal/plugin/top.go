@@ -4,12 +4,14 @@ package plugin
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"path"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -27,6 +29,8 @@ const (
 	topMargin = 45 * time.Second
 	// unknownCommand is in the error of every release of the manager binary that has no command top.
 	unknownCommand = "sub-command"
+	// unknownFlag is in the error of release 0.3.0, whose command top has only --interval.
+	unknownFlag = "flag provided but not defined"
 )
 
 // topOptions are the flags of `top`.
@@ -35,6 +39,7 @@ type topOptions struct {
 	interval      time.Duration
 	limit         int
 	sort          string
+	since, at     string
 }
 
 func topCommand(open opener) *cobra.Command {
@@ -46,23 +51,31 @@ func topCommand(open opener) *cobra.Command {
 statements that are still running, and the sessions that wait for a lock. Statements are shown without their literals.
 
 LOAD is the statement time per second: 1.00 means that one such statement was running on average. LATENCY, EXAMINED and
-SENT are means per execution.`,
+SENT are means per execution.
+
+With --since or --at, chart the stored load by wait class instead. Unless you choose an instance, the chart shows
+whichever was the primary at each time.`,
 		Example: `  kubectl mysql top my-cluster
-  kubectl mysql top my-cluster --replica --interval 30s --sort examined --wide`,
+  kubectl mysql top my-cluster --replica --interval 30s --sort examined --wide
+  kubectl mysql top my-cluster --since 3h
+  kubectl mysql top my-cluster --at 03:00`,
 		Args:              cobra.RangeArgs(1, 2),
 		ValidArgsFunction: complete(open, true),
 		PreRunE:           func(*cobra.Command, []string) error { return o.check() },
 		RunE: onCluster(open, func(ctx context.Context, s session, cluster *mysqlv1.MySQLCluster, args []string) error {
+			if o.since+o.at != "" {
+				return s.topHistory(ctx, cluster, o, args)
+			}
 			target, err := shellOptions{replica: o.replica}.target(cluster, args)
 			if err != nil {
 				return err
 			}
 			s.progress(fmt.Sprintf("Observing %s for %s.", target.pod.Name, o.interval))
-			report, err := s.observe(ctx, cluster.Name, target.pod, o.interval)
+			report, err := askManager[activity.Report](ctx, s, cluster, target.pod.Name, o.interval+topMargin, "--interval="+o.interval.String())
 			if err != nil {
-				return err
+				return fmt.Errorf("observe %s: %w", target.pod.Name, err)
 			}
-			s.print(o.render(target.pod.Name, report))
+			s.print(paragraphs(o.render(target.pod.Name, report), o.deadlock(report)))
 			return nil
 		}),
 	}
@@ -72,6 +85,11 @@ SENT are means per execution.`,
 	flags.IntVar(&o.limit, "limit", topLimit, "The maximum number of rows in each table.")
 	flags.StringVar(&o.sort, "sort", "load", "The `column` to sort the queries by: "+topOrderNames+".")
 	flags.BoolVar(&o.wide, "wide", false, "Show the digests, and up to 512 bytes of each statement.")
+	flags.StringVar(&o.since, "since", "", "Chart the load since a `time`: 3h or 2d ago, 03:00 in local time, or an RFC 3339 time.")
+	flags.StringVar(&o.at, "at", "", "Chart the load of the 20 minutes around a `time`, in the same form.")
+	for _, live := range []string{"interval", "limit", "sort", "wide"} {
+		command.MarkFlagsMutuallyExclusive("since", "at", live)
+	}
 	return command
 }
 
@@ -87,29 +105,53 @@ func (o topOptions) check() error {
 	return nil
 }
 
-// observe runs `manager top` in a pod.
-func (s session) observe(ctx context.Context, cluster string, pod types.NamespacedName, interval time.Duration) (report activity.Report, err error) {
-	ctx, cancel := context.WithTimeout(ctx, interval+topMargin)
+// askManager runs `manager top` in a pod and decodes its answer.
+func askManager[T any](ctx context.Context, s session, c *mysqlv1.MySQLCluster, pod string, timeout time.Duration, flags ...string) (answer T, err error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var out, complaint bytes.Buffer
-	err = s.Exec(ctx, s.flags, pod, Process{
-		Command: []string{path.Join(naming.PathBin, naming.BinaryName), "top", "--interval=" + interval.String()},
+	err = s.Exec(ctx, s.flags, types.NamespacedName{Namespace: c.Namespace, Name: pod}, Process{
+		Command: append([]string{path.Join(naming.PathBin, naming.BinaryName), "top"}, flags...),
 		In:      strings.NewReader(""), Out: &out, ErrOut: &complaint,
 	})
 	if err != nil && ctx.Err() != nil {
 		// The buffers may still be written to.
-		return report, fmt.Errorf("%s did not answer; run `kubectl mysql why` for its state: %w", pod.Name, err)
+		return answer, fmt.Errorf("the pod did not answer within %s: %w", timeout, err)
 	}
-	switch {
-	case strings.Contains(complaint.String(), unknownCommand):
-		return report, fmt.Errorf("%s runs the instance manager of an earlier release; update it with `kubectl mysql restart -n %s %s`", pod.Name, pod.Namespace, cluster)
-	case err != nil && complaint.Len() > 0:
-		return report, fmt.Errorf("observe %s: %s", pod.Name, terminalText(strings.TrimSpace(strings.TrimPrefix(complaint.String(), "manager:"))))
+	switch text := complaint.String(); {
+	case strings.Contains(text, unknownCommand) || strings.Contains(text, unknownFlag):
+		return answer, fmt.Errorf("the pod runs the instance manager of an earlier release; update it with `%s`", commandOn(c, "restart"))
+	case err != nil && text != "":
+		return answer, errors.New(terminalText(strings.TrimSpace(strings.TrimPrefix(text, "manager:"))))
 	case err != nil:
-		return report, fmt.Errorf("observe %s: %w", pod.Name, err)
+		return answer, err
 	}
-	if err := json.Unmarshal(out.Bytes(), &report); err != nil {
-		return report, fmt.Errorf("read the report of %s: %w", pod.Name, err)
+	if err := json.Unmarshal(out.Bytes(), &answer); err != nil {
+		return answer, fmt.Errorf("read the answer: %w", err)
 	}
-	return report, nil
+	return answer, nil
+}
+
+// askManagers asks several pods at once. It returns the answers that it got, and an error that begins with the names of
+// the other pods.
+func askManagers[T any](ctx context.Context, s session, c *mysqlv1.MySQLCluster, pods []string, timeout time.Duration, flags ...string) (map[string]T, error) {
+	answers, failures := make([]T, len(pods)), make([]error, len(pods))
+	var group sync.WaitGroup
+	for i, pod := range pods {
+		group.Go(func() { answers[i], failures[i] = askManager[T](ctx, s, c, pod, timeout, flags...) })
+	}
+	group.Wait()
+	found := map[string]T{}
+	var failed []string
+	for i, pod := range pods {
+		if failures[i] != nil {
+			failed = append(failed, pod)
+		} else {
+			found[pod] = answers[i]
+		}
+	}
+	if len(failed) > 0 {
+		return found, fmt.Errorf("%s: %w", strings.Join(failed, ", "), cmp.Or(failures...))
+	}
+	return found, nil
 }

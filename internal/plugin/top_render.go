@@ -103,6 +103,25 @@ func (o topOptions) lockWaits(waits []activity.LockWait) string {
 	return "Lock waits:\n" + o.table([]string{"SESSION", "TIME", "LOCK", "STATEMENT", "BLOCKED BY", "ITS STATEMENT"}, rows)
 }
 
+func (o topOptions) deadlock(r activity.Report) string {
+	if r.DeadlockError != "" {
+		return "The last deadlock is unavailable: " + terminalText(r.DeadlockError)
+	}
+	if r.Deadlock == nil {
+		return ""
+	}
+	var rows [][]string
+	for _, t := range r.Deadlock.Transactions {
+		outcome := "continued"
+		if t.RolledBack {
+			outcome = "rolled back"
+		}
+		rows = append(rows, []string{t.Session, outcome, t.WaitedFor, o.statement(t.Statement)})
+	}
+	return "Last deadlock, at " + r.Deadlock.Time.Format(time.RFC3339) + ":\n" +
+		o.table([]string{"SESSION", "OUTCOME", "WAITED FOR", "STATEMENT"}, rows)
+}
+
 func sessionName(s activity.Session) string {
 	if s.ID == 0 {
 		return "no session"

@@ -37,7 +37,8 @@ func whyCommand(open opener) *cobra.Command {
 		Long: `Explain what the operator is doing, what it is waiting for, and what you can do.
 
 The output is based on the cluster's conditions, the step in progress, and the latest decisions and events.
-It also counts the logins that the instances have refused, such as those without TLS.`,
+It also counts the logins that the instances have refused, such as those without TLS, and names the clients that
+use up the connections or block others with a lock.`,
 		Example:           "  kubectl mysql why my-cluster",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: complete(open, false),
@@ -46,7 +47,7 @@ It also counts the logins that the instances have refused, such as those without
 			if err != nil {
 				s.progress("Events cannot be shown: " + err.Error())
 			}
-			s.print(paragraphs(s.staleNotice(ctx, cluster), renderWhy(cluster, events, s.Clock.Now())))
+			s.print(paragraphs(s.staleNotice(ctx, cluster), renderWhy(cluster, events, s.Clock.Now(), s.clientProblems(ctx, cluster)...)))
 			if logins := s.refusedLogins(ctx, cluster); logins != "" {
 				s.print("\n" + logins)
 			}
@@ -77,19 +78,21 @@ func eventTime(e corev1.Event) time.Time {
 	return cmp.Or(e.EventTime.Time, e.CreationTimestamp.Time)
 }
 
-func renderWhy(c *mysqlv1.MySQLCluster, events []corev1.Event, now time.Time) string {
-	parts := []string{unobservedNotice(c), headline(c), strings.Join(pendingChanges(c, now), "\n")}
+func renderWhy(c *mysqlv1.MySQLCluster, events []corev1.Event, now time.Time, problems ...string) string {
+	parts := []string{unobservedNotice(c), headline(c, problems), paragraphs(problems...), strings.Join(pendingChanges(c, now), "\n")}
 	for _, one := range abnormalConditions(c) {
 		parts = append(parts, explain(c, one, now))
 	}
 	return paragraphs(append(parts, reasonsOfInstances(c), decisions(c, now), evidence(c, now), latest(events, now))...)
 }
 
-func headline(c *mysqlv1.MySQLCluster) string {
+func headline(c *mysqlv1.MySQLCluster, problems []string) string {
 	ready := condition(c, mysqlv1.ConditionReady)
 	switch {
 	case ready.Message == "":
 		return ""
+	case len(abnormalConditions(c)) == 0 && len(problems) > 0:
+		return fmt.Sprintf("%s is %s, but its client sessions need attention.", c.Name, c.Status.Phase)
 	case len(abnormalConditions(c)) == 0 && isStandby(c):
 		return fmt.Sprintf("%s is %s as a read-only standby: %s. No action is needed.", c.Name, c.Status.Phase, ready.Message)
 	case len(abnormalConditions(c)) == 0:

@@ -5,6 +5,7 @@ package alerts
 func autopilot() map[string][]scenario {
 	const (
 		abnormal = "mysql_operator_performance_abnormal{CLUSTER} "
+		used     = "mysql_operator_auto_increment_used_ratio{CLUSTER} "
 		stopped  = "mysql_operator_autopilot_guard_stopped{CLUSTER} "
 	)
 	atBound := func(task, values string) []string {
@@ -22,6 +23,10 @@ func autopilot() map[string][]scenario {
 			{"a short peak", "40m", atBound("CPU", "0x30 1x10"), nil},
 			{"the CPU stays at its maximum", "40m", atBound("CPU", "1x40"), &firing{labels: "task=CPU"}},
 			{"placement has its own alert", "40m", atBound("Placement", "1x40"), nil},
+		},
+		"MySQLAutoIncrementNearLimit": {
+			{"there is only advice", "20m", series(used + "0.7x20"), nil},
+			{"little of the range is left", "20m", series(used + "0.9x20"), &firing{value: "90%"}},
 		},
 		"MySQLQueryGuardStopped": {
 			{"the guard runs", "5m", series(stopped + "0x5"), nil},

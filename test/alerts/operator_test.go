@@ -11,7 +11,15 @@ func operation() map[string][]scenario {
 		ours     = "mysql_operator_reconcile_duration_seconds_count{OPERATOR} 1x60"
 		lost     = `mysql_operator_audit_records_lost_total{OPERATOR,reason="queue_full"} `
 	)
+	router := func(pods, instances string) []string {
+		return series("mysql_operator_router_ready_pods{CLUSTER} "+pods, "mysql_operator_cluster_ready_instances{CLUSTER} "+instances)
+	}
 	return map[string][]scenario{
+		"MySQLRouterUnavailable": {
+			{"one pod is left", "5m", router("1x5", "3x5"), nil},
+			{"no instance is ready yet", "5m", router("0x5", "0x5"), nil},
+			{"no pod is ready", "5m", router("2 0x4", "3x5"), &firing{}},
+		},
 		"MySQLCertificateExpiring": {
 			{"30 days are left", "1m", series(expiry + "2592000x5"), nil},
 			{"10 days are left", "1m", series(expiry + "864000x5"), &firing{}},

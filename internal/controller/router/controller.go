@@ -26,6 +26,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
+	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/validation"
@@ -45,6 +46,7 @@ type Reconciler struct {
 	Platform  resources.Platform
 	Instances ReadsSetter
 	Clock     clock.PassiveClock
+	Metrics   *metrics.Operator
 
 	// delivered maps the key of a cluster to its selection.
 	delivered sync.Map
@@ -85,6 +87,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	err := r.Client.Get(ctx, request.NamespacedName, cluster)
 	switch {
 	case apierrors.IsNotFound(err):
+		r.Metrics.ForgetRouter(metrics.Cluster(request.NamespacedName))
 		r.delivered.Delete(request.NamespacedName)
 		return ctrl.Result{}, nil
 	case err != nil:
@@ -93,6 +96,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return r.reconcileRouter(ctx, cluster)
 	}
 	r.delivered.Delete(request.NamespacedName)
+	r.Metrics.ForgetRouter(metrics.Cluster(request.NamespacedName))
 	if !mayChange(cluster) {
 		return ctrl.Result{}, nil
 	}
@@ -122,7 +126,17 @@ func (r *Reconciler) reconcileRouter(ctx context.Context, cluster *mysqlv1.MySQL
 			result.RequeueAfter = errorInterval
 		}
 	}
+	r.export(f)
 	return result, nil
+}
+
+func (r *Reconciler) export(f facts) {
+	name := metrics.Cluster(client.ObjectKeyFromObject(f.cluster))
+	if hibernates(f.cluster) {
+		r.Metrics.ForgetRouter(name)
+		return
+	}
+	r.Metrics.ObserveRouter(name, f.deployment.Status.AvailableReplicas)
 }
 
 // mayChange reports whether the router's objects may be written, by the same rule as for the other child objects.

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus"
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
@@ -28,6 +29,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
 	"github.com/keelson-dev/mysql-operator/internal/testing/kubeapi"
@@ -65,6 +67,7 @@ type fixture struct {
 	reconciler *Reconciler
 	managers   managers
 	writes     []string
+	registry   *prometheus.Registry
 }
 
 func newFixture(t *testing.T) *fixture {
@@ -82,6 +85,9 @@ func newFixture(t *testing.T) *fixture {
 	recorded, err := client.New(config, client.Options{Scheme: kubeapi.Scheme(t)})
 	f.must(err)
 	f.reconciler = &Reconciler{Client: kube.NewClient(recorded, recorded), Instances: &f.managers, Clock: clock.RealClock{}}
+	f.registry = prometheus.NewRegistry()
+	f.reconciler.Metrics, err = metrics.New(f.registry)
+	f.must(err)
 	f.cluster.Namespace, f.cluster.Name = server.Namespace(t), "db"
 	f.cluster.Spec = mysqlv1.MySQLClusterSpec{Version: "9.7.4", Router: &mysqlv1.RouterSpec{}}
 	f.cluster.Spec.Storage.Size = resource.MustParse("1Gi")
@@ -151,20 +157,38 @@ func (f *fixture) expectRest(reason mysqlv1.Reason) {
 	}
 }
 
+func (f *fixture) expectReadyPods(want ...float64) {
+	f.Helper()
+	families, err := f.registry.Gather()
+	f.must(err)
+	var got []float64
+	for _, family := range families {
+		if family.GetName() == "mysql_operator_router_ready_pods" {
+			got = append(got, family.GetMetric()[0].GetGauge().GetValue())
+		}
+	}
+	if !cmp.Equal(got, want) {
+		f.Errorf("the metric of ready pods is %v, want %v", got, want)
+	}
+}
+
 func TestObjectsFollowTheSpec(t *testing.T) {
 	f := newFixture(t)
 	f.reconcile(`{}`, mysqlv1.ReasonRouterUnavailable)
 	f.expectObjects(6)
+	f.expectReadyPods(0)
 	f.expectRest(mysqlv1.ReasonRouterUnavailable)
 	f.must(f.api.Status().Patch(t.Context(), f.deployment(2), merge(`{"status":{"replicas":2,"readyReplicas":1,"availableReplicas":1}}`)))
 	f.reconcile(`{"spec":{"networkPolicy":{"enabled":false}}}`, mysqlv1.ReasonRouterAvailable)
 	f.expectObjects(4)
+	f.expectReadyPods(1)
 	f.reconcile(`{"spec":{"networkPolicy":null,"router":{"maxReplicas":3}}}`, mysqlv1.ReasonRouterAvailable)
 	f.expectObjects(7)
 	f.reconcile(`{"metadata":{"annotations":{"`+naming.AnnotationPaused+`":"true"}},"spec":{"router":null}}`, mysqlv1.ReasonRouterAvailable)
 	f.expectObjects(7)
 	f.reconcile(`{"metadata":{"annotations":null}}`, "")
 	f.expectObjects(0)
+	f.expectReadyPods()
 	f.expectRest("")
 }
 

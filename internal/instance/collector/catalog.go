@@ -19,6 +19,8 @@ const (
 	processlist       = "mysql_info_schema_processlist_threads"
 	threadStates      = "mysql_info_schema_threads"
 	latency           = "mysql_workload_latency_seconds"
+	deadlocks         = "mysql_info_schema_innodb_metrics_lock_lock_deadlocks_total"
+	purgeBacklog      = "mysql_info_schema_innodb_metrics_transaction_trx_rseg_history_len"
 
 	prefixStatus    = "mysql_global_status_"
 	prefixVariables = "mysql_global_variables_"
@@ -74,6 +76,8 @@ func newCatalog() *catalog {
 	c.declare(prefixBinlog+"size_bytes", gauge, "Size of all binlog files.")
 	c.declare(prefixBinlog+"files", gauge, "Number of binlog files.")
 	c.declare(prefixBinlog+"file_number", gauge, "Sequence number of the current binlog file.")
+	c.declare(deadlocks, counter, "Number of InnoDB deadlocks.")
+	c.declare(purgeBacklog, gauge, "Purge backlog: the length of InnoDB's history list. It grows while a transaction stays open.")
 	c.declareStatus()
 	for name := range strings.FieldsSeq(exportedVariables) {
 		c.declare(prefixVariables+name, gauge, "System variable "+name+".")

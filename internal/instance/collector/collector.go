@@ -70,6 +70,7 @@ func New(paths layout.Paths) component.Registration {
 		source{sourceStatus, readStatus},
 		source{"variables", readVariables},
 		source{"threads", readThreads},
+		source{"innodb", readInnoDB},
 		source{"binlog", binlogs{paths}.read},
 		source{"workload", newWorkload(paths).read},
 		source{"replica", readReplica}, // last, because it waits while replication is being stopped

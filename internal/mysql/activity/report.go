@@ -23,6 +23,9 @@ type Report struct {
 	LockWaits []LockWait `json:"lockWaits"`
 	// SessionsError says why Running and LockWaits could not be read.
 	SessionsError string `json:"sessionsError,omitempty"`
+	// Deadlock is nil if there has been none, or if DeadlockError says why it is unknown.
+	Deadlock      *Deadlock `json:"deadlock,omitempty"`
+	DeadlockError string    `json:"deadlockError,omitempty"`
 }
 
 // Work is the sum of some statements.
@@ -50,10 +53,15 @@ type Session struct {
 	// ID is the connection ID, as KILL takes it. It is 0 for a lock that no session owns.
 	ID   uint64 `json:"id"`
 	User string `json:"user"`
+	Host string `json:"host,omitempty"`
 	// Seconds is how long the session has been running its statement, or has been idle.
 	Seconds int64 `json:"seconds"`
 	// Text is the running statement. It is empty if the session is idle.
 	Text string `json:"text"`
+	// Blocked is set in Snapshot.Sessions for a session that waits for a lock.
+	Blocked bool `json:"blocked,omitempty"`
+	// Protected says why the session must not be killed.
+	Protected string `json:"protected,omitempty"`
 }
 
 // LockWait is a session that waits for a lock, and one that holds it.
