@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d8e35f87eb11aacca76930dc8c625bfa829375effde69440d45800206094e406
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:8f722fa87473d0ffcc855b9fc0d8922eca2b7d488e3d6da7f2bd6470b1f17e63
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -3498,7 +3498,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d8e35f87eb11aacca76930dc8c625bfa829375effde69440d45800206094e406
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:8f722fa87473d0ffcc855b9fc0d8922eca2b7d488e3d6da7f2bd6470b1f17e63
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

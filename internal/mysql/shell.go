@@ -35,6 +35,7 @@ func (a Accounts) shellAccounts() []string {
 		`CREATE USER IF NOT EXISTS ` + both, `ALTER USER ` + both,
 		`GRANT ` + inspectPrivileges + ` ON *.* TO ` + reader,
 		`GRANT ` + inspectPrivileges + `, ` + managePrivileges + ` ON *.* TO ` + admin + ` WITH GRANT OPTION`,
+		`GRANT XA_RECOVER_ADMIN ON *.* TO ` + admin + `, ` + reader,
 		`GRANT SELECT ON mysql.* TO ` + admin,
 		`GRANT ` + schemaPrivileges + " ON `%`.* TO " + admin + ` WITH GRANT OPTION`,
 	}

@@ -140,7 +140,7 @@ func (t *transition) describeStandby() finding {
 		return finding{mysqlv1.ReasonSiteJoining, "waiting for the primary of site " + primary.Name}
 	case standby.Transport == "":
 		return finding{mysqlv1.ReasonSiteJoining, "site " + standby.Name + " does not follow yet: " + cmp.Or(standby.Obstacle,
-			"its primary is connecting to the agent, which it does not while a replica or a backup clones it")}
+			"its primary is connecting, or is the donor of a clone")}
 	}
 	return finding{}
 }
@@ -165,7 +165,7 @@ func (t *transition) describeHealth() finding {
 		f.reason = mysqlv1.ReasonPrimarySite
 	}
 	if accounts := t.status.DifferentPasswords; len(accounts) > 0 {
-		f.message += "; make the Secrets of these accounts equal at both sites: " + strings.Join(accounts, ", ")
+		f.message += "; a promotion would change the passwords of these accounts, so give them equal Secrets (passwordSecretRef) at both sites: " + strings.Join(accounts, ", ")
 	}
 	return f
 }

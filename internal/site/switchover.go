@@ -17,7 +17,7 @@ const (
 	// maxLag is the lag in seconds above which no switchover begins.
 	maxLag = 5
 
-	messageXA = "an XA transaction is prepared, and could be committed at the old site; commit it or roll it back"
+	messageXA = "an XA transaction is prepared, and could be committed at the old site; list it with XA RECOVER, and commit it or roll it back"
 )
 
 func (t *transition) switchoverRequested() bool {
@@ -39,7 +39,7 @@ func (t *transition) whyNoSwitchover() string {
 	case standby.Role != mysqlv1.SiteStandby || standby.Primary != primary.Primary || !Follows(standby, primary):
 		return "site " + standby.Name + " does not follow"
 	case ptr.Deref(standby.LagSeconds, maxLag+1) > maxLag:
-		return "site " + standby.Name + " has not caught up"
+		return "site " + standby.Name + " has not caught up; if this persists, run kubectl mysql why there"
 	case primary.Obstacle != "":
 		return "at site " + primary.Name + ": " + primary.Obstacle
 	case t.Report.PreparedXA:

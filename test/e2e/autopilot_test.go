@@ -304,7 +304,7 @@ func TestAutopilotQuota(t *testing.T) {
 		return err
 	})
 	p.start(p.prepare(smallTable), "oltp_read_only", "--rate=20", "--range_size=1000")
-	p.configure(`{"mode":"Auto","resources":{"max":{"cpu":"1"}}}`)
+	p.configure(`{"mode":"Auto","resources":{"max":{"cpu":"75m"}}}`)
 	p.awaitResults("HighCPUUse 75m Reverted")
 	p.awaitRecommendation("ChangeReverted", "exceeded quota")
 	p.expectUndisturbed()

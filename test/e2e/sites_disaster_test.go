@@ -25,7 +25,7 @@ func TestSitesForcedPromotionAndReturn(t *testing.T) {
 	p.west.reports(t, mysqlv1.ReasonSiteLinkLost, "")
 	// The sites keep separate ledgers, because both accept writes during the partition.
 	verifyLoad(t, application(t, p.east.c).load(t, "-rows-only", "-pause", "50ms"), func(*framework.Load) {
-		p.west.patch(t, `"primary":{"site":"west","term":2},"force":{"term":2}`)
+		p.west.patchf(t, `"primary":{"site":"west","term":2},"force":{"term":2}`)
 		p.west.opens(t)
 	})
 	const digest = "SELECT COUNT(*), BIT_XOR(copy) FROM app.ledger"
@@ -37,7 +37,7 @@ func TestSitesForcedPromotionAndReturn(t *testing.T) {
 		p.west.reports(t, mysqlv1.ReasonSiteDiverged, "")
 		becomes(t, p.east.c, siteTimeout, state{mysqlv1.ConditionReady, metav1.ConditionFalse, mysqlv1.ReasonSiteDiverged})
 		p.east.answers(t, digest, lost)
-		p.east.patch(t, `"primary":{"site":"west","term":2},"rebuild":{"term":2}`)
+		p.east.patchf(t, `"primary":{"site":"west","term":2},"rebuild":{"term":2}`)
 		p.west.leads(t)
 	})
 	p.east.answers(t, digest, p.west.sql(t, digest))
@@ -66,9 +66,9 @@ func TestSitesDelayedStandbyIsPromotedBeforeADrop(t *testing.T) {
 	const digest = "SELECT COUNT(*), BIT_XOR(copy) FROM app.ledger"
 	want, drop := p.east.sql(t, digest), p.east.sql(t, "DROP TABLE app.ledger; "+lastGTID)
 	p.west.await(t, "lag", func(c *mysqlv1.MySQLCluster) bool { return ptr.Deref(c.Status.Sites.LagSeconds, 0) > 5 })
-	p.west.patch(t, `"primary":{"site":"west","term":2},"force":{"term":2,"beforeGTID":"%s000"}`, drop)
+	p.west.patchf(t, `"primary":{"site":"west","term":2},"force":{"term":2,"beforeGTID":"%s000"}`, drop)
 	p.west.reports(t, mysqlv1.ReasonSiteSwitchoverWaiting, "has not reported")
-	p.west.patch(t, `"force":{"beforeGTID":%q}`, drop)
+	p.west.patchf(t, `"force":{"beforeGTID":%q}`, drop)
 	p.west.opens(t)
 	reader.expect(t, digest, want)
 	p.east.reports(t, mysqlv1.ReasonSiteDiverged, "")
@@ -90,7 +90,7 @@ func TestSitesFallBackToTheArchiveAndLoseASite(t *testing.T) {
 	must(t, env.Delete(t.Context(), p.east.c.DeepCopy()))
 	awaitRemoval(t, p.east.c.DeepCopy())
 	p.west.killAgent(t)
-	p.west.patch(t, `"primary":{"site":"west","term":2},"force":{"term":2}`)
+	p.west.patchf(t, `"primary":{"site":"west","term":2},"force":{"term":2}`)
 	p.west.opens(t)
 	must(t, env.Create(t.Context(), p.east.c.DeepCopy()))
 	p.east.await(t, "a complaint about the term", func(c *mysqlv1.MySQLCluster) bool {
@@ -100,4 +100,19 @@ func TestSitesFallBackToTheArchiveAndLoseASite(t *testing.T) {
 		return strings.Contains(describeSite(c), "term 2 names site west")
 	})
 	p.west.passesOn(t, "returned")
+}
+
+// The manual fences a site by hibernating it. It must wake as a standby.
+func TestSitesFencedSiteWakesAsAStandby(t *testing.T) {
+	p := newSites(t, "one_instance").start(t)
+	p.east.passesOn(t, "before")
+	mergePatch(t, p.east.c.DeepCopy(), `{"spec":{"hibernate":true}}`)
+	becomes(t, p.east.c, siteTimeout, state{mysqlv1.ConditionHibernated, metav1.ConditionTrue, ""})
+	for _, s := range p.both() {
+		s.patchf(t, `"primary":{"site":"west","term":2},"force":{"term":2}`)
+	}
+	p.west.opens(t)
+	mergePatch(t, p.east.c.DeepCopy(), `{"spec":{"hibernate":false}}`)
+	p.west.leads(t)
+	p.west.passesOn(t, "after")
 }

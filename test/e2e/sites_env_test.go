@@ -155,9 +155,9 @@ func (s *testSite) await(t *testing.T, what string, reached func(*mysqlv1.MySQLC
 }
 
 // reports waits for a reason of SitesReady, and a text in its message.
-func (s *testSite) reports(t *testing.T, reason mysqlv1.Reason, text string) *mysqlv1.MySQLCluster {
+func (s *testSite) reports(t *testing.T, reason mysqlv1.Reason, text string) {
 	t.Helper()
-	return s.await(t, string(reason)+" "+text, func(c *mysqlv1.MySQLCluster) bool {
+	s.await(t, string(reason)+" "+text, func(c *mysqlv1.MySQLCluster) bool {
 		got := site.Condition(c.Status)
 		return got.ObservedGeneration == c.Generation && got.Reason == string(reason) && strings.Contains(got.Message, text)
 	})
@@ -179,8 +179,8 @@ func (s *testSite) leads(t *testing.T) {
 	})
 }
 
-// patch changes spec.sites. It retries, because the webhook is unavailable after the operator was killed.
-func (s *testSite) patch(t *testing.T, format string, args ...any) {
+// patchf changes spec.sites. It retries, because the webhook is unavailable after the operator was killed.
+func (s *testSite) patchf(t *testing.T, format string, args ...any) {
 	t.Helper()
 	patch := client.RawPatch(client.Merge.Type(), fmt.Appendf(nil, `{"spec":{"sites":{`+format+`}}}`, args...))
 	eventually(t, 2*time.Minute, func() error { return s.Patch(t.Context(), s.c.DeepCopy(), patch) })
@@ -193,9 +193,9 @@ func (p *sitePair) commit(t *testing.T, to *testSite) {
 	if p.term++; p.term/2%2 == 0 {
 		slices.Reverse(order)
 	}
-	order[0].patch(t, `"primary":{"site":%q,"term":%d},"force":null,"rebuild":null`, to.name, p.term)
+	order[0].patchf(t, `"primary":{"site":%q,"term":%d},"force":null,"rebuild":null`, to.name, p.term)
 	order[0].reports(t, mysqlv1.ReasonSiteSwitchoverWaiting, "")
-	order[1].patch(t, `"primary":{"site":%q,"term":%d},"force":null,"rebuild":null`, to.name, p.term)
+	order[1].patchf(t, `"primary":{"site":%q,"term":%d},"force":null,"rebuild":null`, to.name, p.term)
 }
 
 func (p *sitePair) switchTo(t *testing.T, to *testSite, load *framework.Load) {
@@ -263,7 +263,7 @@ func (p *sitePair) startThroughRelays(t *testing.T, latency time.Duration) *site
 		peers[0].Stream.Host, peers[0].Stream.Port = relay.Address.Addr().String(), int32(relay.Address.Port())
 		text, err := json.Marshal(peers)
 		must(t, err)
-		s.patch(t, `"peers":%s`, text)
+		s.patchf(t, `"peers":%s`, text)
 		p.relays = append(p.relays, relay)
 	}
 	p.setLatency(latency)

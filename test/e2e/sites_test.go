@@ -21,7 +21,6 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/test/framework"
-	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
 var (
@@ -82,9 +81,9 @@ func TestCoreSiteSwitchover(t *testing.T) {
 	app{Container: pod, cluster: p.west.c.Name}.expect(t, "SELECT CURRENT_USER()", "reports@%")
 }
 
-func (p *sitePair) switchRepeatedly(t *testing.T) ledger.Report {
+func (p *sitePair) switchRepeatedly(t *testing.T) {
 	t.Helper()
-	return p.underLoad(t, func(load *framework.Load) {
+	p.underLoad(t, func(load *framework.Load) {
 		for n := range *siteSwitchovers {
 			p.switchTo(t, p.both()[(n+1)%2], load)
 		}

@@ -24,6 +24,7 @@ type week struct{ time.Duration }
 func (at week) between(from, to time.Duration) bool {
 	return at.Duration%day > from && at.Duration%day <= to
 }
+
 func (at week) peak() bool      { return at.Duration/day%7 < 5 && at.between(9*time.Hour, 17*time.Hour) }
 func (at week) batch() bool     { return at.between(2*time.Hour, 2*time.Hour+40*time.Minute) }
 func (at week) regressed() bool { return at.Duration > 4*day+14*time.Hour }

@@ -57,7 +57,7 @@ type Sample struct {
 // Load returns the seconds spent in client statements per second.
 func (s Sample) Load() float64 { return ratio(s.StatementSeconds, s.Duration.Seconds()) }
 
-// WorkLoad returns the part of the load that more servers can relieve, which is CPU and I/O.
+// WorkLoad returns the part of the load that more servers can share, which is CPU and I/O.
 func (s Sample) WorkLoad() float64 {
 	return ratio(max(s.StatementSeconds-s.LockSeconds-s.OtherSeconds, 0), s.Duration.Seconds())
 }

@@ -8,7 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sort"
+	"slices"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
@@ -104,13 +104,13 @@ func (t *Tail) locate(ctx context.Context, has gtid.Set) ([]plan.Segment, error)
 
 func (t *Tail) rest(ctx context.Context, run plan.ArchivedRun, has gtid.Set) (_ []plan.Segment, failed error) {
 	before := run.End
-	first := sort.Search(len(run.Segments), func(i int) bool {
-		header, err := t.Repository.ReadSegment(ctx, t.Timeline, run.Segments[i], nil)
+	first, _ := slices.BinarySearchFunc(run.Segments, has, func(segment plan.Segment, has gtid.Set) int {
+		header, err := t.Repository.ReadSegment(ctx, t.Timeline, segment, nil)
 		if failed = cmp.Or(failed, err); has.Contains(header.After()) {
-			return false
+			return -1
 		}
 		before = header.Before
-		return true
+		return 1
 	})
 	if failed == nil && !has.Contains(before) {
 		failed = fmt.Errorf("%w (%s)", ErrGap, before.Subtract(has))

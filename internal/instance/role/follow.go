@@ -3,7 +3,6 @@
 package role
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,11 +25,10 @@ const (
 // follow opens a following primary (ADR 0074). It stays read-only, and starts the feed last.
 func (p *pass) follow(want Primary) error {
 	m := p.Memory
-	if err := cmp.Or(p.sweep(), p.stopWrites()); err != nil {
-		return err
-	}
-	if err := p.stayReadOnly(); err != nil {
-		return err
+	for _, step := range []func() error{p.sweep, p.stopWrites, p.stayReadOnly} {
+		if err := step(); err != nil {
+			return err
+		}
 	}
 	if !m.opened {
 		if err := p.everyMemberHolds(want); err != nil {
@@ -52,7 +50,7 @@ func (p *pass) follow(want Primary) error {
 // stopWrites disconnects the clients of a primary that accepted writes until now. Commits get a moment to finish first.
 // A longer statement is killed, because the other site may already be open.
 func (p *pass) stopWrites() error {
-	if !p.Memory.serves {
+	if undrained := !p.Memory.follows && !p.st.ReadOnly; !p.Memory.serves && !undrained { // a drain may have timed out
 		return nil
 	}
 	if err := p.DB.SetReadOnly(p.ctx); err != nil && !errors.Is(err, mysql.ErrTimeout) {

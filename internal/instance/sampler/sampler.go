@@ -58,7 +58,7 @@ func (s *sampler) Run(ctx context.Context, env component.Env) error {
 		return err
 	}
 	s.saved = time.Now()
-	for {
+	for ctx.Err() == nil {
 		started := time.Now()
 		settings := s.store.settings(started)
 		snapshot, _ := env.Latest()
@@ -68,11 +68,10 @@ func (s *sampler) Run(ctx context.Context, env component.Env) error {
 		s.save(env.Log, max(settings.Window, minSaveInterval))
 		// A slow pass is followed by a pause, so that the sampler never keeps an overloaded server busy.
 		interval := settings.Window / signals.SamplesPerWindow
-		if s.watchWaits(ctx, db, max(interval-time.Since(started), interval/2)); ctx.Err() != nil {
-			s.save(env.Log, 0)
-			return nil
-		}
+		s.watchWaits(ctx, db, max(interval-time.Since(started), interval/2))
 	}
+	s.save(env.Log, 0)
+	return nil
 }
 
 func isRunning(snapshot *wire.Snapshot) bool {

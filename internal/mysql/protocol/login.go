@@ -7,7 +7,7 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/rsa"
-	"crypto/sha1"
+	"crypto/sha1" //nolint:gosec // the protocol prescribes it
 	"crypto/sha256"
 	"crypto/subtle"
 	"crypto/tls"

@@ -59,7 +59,7 @@ func (s *server) acceptsWrites() bool { return s.open && !s.follows && !s.stoppe
 
 // switchFeed starts or ends the feed. It returns false while the change must wait for commits.
 func (s *server) switchFeed(m *planner.Marker) bool {
-	if s.follows != m.Following && (s.follows || s.open) && s.waits() {
+	if s.follows != m.Following && (s.follows || s.opened) && s.waits() {
 		return false
 	}
 	s.follows = m.Following

@@ -121,3 +121,9 @@ func TestAcceptedLossMakesNoSecondPrimary(t *testing.T) {
 	}
 	t.Log(counts)
 }
+
+func TestSiteClosesAfterAnAbortedDrain(t *testing.T) {
+	if r := plannertest.Play(plannertest.Draw(19065).Site(), plannertest.Options{}); r.Err != nil {
+		t.Error(r.Err)
+	}
+}

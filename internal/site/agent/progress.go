@@ -96,7 +96,7 @@ func (p *progress) describe(now time.Time) (transport, problem string) {
 }
 
 // drained reports whether a forced promotion has applied everything that it can get.
-func (p *progress) drained(now time.Time, hasArchive bool) bool { //nolint:revive // input data, not a mode flag
+func (p *progress) drained(now time.Time, hasArchive bool) bool {
 	quiet := min(now.Sub(p.began), now.Sub(p.sentAt))
 	switch _, broken := p.applier.Cause(); {
 	case broken || p.reached:

@@ -3,11 +3,13 @@
 package agent
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"sync"
 	"time"
 
@@ -35,12 +37,25 @@ func (a *Agent) startLink(ctx context.Context, tasks *sync.WaitGroup) error {
 			if err != nil {
 				return // a load balancer's check, or a caller that reports the error itself
 			}
+			ctx, cancel := context.WithCancel(ctx)
+			defer cancel()
+			go a.closeOnNewKey(ctx, socket)
 			if err := a.answer(ctx, conn, request); err != nil {
 				_ = link.Send(conn, link.Message{Error: err.Error()}) // the caller may have left
 			}
 		})
 	})
 	return nil
+}
+
+// closeOnNewKey keeps a session from outlasting the key that has opened it.
+func (a *Agent) closeOnNewKey(ctx context.Context, socket net.Conn) {
+	old, _ := os.ReadFile(a.Task.Site.KeyFile) // after an error, the session is closed
+	for sleep(ctx, time.Second) {
+		if key, err := os.ReadFile(a.Task.Site.KeyFile); err == nil && !bytes.Equal(key, old) {
+			_ = socket.Close() // the handler returns
+		}
+	}
 }
 
 func (a *Agent) answer(ctx context.Context, conn net.Conn, request link.Message) error {

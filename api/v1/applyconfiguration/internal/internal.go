@@ -264,6 +264,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: memoryHeadroom
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+    - name: memoryOnTrial
+      type:
+        namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
     - name: readReplicas
       type:
         scalar: numeric

@@ -3814,6 +3814,15 @@ spec:
                           not use it.
                         pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
+                      memoryOnTrial:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        description: memoryOnTrial is the part of the memory that
+                          the buffer pool does without for a day, before the limit
+                          is lowered.
+                        pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                        x-kubernetes-int-or-string: true
                       readReplicas:
                         description: readReplicas is the number of read replicas.
                         format: int32
@@ -3897,6 +3906,15 @@ spec:
                         description: memoryHeadroom is the part of the memory that
                           was added after out-of-memory kills. The buffer pool does
                           not use it.
+                        pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                        x-kubernetes-int-or-string: true
+                      memoryOnTrial:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        description: memoryOnTrial is the part of the memory that
+                          the buffer pool does without for a day, before the limit
+                          is lowered.
                         pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                       readReplicas:

@@ -20,6 +20,8 @@ type AutopilotValuesApplyConfiguration struct {
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 	// memoryHeadroom is the part of the memory that was added after out-of-memory kills. The buffer pool does not use it.
 	MemoryHeadroom *resource.Quantity `json:"memoryHeadroom,omitempty"`
+	// memoryOnTrial is the part of the memory that the buffer pool does without for a day, before the limit is lowered.
+	MemoryOnTrial *resource.Quantity `json:"memoryOnTrial,omitempty"`
 	// settings are MySQL system variables.
 	Settings map[string]string `json:"settings,omitempty"`
 }
@@ -51,6 +53,14 @@ func (b *AutopilotValuesApplyConfiguration) WithResources(value corev1.ResourceR
 // If called multiple times, the MemoryHeadroom field is set to the value of the last call.
 func (b *AutopilotValuesApplyConfiguration) WithMemoryHeadroom(value resource.Quantity) *AutopilotValuesApplyConfiguration {
 	b.MemoryHeadroom = &value
+	return b
+}
+
+// WithMemoryOnTrial sets the MemoryOnTrial field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MemoryOnTrial field is set to the value of the last call.
+func (b *AutopilotValuesApplyConfiguration) WithMemoryOnTrial(value resource.Quantity) *AutopilotValuesApplyConfiguration {
+	b.MemoryOnTrial = &value
 	return b
 }
 
