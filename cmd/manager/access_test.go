@@ -181,6 +181,8 @@ func accessCases() []accessCase {
 		{cluster, ``, accessCluster + `router: {image: other}`, "spec.router.image"},
 		{cluster, ``, accessCluster + `bootstrap: {recovery: {backupRef: {name: b}}}`, "spec.bootstrap.recovery"},
 		{cluster, ``, accessCluster + `bootstrap: {recovery: {import: true}}, import: {source: {host: a, secretRef: {name: b}}}`, "spec.import.source"},
+		{cluster, ``, accessCluster + `sites: {group: g, self: a, primary: {site: a, term: 1}, ` +
+			`peers: [{name: b, stream: {host: b, secretRef: {name: mine}}}]}`, "spec.sites.peers"},
 		{cluster, ``, accessCluster + `backup: {storagePath: s3://abc}`, "spec.backup.storagePath"},
 		{cluster, ``, accessCluster + `backup: {pods: {env: [{name: A, secretKeyRef: {name: theirs}}]}}`, "spec.backup.pods"},
 		{cluster, `annotations: {` + key + `v1alpha1-backup: "{}"}`, accessCluster, "metadata.annotations[" + key + "v1alpha1-backup]"},

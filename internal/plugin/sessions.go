@@ -41,7 +41,7 @@ matching sessions with the IDs that "kubectl mysql kill" takes. Statements are s
 				return err
 			}
 			name := target.pod.Name
-			found, err := askManager[activity.Snapshot](ctx, s, c, name, topMargin, "--sessions")
+			found, err := askManager[activity.Snapshot](ctx, s, c, name, newTopRequest(topMargin, "--sessions"))
 			switch {
 			case err != nil:
 				return fmt.Errorf("observe %s: %w", name, err)
@@ -157,7 +157,7 @@ The command refuses the sessions of the operator and of replication, and a sessi
 			}
 			var failures []error
 			for _, id := range ids {
-				killed, err := askManager[activity.Session](ctx, s, c, args[0], topMargin, fmt.Sprintf("--kill=%d", id))
+				killed, err := askManager[activity.Session](ctx, s, c, args[0], newTopRequest(topMargin, fmt.Sprintf("--kill=%d", id)))
 				if err != nil {
 					failures = append(failures, fmt.Errorf("kill session %d on %s: %w", id, args[0], err))
 					continue

@@ -44,7 +44,7 @@ func (s session) checkSessions(ctx context.Context, c *mysqlv1.MySQLCluster, nam
 		i, _ := instanceStatus(c, name)
 		return checkAwake(c) != nil || i.State != "Running" && !slices.Contains(servingPods(c), name)
 	})
-	found, err := askManagers[activity.Snapshot](ctx, s, c, names, sessionsTimeout, "--sessions")
+	found, err := askManagers[activity.Snapshot](ctx, s, c, names, newTopRequest(sessionsTimeout, "--sessions"))
 	if err != nil {
 		s.progress("Connections and locks were not checked on " + err.Error())
 	}

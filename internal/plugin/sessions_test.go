@@ -72,9 +72,10 @@ func TestSessionCheckIsOptional(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			for _, command := range []string{"why", "status", "report"} {
-				began := time.Now()
+				limit, cancel := context.WithTimeout(t.Context(), sessionsTimeout+time.Millisecond)
+				t.Cleanup(cancel)
 				r := runOnPrimary(t, err, command)
-				if r.err != nil || r.out == "" || !strings.Contains(r.reported, want) || time.Since(began) > sessionsTimeout {
+				if r.err != nil || r.out == "" || !strings.Contains(r.reported, want) || limit.Err() != nil {
 					t.Errorf("%s: %+v", command, r)
 				}
 			}
@@ -97,8 +98,8 @@ func TestTopAndReportShowTheLastDeadlock(t *testing.T) {
 }
 
 func TestTopHistoryFollowsThePrimary(t *testing.T) {
-	minute := func(n time.Duration, primary bool, load activity.Load) activity.Period {
-		start := now.Truncate(time.Hour).Add(n * time.Minute)
+	minute := func(n int, primary bool, load activity.Load) activity.Period {
+		start := now.Truncate(time.Hour).Add(time.Duration(n) * time.Minute)
 		return activity.Period{Start: start, End: start.Add(time.Minute), Primary: primary, Rate: 5, Load: load}
 	}
 	tool := managers(map[string]any{

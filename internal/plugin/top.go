@@ -71,7 +71,7 @@ whichever was the primary at each time.`,
 				return err
 			}
 			s.progress(fmt.Sprintf("Observing %s for %s.", target.pod.Name, o.interval))
-			report, err := askManager[activity.Report](ctx, s, cluster, target.pod.Name, o.interval+topMargin, "--interval="+o.interval.String())
+			report, err := askManager[activity.Report](ctx, s, cluster, target.pod.Name, newTopRequest(o.interval+topMargin, "--interval="+o.interval.String()))
 			if err != nil {
 				return fmt.Errorf("observe %s: %w", target.pod.Name, err)
 			}
@@ -105,18 +105,28 @@ func (o topOptions) check() error {
 	return nil
 }
 
+// topRequest is the time limit and the flags of one `manager top`.
+type topRequest struct {
+	timeout time.Duration
+	flags   []string
+}
+
+func newTopRequest(timeout time.Duration, flags ...string) topRequest {
+	return topRequest{timeout: timeout, flags: flags}
+}
+
 // askManager runs `manager top` in a pod and decodes its answer.
-func askManager[T any](ctx context.Context, s session, c *mysqlv1.MySQLCluster, pod string, timeout time.Duration, flags ...string) (answer T, err error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+func askManager[T any](ctx context.Context, s session, c *mysqlv1.MySQLCluster, pod string, q topRequest) (answer T, err error) {
+	ctx, cancel := context.WithTimeout(ctx, q.timeout)
 	defer cancel()
 	var out, complaint bytes.Buffer
 	err = s.Exec(ctx, s.flags, types.NamespacedName{Namespace: c.Namespace, Name: pod}, Process{
-		Command: append([]string{path.Join(naming.PathBin, naming.BinaryName), "top"}, flags...),
+		Command: append([]string{path.Join(naming.PathBin, naming.BinaryName), "top"}, q.flags...),
 		In:      strings.NewReader(""), Out: &out, ErrOut: &complaint,
 	})
 	if err != nil && ctx.Err() != nil {
 		// The buffers may still be written to.
-		return answer, fmt.Errorf("the pod did not answer within %s: %w", timeout, err)
+		return answer, fmt.Errorf("the pod did not answer within %s: %w", q.timeout, err)
 	}
 	switch text := complaint.String(); {
 	case strings.Contains(text, unknownCommand) || strings.Contains(text, unknownFlag):
@@ -134,11 +144,11 @@ func askManager[T any](ctx context.Context, s session, c *mysqlv1.MySQLCluster, 
 
 // askManagers asks several pods at once. It returns the answers that it got, and an error that begins with the names of
 // the other pods.
-func askManagers[T any](ctx context.Context, s session, c *mysqlv1.MySQLCluster, pods []string, timeout time.Duration, flags ...string) (map[string]T, error) {
+func askManagers[T any](ctx context.Context, s session, c *mysqlv1.MySQLCluster, pods []string, q topRequest) (map[string]T, error) {
 	answers, failures := make([]T, len(pods)), make([]error, len(pods))
 	var group sync.WaitGroup
 	for i, pod := range pods {
-		group.Go(func() { answers[i], failures[i] = askManager[T](ctx, s, c, pod, timeout, flags...) })
+		group.Go(func() { answers[i], failures[i] = askManager[T](ctx, s, c, pod, q) })
 	}
 	group.Wait()
 	found := map[string]T{}

@@ -68,7 +68,7 @@ func (s session) topHistory(ctx context.Context, c *mysqlv1.MySQLCluster, o topO
 		names = []string{name}
 	}
 	from = from.Truncate(time.Minute)
-	stored, err := askManagers[[]activity.Period](ctx, s, c, names, storedTimeout, fmt.Sprint("--from=", from.Unix()), fmt.Sprint("--to=", to.Unix()))
+	stored, err := askManagers[[]activity.Period](ctx, s, c, names, newTopRequest(storedTimeout, fmt.Sprint("--from=", from.Unix()), fmt.Sprint("--to=", to.Unix())))
 	if err != nil {
 		if len(stored) == 0 {
 			return fmt.Errorf("read the history of %w", err)

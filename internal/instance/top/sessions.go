@@ -115,8 +115,8 @@ func Sessions(ctx context.Context, paths layout.Paths) (s activity.Snapshot, err
 	s.Queues = queues(waits, threads)
 	limitsErr := addLimits(ctx, db, &s)
 	s.Deadlock, err = readDeadlock(ctx, db)
-	if failed := cmp.Or(waitsErr, limitsErr, err); failed != nil {
-		s.Error = statements.Printable(failed.Error())
+	if failed := errors.Join(waitsErr, limitsErr, err); failed != nil {
+		s.Error = statements.Printable(strings.ReplaceAll(failed.Error(), "\n", "; "))
 	}
 	return s, nil
 }
