@@ -3,6 +3,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -88,6 +89,13 @@ func (m Manifest) series() string {
 
 // Full reports whether the backup can be restored without another one.
 func (m Manifest) Full() bool { return m.Method != Incremental }
+
+// Compare orders backups from the oldest to the newest. Times are whole seconds, so the content decides a tie. With
+// equal content, a full backup precedes an incremental one, which may build on it.
+func (m Manifest) Compare(other Manifest) int {
+	return cmp.Or(m.Time.Compare(other.Time), cmp.Compare(m.Epoch, other.Epoch),
+		cmp.Compare(m.GTIDSet.Count(), other.GTIDSet.Count()), cmp.Compare(m.Parent, other.Parent))
+}
 
 // Size returns the number of stored bytes.
 func (m Manifest) Size() int64 {

@@ -47,7 +47,7 @@ func (r *Repository) manifests(ctx context.Context, timeline string) (h plan.His
 	if errors.Is(err, plan.ErrDamaged) {
 		h.Damaged, err = err, nil
 	}
-	slices.SortStableFunc(h.Backups, func(a, b plan.Manifest) int { return a.Time.Compare(b.Time) })
+	slices.SortStableFunc(h.Backups, plan.Manifest.Compare)
 	return h, err
 }
 
