@@ -175,7 +175,7 @@ func (w *World) serves(ha planner.HA) bool {
 			hears[c.member] = true
 		}
 	}
-	return len(hears) >= p.server.count &&
+	return min(len(hears), p.server.ackers()) >= p.server.count &&
 		!slices.ContainsFunc(slices.Concat(ha.InSync, ha.Joining), func(m planner.Member) bool { return m != p.member() && !hears[m] })
 }
 

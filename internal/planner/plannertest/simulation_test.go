@@ -122,8 +122,10 @@ func TestAcceptedLossMakesNoSecondPrimary(t *testing.T) {
 	t.Log(counts)
 }
 
-func TestSiteClosesAfterAnAbortedDrain(t *testing.T) {
-	if r := plannertest.Play(plannertest.Draw(19065).Site(), plannertest.Options{}); r.Err != nil {
-		t.Error(r.Err)
+func TestRareSiteScenarios(t *testing.T) {
+	for name, seed := range map[string]uint64{"aborted drain": 19065, "hidden primary": 24086, "restored status": 63843} {
+		if r := plannertest.Play(plannertest.Draw(seed).Site(), plannertest.Options{}); r.Err != nil {
+			t.Errorf("%s: %v", name, r.Err)
+		}
 	}
 }

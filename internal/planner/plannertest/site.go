@@ -34,10 +34,8 @@ func (s Scenario) Site() Scenario {
 func (w *World) changeRole() {
 	w.site = site{standby: !w.site.standby, promoted: w.site.standby}
 	w.notef("the site's role changes; standby: %t", w.site.standby)
-	if w.site.standby && w.HA.Bootstrapped {
-		w.compareAndSwap(w.version, w.HA.Clone())
-	} else if w.site.standby {
-		w.Store(w.HA.Clone())
+	if w.site.standby {
+		w.stored() // status.ha keeps its revision, by which a restored status is recognized
 	}
 	w.objectsChanged()
 }
