@@ -58,6 +58,12 @@ $(IMPORT_DEBIAN):
 import-sources: $(OLDEST_SOURCE_DIR)/installed $(IMPORT_DEBIAN)
 	for series in 8.0.33 8.4.2 9.7; do $(DEVCLUSTER) mysql-bin --series "$$series" || exit 1; done
 
+.PHONY: bench-advice
+bench-advice: $(IMPORT_DEBIAN) ## Compare advised indexes with those of WordPress and sysbench, without Kubernetes.
+	@command -v sysbench >/dev/null || { echo 'bench-advice needs sysbench; on Debian, run: apt-get install sysbench' >&2; exit 1; }
+	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
+	go test -tags bench -count=1 -timeout 0 -v -run '^TestAdviceBenchmark$$' ./internal/backup/indexes -debian '$(IMPORT_DEBIAN)'
+
 .PHONY: e2e-import
 e2e-import: export LOAD_MYSQL_VERSIONS = 1
 e2e-import: export MYSQL_VERSIONS = 8.4.2

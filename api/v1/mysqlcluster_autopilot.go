@@ -41,6 +41,10 @@ type AutopilotSpec struct {
 	// guard permits canceling long queries and closing idle transactions that block others.
 	// +optional
 	Guard *AutopilotGuard `json:"guard,omitzero"`
+
+	// indexes permits Jobs that restore the latest backup and measure indexes on that copy.
+	// +optional
+	Indexes *AutopilotIndexes `json:"indexes,omitzero"`
 }
 
 // AutopilotMode determines whether the autopilot acts.
@@ -91,8 +95,15 @@ type AutopilotResourceBounds struct {
 // AutopilotTuning permits tuning InnoDB. It has no settings.
 type AutopilotTuning struct{}
 
-// AutopilotPlacement permits a switchover away from a slow disk. It has no settings.
-type AutopilotPlacement struct{}
+// AutopilotPlacement permits a switchover away from a slow disk.
+type AutopilotPlacement struct {
+	// fasterStorageClass permits replacing every volume with one of this class once all disks have been slow for six
+	// windows. Removing or changing the field returns the cluster to spec.storage.storageClassName.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=128
+	// +optional
+	FasterStorageClass string `json:"fasterStorageClass,omitempty"`
+}
 
 // AutopilotGuard configures the query guard.
 //
@@ -161,6 +172,10 @@ type AutopilotStatus struct {
 	// +kubebuilder:validation:MaxItems=10
 	// +optional
 	History []AutopilotRecord `json:"history,omitempty"`
+
+	// indexes is the state of the work that spec.autopilot.indexes permits.
+	// +optional
+	Indexes *IndexesStatus `json:"indexes,omitempty"`
 }
 
 // AutopilotValues are values that the autopilot can change. An unset field means that of the spec.
@@ -181,6 +196,11 @@ type AutopilotValues struct {
 	// +optional
 	MemoryOnTrial *resource.Quantity `json:"memoryOnTrial,omitempty"`
 
+	// storageClassName is the StorageClass of the volumes.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	StorageClassName string `json:"storageClassName,omitempty"`
+
 	// settings are MySQL system variables.
 	// +kubebuilder:validation:MaxProperties=8
 	// +optional
@@ -200,6 +220,8 @@ const (
 	JobTuning       AutopilotJob = "Tuning"
 	JobPlacement    AutopilotJob = "Placement"
 	JobGuard        AutopilotJob = "Guard"
+	JobIndexes      AutopilotJob = "Indexes"
+	JobStorage      AutopilotJob = "Storage"
 	JobAdvice       AutopilotJob = "Advice"
 )
 
@@ -233,7 +255,7 @@ const (
 
 // AutopilotChange describes a change and why it was made.
 type AutopilotChange struct {
-	// job is ReadReplicas, CPU, Memory, Tuning, Placement or Guard.
+	// job is ReadReplicas, CPU, Memory, Tuning, Placement, Guard, Indexes or Storage.
 	// +optional
 	Job AutopilotJob `json:"job,omitempty"`
 
@@ -329,7 +351,7 @@ type AutopilotRecommendation struct {
 	// +optional
 	Patch string `json:"patch,omitempty"`
 
-	// sql is a statement that applies the recommendation. The operator never runs it.
+	// sql is a statement that applies the recommendation.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	SQL string `json:"sql,omitempty"`

@@ -1413,7 +1413,7 @@ spec:
 
     * By default, writes block while fewer than two instances are in sync. There is no failover while the operator is down.
     * An upgrade to the next MySQL series cannot be rolled back after its switchover.
-    * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
+    * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and creates indexes only if you permit it.
     * A MySQLUser cannot have roles, column privileges, `GRANT OPTION` or administrative privileges. Create such accounts with SQL.
     * You can supply the server certificate, but not the cluster's internal CA. Client certificates from your CA are not accepted.
 

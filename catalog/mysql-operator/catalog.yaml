@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:8f722fa87473d0ffcc855b9fc0d8922eca2b7d488e3d6da7f2bd6470b1f17e63
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:2b5b75a20f0b197aecc0133820ee48fbe9fb83933224fd4fd549d5bb24d228d9
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -3392,7 +3392,7 @@ properties:
 
       * By default, writes block while fewer than two instances are in sync. There is no failover while the operator is down.
       * An upgrade to the next MySQL series cannot be rolled back after its switchover.
-      * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and runs no DDL.
+      * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and creates indexes only if you permit it.
       * A MySQLUser cannot have roles, column privileges, `GRANT OPTION` or administrative privileges. Create such accounts with SQL.
       * You can supply the server certificate, but not the cluster's internal CA. Client certificates from your CA are not accepted.
 
@@ -3498,7 +3498,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:8f722fa87473d0ffcc855b9fc0d8922eca2b7d488e3d6da7f2bd6470b1f17e63
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:2b5b75a20f0b197aecc0133820ee48fbe9fb83933224fd4fd549d5bb24d228d9
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -3,13 +3,17 @@
 package main
 
 import (
+	"errors"
+
 	ctrl "sigs.k8s.io/controller-runtime"
 	controllermetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/controller/autopilot"
+	"github.com/keelson-dev/mysql-operator/internal/controller/indexadvisor"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 )
 
@@ -20,8 +24,12 @@ func addAutopilot(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, pool autopi
 		return err
 	}
 	reconciler := &autopilot.Reconciler{
-		Client: shared.Client, Instances: pool, Events: shared.Events, Audit: auditor, Metrics: exported, Clock: shared.Clock,
+		Client: shared.Client, Uncached: shared.Uncached, Instances: pool,
+		Events: shared.Events, Audit: auditor, Metrics: exported, Clock: shared.Clock,
 	}
-
-	return reconciler.SetupWithManager(mgr)
+	indexes := &indexadvisor.Reconciler{
+		Tasks:    taskpod.Runner{Client: shared.Client, Uncached: shared.Uncached, Fetcher: taskpod.HTTPFetcher{}},
+		Platform: shared.Platform, Events: shared.Events, Audit: auditor, Metrics: exported, Clock: shared.Clock,
+	}
+	return errors.Join(reconciler.SetupWithManager(mgr), indexes.SetupWithManager(mgr))
 }

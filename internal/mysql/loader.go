@@ -2,7 +2,8 @@
 
 package mysql
 
-// loaderAccount returns the statements that create or repair the account of table restores (ADR 0067).
+// loaderAccount returns the statements that create or repair the account of table restores (ADR 0067) and of
+// automatic indexes.
 //
 // It must never get CONNECTION_ADMIN or SUPER, with which it could write to an instance that is not the open primary.
 // SESSION_VARIABLES_ADMIN lets it create a table that is older than the cluster's sql_require_primary_key. The

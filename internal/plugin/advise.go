@@ -64,6 +64,9 @@ func adviceSummary(c *mysqlv1.MySQLCluster) string {
 	if p := meta.FindStatusCondition(c.Status.Conditions, string(mysqlv1.ConditionPerformanceNormal)); p != nil {
 		rows = append(rows, []string{p.Type + ":", fmt.Sprintf("%s (%s)", p.Status, p.Reason)})
 	}
+	if a := c.Status.Autopilot; a != nil && a.Indexes != nil {
+		rows = append(rows, []string{"Indexes:", terminalText(strings.Trim(a.Indexes.Message+". "+a.Indexes.Result, ". "))})
+	}
 	return columns(rows)
 }
 

@@ -94,7 +94,7 @@ func claimTemplate(cluster *mysqlv1.MySQLCluster) *corev1ac.PersistentVolumeClai
 		WithVolumeMode(corev1.PersistentVolumeFilesystem).
 		WithResources(corev1ac.VolumeResourceRequirements().
 			WithRequests(corev1.ResourceList{corev1.ResourceStorage: cluster.Spec.Storage.Size}))
-	spec.StorageClassName = cluster.Spec.Storage.StorageClassName
+	spec.StorageClassName = StorageClass(cluster)
 	// The API server also defaults the status of a template, and the list of templates is compared as a whole.
 	status := corev1ac.PersistentVolumeClaimStatus().WithPhase(corev1.ClaimPending)
 	template := &corev1ac.PersistentVolumeClaimApplyConfiguration{}

@@ -29,6 +29,8 @@ func (v View) storage() Storage {
 	if s.Size == 0 {
 		return Storage{Size: spec.Size, Class: spec.Class}
 	}
+	// The autopilot changes the class without a new generation of the spec.
+	spec.Generation = max(spec.Generation, s.Generation+1)
 	if spec.Size < s.Size {
 		s.ShrinkFrom, s.Generation = max(s.ShrinkFrom, s.Size), spec.Generation
 	}

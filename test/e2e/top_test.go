@@ -60,4 +60,8 @@ func topShowsQueriesAndLockWaits(t *testing.T, c *mysqlv1.MySQLCluster) {
 		}
 		return err
 	})
+	p.shows(t, []string{"app"}, "sessions")
+	primary := c.Status.HA.Primary
+	waiting := mustLocal(t, c.Namespace, primary, "SELECT MAX(ID) FROM performance_schema.processlist WHERE INFO LIKE 'UPDATE stock%'")
+	p.shows(t, []string{"Killed session " + waiting}, "kill", primary, waiting)
 }

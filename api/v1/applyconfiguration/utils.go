@@ -26,6 +26,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.AutopilotChangeApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("AutopilotGuard"):
 		return &apiv1.AutopilotGuardApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotIndexes"):
+		return &apiv1.AutopilotIndexesApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("AutopilotPlacement"):
+		return &apiv1.AutopilotPlacementApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("AutopilotReads"):
 		return &apiv1.AutopilotReadsApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("AutopilotRecommendation"):
@@ -82,6 +86,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.ImportStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ImportVerification"):
 		return &apiv1.ImportVerificationApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("IndexesStatus"):
+		return &apiv1.IndexesStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("InheritedMetadata"):
 		return &apiv1.InheritedMetadataApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("InitDBSpec"):
@@ -156,6 +162,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.PodTemplateSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("Progress"):
 		return &apiv1.ProgressApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ProvenIndex"):
+		return &apiv1.ProvenIndexApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ReadReplicaStatus"):
 		return &apiv1.ReadReplicaStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RecoverySpec"):
@@ -212,6 +220,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.StorageSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("SwitchoverSpec"):
 		return &apiv1.SwitchoverSpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("TestedDrop"):
+		return &apiv1.TestedDropApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("TLSSpec"):
 		return &apiv1.TLSSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("UpdateStrategySpec"):

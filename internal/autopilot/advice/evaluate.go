@@ -21,6 +21,7 @@ const (
 	ReasonAutoIncrement   = "AutoIncrementNearLimit"
 	ReasonIdleTransaction = string(signals.IdleTransaction)
 	ReasonLongQuery       = string(signals.LongQuery)
+	ReasonMissingIndex    = "MissingIndex"
 	ReasonCostlyQuery     = "CostlyQuery"
 	ReasonRedundantIndex  = "RedundantIndex"
 	ReasonUnusedIndex     = "UnusedIndex"
@@ -107,9 +108,10 @@ func (in Input) sources() []source {
 		{ReasonAutoIncrement, autoIncrements(inspected), some},
 		{ReasonIdleTransaction, offenders(in, signals.IdleTransaction), answered},
 		{ReasonLongQuery, offenders(in, signals.LongQuery), answered},
+		{ReasonMissingIndex, missingIndexes(in.Cluster), true},
 		{ReasonCostlyQuery, costlyQueries(in.Reports), answered},
-		{ReasonRedundantIndex, redundantIndexes(inspected), some},
-		{ReasonUnusedIndex, unused, all},
+		{ReasonRedundantIndex, withProof(in.Cluster, redundantIndexes(inspected)), some},
+		{ReasonUnusedIndex, withProof(in.Cluster, unused), all},
 	}
 }
 
@@ -129,7 +131,7 @@ func (s source) merge(stored []recommendation, now time.Time) (merged []recommen
 	for _, old := range stored {
 		i := indexOf(s.found, old.Subject)
 		switch {
-		case i >= 0 && (s.found[i].Patch != old.Patch || s.found[i].SQL != old.SQL):
+		case i >= 0 && (s.found[i].Patch != old.Patch || s.found[i].SQL != old.SQL || proofChanged(old, s.found[i])):
 			merged = append(merged, s.found[i])
 		case i >= 0 || !s.conclusive:
 			merged = append(merged, old)

@@ -59,13 +59,14 @@ func (r Runner) dispatch(ctx context.Context) (err error) {
 		return r.delete(ctx, copies)
 	case task.KindArchive:
 		return archive.Run(ctx, r.Task, copies[0], r.Report, r.Log)
-	case task.KindRestore, task.KindDrill, task.KindTables:
+	case task.KindRestore, task.KindDrill, task.KindTables, task.KindIndexProof:
 		return r.restore(ctx, copies[0])
 	case task.KindInspect:
 		return r.inspect(ctx, copies[0])
 	case task.KindReport:
 		return copies[0].PutReport(ctx, r.Task.Report)
-	case task.KindTablesCleanup, task.KindImportCheck, task.KindImportCopy, task.KindFeed, task.KindSite: // these have no store
+	case task.KindTablesCleanup, task.KindImportCheck, task.KindImportCopy, task.KindFeed, task.KindSite, task.KindIndexCreate:
+		// These have no store.
 	}
 	return task.Permanent(fmt.Errorf("unknown task kind %q", r.Task.Kind))
 }

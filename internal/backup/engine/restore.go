@@ -64,6 +64,9 @@ func (r Runner) restore(ctx context.Context, repo *repository.Repository) error 
 	if r.Task.Kind == task.KindTables {
 		return work.copyTables(ctx, server)
 	}
+	if r.Task.Kind == task.KindIndexProof {
+		return r.proveIndexes(ctx, server)
+	}
 	return work.serve(ctx, server)
 }
 

@@ -42,6 +42,9 @@ func (r Runner) supervise(ctx context.Context) error {
 		if r.Task.Site != nil {
 			return explainFullVolume(r.copySite(ctx))
 		}
+		if r.Task.Kind == task.KindIndexCreate {
+			return r.createIndex(ctx)
+		}
 		if r.Task.Kind == task.KindInspect {
 			r.measureVolume()
 		}

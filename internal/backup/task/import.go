@@ -43,5 +43,5 @@ type ImportFindings struct {
 
 // NeedsStore reports whether a task needs a storage path.
 func (k Kind) NeedsStore() bool {
-	return k != KindTablesCleanup && k != KindImportCheck && k != KindImportCopy && k != KindFeed
+	return k != KindTablesCleanup && k != KindImportCheck && k != KindImportCopy && k != KindFeed && k != KindIndexCreate
 }

@@ -42,6 +42,7 @@ type Status struct {
 	Archive *ArchiveStatus  `json:"archive,omitempty"`
 	Import  *ImportFindings `json:"import,omitempty"`
 	Tables  *TablesResult   `json:"tables,omitempty"`
+	Indexes *IndexesResult  `json:"indexes,omitempty"`
 	// Range is the recoverable range of the first store, as a backup or the archiver last saw it.
 	Range *plan.Range `json:"range,omitempty"`
 	// Inventory is reported by the archiver and by KindInspect.
@@ -136,6 +137,12 @@ func (s Status) shortened(limit int) Status {
 	}
 	if r := s.NeedsSnapshot; r != nil {
 		s.NeedsSnapshot = &SnapshotRequest{Name: r.Name, Rejection: truncate(r.Rejection, limit)}
+	}
+	if s.Indexes != nil {
+		const bytesPerIndex = 400
+		r, n := *s.Indexes, limit/bytesPerIndex
+		r.Proven, r.Drops = r.Proven[:min(len(r.Proven), n)], r.Drops[:min(len(r.Drops), n)]
+		s.Indexes = &r
 	}
 	if s.Inventory != nil {
 		s.Inventory = new(s.Inventory.Newest(max(1, limit/bytesPerItem)))

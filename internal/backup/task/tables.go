@@ -56,4 +56,6 @@ type TablesResult struct {
 }
 
 // BuildsPoint reports whether a task restores a backup and its binlogs into the work directory.
-func (k Kind) BuildsPoint() bool { return k == KindRestore || k == KindDrill || k == KindTables }
+func (k Kind) BuildsPoint() bool {
+	return k == KindRestore || k == KindDrill || k == KindTables || k == KindIndexProof
+}

@@ -79,6 +79,7 @@ type Task struct {
 	Import   *Import   `json:"import,omitempty"`
 	Site     *Site     `json:"site,omitempty"`
 	Tables   *Tables   `json:"tables,omitempty"`
+	Indexes  *Indexes  `json:"indexes,omitempty"`
 }
 
 // Store is one storage path.

@@ -59,6 +59,7 @@ type Instances interface {
 // Reconciler runs the autopilot of every cluster. All of its state is in the clusters' status and on their pods.
 type Reconciler struct {
 	Client    client.Client
+	Uncached  client.Reader
 	Instances Instances
 	Events    *events.Recorder
 	Audit     *audit.Recorder
@@ -188,7 +189,7 @@ func (s *scope) interval(facts rules.Cluster, d rules.Decision) time.Duration {
 		wait = s.policy.Window / looksInAuto
 	}
 	switch a := d.State.Action; {
-	case d.Started || d.Reverting || s.changing:
+	case d.Started || d.Reverting || s.changing || s.awaitsPod():
 		return stepInterval
 	case facts.Pods.Pending != "" || a != nil && a.Phase != rules.Verifying:
 		return min(wait, waitInterval)

@@ -191,7 +191,7 @@ func (e *env) kubelet() {
 func (e *env) reconcile() {
 	e.t.Helper()
 	r := &autopilot.Reconciler{
-		Client: e.api, Instances: e, Events: events.NewRecorder(e.sink, e.clock), Metrics: e.metrics, Clock: e.clock,
+		Client: e.api, Uncached: e.api, Instances: e, Events: events.NewRecorder(e.sink, e.clock), Metrics: e.metrics, Clock: e.clock,
 		Audit: &audit.Recorder{Clock: e.clock, Send: func(record audit.Record) { e.audited = append(e.audited, record) }},
 	}
 	result, err := r.Reconcile(e.t.Context(), ctrl.Request{NamespacedName: e.key})

@@ -8,7 +8,9 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,6 +42,16 @@ const (
 // resizes reports whether the applied values include a size.
 func (s *scope) resizes() bool {
 	return s.state.Applied[rules.CPU] > 0 || s.state.Applied[rules.Memory] > 0
+}
+
+// awaitsPod reports whether a pod that needs the applied size is being recreated. It should get it while mysqld starts.
+func (s *scope) awaitsPod() bool {
+	const usualStart = 5 * time.Minute
+	recreating := func(i *instance) bool {
+		since := cmp.Or(i.pod.DeletionTimestamp, &i.pod.CreationTimestamp)
+		return (i.pod.DeletionTimestamp != nil || !i.running()) && s.now.Sub(since.Time) < usualStart
+	}
+	return s.resizes() && slices.ContainsFunc(s.instances, recreating)
 }
 
 // mark returns the annotation of a pod that has the applied values. It changes with every rollout, because one that is

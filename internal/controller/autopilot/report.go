@@ -21,15 +21,17 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
-// maxListed is the length limit of the recommendations and the history in the API's validation markers.
+// maxListed is the length limit of the recommendations in the API's validation markers.
 const maxListed = 10
 
 // report stores a decision if it changes the status, by compare-and-swap, and only then announces it.
 func (r *Reconciler) report(ctx context.Context, s *scope, d rules.Decision, found advice.Result) error {
 	updated := s.cluster.DeepCopy()
 	updated.Status.Autopilot = s.status(d, found)
+	moved := r.moveStorage(ctx, s, updated.Status.Autopilot)
 	s.setCondition(updated, found.Condition)
 	r.export(s, d, found)
 	if equality.Semantic.DeepEqual(s.cluster.Status, updated.Status) {
@@ -39,7 +41,7 @@ func (r *Reconciler) report(ctx context.Context, s *scope, d rules.Decision, fou
 	if err := r.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerAutopilot)); err != nil {
 		return fmt.Errorf("store status.autopilot: %w", err)
 	}
-	r.announceActions(s, d, found.Kills)
+	r.announceActions(s, d, found.Kills, moved)
 	r.Events.Publish(s.cluster, s.findingEvents(updated))
 	return nil
 }
@@ -47,31 +49,19 @@ func (r *Reconciler) report(ctx context.Context, s *scope, d rules.Decision, fou
 // status returns status.autopilot, which is nil while there is nothing to say.
 func (s *scope) status(d rules.Decision, found advice.Result) *mysqlv1.AutopilotStatus {
 	out := s.stateStatus(d.State)
-	out.GuardStopped = found.GuardStopped
+	s.setClass(&out, resources.AppliedStorageClass(s.cluster))
+	out.GuardStopped, out.Indexes = found.GuardStopped, s.stored().Indexes
 	out.Recommendations = append(s.recommendations(d.Recommendations), found.Recommendations...)
 	out.Recommendations = out.Recommendations[:min(len(out.Recommendations), maxListed)]
 	out.History = slices.Concat(s.stored().History, found.Kills)
 	if d.Finished != nil {
 		out.History = append(out.History, recordStatus(d.Finished))
 	}
-	out.History = trimHistory(out.History)
+	out.History = advice.TrimHistory(out.History)
 	if equality.Semantic.DeepEqual(out, mysqlv1.AutopilotStatus{}) {
 		return nil
 	}
 	return &out
-}
-
-// trimHistory drops the oldest records, except the last one of each job, on which its cooldown's meaning depends.
-func trimHistory(history []mysqlv1.AutopilotRecord) []mysqlv1.AutopilotRecord {
-	for n := 0; len(history) > maxListed && n < len(history); {
-		job := history[n].Job
-		if slices.ContainsFunc(history[n+1:], func(r mysqlv1.AutopilotRecord) bool { return r.Job == job }) {
-			history = slices.Delete(history, n, n+1)
-		} else {
-			n++
-		}
-	}
-	return history[max(len(history)-maxListed, 0):]
 }
 
 // setCondition sets or removes PerformanceNormal. A new cluster gets it once it is Ready, so that the write does not
@@ -118,7 +108,7 @@ func (r *Reconciler) export(s *scope, d rules.Decision, found advice.Result) {
 }
 
 // announceActions records an event and an audit record for each step of an action.
-func (r *Reconciler) announceActions(s *scope, d rules.Decision, kills []mysqlv1.AutopilotRecord) {
+func (r *Reconciler) announceActions(s *scope, d rules.Decision, kills []mysqlv1.AutopilotRecord, moved *mysqlv1.AutopilotRecord) {
 	var list []events.Event
 	defer func() { r.Events.Publish(s.cluster, list) }()
 	announce := func(e events.Event, c mysqlv1.AutopilotChange) {
@@ -134,6 +124,10 @@ func (r *Reconciler) announceActions(s *scope, d rules.Decision, kills []mysqlv1
 	}
 	count := func(record mysqlv1.AutopilotRecord) {
 		r.Metrics.Actions(s.metricsName(), string(record.Job), string(record.Result)).Inc()
+	}
+	if moved != nil {
+		announce(events.AutopilotStarted(moved.AutopilotChange), moved.AutopilotChange)
+		count(*moved)
 	}
 	for _, kill := range kills {
 		announce(events.SessionInterrupted(kill), kill.AutopilotChange)

@@ -17,10 +17,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
-// Storage returns spec.storage.
+// Storage returns spec.storage, with the class that the autopilot has chosen, if any.
 func (s *State) Storage() scaling.Storage {
 	spec := s.Cluster.Spec.Storage
-	return scaling.Storage{Size: spec.Size.Value(), Class: ptr.Deref(spec.StorageClassName, ""), Generation: s.Cluster.Generation}
+	return scaling.Storage{Size: spec.Size.Value(), Class: ptr.Deref(resources.StorageClass(s.Cluster), ""), Generation: s.Cluster.Generation}
 }
 
 // Volumes returns the volumes of the members.

@@ -33,7 +33,7 @@ func (a Actor) CreatePVC(ctx context.Context, name string) error {
 	}
 	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(volume.Size, resource.BinarySI)}
 	if volume.ClassChanged {
-		claim.Spec.StorageClassName = a.State.Cluster.Spec.Storage.StorageClassName
+		claim.Spec.StorageClassName = resources.StorageClass(a.State.Cluster)
 	}
 	if volume.Generation != 0 {
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, naming.AnnotationStorageGeneration, strconv.FormatInt(volume.Generation, 10))

@@ -11,7 +11,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
@@ -71,7 +70,7 @@ func (r *Reconciler) createPVCs(ctx context.Context, s *scope) error {
 // therefore not expanded. A volume that is to shrink may still have to grow while its data does not fit.
 func (s *scope) outdatedVolumes() []string {
 	storage := s.scalingState().Storage
-	changed := storage.ClassChanged || storage.Size > 0 && storage.Class != ptr.Deref(s.cluster.Spec.Storage.StorageClassName, "")
+	changed := storage.ClassChanged || storage.Size > 0 && storage.Class != s.state().Storage().Class
 	if !changed || storage.ShrinkFrom > 0 {
 		return nil
 	}

@@ -71,6 +71,7 @@ func fieldEdits() map[string]fieldEdit {
 		"autopilot.resources": {value: "{max: {memory: 2Gi}}", test: autopilot + "TestMemoryGrowsInPlaceAndReturnsInTheSafeOrder", uses: `"resources"`},
 		"autopilot.tuning":    {value: "{}", test: autopilot + "TestRedoLogIsSentWithTheUsersSettings", uses: `"tuning"`},
 		"autopilot.placement": {value: "{}", test: autopilot + "TestSwitchoverIsRequestedOnce", uses: `"placement"`},
+		"autopilot.indexes":   {value: "{databases: [app]}", test: "test/e2e/autopilot_indexes_test.go:TestAutopilotIndexes", uses: `"indexes"`},
 		"autopilot.guard":     {value: "{users: [app], maxQueryTime: 5s}", test: autopilot + "TestKillIsRecordedOnce", uses: `"guard"`},
 	})
 	return edits

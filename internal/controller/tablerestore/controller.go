@@ -256,7 +256,7 @@ func (r *Reconciler) runCleanup(ctx context.Context, s *state) error {
 	pod, job := s.pod(jobName(s.restore, "cleanup"), task.KindTablesCleanup, r.Platform), &batchv1.Job{}
 	key := client.ObjectKey{Namespace: pod.Namespace, Name: pod.Name}
 	if err := r.Client.Find(ctx, key, job); apierrors.IsNotFound(err) {
-		started, err := r.startJob(ctx, pod)
+		started, err := r.StartLoader(ctx, pod)
 		if err == nil && started.Finished {
 			s.events = append(s.events, s.retained(started.Status.Error))
 		}

@@ -89,15 +89,6 @@ func (s *state) whyAbort() string {
 	return ""
 }
 
-func conditionWith(c *mysqlv1.MySQLCluster, reason mysqlv1.Reason) *metav1.Condition {
-	for _, condition := range c.Status.Conditions {
-		if condition.Reason == string(reason) {
-			return &condition
-		}
-	}
-	return nil
-}
-
 func timelineOf(c *mysqlv1.MySQLCluster) string {
 	if c.Status.HA == nil {
 		return ""

@@ -6,19 +6,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"strconv"
 	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/resources"
@@ -93,44 +90,12 @@ func (r *Reconciler) startAttempt(ctx context.Context, s *state) (taskpod.Observ
 		return taskpod.Failed("%s", problem), err
 	}
 	pod := s.attemptPod(backup, r.Platform)
-	if pod.Task.Tables.CapacityBytes, err = r.capacity(ctx, s.cluster); err != nil {
+	if pod.Task.Tables.CapacityBytes, err = r.Capacity(ctx, s.cluster); err != nil {
 		return taskpod.Observation{}, err
 	}
 	// The pod of the previous attempt still holds its work volume.
 	if err := r.DeleteJobs(ctx, pod.Namespace, backuppod.OwnerSelector(s.restore, task.KindTables), pod.Name); err != nil {
 		return taskpod.Observation{}, err
 	}
-	return r.startJob(ctx, pod)
-}
-
-// startJob writes the Secret with the loader's password, and creates a Job that mounts it.
-func (r *Reconciler) startJob(ctx context.Context, pod backuppod.Pod) (taskpod.Observation, error) {
-	var internal corev1.Secret
-	key := client.ObjectKey{Namespace: pod.Namespace, Name: naming.SecretInternal(pod.Cluster.Name)}
-	if err := r.Client.Find(ctx, key, &internal); err != nil {
-		return taskpod.Failed("Secret %s does not exist", key.Name), client.IgnoreNotFound(err)
-	}
-	want := resources.OwnedSecret(resources.Input{Cluster: pod.Cluster, Platform: r.Platform}, naming.SecretLoader(pod.Cluster.Name),
-		map[string][]byte{naming.KeyLoaderPassword: []byte(naming.LoaderPassword(string(internal.Data[naming.KeyClonePassword])))})
-	if _, _, err := kube.Apply(ctx, r.Client, naming.OwnerRestore, kube.Secrets(), want); err != nil {
-		return taskpod.Failed("%v", err), nil // the status shows a quota or a name that is taken
-	}
-	return r.StartPod(ctx, pod)
-}
-
-// capacity returns the size that the smallest instance PVC has, or may grow to.
-func (r *Reconciler) capacity(ctx context.Context, cluster *mysqlv1.MySQLCluster) (int64, error) {
-	smallest := int64(math.MaxInt64)
-	for ordinal := range int(resources.Replicas(cluster)) {
-		pvc := &corev1.PersistentVolumeClaim{}
-		key := client.ObjectKey{Namespace: cluster.Namespace, Name: naming.PVC(naming.Instance(cluster.Name, ordinal))}
-		if err := r.Client.Get(ctx, key, pvc); client.IgnoreNotFound(err) != nil {
-			return 0, fmt.Errorf("get PVC %s: %w", key.Name, err)
-		}
-		smallest = min(smallest, cmp.Or(pvc.Status.Capacity.Storage().Value(), cluster.Spec.Storage.Size.Value()))
-	}
-	if limit := cluster.Spec.Storage.MaxSize; limit != nil && conditionWith(cluster, mysqlv1.ReasonStorageGrowRefused) == nil {
-		return max(smallest, limit.Value()), nil
-	}
-	return smallest, nil
+	return r.StartLoader(ctx, pod)
 }

@@ -16,6 +16,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 )
 
 var (
@@ -42,6 +44,7 @@ func TestInsightBenchmark(t *testing.T) {
 	}
 	w := newWorld(t, 1)
 	w.configure(map[string]string{"performance_schema_digests_size": "10000"})
+	w.instances[benchPrimary].setup.Sampling = true
 	w.build(1)
 	b := &insightBench{backupBench: backupBench{w: w, rows: 10000}, n: w.instances[benchPrimary], interval: time.Duration(*insightSeconds) * time.Second}
 	w.admin(benchPrimary).exec("CREATE USER " + benchUser + " IDENTIFIED BY '" + benchUser + "'")
@@ -52,6 +55,9 @@ func TestInsightBenchmark(t *testing.T) {
 
 	b.measureThroughput()
 	b.measureIdle()
+	if report, err := w.pool.ReadSignals(t.Context(), b.n.key(), signals.Settings{Window: 5 * time.Minute}); err != nil || len(report.Samples) == 0 {
+		t.Fatalf("the instance has taken no samples: %v", err)
+	}
 	b.measureScrapes("one table")
 	b.createTables()
 	b.measureScrapes(strconv.Itoa(*insightTables) + " tables")
@@ -116,7 +122,7 @@ func (b *insightBench) measureIdle() {
 		b.scrapeMidway()
 		time.Sleep(b.interval / 2)
 	}
-	b.rowf("Idle manager's CPU, scraped", "at most 2% of a core", "%.1f%%", 100*(b.managerSeconds()-before)/time.Since(began).Seconds())
+	b.rowf("Idle manager's CPU, scraped and sampling", "at most 2.5% of a core", "%.1f%%", 100*(b.managerSeconds()-before)/time.Since(began).Seconds())
 	b.rowf("Idle manager's resident memory", "at most 44 MiB", "%.1f MiB (%.1f anonymous)", b.managerMiB("VmRSS"), b.managerMiB("RssAnon"))
 }
 

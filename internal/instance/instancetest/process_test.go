@@ -26,6 +26,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
+	"github.com/keelson-dev/mysql-operator/internal/instance/sampler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 )
@@ -35,6 +36,9 @@ const envSetup = "KEELSON_TEST_INSTANCE"
 
 // setup is the configuration of one manager process.
 type setup struct {
+	// Sampling runs the autopilot's components.
+	Sampling bool
+
 	Namespace, Cluster, Instance string
 	Paths                        layout.Paths
 	Ports                        ports
@@ -90,6 +94,10 @@ func runManager(file string) error {
 		numbering.New(cfg.Paths),
 		querylog.New(cfg.Paths),
 		scheduler.New(cfg.Paths, cmp.Or(s.EventsOwner, s.Namespace+"/"+s.Cluster)),
+	}
+	if s.Sampling {
+		sampling, inspecting := sampler.New(cfg.Paths)
+		cfg.Components = append(cfg.Components, sampling, inspecting)
 	}
 	if s.PodUID != "" {
 		shared := &component.SharedPool{}

@@ -208,15 +208,16 @@ func taskCluster(c *mysqlv1.MySQLCluster) *task.Cluster {
 		cluster.Database, cluster.Owner = cmp.Or(origin.Database, app.Database), cmp.Or(origin.Owner, app.Owner)
 	}
 	for ordinal := range int(resources.Instances(c)) {
-		name := naming.Instance(c.Name, ordinal)
-		cluster.Instances = append(cluster.Instances, task.Instance{
-			Name:        name,
-			Host:        naming.InstanceHost(c.Namespace, c.Name, name),
-			ManagerPort: naming.PortManager,
-			MySQLPort:   naming.PortMySQL,
-		})
+		cluster.Instances = append(cluster.Instances, Instance(c, naming.Instance(c.Name, ordinal)))
 	}
 	return cluster
+}
+
+// Instance returns the address of an instance or a read replica.
+func Instance(c *mysqlv1.MySQLCluster, name string) task.Instance {
+	return task.Instance{
+		Name: name, Host: naming.InstanceHost(c.Namespace, c.Name, name), ManagerPort: naming.PortManager, MySQLPort: naming.PortMySQL,
+	}
 }
 
 func (l *layout) addExternal(external External) {

@@ -113,6 +113,7 @@ func inherit(cluster *mysqlv1.MySQLCluster, meta metav1.ObjectMeta) metav1.Objec
 func (p Pod) needsMySQL() bool {
 	return !slices.Contains([]task.Kind{
 		task.KindArchive, task.KindFeed, task.KindSite, task.KindTablesCleanup, task.KindDelete, task.KindInspect, task.KindReport,
+		task.KindIndexCreate,
 	}, p.Task.Kind)
 }
 

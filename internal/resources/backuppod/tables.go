@@ -4,11 +4,16 @@ package backuppod
 
 import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
-// addLoader mounts the password with which a table restore writes to the cluster. No other task gets it.
+// addLoader mounts the password with which a task restores tables or creates an index. No other task gets it.
 func (l *layout) addLoader(c *mysqlv1.MySQLCluster) {
+	if l.task.Kind == task.KindIndexCreate {
+		l.task.Indexes = new(*l.task.Indexes)
+		l.task.Indexes.PasswordFile = l.mountKey("loader", naming.SecretLoader(c.Name), naming.KeyLoaderPassword)
+	}
 	if l.task.Tables == nil {
 		return
 	}

@@ -113,6 +113,14 @@ func (w *WordPress) Shows(t *testing.T, text string) {
 	w.request(t, "/", nil, text)
 }
 
+// Visit gets pages.
+func (w *WordPress) Visit(t *testing.T, paths ...string) {
+	t.Helper()
+	for _, path := range paths {
+		w.request(t, path, nil, "")
+	}
+}
+
 // request gets a page, or posts a form to it. The answer must contain want.
 func (w *WordPress) request(t *testing.T, path string, form url.Values, want string) string {
 	t.Helper()

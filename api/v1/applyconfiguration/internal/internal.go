@@ -87,6 +87,18 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: associative
+- name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotIndexes
+  map:
+    fields:
+    - name: databases
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
+    - name: maxBuildTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
 - name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotJob
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotMode
@@ -95,16 +107,10 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotPlacement
   map:
-    elementType:
-      scalar: untyped
-      list:
-        elementType:
-          namedType: __untyped_atomic_
-        elementRelationship: atomic
-      map:
-        elementType:
-          namedType: __untyped_deduced_
-        elementRelationship: separable
+    fields:
+    - name: fasterStorageClass
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.AutopilotReads
   map:
     fields:
@@ -191,6 +197,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: guard
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotGuard
+    - name: indexes
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotIndexes
     - name: mode
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotMode
@@ -235,6 +244,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotRecord
           elementRelationship: atomic
+    - name: indexes
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.IndexesStatus
     - name: lastActionTime
       type:
         map:
@@ -278,6 +290,9 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
+    - name: storageClassName
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.BackupDeletionPolicy
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.BackupMethod
@@ -779,6 +794,42 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: tables
       type:
         scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.IndexesStatus
+  map:
+    fields:
+    - name: basis
+      type:
+        scalar: string
+    - name: creating
+      type:
+        scalar: string
+    - name: drops
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.TestedDrop
+          elementRelationship: atomic
+    - name: job
+      type:
+        scalar: string
+    - name: message
+      type:
+        scalar: string
+    - name: proven
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.ProvenIndex
+          elementRelationship: atomic
+    - name: result
+      type:
+        scalar: string
+    - name: time
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: timeline
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.InheritedMetadata
   map:
     fields:
@@ -1816,6 +1867,48 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: totalBytes
       type:
         scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.ProvenIndex
+  map:
+    fields:
+    - name: buildSeconds
+      type:
+        scalar: numeric
+    - name: bytes
+      type:
+        scalar: numeric
+    - name: columns
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: database
+      type:
+        scalar: string
+    - name: digest
+      type:
+        scalar: string
+    - name: lengths
+      type:
+        list:
+          elementType:
+            scalar: numeric
+          elementRelationship: atomic
+    - name: name
+      type:
+        scalar: string
+    - name: obstacle
+      type:
+        scalar: string
+    - name: rowsAfter
+      type:
+        scalar: numeric
+    - name: rowsBefore
+      type:
+        scalar: numeric
+    - name: table
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.ReadReplicaState
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.ReadReplicaStatus
@@ -2382,6 +2475,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: secretRef
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+- name: com.github.keelson-dev.mysql-operator.api.v1.TestedDrop
+  map:
+    fields:
+    - name: index
+      type:
+        scalar: string
+    - name: neededBy
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.UpdateMode
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.UpdateStrategySpec

@@ -260,6 +260,37 @@ spec:
                     x-kubernetes-validations:
                     - message: set maxQueryTime, maxIdleInTransaction or both
                       rule: has(self.maxQueryTime) || has(self.maxIdleInTransaction)
+                  indexes:
+                    description: indexes permits Jobs that restore the latest backup
+                      and measure indexes on that copy.
+                    properties:
+                      databases:
+                        description: databases lists up to 32 database names.
+                        items:
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        maxItems: 32
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: set
+                        x-kubernetes-validations:
+                        - message: databases may not name a system schema
+                          rule: self.all(d, !(d in ['mysql', 'sys', 'information_schema',
+                            'performance_schema']))
+                      maxBuildTime:
+                        description: |-
+                          maxBuildTime permits creating an index in mode Auto if that takes at most this long, from 1s to 5m. Replicas lag by
+                          the build time. If it is unset, indexes are only recommended.
+                        type: string
+                        x-kubernetes-validations:
+                        - message: maxBuildTime must be between 1s and 5m, for example
+                            60s
+                          rule: duration(self) >= duration('1s') && duration(self)
+                            <= duration('5m')
+                    required:
+                    - databases
+                    type: object
                   mode:
                     description: |-
                       mode is Recommend (the default), which only reports recommendations, Auto, which lets the configured jobs act, or
@@ -272,6 +303,14 @@ spec:
                   placement:
                     description: placement permits a switchover away from a primary
                       whose disk is slow.
+                    properties:
+                      fasterStorageClass:
+                        description: |-
+                          fasterStorageClass permits replacing every volume with one of this class once all disks have been slow for six
+                          windows. Removing or changing the field returns the cluster to spec.storage.storageClassName.
+                        maxLength: 128
+                        minLength: 1
+                        type: string
                     type: object
                   reads:
                     description: reads permits adding read replicas to spec.readReplicas,
@@ -3774,8 +3813,8 @@ spec:
                         maxLength: 128
                         type: string
                       job:
-                        description: job is ReadReplicas, CPU, Memory, Tuning, Placement
-                          or Guard.
+                        description: job is ReadReplicas, CPU, Memory, Tuning, Placement,
+                          Guard, Indexes or Storage.
                         maxLength: 32
                         type: string
                       message:
@@ -3893,6 +3932,10 @@ spec:
                         description: settings are MySQL system variables.
                         maxProperties: 8
                         type: object
+                      storageClassName:
+                        description: storageClassName is the StorageClass of the volumes.
+                        maxLength: 253
+                        type: string
                     type: object
                   basis:
                     description: |-
@@ -3987,6 +4030,10 @@ spec:
                         description: settings are MySQL system variables.
                         maxProperties: 8
                         type: object
+                      storageClassName:
+                        description: storageClassName is the StorageClass of the volumes.
+                        maxLength: 253
+                        type: string
                     type: object
                   cooldownUntil:
                     additionalProperties:
@@ -4017,8 +4064,8 @@ spec:
                           maxLength: 128
                           type: string
                         job:
-                          description: job is ReadReplicas, CPU, Memory, Tuning, Placement
-                            or Guard.
+                          description: job is ReadReplicas, CPU, Memory, Tuning, Placement,
+                            Guard, Indexes or Storage.
                           maxLength: 32
                           type: string
                         message:
@@ -4051,6 +4098,133 @@ spec:
                     maxItems: 10
                     type: array
                     x-kubernetes-list-type: atomic
+                  indexes:
+                    description: indexes is the state of the work that spec.autopilot.indexes
+                      permits.
+                    properties:
+                      basis:
+                        description: basis is a hash of the findings that caused the
+                          measurement.
+                        maxLength: 64
+                        type: string
+                      creating:
+                        description: creating is the name of the index that the Job
+                          creates. It is empty if the Job measures.
+                        maxLength: 64
+                        type: string
+                      drops:
+                        description: drops lists the redundant and unused indexes
+                          that were made invisible on the copy.
+                        items:
+                          description: TestedDrop is an index without which the queries
+                            were run on a copy.
+                          properties:
+                            index:
+                              description: index is the quoted name of the index,
+                                with its database and table.
+                              maxLength: 256
+                              type: string
+                            neededBy:
+                              description: neededBy is the digest of a query that
+                                failed or read more rows, if any.
+                              maxLength: 64
+                              type: string
+                          type: object
+                        maxItems: 10
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      job:
+                        description: job is the name of the running Job.
+                        maxLength: 63
+                        type: string
+                      message:
+                        description: message says what is being done or waited for.
+                        maxLength: 1024
+                        type: string
+                      proven:
+                        description: proven lists the indexes that helped on the copy,
+                          in the order in which to create them.
+                        items:
+                          description: ProvenIndex is an index that helped on a copy.
+                          properties:
+                            buildSeconds:
+                              description: buildSeconds is the time that it took to
+                                build, rounded up.
+                              format: int64
+                              type: integer
+                            bytes:
+                              description: bytes is the size of the index.
+                              format: int64
+                              type: integer
+                            columns:
+                              description: columns are the key parts, in order.
+                              items:
+                                maxLength: 64
+                                type: string
+                              maxItems: 4
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            database:
+                              description: database is the name of the database.
+                              maxLength: 64
+                              type: string
+                            digest:
+                              description: digest identifies the query that gains
+                                most.
+                              maxLength: 64
+                              type: string
+                            lengths:
+                              description: lengths has the prefix length of each column,
+                                or 0 for the whole column.
+                              items:
+                                format: int32
+                                type: integer
+                              maxItems: 4
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            name:
+                              description: name is the name of the index.
+                              maxLength: 64
+                              type: string
+                            obstacle:
+                              description: obstacle is why the index is not created
+                                automatically, whatever the spec permits.
+                              maxLength: 1024
+                              type: string
+                            rowsAfter:
+                              description: rowsAfter is the number of rows that the
+                                query read with the index.
+                              format: int64
+                              type: integer
+                            rowsBefore:
+                              description: rowsBefore is the number of rows that the
+                                query read without the index.
+                              format: int64
+                              type: integer
+                            table:
+                              description: table is the name of the table.
+                              maxLength: 64
+                              type: string
+                          type: object
+                        maxItems: 5
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      result:
+                        description: result summarizes the last measurement, or says
+                          why it failed.
+                        maxLength: 1024
+                        type: string
+                      time:
+                        description: time is when the running Job started, or when
+                          the last one ended.
+                        format: date-time
+                        type: string
+                      timeline:
+                        description: timeline identifies the data that was measured.
+                          A restore changes it.
+                        maxLength: 64
+                        type: string
+                    type: object
                   lastActionTime:
                     additionalProperties:
                       format: date-time
@@ -4093,7 +4267,6 @@ spec:
                           type: string
                         sql:
                           description: sql is a statement that applies the recommendation.
-                            The operator never runs it.
                           maxLength: 1024
                           type: string
                         subject:

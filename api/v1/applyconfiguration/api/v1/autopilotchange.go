@@ -14,7 +14,7 @@ import (
 //
 // AutopilotChange describes a change and why it was made.
 type AutopilotChangeApplyConfiguration struct {
-	// job is ReadReplicas, CPU, Memory, Tuning, Placement or Guard.
+	// job is ReadReplicas, CPU, Memory, Tuning, Placement, Guard, Indexes or Storage.
 	Job *apiv1.AutopilotJob `json:"job,omitempty"`
 	// reason names the rule that caused the change, for example BufferPoolMisses.
 	Reason *string `json:"reason,omitempty"`

@@ -26,7 +26,7 @@ type AutopilotRecommendationApplyConfiguration struct {
 	Evidence *string `json:"evidence,omitempty"`
 	// patch is a JSON merge patch for the MySQLCluster that applies the recommendation.
 	Patch *string `json:"patch,omitempty"`
-	// sql is a statement that applies the recommendation. The operator never runs it.
+	// sql is a statement that applies the recommendation.
 	SQL *string `json:"sql,omitempty"`
 	// time is when the recommendation was first made.
 	Time *metav1.Time `json:"time,omitempty"`

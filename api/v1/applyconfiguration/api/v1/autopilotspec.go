@@ -28,9 +28,11 @@ type AutopilotSpecApplyConfiguration struct {
 	// tuning permits changing innodb_redo_log_capacity, unless spec.mysql sets it.
 	Tuning *apiv1.AutopilotTuning `json:"tuning,omitempty"`
 	// placement permits a switchover away from a primary whose disk is slow.
-	Placement *apiv1.AutopilotPlacement `json:"placement,omitempty"`
+	Placement *AutopilotPlacementApplyConfiguration `json:"placement,omitempty"`
 	// guard permits canceling long queries and closing idle transactions that block others.
 	Guard *AutopilotGuardApplyConfiguration `json:"guard,omitempty"`
+	// indexes permits Jobs that restore the latest backup and measure indexes on that copy.
+	Indexes *AutopilotIndexesApplyConfiguration `json:"indexes,omitempty"`
 }
 
 // AutopilotSpecApplyConfiguration constructs a declarative configuration of the AutopilotSpec type for use with
@@ -82,8 +84,8 @@ func (b *AutopilotSpecApplyConfiguration) WithTuning(value apiv1.AutopilotTuning
 // WithPlacement sets the Placement field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Placement field is set to the value of the last call.
-func (b *AutopilotSpecApplyConfiguration) WithPlacement(value apiv1.AutopilotPlacement) *AutopilotSpecApplyConfiguration {
-	b.Placement = &value
+func (b *AutopilotSpecApplyConfiguration) WithPlacement(value *AutopilotPlacementApplyConfiguration) *AutopilotSpecApplyConfiguration {
+	b.Placement = value
 	return b
 }
 
@@ -92,5 +94,13 @@ func (b *AutopilotSpecApplyConfiguration) WithPlacement(value apiv1.AutopilotPla
 // If called multiple times, the Guard field is set to the value of the last call.
 func (b *AutopilotSpecApplyConfiguration) WithGuard(value *AutopilotGuardApplyConfiguration) *AutopilotSpecApplyConfiguration {
 	b.Guard = value
+	return b
+}
+
+// WithIndexes sets the Indexes field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Indexes field is set to the value of the last call.
+func (b *AutopilotSpecApplyConfiguration) WithIndexes(value *AutopilotIndexesApplyConfiguration) *AutopilotSpecApplyConfiguration {
+	b.Indexes = value
 	return b
 }

@@ -31,6 +31,8 @@ type AutopilotStatusApplyConfiguration struct {
 	Recommendations []AutopilotRecommendationApplyConfiguration `json:"recommendations,omitempty"`
 	// history lists the last ten finished actions, oldest first.
 	History []AutopilotRecordApplyConfiguration `json:"history,omitempty"`
+	// indexes is the state of the work that spec.autopilot.indexes permits.
+	Indexes *IndexesStatusApplyConfiguration `json:"indexes,omitempty"`
 }
 
 // AutopilotStatusApplyConfiguration constructs a declarative configuration of the AutopilotStatus type for use with
@@ -122,5 +124,13 @@ func (b *AutopilotStatusApplyConfiguration) WithHistory(values ...*AutopilotReco
 		}
 		b.History = append(b.History, *values[i])
 	}
+	return b
+}
+
+// WithIndexes sets the Indexes field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Indexes field is set to the value of the last call.
+func (b *AutopilotStatusApplyConfiguration) WithIndexes(value *IndexesStatusApplyConfiguration) *AutopilotStatusApplyConfiguration {
+	b.Indexes = value
 	return b
 }

@@ -22,6 +22,8 @@ type AutopilotValuesApplyConfiguration struct {
 	MemoryHeadroom *resource.Quantity `json:"memoryHeadroom,omitempty"`
 	// memoryOnTrial is the part of the memory that the buffer pool does without for a day, before the limit is lowered.
 	MemoryOnTrial *resource.Quantity `json:"memoryOnTrial,omitempty"`
+	// storageClassName is the StorageClass of the volumes.
+	StorageClassName *string `json:"storageClassName,omitempty"`
 	// settings are MySQL system variables.
 	Settings map[string]string `json:"settings,omitempty"`
 }
@@ -61,6 +63,14 @@ func (b *AutopilotValuesApplyConfiguration) WithMemoryHeadroom(value resource.Qu
 // If called multiple times, the MemoryOnTrial field is set to the value of the last call.
 func (b *AutopilotValuesApplyConfiguration) WithMemoryOnTrial(value resource.Quantity) *AutopilotValuesApplyConfiguration {
 	b.MemoryOnTrial = &value
+	return b
+}
+
+// WithStorageClassName sets the StorageClassName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StorageClassName field is set to the value of the last call.
+func (b *AutopilotValuesApplyConfiguration) WithStorageClassName(value string) *AutopilotValuesApplyConfiguration {
+	b.StorageClassName = &value
 	return b
 }
 

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package indexes
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"time"
+
+	driver "github.com/go-sql-driver/mysql"
+)
+
+const (
+	killTimeout                        = 5 * time.Second
+	errLockWaitTimeout, errInterrupted = 1205, 1317
+)
+
+type execer interface {
+	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
+}
+
+func execAll(ctx context.Context, db execer, list ...string) error {
+	for _, statement := range list {
+		if _, err := db.ExecContext(ctx, statement); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// execWithin kills a statement when its time is up or the context ends. Closing its connection would not stop it.
+func execWithin(ctx context.Context, db *sql.DB, conn *sql.Conn, statement string, limit time.Duration) error {
+	var id int64
+	if err := conn.QueryRowContext(ctx, "SELECT CONNECTION_ID()").Scan(&id); err != nil {
+		return err
+	}
+	limited, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	killed := make(chan struct{})
+	stop := context.AfterFunc(limited, func() {
+		defer close(killed)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), killTimeout)
+		defer cancel()
+		_ = execAll(ctx, db, fmt.Sprint("KILL QUERY ", id)) // the statement reports what happened to it
+	})
+	err := execAll(ctx, conn, statement)
+	if ctx.Err() != nil || !stop() {
+		<-killed
+	}
+	return err
+}
+
+// serverCode returns the number of an error that the server has sent, or 0.
+func serverCode(err error) uint16 {
+	if refusal, ok := errors.AsType[*driver.MySQLError](err); ok {
+		return refusal.Number
+	}
+	return 0
+}
+
+// unlessRefused drops an error of the server, and keeps one of the connection.
+func unlessRefused(err error) error {
+	if serverCode(err) != 0 {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package indexadvisor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/audit"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
+	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
+	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/metrics"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/resources"
+	"github.com/keelson-dev/mysql-operator/internal/resources/backuppod"
+)
+
+const maxInterval = 30 * time.Second
+
+// Reconciler runs one Job at a time for each cluster with spec.autopilot.indexes.
+type Reconciler struct {
+	Tasks    taskpod.Runner
+	Platform resources.Platform
+	Events   *events.Recorder
+	Audit    *audit.Recorder
+	Metrics  *metrics.Autopilot
+	Clock    clock.PassiveClock
+}
+
+// SetupWithManager registers the reconciler.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+	b := ctrl.NewControllerManagedBy(mgr).Named("indexadvisor").
+		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
+	if err := leader.Complete(mgr, b, controller.Options{ReconciliationTimeout: kube.ReconcileTimeout}, r); err != nil {
+		return fmt.Errorf("build controller indexadvisor: %w", err)
+	}
+	return nil
+}
+
+// Reconcile takes one step for one cluster.
+func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	c := &mysqlv1.MySQLCluster{}
+	if err := r.Tasks.Client.Get(ctx, request.NamespacedName, c); err != nil {
+		return ctrl.Result{}, client.IgnoreNotFound(err)
+	}
+	s := &state{IndexesStatus: advice.IndexesOf(c), cluster: c, now: r.Clock.Now()}
+	if !s.enabled() && (c.Status.Autopilot == nil || c.Status.Autopilot.Indexes == nil) {
+		return ctrl.Result{}, nil
+	}
+	if err := r.step(ctx, s); err != nil && !apierrors.IsConflict(err) {
+		return ctrl.Result{}, err
+	}
+	if s.Job != "" {
+		return ctrl.Result{RequeueAfter: taskpod.PollInterval}, nil
+	}
+	return ctrl.Result{RequeueAfter: min(s.window(), maxInterval)}, nil
+}
+
+func (r *Reconciler) step(ctx context.Context, s *state) error {
+	// A write during a change of the primary could make its next decision conflict.
+	if ha := s.cluster.Status.HA; ha == nil || ha.Step != "" || s.cluster.Annotations[naming.AnnotationPaused] == "true" {
+		return nil
+	}
+	if s.Job != "" {
+		return r.observe(ctx, s)
+	}
+	var work *task.Indexes
+	if s.enabled() {
+		work = s.next()
+	}
+	// The Job starts only after the status names it.
+	if err := r.store(ctx, s); err != nil || work == nil {
+		return err
+	}
+	started, err := r.start(ctx, s, work)
+	if err != nil || !started.Finished {
+		return err
+	}
+	return r.finish(ctx, s, started)
+}
+
+func (r *Reconciler) observe(ctx context.Context, s *state) error {
+	o, err := r.Tasks.Poll(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: s.Job}, s.now)
+	if why := s.whyAbort(); err == nil && why != "" && !o.Finished {
+		o, err = taskpod.Failed("the Job was stopped: %s", why), r.deleteJobs(ctx, s)
+	}
+	if err != nil || !o.Finished {
+		return err
+	}
+	return r.finish(ctx, s, o)
+}
+
+func (r *Reconciler) start(ctx context.Context, s *state, work *task.Indexes) (o taskpod.Observation, _ error) {
+	pod, err := backuppod.ForCluster(resources.Input{Cluster: s.cluster, Platform: r.Platform}, s.Job, task.KindIndexProof)
+	if err := errors.Join(err, r.deleteJobs(ctx, s)); err != nil {
+		return o, err
+	}
+	for _, replica := range s.cluster.Status.ReadReplicas {
+		work.ReadReplicas = append(work.ReadReplicas, backuppod.Instance(s.cluster, replica.Name))
+	}
+	if pod.Task.Indexes = work; work.Create == nil {
+		pod.Task.Restore = &task.Restore{}
+		return r.Tasks.StartPod(ctx, pod)
+	}
+	pod.Task.Kind, pod.Paths, pod.Access = task.KindIndexCreate, nil, mysqlv1.StorageAccess{}
+	if work.CapacityBytes, err = r.Tasks.Capacity(ctx, s.cluster); err != nil {
+		return o, err
+	}
+	change := s.change(*work.Create)
+	r.announce(s, events.AutopilotStarted(change), change)
+	return r.Tasks.StartLoader(ctx, pod)
+}
+
+func (r *Reconciler) finish(ctx context.Context, s *state, o taskpod.Observation) error {
+	s.finish(o)
+	if err := r.store(ctx, s); err != nil {
+		return err
+	}
+	if f := s.finished; f != nil {
+		r.announce(s, events.AutopilotFinished(*f), f.AutopilotChange)
+		r.Metrics.Actions(metrics.Cluster{Namespace: s.cluster.Namespace, Name: s.cluster.Name}, string(f.Job), string(f.Result)).Inc()
+	}
+	return r.deleteJobs(ctx, s)
+}
+
+// deleteJobs also releases the volume of the copy.
+func (r *Reconciler) deleteJobs(ctx context.Context, s *state) (err error) {
+	for _, kind := range []task.Kind{task.KindIndexProof, task.KindIndexCreate} {
+		err = errors.Join(err, r.Tasks.DeleteJobs(ctx, s.cluster.Namespace, backuppod.OwnerSelector(s.cluster, kind), ""))
+	}
+	return err
+}
+
+func (r *Reconciler) announce(s *state, e events.Event, c mysqlv1.AutopilotChange) {
+	r.Events.Publish(s.cluster, []events.Event{e})
+	r.Audit.Action(s.cluster, audit.Action{Name: string(e.Reason), From: c.From, To: c.To, Reason: e.Note, Key: fmt.Sprint(c.To, c.StartTime.Unix())})
+}
+
+func (r *Reconciler) store(ctx context.Context, s *state) error {
+	updated := s.status()
+	if equality.Semantic.DeepEqual(s.cluster.Status, updated.Status) {
+		return nil
+	}
+	patch := client.MergeFromWithOptions(s.cluster, client.MergeFromWithOptimisticLock{})
+	if err := r.Tasks.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerAutopilot)); err != nil {
+		return fmt.Errorf("store status.autopilot.indexes: %w", err)
+	}
+	s.cluster = updated
+	return nil
+}
