@@ -29,6 +29,7 @@ func addAutopilot(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, pool autopi
 	}
 	indexes := &indexadvisor.Reconciler{
 		Tasks:    taskpod.Runner{Client: shared.Client, Uncached: shared.Uncached, Fetcher: taskpod.HTTPFetcher{}},
+		Observe:  pool.Get,
 		Platform: shared.Platform, Events: shared.Events, Audit: auditor, Metrics: exported, Clock: shared.Clock,
 	}
 	return errors.Join(reconciler.SetupWithManager(mgr), indexes.SetupWithManager(mgr))

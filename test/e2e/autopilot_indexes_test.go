@@ -25,6 +25,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
 var indexRows = flag.Int("indexes.rows", 20000, "the size of the table in TestAutopilotIndexes")
@@ -39,7 +40,7 @@ func TestAutopilotIndexes(t *testing.T) {
 	})
 	a := application(t, p.c)
 	a.write(t, "CREATE TABLE orders (id INT PRIMARY KEY, card TEXT, total INT, n INT, INDEX own (n))")
-	a.fill(t, "orders", *indexRows/1000, "i, i, i, 0")
+	a.fill(t, "orders", *indexRows/1000, "i, HEX(i), i, 0")
 	becomes(t, p.c, backupTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
 	var limit atomic.Int64
 	db := openAsApplication(t, p.c)
@@ -66,7 +67,7 @@ func TestAutopilotIndexes(t *testing.T) {
 
 	limit.Store(math.MaxInt32)
 	slowest.Store(0)
-	p.whileWriting(func() {
+	verifyLoad(t, a.load(t, "-rows-only", "-pause", "50ms"), func(*framework.Load) {
 		p.configure(`{"indexes":{"maxBuildTime":"60s"}}`)
 		p.await("two results", func(s mysqlv1.AutopilotStatus) bool { search(); return len(s.History) == 2 })
 	})

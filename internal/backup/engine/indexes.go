@@ -69,6 +69,9 @@ func (r Runner) createIndex(ctx context.Context) error {
 	}
 	return r.onInstances(ctx, func(c *source.Client, pools map[string]*sql.DB) (*task.IndexesResult, error) {
 		cluster := undo.Cluster{Client: c, Instances: r.Task.Cluster.Instances, PasswordFile: r.Task.Indexes.PasswordFile}
-		return indexes.Creation{Indexes: *r.Task.Indexes, Instances: pools, Connect: cluster.Connect, Wait: wait}.Run(ctx)
+		return indexes.Creation{
+			Indexes: *r.Task.Indexes, Instances: pools, Connect: cluster.Connect, Wait: wait,
+			Building: func() { r.begin(task.StageBuilding, 0) },
+		}.Run(ctx)
 	})
 }

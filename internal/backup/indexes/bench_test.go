@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/index"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
@@ -45,7 +45,7 @@ func TestAdviceBenchmark(t *testing.T) {
 			INSERT INTO wp_postmeta (post_id, meta_key, meta_value) SELECT 101 + i % 10000, CONCAT('key', i DIV 10000), i`+series(30000)+`
 			INSERT INTO wp_comments (comment_post_ID, comment_date_gmt, comment_content)
 			SELECT 101 + i % 10000, '2022-01-01' + INTERVAL i MINUTE, i`+series(20000)+`
-			INSERT INTO wp_terms (term_id, name, slug) SELECT 100 + i, i, CONCAT('t', i)`+series(500)+`
+			INSERT INTO wp_terms (term_id, name, slug) SELECT i + 100, i, CONCAT('t', i)`+series(500)+`
 			INSERT INTO wp_term_taxonomy (term_taxonomy_id, term_id, taxonomy, count) SELECT 100 + i, 100 + i, 'post_tag', 20`+series(500)+`
 			INSERT INTO wp_term_relationships (object_id, term_taxonomy_id) SELECT 100 + i, 101 + i % 500`+series(10000))
 		w.benchmark(t, "wordpress", func() {
@@ -60,6 +60,7 @@ func TestAdviceBenchmark(t *testing.T) {
 
 // benchmark keeps unique indexes, which are constraints.
 func (w world) benchmark(t *testing.T, database string, application func()) {
+	t.Helper()
 	ctx, request := t.Context(), task.Indexes{Databases: []string{database}}
 	var originals []index.Proven
 	x := index.Proven{Database: database}
@@ -123,6 +124,7 @@ func worse(after, before []*probe) (n int) {
 }
 
 func printRows(t *testing.T, none, advised, original []*probe) {
+	t.Helper()
 	var saved, possible float64
 	t.Log("   calls     none  advised original")
 	for i, p := range none {

@@ -19,6 +19,8 @@ const (
 	lockAttempts, lockPause = 3, 3 * time.Second
 	// revertTimeout fits in the grace period of a pod that is being deleted.
 	revertTimeout = 20 * time.Second
+	// revertAttempts span about a quarter of an hour.
+	revertAttempts = 75
 )
 
 // Creation creates one index in a cluster.
@@ -27,6 +29,8 @@ type Creation struct {
 	Instances map[string]*sql.DB
 	// Connect returns the current primary, whose sessions wait one second for a metadata lock.
 	Connect func(context.Context) (*undo.Primary, error)
+	// Building is called before the first change.
+	Building func()
 	// Wait lets time pass.
 	Wait func(context.Context, time.Duration) error
 }
@@ -41,32 +45,67 @@ func (c Creation) Run(ctx context.Context) (*task.IndexesResult, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the index was not created: %w", err)
 	}
-	if err := c.alter(ctx, x.Create(), c.MaxBuildTime); err != nil {
+	c.Building()
+	if err := c.alter(ctx, x.CreateInvisible(), c.MaxBuildTime); err != nil {
 		return nil, c.explain(err)
 	}
-	result := &task.IndexesResult{}
-	// Until a replica has built the index, its queries say nothing about it.
-	settled := c.Wait(ctx, min(c.MaxBuildTime, gain*time.Duration(x.BuildSeconds)*time.Second))
-	after, err := c.observe(ctx)
-	if result.Outcome, result.Message = judge(x, before, after); settled != nil || err != nil {
-		result.Outcome, result.Message = task.IndexReverted, "the verification was interrupted"
+	var after map[key]query
+	if err = c.reveal(ctx); err == nil {
+		after, err = c.observe(ctx)
 	}
-	if result.Outcome != task.IndexReverted {
+	if err != nil {
+		// An index that stayed would never be tried again.
+		if failure := c.revert(ctx, x.Drop()); failure != nil {
+			return nil, fmt.Errorf("the index could not be verified (%w), and %w", err, failure)
+		}
+		return nil, fmt.Errorf("the index was dropped, because it could not be verified: %w", err)
+	}
+	result := &task.IndexesResult{}
+	if result.Outcome, result.Message = judge(x, before, after); result.Outcome != task.IndexReverted {
 		return result, nil
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), revertTimeout)
-	defer cancel()
-	if err := c.alter(ctx, x.On().Alter(x.Name, invisible), revertTimeout); err != nil {
-		return nil, fmt.Errorf("%s, but the index is still visible (%w); run %s", result.Message, err, x.On().Alter(x.Name, invisible))
+	if err := c.revert(ctx, x.On().Alter(x.Name, invisible)); err != nil {
+		return nil, fmt.Errorf("%s, but %w", result.Message, err)
 	}
 	result.Message += ". The index is invisible; to remove it, run " + x.Drop()
 	return result, nil
 }
 
+// reveal makes the index visible once no transaction is older than it. Such a one would fail with error 1412.
+func (c Creation) reveal(ctx context.Context) error {
+	for _, step := range []func() error{
+		func() error { return c.awaitIndex(ctx, "NO") },
+		func() error { return c.Wait(ctx, time.Second) }, // InnoDB caches its list of transactions for a moment
+		func() error { return c.awaitTransactions(ctx, "> 0", longPolls) },
+		func() error { return c.awaitQuiet(ctx) },
+		func() error { return c.alter(ctx, c.Create.On().Alter(c.Create.Name, visible), revertTimeout) },
+	} {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return c.awaitIndex(ctx, "YES")
+}
+
+// revert outlasts slow queries and a change of the primary. After the context has ended, it makes one attempt.
+func (c Creation) revert(ctx context.Context, statement string) error {
+	for attempt := 1; ; attempt++ {
+		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), revertTimeout)
+		err := c.alter(limited, statement, revertTimeout)
+		cancel()
+		if err == nil || serverCode(err) == errCannotDrop || serverCode(err) == errNoKey {
+			return nil
+		}
+		if attempt == revertAttempts || c.Wait(ctx, lockPause) != nil {
+			return fmt.Errorf("it could not be reverted (%w); run %s", err, statement)
+		}
+	}
+}
+
 func (c Creation) explain(err error) error {
 	switch serverCode(err) {
 	case 0:
-		return fmt.Errorf("the index may exist, and is not verified; check SHOW INDEX FROM %s: %w", c.Create.On(), err)
+		return fmt.Errorf("%w. If the index exists, it is invisible, and is tried again only after %s", err, c.Create.Drop())
 	case errInterrupted:
 		return fmt.Errorf("the index was not created within maxBuildTime, %s", c.MaxBuildTime)
 	case errLockWaitTimeout:
@@ -91,7 +130,7 @@ func (c Creation) observe(ctx context.Context) (map[key]query, error) {
 // check repeats on the primary what may have changed since the copy was made.
 func (c Creation) check(ctx context.Context, before map[key]query) error {
 	// The build sorts the keys in temporary files.
-	const usablePercent, copiesDuringBuild = 85, 3
+	const copiesDuringBuild = 3
 	x := *c.Create
 	if target(x, before).calls == 0 {
 		return fmt.Errorf("query %s did not run within %s, so the effect could not be verified", x.Digest, c.Period)
@@ -108,9 +147,11 @@ func (c Creation) check(ctx context.Context, before map[key]query) error {
 	if now, ok := t.candidate(x.Columns); !ok || now.Name != x.Name || now.Obstacle != "" {
 		return errors.New(cmp.Or(now.Obstacle, "the table has changed, or already has such an index"))
 	}
-	used, err := primary.UsedBytes(ctx)
-	if err == nil && used+copiesDuringBuild*x.Bytes > c.CapacityBytes/100*usablePercent {
+	if copiesDuringBuild*x.Bytes > c.RoomBytes {
 		return errors.New("the volumes have too little room; increase spec.storage.size")
+	}
+	if err = c.awaitQuiet(ctx); !c.NotAfter.IsZero() && time.Now().After(c.NotAfter) {
+		return errors.New("the Job was delayed, and the maintenance window may have closed")
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 const (
 	killTimeout                        = 5 * time.Second
 	errLockWaitTimeout, errInterrupted = 1205, 1317
+	errCannotDrop, errNoKey            = 1091, 1176
 )
 
 type execer interface {

@@ -5,6 +5,7 @@ package indexes
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -78,6 +79,8 @@ func TestOnServer(t *testing.T) {
 	t.Run("drops", w.testDrops)
 	t.Run("foreign keys", w.testForeignKeys)
 	t.Run("creation", w.testCreation)
+	t.Run("creation beside an older snapshot", w.testOlderSnapshot)
+	t.Run("ANSI_QUOTES", w.testANSIQuotes)
 	t.Run("creation behind a transaction", w.testBlockedCreation)
 }
 
@@ -161,11 +164,17 @@ func (w world) creation(t *testing.T, clients func(created bool) error) Creation
 	loader, err := tables.Open(config)
 	must(t, err)
 	t.Cleanup(func() { _ = loader.Close() })
-	primary := &undo.Primary{DB: loader, Close: func() {}, UsedBytes: func(context.Context) (int64, error) { return 0, nil }}
+	primary := &undo.Primary{DB: loader, Close: func() {}}
+	step := func() error { return clients(w.visibility(t) != "") }
 	return Creation{
-		Indexes: task.Indexes{Create: &x, MaxBuildTime: time.Minute, CapacityBytes: 1 << 30}, Instances: w.instances(),
-		Connect: func(context.Context) (*undo.Primary, error) { return primary, nil },
-		Wait:    func(context.Context, time.Duration) error { return clients(w.visibility(t) != "") },
+		Indexes: task.Indexes{Create: &x, MaxBuildTime: time.Minute, RoomBytes: 1 << 30}, Instances: w.instances(),
+		Building: func() {},
+		Connect:  func(context.Context) (*undo.Primary, error) { return primary, nil },
+		Wait: func(_ context.Context, d time.Duration) error {
+			err := step()
+			<-time.After(d / 8) // InnoDB renews its list of transactions only if it is not read for 100 ms
+			return err
+		},
 	}
 }
 
@@ -180,7 +189,7 @@ func (w world) testCreation(t *testing.T) {
 		"helps":                  {few, few, task.IndexKept, "YES"},
 		"does not help":          {all, all, task.IndexReverted, "NO"},
 		"another query is worse": {few + other, few + other + "000", task.IndexReverted, "NO"},
-		"interrupted":            {few, "", task.IndexReverted, "NO"},
+		"interrupted":            {few, "", "was dropped", ""},
 		"the query has stopped":  {few, "DO 1", task.IndexInconclusive, "YES"},
 		"the query does not run": {"DO 1", few, "not created", ""},
 	} {
@@ -204,7 +213,7 @@ func (w world) testBlockedCreation(t *testing.T) {
 	must(t, err)
 	must(t, execAll(t.Context(), tx, "SELECT * FROM shop.t LIMIT 1"))
 	full := c
-	full.CapacityBytes = c.Create.Bytes
+	full.RoomBytes = c.Create.Bytes
 	for want, c := range map[string]Creation{"long transaction": c, "too little room": full} {
 		if _, err := c.Run(t.Context()); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want %q", err, want)
@@ -219,5 +228,34 @@ func (w world) testBlockedCreation(t *testing.T) {
 	}
 	if must(t, tx.Commit()); w.visibility(t) != "" {
 		t.Error("the index exists")
+	}
+}
+
+func (w world) testOlderSnapshot(t *testing.T) {
+	tx, err := w.DB.BeginTx(t.Context(), nil)
+	must(t, err)
+	waits := 0
+	c := w.creation(t, func(created bool) error {
+		w.run(t, "SELECT card FROM t WHERE b < 5")
+		if waits++; !created {
+			waits = 0
+			return execAll(t.Context(), tx, "START TRANSACTION WITH CONSISTENT SNAPSHOT")
+		} else if waits == 2 {
+			return errors.Join(execAll(t.Context(), tx, "SELECT card FROM shop.t WHERE b = 1"), tx.Commit())
+		}
+		return nil
+	})
+	if result, err := c.Run(t.Context()); err != nil || result.Outcome != task.IndexKept || waits < 2 {
+		t.Errorf("got %+v, %v after %d waits", result, err, waits)
+	}
+}
+
+func (w world) testANSIQuotes(t *testing.T) {
+	w.reset(t)
+	w.Exec(t, "SET GLOBAL sql_mode = 'ANSI'")
+	defer w.Exec(t, "SET GLOBAL sql_mode = DEFAULT")
+	w.run(t, `SELECT id FROM t WHERE "b" = 5`)
+	if got := w.prove(t); len(got.Proven) != 1 {
+		t.Errorf("got %+v", got)
 	}
 }

@@ -5,8 +5,9 @@ package indexes
 import (
 	"fmt"
 	"strings"
+	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/index"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
@@ -70,9 +71,7 @@ func (r reading) mostDependent() (most *probe) {
 // judge compares the executions in the cluster before and after an index was created.
 func judge(x index.Proven, before, after map[key]query) (outcome, message string) {
 	for k, a := range after {
-		b := before[k]
-		if min(a.calls, b.calls) >= minCalls && strings.Contains(strings.ToLower(a.text), strings.ToLower(identifier.Quote(x.Table))) &&
-			a.mean() > gain*b.mean()+liveSlack {
+		if b := before[k]; b.calls >= minCalls && a.names(x.Table) && regressed(b, a) {
 			return task.IndexReverted, compared(b, a)
 		}
 	}
@@ -101,6 +100,21 @@ func target(x index.Proven, queries map[key]query) (found query) {
 
 func (q query) mean() float64 { return q.examined / q.calls }
 
+func (q query) latency() time.Duration {
+	return time.Duration(q.seconds / q.calls * float64(time.Second))
+}
+
+func (q query) names(table string) bool {
+	return strings.Contains(strings.ToLower(q.text), strings.ToLower(identifier.Quote(table)))
+}
+
+// regressed also compares times, because a server does not count the rows that it rejects inside an index.
+func regressed(before, after query) bool {
+	const slower, noise = 3, 100 * time.Millisecond
+	return after.mean() > gain*before.mean()+liveSlack || after.latency() > slower*before.latency()+noise
+}
+
 func compared(before, after query) string {
-	return fmt.Sprintf("query %s examined %.0f rows per execution without the index, and %.0f with it", after.digest, before.mean(), after.mean())
+	return fmt.Sprintf("query %s examined %.0f rows in %s without the index, and %.0f in %s with it",
+		after.digest, before.mean(), before.latency().Round(time.Microsecond), after.mean(), after.latency().Round(time.Microsecond))
 }

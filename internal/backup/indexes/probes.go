@@ -7,7 +7,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/index"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 )
 
 const visible, invisible = "VISIBLE", "INVISIBLE"
@@ -29,12 +29,17 @@ func (p *proof) close() {
 	_ = p.ddl.Close() // the copy is discarded
 }
 
-// load runs the costliest queries that use a table of the databases.
-func (p *proof) load(ctx context.Context, w Workload) error {
+// load runs the costliest queries that use a table of the databases, and all that name the table of a drop. A query
+// that needs an index is a cheap one.
+func (p *proof) load(ctx context.Context, w Workload, drops ...string) error {
 	// A strict mode refuses any change to a table with a default such as '0000-00-00'.
 	err := execAll(ctx, p.ddl, "SET sql_mode = '', sql_require_primary_key = 0")
 	for _, q := range w.costliest() {
-		if err == nil && len(p.probes) < maxProbes {
+		affected := slices.ContainsFunc(drops, func(drop string) bool {
+			name := index.ParseName(drop)
+			return len(name) > 1 && q.names(name[1])
+		})
+		if err == nil && (affected || len(p.probes) < maxProbes) {
 			err = p.add(ctx, q)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/index"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
@@ -45,7 +45,7 @@ func (c Copy) Prove(ctx context.Context, request task.Indexes, w Workload) (*tas
 		return nil, err
 	}
 	defer p.close()
-	if err := p.load(ctx, w); err != nil {
+	if err := p.load(ctx, w, request.Drops...); err != nil {
 		return nil, fmt.Errorf("run the queries on the copy: %w", err)
 	}
 	result := &task.IndexesResult{}
@@ -85,17 +85,26 @@ func (p *proof) testDrops(ctx context.Context, names []string) (drops []index.Dr
 			if !slices.Contains(names, drop.Index) || execAll(ctx, p.ddl, t.Alter(name, invisible)) != nil {
 				continue
 			}
-			without, err := p.read(ctx, t.Table)
-			if drop.NeededBy = without.harmed(); drop.NeededBy != "" && err == nil {
-				err = execAll(ctx, p.ddl, t.Alter(name, visible))
-			}
+			without, err := p.readHidden(ctx, t.Table, name)
+			drop.NeededBy = without.harmed()
 			if err != nil {
 				return nil, err
 			}
-			drops, undo = append(drops, drop), append(undo, t.Alter(name, visible))
+			if undo = append(undo, t.Alter(name, visible)); len(without) > 0 {
+				drops = append(drops, drop)
+			}
 		}
 	}
 	return drops, execAll(ctx, p.ddl, undo...)
+}
+
+// readHidden takes the reading without an index that has been hidden, and shows the index again if a query needs it.
+func (p *proof) readHidden(ctx context.Context, t index.Table, name string) (reading, error) {
+	without, err := p.read(ctx, t)
+	if err == nil && without.harmed() != "" {
+		err = execAll(ctx, p.ddl, t.Alter(name, visible))
+	}
+	return without, err
 }
 
 // improve adds the best candidate of a query for as long as one helps. A join can need several.

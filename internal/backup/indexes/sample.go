@@ -10,11 +10,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	driver "github.com/go-sql-driver/mysql"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/index"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
@@ -40,7 +42,7 @@ func newRunner(ctx context.Context, admin *sql.DB, socket string) (*runner, erro
 	// The suffix satisfies validate_password.
 	config.Net, config.Addr, config.User, config.Passwd = "unix", socket, sampleAccount, rand.Text()+"aaa111---"
 	// Rows that InnoDB rejects for a pushed condition would not be counted.
-	config.Params = map[string]string{"sql_mode": "''", "optimizer_switch": "'index_condition_pushdown=off'"}
+	config.Params = map[string]string{"optimizer_switch": "'index_condition_pushdown=off'"}
 	config.Logger = &driver.NopLogger{}
 	const account = sampleAccount + "@localhost"
 	err := execAll(ctx, admin, "DROP USER IF EXISTS "+account, "CREATE USER "+account+" IDENTIFIED BY '"+config.Passwd+"'",
@@ -61,13 +63,16 @@ func newRunner(ctx context.Context, admin *sql.DB, socket string) (*runner, erro
 
 func (r *runner) close() { _ = errors.Join(r.conn.Close(), r.db.Close()) } // the copy is discarded
 
-func useSchemaOf(q query) string {
-	return "USE " + identifier.Quote(cmp.Or(q.schema, "information_schema"))
+// enter sets the default database of a query, and the modes that change how it is parsed.
+func (r *runner) enter(ctx context.Context, q query) error {
+	modes := slices.DeleteFunc([]string{"ANSI_QUOTES", "PIPES_AS_CONCAT", "NO_BACKSLASH_ESCAPES", "HIGH_NOT_PRECEDENCE", "IGNORE_SPACE"},
+		func(mode string) bool { return !strings.Contains(q.mode, mode) })
+	return execAll(ctx, r.conn, "USE "+identifier.Quote(cmp.Or(q.schema, "information_schema")), "SET sql_mode = '"+strings.Join(modes, ",")+"'")
 }
 
 // explain returns nothing for a sample that the server refuses, such as one that the instance has truncated.
 func (r *runner) explain(ctx context.Context, q query) (accesses []*index.Access, err error) {
-	if err = execAll(ctx, r.conn, useSchemaOf(q)); err == nil {
+	if err = r.enter(ctx, q); err == nil {
 		err = execWithin(ctx, r.db, r.conn, "EXPLAIN FORMAT=TRADITIONAL "+q.sample, sampleTimeout)
 	}
 	if err != nil {
@@ -87,7 +92,7 @@ func (r *runner) explain(ctx context.Context, q query) (accesses []*index.Access
 
 // rowsRead runs a sample in a transaction that it rolls back.
 func (r *runner) rowsRead(ctx context.Context, q query) (int64, error) {
-	if err := execAll(ctx, r.conn, useSchemaOf(q), "BEGIN"); err != nil {
+	if err := errors.Join(r.enter(ctx, q), execAll(ctx, r.conn, "BEGIN")); err != nil {
 		return 0, err
 	}
 	before, beforeErr := r.reads(ctx)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/index"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
@@ -40,7 +40,7 @@ func readTable(ctx context.Context, db statements.Querier, name index.Table) (*t
 	)
 	// Four prefixes of 191 characters fit into the longest key.
 	return t, errors.Join(
-		statements.Each(ctx, db, `SELECT COLUMN_NAME, IF(CHARACTER_MAXIMUM_LENGTH > 255 OR DATA_TYPE IN ('tinytext', 'tinyblob'), 191, 0)
+		statements.Each(ctx, db, `SELECT COLUMN_NAME, IF(CHARACTER_MAXIMUM_LENGTH > 255, 191, IF(DATA_TYPE IN ('tinytext', 'tinyblob'), 63, 0))
 			FROM information_schema.COLUMNS`+where+` AND DATA_TYPE <> 'json'
 			AND EXISTS (SELECT 1 FROM information_schema.TABLES`+where+` AND ENGINE = 'InnoDB')`,
 			[]any{&column, &length}, func() { t.lengths[column] = length }),

@@ -18,7 +18,7 @@ import (
 // Queries of the operator and of monitoring tools name system schemas, and a sample of a query that always fails could
 // be one that its user has no privilege for.
 const digestQuery = `SELECT COALESCE(SCHEMA_NAME, ''), LEFT(DIGEST, 16), DIGEST_TEXT, COALESCE(QUERY_SAMPLE_TEXT, ''),
-	COUNT_STAR, SUM_ROWS_EXAMINED, SUM_ROWS_SENT + SUM_ROWS_AFFECTED
+	COUNT_STAR, SUM_ROWS_EXAMINED, SUM_ROWS_SENT + SUM_ROWS_AFFECTED, SUM_TIMER_WAIT / 1e12, @@GLOBAL.sql_mode
 	FROM performance_schema.events_statements_summary_by_digest
 	WHERE LAST_SEEN > NOW() - INTERVAL 7 DAY AND SUM_ERRORS < COUNT_STAR
 	AND REGEXP_LIKE(DIGEST_TEXT, '^(EXECUTE )?[( ]*(UPDATE |DELETE |(SELECT|WITH) .* FROM )', 'c')
@@ -29,8 +29,10 @@ type key struct{ schema, digest string }
 type query struct {
 	key
 	// text is the digest's, and sample is one execution.
-	text, sample            string
-	calls, examined, needed float64
+	text, sample                     string
+	calls, examined, needed, seconds float64
+	// mode is the sql_mode of the instance.
+	mode string
 }
 
 // Workload is what the digest tables of the instances hold.
@@ -44,7 +46,8 @@ func ReadWorkload(ctx context.Context, instances map[string]*sql.DB) (Workload, 
 		var q query
 		found := map[key]query{}
 		limited, cancel := context.WithTimeout(ctx, time.Minute)
-		err := statements.Each(limited, db, digestQuery, []any{&q.schema, &q.digest, &q.text, &q.sample, &q.calls, &q.examined, &q.needed},
+		err := statements.Each(limited, db, digestQuery,
+			[]any{&q.schema, &q.digest, &q.text, &q.sample, &q.calls, &q.examined, &q.needed, &q.seconds, &q.mode},
 			func() { found[q.key] = q })
 		cancel()
 		if err == nil {
@@ -69,6 +72,7 @@ func (w Workload) since(earlier Workload) map[key]query {
 		for k, q := range queries {
 			if b, s := before[k], sum[k]; q.calls > b.calls && q.examined >= b.examined {
 				q.calls, q.examined, q.needed = s.calls+q.calls-b.calls, s.examined+q.examined-b.examined, s.needed+q.needed-b.needed
+				q.seconds += s.seconds - b.seconds
 				sum[k] = q
 			}
 		}

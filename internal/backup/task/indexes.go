@@ -5,7 +5,7 @@ package task
 import (
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/index"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 )
 
 const (
@@ -14,6 +14,9 @@ const (
 	// KindIndexCreate creates one index in the cluster, and makes it invisible unless it helps. It has no store.
 	KindIndexCreate Kind = "index-create"
 )
+
+// StageBuilding is the stage of KindIndexCreate from its first change to the cluster.
+const StageBuilding = "Building"
 
 // Indexes describes the work on indexes.
 type Indexes struct {
@@ -28,9 +31,12 @@ type Indexes struct {
 	Create       *index.Proven `json:"create,omitempty"`
 	MaxBuildTime time.Duration `json:"maxBuildTime,omitempty"`
 	Period       time.Duration `json:"period,omitempty"`
-	// CapacityBytes and PasswordFile are those of Tables.
-	CapacityBytes int64  `json:"capacityBytes,omitempty"`
-	PasswordFile  string `json:"passwordFile,omitempty"`
+	// NotAfter is the latest start of the build, unless it is zero.
+	NotAfter time.Time `json:"notAfter,omitzero"`
+	// RoomBytes is how much the fullest volume may grow.
+	RoomBytes int64 `json:"roomBytes,omitempty"`
+	// PasswordFile holds the password of naming.AccountLoader.
+	PasswordFile string `json:"passwordFile,omitempty"`
 }
 
 // The outcomes of KindIndexCreate, which are results of the autopilot in the API.

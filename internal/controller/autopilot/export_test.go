@@ -9,5 +9,5 @@ import (
 
 // AnnounceKills announces kills as one reconcile does.
 func (r *Reconciler) AnnounceKills(c *mysqlv1.MySQLCluster, kills []mysqlv1.AutopilotRecord) {
-	r.announceActions(&scope{cluster: c}, rules.Decision{}, kills)
+	r.announceActions(&scope{cluster: c}, rules.Decision{}, kills, nil)
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -22,6 +23,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/events"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
@@ -37,6 +39,7 @@ const maxInterval = 30 * time.Second
 type Reconciler struct {
 	Tasks    taskpod.Runner
 	Platform resources.Platform
+	Observe  func(instances.Key) (instances.Observation, bool)
 	Events   *events.Recorder
 	Audit    *audit.Recorder
 	Metrics  *metrics.Autopilot
@@ -74,12 +77,15 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 
 func (r *Reconciler) step(ctx context.Context, s *state) error {
 	// A write during a change of the primary could make its next decision conflict.
-	if ha := s.cluster.Status.HA; ha == nil || ha.Step != "" || s.cluster.Annotations[naming.AnnotationPaused] == "true" {
+	if ha := s.cluster.Status.HA; ha == nil || ha.Step != "" || s.paused() && s.Job == "" {
 		return nil
 	}
 	if s.Job != "" {
 		return r.observe(ctx, s)
 	}
+	// After a start of the operator, the room on the volumes is unknown until it has connected to the instances.
+	primary, _ := r.Observe(instances.Key{Namespace: s.cluster.Namespace, Cluster: s.cluster.Name, Instance: s.cluster.Status.HA.Primary})
+	s.unreachable = primary.Snapshot == nil
 	var work *task.Indexes
 	if s.enabled() {
 		work = s.next()
@@ -88,6 +94,10 @@ func (r *Reconciler) step(ctx context.Context, s *state) error {
 	if err := r.store(ctx, s); err != nil || work == nil {
 		return err
 	}
+	return r.launch(ctx, s, work)
+}
+
+func (r *Reconciler) launch(ctx context.Context, s *state, work *task.Indexes) error {
 	started, err := r.start(ctx, s, work)
 	if err != nil || !started.Finished {
 		return err
@@ -97,7 +107,7 @@ func (r *Reconciler) step(ctx context.Context, s *state) error {
 
 func (r *Reconciler) observe(ctx context.Context, s *state) error {
 	o, err := r.Tasks.Poll(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: s.Job}, s.now)
-	if why := s.whyAbort(); err == nil && why != "" && !o.Finished {
+	if why := s.whyAbort(o.Status.Stage); err == nil && why != "" && !o.Finished {
 		o, err = taskpod.Failed("the Job was stopped: %s", why), r.deleteJobs(ctx, s)
 	}
 	if err != nil || !o.Finished {
@@ -119,12 +129,32 @@ func (r *Reconciler) start(ctx context.Context, s *state, work *task.Indexes) (o
 		return r.Tasks.StartPod(ctx, pod)
 	}
 	pod.Task.Kind, pod.Paths, pod.Access = task.KindIndexCreate, nil, mysqlv1.StorageAccess{}
-	if work.CapacityBytes, err = r.Tasks.Capacity(ctx, s.cluster); err != nil {
-		return o, err
-	}
+	work.RoomBytes = r.room(s.cluster, work.ReadReplicas)
 	change := s.change(*work.Create)
 	r.announce(s, events.AutopilotStarted(change), change)
 	return r.Tasks.StartLoader(ctx, pod)
+}
+
+// room returns how much the fullest volume may grow before it is reported as almost full.
+func (r *Reconciler) room(c *mysqlv1.MySQLCluster, readReplicas []task.Instance) int64 {
+	const usablePercent = 80
+	var free []int64
+	add := func(name string) {
+		observed, _ := r.Observe(instances.Key{Namespace: c.Namespace, Cluster: c.Name, Instance: name})
+		if v := observed.Snapshot.GetVolume(); v.GetSizeBytes() > 0 {
+			free = append(free, v.GetSizeBytes()/100*usablePercent-v.GetUsedBytes())
+		}
+	}
+	for _, i := range c.Status.Instances {
+		add(i.Name)
+	}
+	for _, i := range readReplicas {
+		add(i.Name)
+	}
+	if len(free) == 0 {
+		return 0
+	}
+	return slices.Min(free)
 }
 
 func (r *Reconciler) finish(ctx context.Context, s *state, o taskpod.Observation) error {

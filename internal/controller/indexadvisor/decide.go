@@ -4,7 +4,6 @@ package indexadvisor
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -14,7 +13,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/index"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
@@ -29,7 +28,9 @@ const (
 	changedWindows, standingWindows = 12, 288
 	// maxPeriod keeps a Job within its deadline on progress.
 	maxPeriod = 15 * time.Minute
-	maxText   = 1024
+	// startMargin is how late a build may begin if there is a maintenance window.
+	startMargin = 3 * time.Minute
+	maxText     = 1024
 )
 
 // state is one step for one cluster.
@@ -37,6 +38,8 @@ type state struct {
 	mysqlv1.IndexesStatus
 	cluster *mysqlv1.MySQLCluster
 	now     time.Time
+	// unreachable is true if the primary has not reported.
+	unreachable bool
 	// finished is the creation that has ended in this step.
 	finished *mysqlv1.AutopilotRecord
 }
@@ -73,18 +76,30 @@ func (s *state) whyWait() string {
 	return ""
 }
 
-// whyNotBuild returns why no index may be built now, or "".
-func (s *state) whyNotBuild(period time.Duration) string {
+// whyUnsettled returns what would make a lagging replica a risk, or "".
+func (s *state) whyUnsettled() string {
 	c := s.cluster
 	if !meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionReady)) ||
 		meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionDegraded)) {
 		return "the cluster is not healthy"
 	}
+	return operation.WaitForPrimary(operation.Tuning, c)
+}
+
+// whyNotBuild returns why no index may be built now, or "".
+func (s *state) whyNotBuild(period time.Duration) string {
+	c := s.cluster
+	if why := s.whyUnsettled(); why != "" {
+		return why
+	}
+	if s.unreachable {
+		return "the primary has not reported yet"
+	}
 	if c.Status.Autopilot.Action != nil {
 		return "another action of the autopilot is in progress"
 	}
 	// The build follows the first observation.
-	for _, delay := range []time.Duration{period, period + c.Spec.Autopilot.Indexes.MaxBuildTime.Duration} {
+	for _, delay := range []time.Duration{period, period + startMargin + c.Spec.Autopilot.Indexes.MaxBuildTime.Duration} {
 		if opens := clusterstate.UpdateStrategy(c.Spec.UpdateStrategy, s.now.Add(delay)).WindowOpens; !opens.IsZero() {
 			return "the maintenance window opens at " + opens.UTC().Format(time.RFC3339)
 		}
@@ -124,7 +139,11 @@ func (s *state) nextCreation() *task.Indexes {
 		return nil
 	}
 	s.Creating, s.Message = s.Proven[at].Name, "Creating and verifying index "+s.Proven[at].Name
-	return &task.Indexes{Create: new(index.Proven(s.Proven[at])), MaxBuildTime: a.Indexes.MaxBuildTime.Duration, Period: period}
+	work := &task.Indexes{Create: new(index.Proven(s.Proven[at])), MaxBuildTime: a.Indexes.MaxBuildTime.Duration, Period: period}
+	if s.cluster.Spec.UpdateStrategy.Window != nil {
+		work.NotAfter = s.now.Add(period + startMargin)
+	}
+	return work
 }
 
 func (s *state) nextProof() *task.Indexes {
@@ -147,22 +166,30 @@ func (s *state) creating() int {
 }
 
 // whyAbort returns why the running Job must stop, or "".
-func (s *state) whyAbort() string {
+func (s *state) whyAbort(stage string) string {
 	at := s.creating()
 	if !s.enabled() || at >= 0 && advice.WhyNotCreated(s.cluster.Spec.Autopilot, s.Proven[at]) != "" {
 		return "spec.autopilot no longer permits it"
 	}
-	// It writes to the primary like a table restore, and needs the instances' queries even if it only measures.
-	if answer := operation.Of(s.cluster, s.now).Ask(operation.TableRestore); answer.Verdict == operation.Refuse {
-		return answer.Message
+	isFull := func(i mysqlv1.InstanceStatus) bool {
+		return slices.Contains(i.Reasons, string(mysqlv1.ReasonVolumeAlmostFull))
 	}
-	for _, i := range s.cluster.Status.Instances {
-		if at >= 0 && slices.Contains(i.Reasons, string(mysqlv1.ReasonVolumeAlmostFull)) {
-			return "the volume of " + i.Name + " is almost full"
-		}
+	// It writes to the primary like a table restore, and needs the instances' queries even if it only measures.
+	switch answer := operation.Of(s.cluster, s.now).Ask(operation.TableRestore); {
+	case answer.Verdict == operation.Refuse:
+		return answer.Message
+	case s.paused():
+		return "the cluster is paused"
+	case at < 0:
+	case slices.ContainsFunc(s.cluster.Status.Instances, isFull):
+		return "a volume is almost full"
+	case stage == task.StageComparing: // later, the build itself makes the replicas lag
+		return s.whyUnsettled()
 	}
 	return ""
 }
+
+func (s *state) paused() bool { return s.cluster.Annotations[naming.AnnotationPaused] == "true" }
 
 // finish records the end of the Job.
 func (s *state) finish(o taskpod.Observation) {
@@ -176,15 +203,25 @@ func (s *state) finish(o taskpod.Observation) {
 	case failure != "":
 		s.Basis, s.Result = "", kube.Truncate("The last measurement failed: "+failure, maxText)
 	default:
-		s.Proven, s.Drops, s.Result = nil, nil, o.Status.Indexes.Message
-		for _, x := range o.Status.Indexes.Proven {
-			s.Proven = append(s.Proven, mysqlv1.ProvenIndex(x))
-		}
-		for _, d := range o.Status.Indexes.Drops {
+		s.finishProof(o.Status.Indexes)
+	}
+	s.Job, s.Creating, s.Message, s.Time = "", "", "", metav1.NewTime(s.now)
+}
+
+func (s *state) finishProof(result *task.IndexesResult) {
+	// An index stays needed, because the instances forget a rare query when they restart.
+	subjects := s.subjects(advice.ReasonRedundantIndex, advice.ReasonUnusedIndex)
+	s.Drops = slices.DeleteFunc(s.Drops, func(d mysqlv1.TestedDrop) bool { return d.NeededBy == "" || !slices.Contains(subjects, d.Index) })
+	s.Proven, s.Result = nil, result.Message
+	for _, x := range result.Proven {
+		s.Proven = append(s.Proven, mysqlv1.ProvenIndex(x))
+	}
+	for _, d := range result.Drops {
+		known := slices.ContainsFunc(s.Drops, func(old mysqlv1.TestedDrop) bool { return old.Index == d.Index })
+		if !known && slices.Contains(subjects, d.Index) {
 			s.Drops = append(s.Drops, mysqlv1.TestedDrop(d))
 		}
 	}
-	s.Job, s.Creating, s.Message, s.Time = "", "", "", metav1.NewTime(s.now)
 }
 
 func (s *state) change(x index.Proven) mysqlv1.AutopilotChange {
@@ -203,7 +240,7 @@ func (s *state) finishCreation(at int, reported task.Status, failure string) {
 		return
 	}
 	if reported.Stage == "" { // the failure is not the task's own account
-		failure += fmt.Sprintf("; SHOW INDEX FROM %s shows whether the index exists", x.On())
+		failure += ". If SHOW INDEX still lists the index after a minute, it is not verified, and is tried again only after " + x.Drop()
 	}
 	s.finished.Result, s.finished.Message = mysqlv1.AutopilotFailed, kube.Truncate(failure, maxText)
 	s.Proven[at].Obstacle = s.finished.Message

@@ -11,7 +11,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
-	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/index"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
 )
@@ -79,7 +79,11 @@ func TestCreationNeedsEveryPermission(t *testing.T) {
 func TestStoppedCreationIsNotRepeatedBeforeTheNextProof(t *testing.T) {
 	s := measured(t, example())
 	expectNext(t, s, "Creating")
-	if s.cluster.Spec.Autopilot.Mode = ""; s.whyAbort() == "" {
+	s.cluster.Status.Conditions[0].Status = "False"
+	if s.whyAbort(task.StageComparing) == "" || s.whyAbort(task.StageBuilding) != "" {
+		t.Error("an unhealthy cluster must stop the Job before its build, and only then")
+	}
+	if s.cluster.Spec.Autopilot.Mode = ""; s.whyAbort("") == "" {
 		t.Error("the Job continues in Recommend")
 	}
 	s.finish(taskpod.Failed("stopped"))
@@ -98,4 +102,15 @@ func TestNewFindingIsMeasuredAfterAnHour(t *testing.T) {
 	expectNext(t, s, "")
 	s.now = s.now.Add(time.Hour)
 	expectNext(t, s, "Measuring")
+}
+
+func TestNeededIndexStaysNeeded(t *testing.T) {
+	s := newState()
+	s.cluster.Status.Autopilot.Recommendations = []mysqlv1.AutopilotRecommendation{{Reason: advice.ReasonUnusedIndex, Subject: "x"}}
+	for _, digest := range []string{"", "weekly", ""} {
+		s.finishProof(&task.IndexesResult{Drops: []index.Drop{{Index: "x", NeededBy: digest}}})
+	}
+	if len(s.Drops) != 1 || s.Drops[0].NeededBy != "weekly" {
+		t.Errorf("got %+v", s.Drops)
+	}
 }

@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-const quoted = "`(?:[^`]|``)+`"
+// quoted has double quotes with ANSI_QUOTES.
+const quoted = "(?:`(?:[^`]|``)+`|" + `"(?:[^"]|"")+")`
 
 var (
 	namePart = regexp.MustCompile(quoted)
@@ -21,12 +22,13 @@ type Access struct {
 	equal, joined, ranged, sorted []string
 }
 
-func nameOf(text string) (parts []string) {
-	if !strings.HasPrefix(text, "`") {
+// ParseName returns the parts of a quoted name, or nil for other text.
+func ParseName(text string) (parts []string) {
+	if !strings.HasPrefix(text, "`") && !strings.HasPrefix(text, `"`) {
 		return nil
 	}
 	for _, part := range namePart.FindAllString(text, -1) {
-		parts = append(parts, strings.ReplaceAll(part[1:len(part)-1], "``", "`"))
+		parts = append(parts, strings.ReplaceAll(part[1:len(part)-1], part[:1]+part[:1], part[:1]))
 	}
 	return parts
 }
@@ -38,15 +40,15 @@ func Accesses(rewritten string) (accesses []*Access) {
 	tokens := slices.Concat(make([]string, margin), token.FindAllString(rewritten, -1), make([]string, margin))
 	aliases := map[string]*Access{}
 	for i, text := range tokens {
-		if name := nameOf(text); len(name) == 2 {
+		if name := ParseName(text); len(name) == 2 {
 			a := &Access{Table: Table{name[0], name[1]}}
-			if alias := append(nameOf(tokens[i+1]), name[1])[0]; aliases[alias] == nil || aliases[alias].Table != a.Table {
+			if alias := append(ParseName(tokens[i+1]), name[1])[0]; aliases[alias] == nil || aliases[alias].Table != a.Table {
 				aliases[alias], accesses = a, append(accesses, a)
 			}
 		}
 	}
 	for i, clause := range clauses(tokens) {
-		if name := nameOf(tokens[i]); len(name) >= 2 && aliases[name[len(name)-2]] != nil {
+		if name := ParseName(tokens[i]); len(name) >= 2 && aliases[name[len(name)-2]] != nil {
 			aliases[name[len(name)-2]].add(name[len(name)-1], clause, tokens[i-margin:i+margin+1])
 		}
 	}
@@ -84,7 +86,7 @@ func (a *Access) add(column, clause string, around []string) {
 	}
 	switch operator {
 	case "=", "<=>", "in", "is", ",": // the comma is that of "multiple equal(a, b)"
-		if nameOf(operand) != nil {
+		if ParseName(operand) != nil {
 			a.joined = append(a.joined, column)
 		} else {
 			a.equal = append(a.equal, column)

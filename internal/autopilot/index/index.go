@@ -15,7 +15,8 @@ const (
 	// NamePrefix begins the name of every index that the autopilot proposes.
 	NamePrefix = "keelson_"
 	// MaxProven and MaxColumns are the limits of the API.
-	MaxProven, MaxColumns = 5, 4
+	MaxProven  = 5
+	MaxColumns = 4
 )
 
 // Proven has the fields of ProvenIndex in the API, which documents them.
@@ -59,7 +60,12 @@ func NameFor(t Table, columns []string) string {
 func (p Proven) On() Table { return Table{p.Database, p.Table} }
 
 // Create returns a statement that fails instead of blocking writes for the build.
-func (p Proven) Create() string {
+func (p Proven) Create() string { return p.create("") }
+
+// CreateInvisible is Create for an index that no query uses yet.
+func (p Proven) CreateInvisible() string { return p.create(" INVISIBLE") }
+
+func (p Proven) create(option string) string {
 	parts := make([]string, len(p.Columns))
 	for i, column := range p.Columns {
 		parts[i] = identifier.Quote(column)
@@ -67,7 +73,7 @@ func (p Proven) Create() string {
 			parts[i] += fmt.Sprintf("(%d)", p.Lengths[i])
 		}
 	}
-	return fmt.Sprintf("CREATE INDEX %s ON %s (%s) ALGORITHM=INPLACE LOCK=NONE", identifier.Quote(p.Name), p.On(), strings.Join(parts, ", "))
+	return fmt.Sprintf("CREATE INDEX %s ON %s (%s)%s ALGORITHM=INPLACE LOCK=NONE", identifier.Quote(p.Name), p.On(), strings.Join(parts, ", "), option)
 }
 
 // Drop returns the statement that removes the index.
