@@ -134,7 +134,7 @@ func renderChart(stored map[string][]activity.Period, from, to time.Time) string
 		steps, scale, seconds = append(steps, r), max(scale, r.load.Total()), seconds+r.seconds
 	}
 	if seconds == 0 {
-		return "No load is stored for that time. Instances keep it for up to seven days, unless the autopilot is off. " +
+		return "No load is stored for that time, or not yet. Instances keep it for up to seven days, unless the autopilot is off. " +
 			"If no instance accepted writes then, name one."
 	}
 	var rows [][]string

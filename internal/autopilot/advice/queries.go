@@ -38,7 +38,7 @@ func costlyQueries(reports []signals.Report) (found []recommendation) {
 			found = append(found, recommendation{
 				Job: mysqlv1.JobAdvice, Subject: subjectOf(q.Query),
 				Message: fmt.Sprintf("Query %s examines far more rows than it returns or changes. Check its plan with EXPLAIN, and add an "+
-					"index on the columns that it filters by. With spec.autopilot.indexes, candidates are measured on a copy: %s", subjectOf(q.Query), q.Text),
+					"index on the columns that it filters by, unless you already have or MissingIndex names one: %s", subjectOf(q.Query), q.Text),
 				Evidence: fmt.Sprintf("On %s it examines %d rows for each row that it needs, and adds %.2f to the load",
 					r.Instance, q.RowsExamined, q.Load),
 			})

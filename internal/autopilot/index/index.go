@@ -14,8 +14,9 @@ import (
 const (
 	// NamePrefix begins the name of every index that the autopilot proposes.
 	NamePrefix = "keelson_"
-	// MaxProven and MaxColumns are the limits of the API.
-	MaxProven  = 5
+	// MaxProven is the most indexes that the status lists.
+	MaxProven = 5
+	// MaxColumns is the most columns of an index.
 	MaxColumns = 4
 )
 

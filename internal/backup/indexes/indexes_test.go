@@ -122,7 +122,7 @@ func (w world) testAdvice(t *testing.T) {
 func (w world) testSamples(t *testing.T) {
 	w.reset(t)
 	w.run(t, "UPDATE t SET a = a + 1 WHERE b = 2; SELECT id FROM t WHERE card = '"+strings.Repeat(secret, 200)+"'")
-	if got := w.prove(t).Message; !strings.Contains(got, "1 queries have no usable sample") {
+	if got := w.prove(t).Message; !strings.Contains(got, "without a usable sample: 1") {
 		t.Errorf("a truncated sample gives %q", got)
 	}
 	if got := w.Value(t, "SELECT a FROM shop.t WHERE id = 2"); got != strconv.Itoa(minCalls) {

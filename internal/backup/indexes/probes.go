@@ -49,7 +49,7 @@ func (p *proof) load(ctx context.Context, w Workload, drops ...string) error {
 func (p *proof) add(ctx context.Context, q query) error {
 	accesses, err := p.samples.explain(ctx, q)
 	if len(accesses) == 0 && slices.Contains(p.databases, q.schema) {
-		p.unusable++
+		p.unusable = append(p.unusable, q.digest)
 	}
 	accesses = slices.DeleteFunc(accesses, func(a *index.Access) bool { return !slices.Contains(p.databases, a.Database) })
 	for _, a := range accesses {
@@ -60,7 +60,7 @@ func (p *proof) add(ctx context.Context, q query) error {
 	}
 	rows, err := p.samples.rowsRead(ctx, q)
 	if p.Progress(); rows == failed {
-		p.unusable++
+		p.unusable = append(p.unusable, q.digest)
 	} else {
 		p.probes = append(p.probes, &probe{query: q, accesses: accesses, original: rows, rows: rows})
 	}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
@@ -29,13 +30,15 @@ type Copy struct {
 
 type proof struct {
 	Copy
-	ddl                       *sql.Conn
-	samples                   *runner
-	databases                 []string
-	tables                    map[index.Table]*table
-	probes                    []*probe
-	chosen                    []index.Proven
-	builds, unbuilt, unusable int
+	ddl             *sql.Conn
+	samples         *runner
+	databases       []string
+	tables          map[index.Table]*table
+	probes          []*probe
+	chosen          []index.Proven
+	builds, unbuilt int
+	// unusable has the digests of the queries that could not be run.
+	unusable []string
 }
 
 // Prove tests the drops, and searches for indexes. The indexes that it returns stay on the copy.
@@ -63,15 +66,21 @@ func (c Copy) Prove(ctx context.Context, request task.Indexes, w Workload) (*tas
 }
 
 func (p *proof) summary() string {
-	text := fmt.Sprintf("Measured on a copy: %d queries, %d candidate indexes", len(p.probes), p.builds-p.unbuilt)
-	if p.unusable > 0 {
-		text += fmt.Sprintf(". %d queries have no usable sample, for example because they exceed performance_schema_max_sql_text_length", p.unusable)
+	const shown = 3
+	text := fmt.Sprintf("Queries measured on a copy: %d. Candidates built: %d", len(p.probes), p.builds-p.unbuilt)
+	if n := len(p.unusable); n > 0 {
+		text += fmt.Sprintf(". Queries without a usable sample: %d (%s); the usual causes are server-side prepared statements, "+
+			"a session's own sql_mode, and performance_schema_max_sql_text_length", n, strings.Join(p.unusable[:min(n, shown)], ", "))
 	}
 	if p.unbuilt > 0 {
-		text += fmt.Sprintf(". %d candidates could not be built online, or did not fit on the volume", p.unbuilt)
+		text += fmt.Sprintf(". Candidates that could not be built online, or did not fit on the volume: %d", p.unbuilt)
 	}
-	if len(p.probes) == 0 {
-		text += ". Check the names in spec.autopilot.indexes.databases"
+	idle := slices.Clone(p.databases)
+	for t := range p.tables {
+		idle = slices.DeleteFunc(idle, func(name string) bool { return name == t.Database })
+	}
+	if len(idle) > 0 {
+		text += fmt.Sprintf(". No measured query uses %q; check the names in spec.autopilot.indexes.databases", idle[:min(len(idle), shown)])
 	}
 	return text
 }

@@ -107,7 +107,7 @@ func (r *Reconciler) launch(ctx context.Context, s *state, work *task.Indexes) e
 
 func (r *Reconciler) observe(ctx context.Context, s *state) error {
 	o, err := r.Tasks.Poll(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: s.Job}, s.now)
-	if why := s.whyAbort(o.Status.Stage); err == nil && why != "" && !o.Finished {
+	if why := s.whyAbort(o.Status.Stage); err == nil && why != "" && (!o.Finished || o.Status.Stage == "") {
 		o, err = taskpod.Failed("the Job was stopped: %s", why), r.deleteJobs(ctx, s)
 	}
 	if err != nil || !o.Finished {

@@ -5,6 +5,7 @@ package indexadvisor
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -107,13 +108,17 @@ func (s *state) whyNotBuild(period time.Duration) string {
 	return ""
 }
 
+func waiting(why string) string {
+	return kube.Truncate("Waiting: "+strings.TrimPrefix(why, "waiting while "), maxText)
+}
+
 // next returns the work to start, if any, and records it or the reason to wait.
 func (s *state) next() *task.Indexes {
 	if timeline := spec.CurrentTimeline(s.cluster); s.Timeline != timeline {
 		s.IndexesStatus = mysqlv1.IndexesStatus{Timeline: timeline}
 	}
 	if why := s.whyWait(); why != "" {
-		s.Message = kube.Truncate("Waiting: "+why, maxText)
+		s.Message = waiting(why)
 		return nil
 	}
 	s.Message = ""
@@ -135,7 +140,7 @@ func (s *state) nextCreation() *task.Indexes {
 		return nil
 	}
 	if why := s.whyNotBuild(period); why != "" {
-		s.Message = "Waiting: " + why
+		s.Message = waiting(why)
 		return nil
 	}
 	s.Creating, s.Message = s.Proven[at].Name, "Creating and verifying index "+s.Proven[at].Name
@@ -146,13 +151,18 @@ func (s *state) nextCreation() *task.Indexes {
 	return work
 }
 
+// scope begins Basis. A change of it is measured at once. Basis has nothing else if a measurement is to be repeated.
+func (s *state) scope() string {
+	return naming.ShortHash(ptr.Deref(s.cluster.Spec.Autopilot.Indexes, mysqlv1.AutopilotIndexes{}).Databases...) + "/"
+}
+
 func (s *state) nextProof() *task.Indexes {
 	work := &task.Indexes{
 		Databases: s.cluster.Spec.Autopilot.Indexes.Databases, Drops: s.subjects(advice.ReasonRedundantIndex, advice.ReasonUnusedIndex),
 	}
 	findings := append(s.subjects(advice.ReasonCostlyQuery), work.Drops...)
-	basis, age := naming.ShortHash(slices.Concat(work.Databases, findings)...), s.now.Sub(s.Time.Time)
-	changed := basis != s.Basis && age >= changedWindows*s.window()
+	basis, age := s.scope()+naming.ShortHash(findings...), s.now.Sub(s.Time.Time)
+	changed := !strings.HasPrefix(s.Basis, s.scope()) || basis != s.Basis && age >= changedWindows*s.window()
 	standing := len(findings)+len(s.Proven) > 0 && age >= standingWindows*s.window()
 	if !changed && !standing {
 		return nil
@@ -201,7 +211,7 @@ func (s *state) finish(o taskpod.Observation) {
 	case at >= 0:
 		s.finishCreation(at, o.Status, failure)
 	case failure != "":
-		s.Basis, s.Result = "", kube.Truncate("The last measurement failed: "+failure, maxText)
+		s.Basis, s.Result = s.scope(), kube.Truncate("The last measurement failed: "+failure, maxText)
 	default:
 		s.finishProof(o.Status.Indexes)
 	}
@@ -212,7 +222,7 @@ func (s *state) finishProof(result *task.IndexesResult) {
 	// An index stays needed, because the instances forget a rare query when they restart.
 	subjects := s.subjects(advice.ReasonRedundantIndex, advice.ReasonUnusedIndex)
 	s.Drops = slices.DeleteFunc(s.Drops, func(d mysqlv1.TestedDrop) bool { return d.NeededBy == "" || !slices.Contains(subjects, d.Index) })
-	s.Proven, s.Result = nil, result.Message
+	s.Proven, s.Result = nil, kube.Truncate(result.Message, maxText)
 	for _, x := range result.Proven {
 		s.Proven = append(s.Proven, mysqlv1.ProvenIndex(x))
 	}
@@ -243,7 +253,11 @@ func (s *state) finishCreation(at int, reported task.Status, failure string) {
 		failure += ". If SHOW INDEX still lists the index after a minute, it is not verified, and is tried again only after " + x.Drop()
 	}
 	s.finished.Result, s.finished.Message = mysqlv1.AutopilotFailed, kube.Truncate(failure, maxText)
-	s.Proven[at].Obstacle = s.finished.Message
+	s.Proven[at].Obstacle = kube.Truncate("in the last attempt, "+failure, maxText)
+	if reported.Stage == "" {
+		// Only another measurement can say whether the index is still missing.
+		s.Proven, s.Basis = slices.Delete(s.Proven, at, at+1), s.scope()
+	}
 }
 
 // status returns the cluster with the result of the step.

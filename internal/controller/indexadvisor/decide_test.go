@@ -90,7 +90,7 @@ func TestStoppedCreationIsNotRepeatedBeforeTheNextProof(t *testing.T) {
 	if h := s.status().Status.Autopilot.History[0]; h.Result != mysqlv1.AutopilotFailed || !strings.Contains(h.Message, "SHOW INDEX") {
 		t.Errorf("got %+v", h)
 	}
-	s.cluster.Spec.Autopilot.Mode, s.now = mysqlv1.AutopilotAuto, s.now.Add(23*time.Hour)
+	s.cluster.Spec.Autopilot.Mode, s.now = mysqlv1.AutopilotAuto, s.now.Add(time.Minute)
 	expectNext(t, s, "")
 	s.now = s.now.Add(time.Hour)
 	expectNext(t, s, "Measuring")
@@ -113,4 +113,10 @@ func TestNeededIndexStaysNeeded(t *testing.T) {
 	if len(s.Drops) != 1 || s.Drops[0].NeededBy != "weekly" {
 		t.Errorf("got %+v", s.Drops)
 	}
+}
+
+func TestOtherDatabasesAreMeasuredAtOnce(t *testing.T) {
+	s := measured(t)
+	s.cluster.Spec.Autopilot.Indexes.Databases = []string{"Shop"}
+	expectNext(t, s, "Measuring")
 }
