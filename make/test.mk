@@ -45,7 +45,7 @@ test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that 
 	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/... ./internal/importer/...)
 
 # MYSQL_TESTED are the packages whose tests use a real mysqld.
-MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo ./internal/feed ./internal/importer/copier
+MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo ./internal/backup/indexes ./internal/feed ./internal/importer/copier
 # TESTS is a pattern that selects tests by name.
 TESTS ?=
 

@@ -36,6 +36,7 @@ func TestAutopilotIndexes(t *testing.T) {
 	t.Parallel()
 	const card = "4111-secret"
 	p := newPiloted(t, 2, func(s *mysqlv1.MySQLClusterSpec) {
+		ownVolumes(s)
 		s.Backup, s.ReadReplicas, s.TLS.Required = &mysqlv1.BackupSpec{}, 1, new(false)
 	})
 	a := application(t, p.c)

@@ -135,7 +135,7 @@ func (r *Reconciler) start(ctx context.Context, s *state, work *task.Indexes) (o
 	return r.Tasks.StartLoader(ctx, pod)
 }
 
-// room returns how much the fullest volume may grow before it is reported as almost full.
+// room returns how much the fullest volume may grow before it is due for an expansion.
 func (r *Reconciler) room(c *mysqlv1.MySQLCluster, readReplicas []task.Instance) int64 {
 	const usablePercent = 80
 	var free []int64
