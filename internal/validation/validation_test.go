@@ -331,8 +331,9 @@ func TestMessagesMatchCELRules(t *testing.T) {
 			source = append(source, text...)
 		}
 	}
-	// These rules are as old as their fields, so no stored object violates them. Packages liveimport and sites test them.
-	admissionOnly := regexp.MustCompile(`^(host must be|import cannot be removed|the cutover cannot be undone|sites can be|finish the import)`)
+	// These rules are as old as their fields, so no stored object violates them. Their controllers test them.
+	admissionOnly := regexp.MustCompile(`^(host must be|import cannot be removed|the cutover cannot be undone|sites can be|finish the import|` +
+		`databases may not|maxBuildTime must)`)
 	said := map[string]bool{messageName: true, messageNameLength: true, messageImport: true}
 	for _, rows := range []map[string]row{createRows(), objectRows(), routerRows(), updateRows()} {
 		for _, r := range rows {
