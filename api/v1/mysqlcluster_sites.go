@@ -116,6 +116,7 @@ type SiteStream struct {
 	// secretRef names the link Secret. Its entry "key" has at least 32 random characters, and is the same at both sites.
 	// Whoever has it can read all data.
 	// +required
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Link Secret"
 	SecretRef ObjectReference `json:"secretRef,omitzero"`
 }
 

@@ -160,7 +160,7 @@ type MySQLClusterSpec struct {
 
 	// sites pairs this cluster with one in another Kubernetes cluster or region. One of them is a read-only standby.
 	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Sites",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Sites",order=6,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Sites *SitesSpec `json:"sites,omitzero"`
 
 	// initialSQL names SQL files that run once in the application's database, if it is empty.

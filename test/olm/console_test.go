@@ -59,7 +59,7 @@ func (f form) addChildren(path string, parent formField) {
 	}
 }
 
-// bootstrap.recovery.sourceCluster has no picker: it names backups in a storage path, whose cluster need not exist.
+// A sourceCluster has no picker: it names backups in a storage path, whose cluster need not exist.
 func TestEveryReferenceHasPicker(t *testing.T) {
 	for kind, pattern := range map[string]string{
 		"Secret":                            `(?i)secret(s|ref|keyref)?(\[0\])?(\.?name)?$`,
@@ -69,7 +69,7 @@ func TestEveryReferenceHasPicker(t *testing.T) {
 		names, found := regexp.MustCompile(pattern), 0
 		for _, f := range forms(t) {
 			for path, field := range f.fields {
-				if field.schema.Type != "string" || !names.MatchString(path) || path == "bootstrap.recovery.sourceCluster" {
+				if field.schema.Type != "string" || !names.MatchString(path) || strings.HasSuffix(path, ".sourceCluster") {
 					continue
 				}
 				found++
