@@ -665,6 +665,12 @@ spec:
         path: initialSQL
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: sites pairs this cluster with one in another Kubernetes cluster
+          or region. One of them is a read-only standby.
+        displayName: Sites
+        path: sites
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: autopilot configures automatic scaling and tuning. By default
           it only recommends. See docs/autopilot.md.
         displayName: Autopilot
@@ -930,12 +936,15 @@ spec:
         path: import.source.tls.caSecretRef.name
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:Secret
-      - description: sites pairs this cluster with one in another Kubernetes cluster
-          or region. One of them is a read-only standby.
-        displayName: Sites
-        path: sites
+      - description: |-
+          secretRef names the link Secret. Its entry "key" has at least 32 random characters, and is the same at both sites.
+          Whoever has it can read all data.
+        displayName: Link Secret
+        path: sites.peers[0].stream.secretRef
+      - displayName: Secret
+        path: sites.peers[0].stream.secretRef.name
         x-descriptors:
-        - urn:alm:descriptor:com.tectonic.ui:advanced
+        - urn:alm:descriptor:io.kubernetes:Secret
       - description: |-
           secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
           example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing

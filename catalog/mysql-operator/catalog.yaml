@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:2b5b75a20f0b197aecc0133820ee48fbe9fb83933224fd4fd549d5bb24d228d9
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:9337a379826268761f43926a133e14e321fbbf03870f06152e0d9eba3d035d7b
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -2644,6 +2644,12 @@ properties:
           path: initialSQL
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: sites pairs this cluster with one in another Kubernetes cluster
+            or region. One of them is a read-only standby.
+          displayName: Sites
+          path: sites
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: autopilot configures automatic scaling and tuning. By default
             it only recommends. See docs/autopilot.md.
           displayName: Autopilot
@@ -2909,12 +2915,15 @@ properties:
           path: import.source.tls.caSecretRef.name
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes:Secret
-        - description: sites pairs this cluster with one in another Kubernetes cluster
-            or region. One of them is a read-only standby.
-          displayName: Sites
-          path: sites
+        - description: |-
+            secretRef names the link Secret. Its entry "key" has at least 32 random characters, and is the same at both sites.
+            Whoever has it can read all data.
+          displayName: Link Secret
+          path: sites.peers[0].stream.secretRef
+        - displayName: Secret
+          path: sites.peers[0].stream.secretRef.name
           x-descriptors:
-          - urn:alm:descriptor:com.tectonic.ui:advanced
+          - urn:alm:descriptor:io.kubernetes:Secret
         - description: |-
             secretRef names a Secret in the same namespace with the certificate that the instances present to clients, for
             example one that cert-manager writes. It has the keys tls.crt and tls.key, and optionally ca.crt. Setting, renewing
@@ -3498,7 +3507,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:2b5b75a20f0b197aecc0133820ee48fbe9fb83933224fd4fd549d5bb24d228d9
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:9337a379826268761f43926a133e14e321fbbf03870f06152e0d9eba3d035d7b
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy
