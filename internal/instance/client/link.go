@@ -3,12 +3,14 @@
 package client
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -30,6 +32,8 @@ const (
 	dialTimeout = 2 * time.Second
 	backoffMin  = 100 * time.Millisecond
 	backoffMax  = 2 * time.Second
+	// writeBufferSize holds an order, and windowSize the largest reply.
+	writeBufferSize, windowSize = 2 << 10, 1 << 20
 	// progressEvery limits how often GTID progress alone triggers a reconcile.
 	progressEvery = time.Second
 	// eagerWindow is how long after an order GTID progress is reported immediately. A switchover waits for the replicas to
@@ -44,6 +48,7 @@ type link struct {
 	key      Key
 	endpoint Endpoint
 	notify   func(Change)
+	dials    dialLimit
 	ctx      context.Context //nolint:containedctx // the life of this stream, ended by stop
 	cancel   context.CancelFunc
 	next     *link // replaces this link once connected; guarded by the pool's lock
@@ -52,15 +57,15 @@ type link struct {
 	obs        Observation
 	conn       *grpc.ClientConn // nil while disconnected
 	notified   *wire.Snapshot   // the snapshot of the last notification
-	state      *wire.Snapshot   // notified without its progress
+	state      []byte           // notified without its progress, encoded
 	notifiedAt time.Time
 	// ordered is when the instance last accepted an order.
 	ordered time.Time
 }
 
-func newLink(ctx context.Context, key Key, e Endpoint, notify func(Change)) *link {
-	ctx, cancel := context.WithCancel(ctx)
-	return &link{key: key, endpoint: e, notify: notify, ctx: ctx, cancel: cancel}
+func (p *Pool) newLink(key Key, e Endpoint) *link {
+	ctx, cancel := context.WithCancel(p.ctx)
+	return &link{key: key, endpoint: e, notify: p.notifier.add, dials: p.dials, ctx: ctx, cancel: cancel}
 }
 
 func (l *link) stop() {
@@ -119,7 +124,15 @@ func (l *link) run() {
 
 // once dials, reads the stream until it fails or times out, and closes the connection.
 func (l *link) once() (connected bool, err error) {
-	conn, err := l.dial()
+	// The name is resolved at each dial: gRPC's own resolver would keep an old pod's address for 30 s.
+	socket, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(l.ctx, "tcp", l.endpoint.Address)
+	if err != nil {
+		return false, fmt.Errorf("watch %s: %w", l.endpoint.Address, err)
+	}
+	defer func() { _ = socket.Close() }()
+	dialed := l.dials.await(l.ctx)
+	defer dialed()
+	conn, err := l.newClient(socket)
 	if err != nil {
 		return false, fmt.Errorf("dial %s: %w", l.endpoint.Address, err)
 	}
@@ -141,6 +154,7 @@ func (l *link) once() (connected bool, err error) {
 		var s *wire.Snapshot
 		if s, err = stream.Recv(); err == nil {
 			connected = true
+			dialed()
 			watchdog.Reset(idleTimeout)
 			l.received(s)
 		}
@@ -151,15 +165,20 @@ func (l *link) once() (connected bool, err error) {
 	return connected, fmt.Errorf("watch %s: %w", l.endpoint.Address, err)
 }
 
-func (l *link) dial() (*grpc.ClientConn, error) {
-	dialer := &net.Dialer{Timeout: dialTimeout}
+// newClient returns a client that uses only this socket.
+func (l *link) newClient(socket net.Conn) (*grpc.ClientConn, error) {
+	var used atomic.Bool
 	return grpc.NewClient("passthrough:///"+l.endpoint.Address,
 		grpc.WithTransportCredentials(credentials.NewTLS(l.endpoint.TLS)),
 		// crypto/tls already buffers what it reads. A second buffer would take 32 KiB for each instance.
-		grpc.WithReadBufferSize(0),
-		// The name is resolved at each dial: gRPC's own resolver would keep an old pod's address for 30 s.
-		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
-			return dialer.DialContext(ctx, "tcp", address)
+		grpc.WithReadBufferSize(0), grpc.WithWriteBufferSize(writeBufferSize),
+		// To size the windows itself, gRPC would answer every heartbeat with a ping.
+		grpc.WithStaticStreamWindowSize(windowSize), grpc.WithStaticConnWindowSize(windowSize),
+		grpc.WithContextDialer(func(context.Context, string) (net.Conn, error) {
+			if used.Swap(true) {
+				return nil, net.ErrClosed
+			}
+			return socket, nil
 		}),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: backoffMin, Multiplier: 2, Jitter: 0.2, MaxDelay: backoffMax},
@@ -188,17 +207,21 @@ func (l *link) replied(s *wire.Snapshot) {
 func (l *link) accept(s *wire.Snapshot, reconnected bool) {
 	old, now := l.obs.Snapshot, time.Now()
 	l.obs.Received = now
-	if old != nil && old.GetManagerId() == s.GetManagerId() && old.GetSequence() > s.GetSequence() {
+	if isOlder(s, old) {
 		return
 	}
+	state := encodeState(s)
 	l.obs.Snapshot = s
-	state := withoutProgress(s)
-	progress := !reconnected && proto.Equal(l.state, state)
+	progress := !reconnected && bytes.Equal(l.state, state)
 	if progress && commitsWait(l.notified) == commitsWait(s) && (sameGTIDs(l.notified, s) || !l.shouldNotifyProgress(now)) {
 		return
 	}
 	l.notified, l.state, l.notifiedAt = s, state, now
 	l.notify(Change{Key: l.key, Progress: progress})
+}
+
+func isOlder(s, than *wire.Snapshot) bool {
+	return than.GetManagerId() == s.GetManagerId() && than.GetSequence() > s.GetSequence()
 }
 
 func commitsWait(s *wire.Snapshot) bool { return s.GetServer().GetWaitSessions() > 0 }
@@ -210,9 +233,9 @@ func (l *link) shouldNotifyProgress(now time.Time) bool {
 func (l *link) down(err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	wasUp := l.obs.Connected
+	first := l.obs.Err == nil
 	l.obs.Connected, l.obs.Err = false, err
-	if wasUp && l.ctx.Err() == nil {
+	if first && l.ctx.Err() == nil {
 		l.notify(Change{Key: l.key})
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// notifier is an unbounded, deduplicating queue of changes.
+// notifier is an unbounded, deduplicating queue of changes, in which mere progress comes last.
 type notifier struct {
 	out   chan Change
 	wake  chan struct{}
@@ -15,9 +15,10 @@ type notifier struct {
 }
 
 type pending struct {
-	mu   sync.Mutex
-	keys []Key
-	in   map[Key]Change
+	mu sync.Mutex
+	// A key can be in both lists. It is pending only if it is also in the map.
+	states, progress []Key
+	in               map[Key]Change
 }
 
 func newNotifier() notifier {
@@ -26,12 +27,12 @@ func newNotifier() notifier {
 
 func (n notifier) add(change Change) {
 	n.state.mu.Lock()
-	if earlier, queued := n.state.in[change.Key]; queued {
-		change.Progress = change.Progress && earlier.Progress
-	} else {
-		n.state.keys = append(n.state.keys, change.Key)
+	switch earlier, queued := n.state.in[change.Key]; {
+	case !queued && change.Progress:
+		n.state.in[change.Key], n.state.progress = change, append(n.state.progress, change.Key)
+	case !queued || earlier.Progress && !change.Progress:
+		n.state.in[change.Key], n.state.states = change, append(n.state.states, change.Key)
 	}
-	n.state.in[change.Key] = change
 	n.state.mu.Unlock()
 	select {
 	case n.wake <- struct{}{}:
@@ -42,13 +43,16 @@ func (n notifier) add(change Change) {
 func (n notifier) next() (Change, bool) {
 	n.state.mu.Lock()
 	defer n.state.mu.Unlock()
-	if len(n.state.keys) == 0 {
-		return Change{}, false
+	for _, keys := range []*[]Key{&n.state.states, &n.state.progress} {
+		for len(*keys) > 0 {
+			change, queued := n.state.in[(*keys)[0]]
+			if *keys = (*keys)[1:]; queued {
+				delete(n.state.in, change.Key)
+				return change, true
+			}
+		}
 	}
-	change := n.state.in[n.state.keys[0]]
-	n.state.keys = n.state.keys[1:]
-	delete(n.state.in, change.Key)
-	return change, true
+	return Change{}, false
 }
 
 func (n notifier) run(ctx context.Context) {

@@ -10,8 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
@@ -65,6 +63,7 @@ type Pool struct {
 	Leads func() bool
 
 	notifier notifier
+	dials    dialLimit
 
 	ctx    context.Context //nolint:containedctx // the life of the streams, which outlives every reconcile
 	cancel context.CancelFunc
@@ -79,7 +78,7 @@ type Pool struct {
 // NewPool returns an empty pool. Its streams close when ctx is canceled or Close is called.
 func NewPool(ctx context.Context) *Pool {
 	ctx, cancel := context.WithCancel(ctx)
-	p := &Pool{ctx: ctx, cancel: cancel, links: map[Key]*link{}, members: map[Key][]Key{}, notifier: newNotifier()}
+	p := &Pool{ctx: ctx, cancel: cancel, links: map[Key]*link{}, members: map[Key][]Key{}, notifier: newNotifier(), dials: make(dialLimit, maxDials)}
 	p.wg.Go(func() { p.notifier.run(ctx) })
 	return p
 }
@@ -109,7 +108,7 @@ func (p *Pool) Ensure(key Key, e Endpoint) {
 	if old != nil && old.targets(e) {
 		return
 	}
-	l := newLink(p.ctx, key, e, p.notifier.add)
+	l := p.newLink(key, e)
 	switch {
 	case old == nil:
 		p.links[key] = l
@@ -142,7 +141,7 @@ func (p *Pool) Resign() {
 		}
 		old.stop()
 		e.standby = true
-		l := newLink(p.ctx, key, e, p.notifier.add)
+		l := p.newLink(key, e)
 		l.inherit(old)
 		p.links[key] = l
 		p.wg.Go(l.run)
@@ -240,28 +239,4 @@ func (p *Pool) link(key Key) *link {
 		p.links[key], l = next, next
 	}
 	return l
-}
-
-// withoutProgress returns a copy of a snapshot without the values that change constantly on a busy server.
-func withoutProgress(s *wire.Snapshot) *wire.Snapshot {
-	if s == nil {
-		return nil
-	}
-	c := proto.CloneOf(s)
-	c.Sequence = 0
-	if c.Gtid != nil {
-		c.Gtid = &wire.GTIDs{}
-	}
-	c.DownMilliseconds = min(c.GetDownMilliseconds(), 1)
-	if c.Hang != nil {
-		c.Hang.Milliseconds = 0
-	}
-	if c.Server != nil {
-		c.Server.LagMilliseconds = 0
-		c.Server.WaitSessions = 0
-		c.Server.OldestWaitMilliseconds = min(c.Server.GetOldestWaitMilliseconds()/time.Second.Milliseconds(), 1)
-		c.Server.UpMilliseconds = min(c.Server.GetUpMilliseconds(), 1)
-		c.Server.ReceiverDownMilliseconds = min(c.Server.GetReceiverDownMilliseconds(), 1)
-	}
-	return c
 }

@@ -381,7 +381,7 @@ func TestChangesTellProgressFromState(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			var got []Change
-			l := newLink(t.Context(), key, Endpoint{}, func(change Change) { got = append(got, change) })
+			l := &link{key: key, notify: func(change Change) { got = append(got, change) }}
 			l.received(base())
 			got, l.notifiedAt = nil, time.Time{}
 			s := base()

@@ -45,14 +45,7 @@ type Config struct {
 // New returns the gRPC server of one instance.
 func New(c Config) *grpc.Server {
 	g := guard{namespace: c.Namespace, cluster: c.Cluster, table: callers()}
-	s := grpc.NewServer(
-		grpc.Creds(credentials.NewTLS(c.TLS)),
-		grpc.UnaryInterceptor(g.unary),
-		grpc.StreamInterceptor(g.stream),
-		// Without keepalives, a caller whose node failed would hold a donor lease for the kernel's two-hour timeout.
-		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 5 * time.Second, Timeout: 5 * time.Second}),
-		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second, PermitWithoutStream: true}),
-	)
+	s := grpc.NewServer(append(Transport(c.TLS), grpc.UnaryInterceptor(g.unary), grpc.StreamInterceptor(g.stream))...)
 	wire.RegisterInstanceServer(s, &service{hub: c.Hub, orders: c.Orders})
 	for _, extra := range c.Services {
 		extra.addCallers(g.table)
@@ -135,4 +128,18 @@ func (s *service) CommitEmpty(ctx context.Context, req *wire.CommitEmptyRequest)
 		return nil, err
 	}
 	return &wire.CommitEmptyReply{}, nil
+}
+
+// recordSize limits TLS records. The operator keeps a buffer of twice the largest record for each instance.
+const recordSize = 1 << 10
+
+// Transport returns the connection settings of an instance's gRPC server.
+func Transport(config *tls.Config) []grpc.ServerOption {
+	return []grpc.ServerOption{
+		grpc.Creds(credentials.NewTLS(config)),
+		grpc.WriteBufferSize(recordSize),
+		// Without keepalives, a caller whose node failed would hold a donor lease for the kernel's two-hour timeout.
+		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 5 * time.Second, Timeout: 5 * time.Second}),
+		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second, PermitWithoutStream: true}),
+	}
 }
