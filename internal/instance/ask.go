@@ -37,7 +37,7 @@ func (m *Manager) Ask(ctx context.Context, request *wire.AskRequest) (*wire.AskR
 		reply.Gtid = m.offlineSets(rec)
 		return reply, nil
 	}
-	st, err := db.DB.Status(ctx)
+	st, err := db.DB.BriefStatus(ctx)
 	if err != nil {
 		return reply, nil //nolint:nilerr // a reply without GTID sets means unknown
 	}

@@ -114,6 +114,15 @@ func (s Status) AcceptsWrites() bool { return !s.ReadOnly && !s.SuperReadOnly &&
 
 // Status reads the server's status.
 func (s *Server) Status(ctx context.Context) (Status, error) {
+	return s.gather(ctx, gatherChannel, gatherVariables, gatherCounters, gatherWait, gatherDumps, s.gatherAccounts)
+}
+
+// BriefStatus omits the semi-sync counters and the dump threads, which take half of the time.
+func (s *Server) BriefStatus(ctx context.Context) (Status, error) {
+	return s.gather(ctx, gatherChannel, gatherVariables, s.gatherAccounts)
+}
+
+func (s *Server) gather(ctx context.Context, parts ...func(context.Context, *sql.Conn, *Status) error) (Status, error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 	conn, err := s.db.Conn(ctx)
@@ -122,9 +131,7 @@ func (s *Server) Status(ctx context.Context) (Status, error) {
 	}
 	defer func() { _ = conn.Close() }() // back to the pool
 	var st Status
-	for _, gather := range []func(context.Context, *sql.Conn, *Status) error{
-		gatherChannel, gatherVariables, gatherCounters, gatherWait, gatherDumps, s.gatherAccounts,
-	} {
+	for _, gather := range parts {
 		if err := gather(ctx, conn, &st); err != nil {
 			return Status{}, classify("gather status", err)
 		}

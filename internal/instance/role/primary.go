@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -473,13 +474,17 @@ func (p *pass) disconnectClients(ctx context.Context) error {
 // executed set and that its receiver is connected here, and this server must see that connection. The server is closed,
 // so its set does not change.
 func (p *pass) everyMemberHolds(want Primary) error {
-	var missing []string
-	for _, peer := range want.Peers {
-		if why := p.memberLacks(peer); why != "" {
-			missing = append(missing, peer.Name+" "+why)
-		}
+	missing := make([]string, len(want.Peers))
+	var asking sync.WaitGroup
+	for i, peer := range want.Peers {
+		asking.Go(func() {
+			if why := p.memberLacks(peer); why != "" {
+				missing[i] = peer.Name + " " + why
+			}
+		})
 	}
-	if len(missing) > 0 {
+	asking.Wait()
+	if missing = slices.DeleteFunc(missing, func(why string) bool { return why == "" }); len(missing) > 0 {
 		slices.Sort(missing)
 		return PendingError{For: "not open yet: " + strings.Join(missing, "; ")}
 	}
