@@ -70,7 +70,7 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 	flags.BoolVar(&o.enableHTTP2, "enable-http2", false, "Enable HTTP/2 for the metrics and webhook servers.")
 	flags.IntVar(&o.webhookPort, "webhook-port", 9443, "Port of the admission and conversion webhooks; -1 disables them.")
 	flags.StringVar(&o.webhookCertPath, "webhook-cert-path", "", "Directory with tls.crt and tls.key for the webhooks, as mounted by OLM or cert-manager. If empty, the operator issues its own certificate and injects the CA bundle.")
-	flags.IntVar(&o.concurrency, "max-concurrent-reconciles", 16, "Maximum number of clusters that are reconciled concurrently. Keep it high enough that a few clusters with hanging API writes do not delay the others.")
+	flags.IntVar(&o.concurrency, "max-concurrent-reconciles", 16, "Maximum number of clusters that are reconciled concurrently. Clusters with a failing instance have as many workers again.")
 	flags.DurationVar(&o.retryBaseDelay, "rate-limit-base-delay", 5*time.Millisecond, "Delay before the first retry of a failed reconcile. It doubles with each further failure of the same cluster.")
 	flags.DurationVar(&o.retryMaxDelay, "rate-limit-max-delay", 5*time.Minute, "Maximum delay between retries of one cluster.")
 	flags.Float64Var(&o.retryPerSecond, "rate-limit-qps", 10, "Maximum retries per second across all clusters.")

@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/audittrail"
 	"github.com/keelson-dev/mysql-operator/internal/controller/fleetupgrade"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/settle"
 	"github.com/keelson-dev/mysql-operator/internal/controller/storageversion"
 	"github.com/keelson-dev/mysql-operator/internal/controller/upgradeable"
 	"github.com/keelson-dev/mysql-operator/internal/events"
@@ -79,13 +80,14 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 			Proxy:             backupProxy(options.clusterDomain),
 			AssignsUsers:      features.AssignsUsers(),
 		},
-		Monitoring: features.HasPodMonitors,
-		Alerting:   features.HasPrometheusRules,
-		Events:     events.NewRecorder(audittrail.Events{Next: mgr.GetEventRecorder("mysql-operator"), Recorder: auditor}, clock.RealClock{}),
-		Metrics:    operatorMetrics,
-		Clock:      clock.RealClock{},
-		Plan:       planner.Plan,
-		Retries:    options.rateLimiter(),
+		Monitoring:  features.HasPodMonitors,
+		Alerting:    features.HasPrometheusRules,
+		Events:      events.NewRecorder(audittrail.Events{Next: mgr.GetEventRecorder("mysql-operator"), Recorder: auditor}, clock.RealClock{}),
+		Metrics:     operatorMetrics,
+		Clock:       clock.RealClock{},
+		Plan:        planner.Plan,
+		Retries:     options.rateLimiter(),
+		Switchovers: &settle.Timer{},
 	}
 	if err := errors.Join(addBackupControllers(mgr, reconciler, pool), addRouterController(mgr, reconciler, pool),
 		addAutopilot(mgr, reconciler, pool, auditor), addDiagnosis(mgr, reconciler, pool), addFleetUpgrade(mgr, image, options.upgradeLimit),

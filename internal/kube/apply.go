@@ -102,6 +102,31 @@ func isApplied[T client.Object, C Configuration](c *Client, kind Kind[T, C], liv
 	return attempted, this, nil
 }
 
+// getTimeout limits how long Get waits for the cache to show an earlier write.
+const getTimeout = 50 * time.Millisecond
+
+type urgentKey struct{}
+
+// Urgent returns a context in which Get reads from the API server if the cache lags. A watch can be seconds behind
+// while many clusters are changed, and each step of a failover would wait that long.
+func Urgent(ctx context.Context) context.Context { return context.WithValue(ctx, urgentKey{}, true) }
+
+// Get reads an object, which is at least as new as this client's last write to it.
+//
+//nolint:wrapcheck // returns the client's errors unchanged
+func (c *Client) Get(ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
+	if ctx.Value(urgentKey{}) == nil {
+		return c.Client.Get(ctx, key, object, options...)
+	}
+	soon, cancel := context.WithTimeout(ctx, getTimeout)
+	defer cancel()
+	err := c.Client.Get(soon, key, object, options...)
+	if err != nil && soon.Err() != nil && ctx.Err() == nil {
+		return c.uncached.Get(ctx, key, object)
+	}
+	return err
+}
+
 // listTimeout limits how long List waits for writes in progress.
 const listTimeout = 500 * time.Millisecond
 

@@ -31,19 +31,30 @@ type Decided struct {
 }
 
 // UpdateHA stores want.HA as status.ha with the next revision, and returns the stored state. It is the only writer of
-// status.ha. It uses a compare-and-swap from an uncached read, so only one decision is stored for each revision, even
-// with two leaders or a stale cache (HA rule A7).
+// status.ha. It uses a compare-and-swap, so only one decision is stored for each revision, even with two leaders or a
+// stale cache (HA rule A7). Clients may be waiting, so it reads from the API server only if the cache is outdated.
 func UpdateHA(ctx context.Context, c client.Client, uncached client.Reader, seen *mysqlv1.MySQLCluster, want Decided) (*mysqlv1.HAStatus, error) {
-	live := &mysqlv1.MySQLCluster{}
-	if err := uncached.Get(ctx, client.ObjectKeyFromObject(seen), live); err != nil {
+	key, cached, live := client.ObjectKeyFromObject(seen), &mysqlv1.MySQLCluster{}, &mysqlv1.MySQLCluster{}
+	if c.Get(ctx, key, cached, client.DisableReadYourWritesConsistency) == nil {
+		if stored, err := swapHA(ctx, c, cached, seen, want); !errors.Is(err, ErrHAChanged) {
+			return stored, err
+		}
+	}
+	if err := uncached.Get(ctx, key, live); err != nil {
 		return nil, fmt.Errorf("read MySQLCluster %s: %w", seen.Name, err)
 	}
+	return swapHA(ctx, c, live, seen, want)
+}
+
+// swapHA writes the decision if live has the state that was seen, and is still the current version of the object.
+func swapHA(ctx context.Context, c client.Client, live, seen *mysqlv1.MySQLCluster, want Decided) (*mysqlv1.HAStatus, error) {
 	if live.UID != seen.UID || haVersion(live) != haVersion(seen) {
 		return nil, ErrHAChanged
 	}
 	stored := want.HA.DeepCopy()
 	stored.Revision = haVersion(seen).revision + 1
 	live.Status.HA = stored
+	live.ManagedFields = nil // the API server would decode them, and then use its own
 	if want.ResetSite && live.Status.Sites != nil {
 		live.Status.Sites.Ticket = ""
 	}

@@ -74,7 +74,7 @@ func TestRollout(t *testing.T) {
 		title(t, "Rolling restart of three instances"),
 		"| | longest write gap, median | maximum | total time, median |", "|---|---|---|---|",
 		rolling.row(), switchover.row(), baseline.row(),
-		fmt.Sprintf("\nThe median gap of the rolling update is %.2f times that of the switchover (target: 1.5 at most).", ratio),
+		fmt.Sprintf("\nThe median gap of the rolling update is %.2f times that of the switchover (target: 1.2 at most).", ratio),
 	}, "\n"))
 }
 

@@ -27,7 +27,7 @@ import (
 
 var (
 	managerPath = flag.String("fleet.manager", "", "path of the manager binary")
-	sizes       = flag.String("fleet.sizes", "100 1000", "numbers of clusters, each from 20 to 5000")
+	sizes       = flag.String("fleet.sizes", "100 1000", "numbers of clusters, each from 25 to 5000")
 	window      = flag.Duration("fleet.window", 30*time.Second, "length of each measurement of CPU time and requests")
 	stepTimeout = flag.Duration("fleet.timeout", 3*time.Minute, "timeout of each step")
 	memoryLimit = flag.String("fleet.gomemlimit", "819MiB", "the operator's GOMEMLIMIT; the default is 80% of the Deployment's limit")
@@ -36,6 +36,9 @@ var (
 
 // failovers is the number of failovers that are measured in each situation.
 const failovers = 5
+
+// failoverInterval lets the work that has yielded to one failover resume before the next one.
+const failoverInterval = 4 * time.Second
 
 // table holds the values of each figure, one for each size.
 type table struct {
@@ -76,8 +79,8 @@ func TestFleet(t *testing.T) {
 	results := &table{values: map[string][]float64{}}
 	for text := range strings.FieldsSeq(*sizes) {
 		size, err := strconv.Atoi(text)
-		if err != nil || size < 4*failovers || size > 5000 {
-			t.Fatalf("the number of clusters must be from %d to 5000, not %q", 4*failovers, text)
+		if err != nil || size < 5*failovers || size > 5000 {
+			t.Fatalf("the number of clusters must be from %d to 5000, not %q", 5*failovers, text)
 		}
 		if !t.Run(text, func(t *testing.T) { measure(t, size, results) }) {
 			return
@@ -96,6 +99,7 @@ func measure(t *testing.T, size int, r *table) {
 	time.Sleep(*window / 2) // the other controllers finish their first pass
 	f.measureWindow(o, "At rest", r)
 	o.saveProfile("heap", "heap?gc=1")
+	f.measureFailovers("at rest", r)
 	f.writeToEvery(1)
 	f.measureWindow(o, "With client writes", r)
 	r.add(t, "Metric series", o.scrape()["series"])
@@ -113,6 +117,7 @@ func measure(t *testing.T, size int, r *table) {
 	meanwhile.Go(func() { f.measureFailovers("during a restart", r) })
 	converged, cpu := o.awaitConvergence(), o.scrape()["process_cpu_seconds_total"]
 	meanwhile.Wait()
+	r.add(t, "Restart: time to connect (s)", o.connectedAfter.Seconds())
 	r.add(t, "Restart: time to converge (s)", converged.Seconds())
 	r.add(t, "Restart: CPU time (s)", cpu)
 	time.Sleep(*window / 3)
@@ -122,8 +127,13 @@ func measure(t *testing.T, size int, r *table) {
 
 	stop := f.changeAll()
 	time.Sleep(time.Duration(size) * 5 * time.Millisecond) // a backlog builds up
+	meanwhile.Go(func() { o.saveProfile("cpu-changed", "profile?seconds=10") })
 	f.measureFailovers("while the others are changed", r)
+	meanwhile.Wait()
 	stop()
+
+	r.add(t, "Time to reconnect after a pause (s)", o.pause().Seconds())
+	f.measureFailovers("after the pause", r)
 	r.add(t, "Peak resident memory (MiB)", max(peak, o.memory("VmHWM")))
 }
 
@@ -153,28 +163,32 @@ func (f *fleet) measureWindow(o *operator, situation string, r *table) {
 }
 
 // measureFailovers kills the primary's mysqld in a few clusters, one after the other. It measures the time until an
-// instance receives a command of the next epoch, which the operator sends once it has stored its decision.
+// instance receives a command of the next epoch, and until another primary is open.
 func (f *fleet) measureFailovers(situation string, r *table) {
-	var delays []float64
+	var decisions, totals []float64
 	for range failovers {
 		c := f.nextVictim()
-		var killedAt, decidedAt time.Time
+		var killedAt, decidedAt, openedAt time.Time
 		c.do(func(w *plannertest.World) {
 			w.Get(w.HA.Primary).Kill()
-			killedAt = time.Now()
+			killedAt, c.newEpochAt = time.Now(), time.Time{}
 			c.activate()
 		})
 		f.await("a failover in "+namespaceOf(c.n), func() bool {
-			c.do(func(*plannertest.World) { decidedAt = c.newEpochAt })
-			return decidedAt.After(killedAt)
+			c.do(func(*plannertest.World) { decidedAt, openedAt = c.newEpochAt, c.openedAt })
+			return !decidedAt.IsZero() && openedAt.After(decidedAt)
 		})
-		f.t.Logf("%s: killed at %s, decided after %s", namespaceOf(c.n), killedAt.Format(time.StampMilli), decidedAt.Sub(killedAt))
-		delays = append(delays, float64(decidedAt.Sub(killedAt).Milliseconds()))
-		f.await("an open primary in "+namespaceOf(c.n), c.isOpen)
+		f.t.Logf("%s: killed at %s, decided after %s, open after %s", namespaceOf(c.n), killedAt.Format(time.StampMilli),
+			decidedAt.Sub(killedAt), openedAt.Sub(killedAt))
+		decisions = append(decisions, float64(decidedAt.Sub(killedAt).Milliseconds()))
+		totals = append(totals, float64(openedAt.Sub(killedAt).Milliseconds()))
+		time.Sleep(failoverInterval)
 	}
-	slices.Sort(delays)
-	r.add(f.t, "Failover decision "+situation+": median (ms)", delays[failovers/2])
-	r.add(f.t, "Failover decision "+situation+": maximum (ms)", delays[failovers-1])
+	slices.Sort(decisions)
+	slices.Sort(totals)
+	r.add(f.t, "Failover "+situation+": median decision (ms)", decisions[failovers/2])
+	r.add(f.t, "Failover "+situation+": median (ms)", totals[failovers/2])
+	r.add(f.t, "Failover "+situation+": maximum (ms)", totals[failovers-1])
 }
 
 // nextVictim returns a connected cluster that has had no failover.
@@ -188,17 +202,10 @@ func (f *fleet) nextVictim() *cluster {
 	return f.clusters[n]
 }
 
-func (c *cluster) isOpen() bool {
-	return slices.ContainsFunc(c.instances, func(i *instance) bool {
-		s, _ := i.snapshot()
-		return s.GetServer().GetOpen()
-	})
-}
-
 // changeAll keeps changing an inherited annotation, which the operator writes to every object of a cluster. It spares
 // the first clusters, among which the next victims are.
 func (f *fleet) changeAll() (stop func()) {
-	const spared = 3 * failovers
+	const spared = 4 * failovers
 	ctx, cancel := context.WithCancel(f.t.Context())
 	var user sync.WaitGroup
 	user.Go(func() {

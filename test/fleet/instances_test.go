@@ -16,13 +16,12 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	instanceserver "github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/planner/plannertest"
@@ -61,8 +60,8 @@ type cluster struct {
 	history []func(*plannertest.World)
 	// busy is true while a client commits at each heartbeat of the first instance.
 	busy atomic.Bool
-	// newEpochAt is when the first command of the current epoch arrived.
-	newEpochAt time.Time
+	// newEpochAt is when the first command of a new epoch arrived after a fault, and openedAt when a primary last opened.
+	newEpochAt, openedAt time.Time
 }
 
 func newCluster(n int, history []func(*plannertest.World)) *cluster {
@@ -107,9 +106,7 @@ func (c *cluster) serve(t *testing.T, secret *corev1.Secret) {
 		must(t, store.Set(pair, secret.Data[naming.KeyCACert]))
 		listener, err := net.Listen("tcp", net.JoinHostPort(podIP(c.n, n), strconv.Itoa(naming.PortManager)))
 		must(t, err)
-		server := grpc.NewServer(
-			grpc.Creds(credentials.NewTLS(pki.ServerTLS(store, pki.AcceptCluster(namespaceOf(c.n), clusterName), time.Now))),
-			grpc.KeepaliveParams(keepalive.ServerParameters{Time: 5 * time.Second, Timeout: 5 * time.Second}))
+		server := grpc.NewServer(instanceserver.Transport(pki.ServerTLS(store, pki.AcceptCluster(namespaceOf(c.n), clusterName), time.Now))...)
 		wire.RegisterInstanceServer(server, i)
 		wire.RegisterSignalsServer(server, sampler{})
 		go func() { _ = server.Serve(listener) }()
@@ -117,10 +114,10 @@ func (c *cluster) serve(t *testing.T, secret *corev1.Secret) {
 	}
 }
 
-// connected reports whether a leader watches all instances.
+// connected reports whether the operator watches all instances.
 func (c *cluster) connected() bool {
 	for _, i := range c.instances {
-		if i.leaders.Load() == 0 {
+		if i.watchers.Load() == 0 {
 			return false
 		}
 	}
@@ -131,10 +128,10 @@ func (c *cluster) connected() bool {
 type instance struct {
 	wire.UnimplementedInstanceServer
 
-	cluster *cluster
-	name    string
-	wake    chan struct{}
-	leaders atomic.Int32
+	cluster  *cluster
+	name     string
+	wake     chan struct{}
+	watchers atomic.Int32
 	// last is guarded by the cluster's lock.
 	last *wire.Snapshot
 }
@@ -148,6 +145,9 @@ func (i *instance) snapshot() (s *wire.Snapshot, active bool) {
 		if s.GetMarker().GetInitialized() {
 			s.Marker.Series, s.Marker.Version = "9.7", mysqlVersion
 		}
+		if s.GetServer().GetOpen() && !i.last.GetServer().GetOpen() {
+			i.cluster.openedAt = time.Now()
+		}
 		if s.Sequence = i.last.GetSequence(); !proto.Equal(s, i.last) {
 			s.Sequence++
 			i.last = s
@@ -157,11 +157,9 @@ func (i *instance) snapshot() (s *wire.Snapshot, active bool) {
 	return s, active
 }
 
-func (i *instance) Watch(request *wire.WatchRequest, stream wire.Instance_WatchServer) error {
-	if !request.GetStandby() {
-		i.leaders.Add(1)
-		defer i.leaders.Add(-1)
-	}
+func (i *instance) Watch(_ *wire.WatchRequest, stream wire.Instance_WatchServer) error {
+	i.watchers.Add(1)
+	defer i.watchers.Add(-1)
 	var sent *wire.Snapshot
 	var sentAt time.Time
 	for {
@@ -212,7 +210,7 @@ func (i *instance) obey(message any) (*wire.OrderReply, error) {
 	}
 	c, refused := i.cluster, ""
 	c.do(func(w *plannertest.World) {
-		if ha.Epoch > w.HA.Epoch {
+		if ha.Epoch > w.HA.Epoch && c.newEpochAt.IsZero() {
 			c.newEpochAt = time.Now()
 		}
 		if refused = deliver(w); c.n == 0 {

@@ -32,6 +32,7 @@ type operator struct {
 	f              *fleet
 	pid            int
 	started        time.Time
+	connectedAfter time.Duration
 	metrics, pprof string
 	stop           func()
 }
@@ -108,12 +109,25 @@ func (o *operator) memory(field string) float64 {
 // every cluster completely, which is when it exports the cluster's Ready instances.
 func (o *operator) awaitConvergence() time.Duration {
 	o.f.await("the operator to connect", func() bool { return o.f.countConnected() == len(o.f.clusters) })
+	o.connectedAfter = time.Since(o.started)
 	o.f.await("the operator to reconcile every cluster", func() bool {
 		// A scrape takes CPU time in proportion to the number of clusters.
 		time.Sleep(time.Duration(len(o.f.clusters)) * time.Millisecond)
 		return int(o.scrape()["mysql_operator_cluster_ready_instances"]) == replicas*len(o.f.clusters)
 	})
 	return time.Since(o.started)
+}
+
+// pause freezes the operator until it has lost its Lease and all streams, and returns how long it needs to reconnect.
+func (o *operator) pause() time.Duration {
+	must(o.f.t, syscall.Kill(o.pid, syscall.SIGSTOP))
+	resume := func() { _ = syscall.Kill(o.pid, syscall.SIGCONT) }
+	defer resume()
+	o.f.await("the streams to time out", func() bool { return o.f.countConnected() == 0 })
+	resume()
+	began := time.Now()
+	o.f.await("the operator to reconnect", func() bool { return o.f.countConnected() == len(o.f.clusters) })
+	return time.Since(began)
 }
 
 func (f *fleet) countConnected() (n int) {

@@ -52,14 +52,17 @@ func (o Observation) LastContact() time.Time {
 // IsFailing reports whether an instance shows a sign that can precede a failover or block commits. One that is being
 // provisioned, or that the operator is still connecting to, does not.
 func (o Observation) IsFailing(now time.Time) bool {
-	if o.Snapshot == nil || o.Err != nil {
-		return o.Err != nil
-	}
-	if !o.Snapshot.GetMarker().GetInitialized() {
+	return o.Err != nil || o.ReportsFailure() || o.Snapshot.GetMarker().GetInitialized() && now.Sub(o.Received) > HeartbeatTimeout
+}
+
+// ReportsFailure is IsFailing without missed heartbeats and broken streams, which an overloaded operator sees for
+// healthy instances too.
+func (o Observation) ReportsFailure() bool {
+	if o.Err != nil || !o.Snapshot.GetMarker().GetInitialized() {
 		return false
 	}
 	server := o.Snapshot.GetServer()
-	return now.Sub(o.Received) > HeartbeatTimeout || o.Snapshot.GetState() != wire.State_STATE_RUNNING ||
+	return o.Snapshot.GetState() != wire.State_STATE_RUNNING ||
 		o.Snapshot.GetStopRequested() || o.Snapshot.GetHang() != nil ||
 		server.GetReceiverDownMilliseconds() > 0 || Milliseconds(server.GetOldestWaitMilliseconds()) >= time.Second
 }

@@ -17,6 +17,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/certificates"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/inspect"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/settle"
 	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/metrics"
@@ -43,6 +44,8 @@ type Reconciler struct {
 	// Retries provides the backoff for a reconcile that both failed and has a requeue due. The work queue's own limiter
 	// cannot be used, because it resets as soon as a reconcile returns no error.
 	Retries workqueue.TypedRateLimiter[ctrl.Request]
+	// Switchovers delays automatic switchovers until kube-proxy is idle.
+	Switchovers *settle.Timer
 
 	credentials credentials
 	haCache     haCache
@@ -98,7 +101,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	started := r.Clock.Now()
 	ctx, requests := kube.WithRequests(ctx)
 	r.triage.begin(request.NamespacedName)
-	defer r.routePostponed(ctx, request.NamespacedName)
+	if r.triage.priority(request.NamespacedName) >= priorityUrgent {
+		ctx = kube.Urgent(ctx)
+	}
+	defer r.routePostponed(request.NamespacedName)
 	s, err := r.load(ctx, request)
 	if err != nil {
 		return kube.Retry(err).Result()
@@ -166,7 +172,7 @@ func (r *Reconciler) reconcileHA(ctx context.Context, s *scope) kube.Outcome {
 	}
 	if s.connecting() {
 		s.found.connecting = true
-		return kube.Wait(kube.SoonInterval, mysqlv1.ReasonPrimaryUnreachable)
+		return kube.Wait(checkInterval, mysqlv1.ReasonPrimaryUnreachable) // each result triggers a reconcile
 	}
 	if out, held := r.holdForRestore(ctx, s); held {
 		return out
@@ -196,6 +202,10 @@ func (r *Reconciler) planAndApply(ctx context.Context, s *scope) kube.Outcome {
 		}
 		if !s.mayAct() {
 			return out
+		}
+		if delay := r.Switchovers.Delay(s.state(), s.view, s.found.decision); delay > 0 {
+			s.found.fastPath = true
+			return out.Merge(kube.Wait(delay, mysqlv1.Reason(s.found.decision.Reason)))
 		}
 		acted, stored := r.act(inPhase(ctx, "act"), s), s.ha().Revision != before
 		if stored || s.changesPrimary() {
@@ -227,6 +237,9 @@ func (r *Reconciler) decide(ctx context.Context, s *scope) error {
 
 // writeChildren writes the child objects. If they must not change, it only loads the CA and renews certificates.
 func (r *Reconciler) writeChildren(ctx context.Context, s *scope) kube.Outcome {
+	if s.found.connecting && r.triage.get(client.ObjectKeyFromObject(s.cluster)).isNew() {
+		return kube.Done() // connect to the other clusters first
+	}
 	if !s.mayChange() {
 		return r.loadCA(ctx, s).Merge(certificates.Renew(ctx, r.certificateInput(s), &s.certificates))
 	}

@@ -66,6 +66,7 @@ func (r *Reconciler) forget(request ctrl.Request) {
 	r.credentials.forget(request.NamespacedName)
 	r.triage.forget(request.NamespacedName)
 	r.userSecrets.Forget(request.NamespacedName)
+	r.Switchovers.Forget(request.NamespacedName)
 	r.haCache.forget(request.NamespacedName)
 	r.firstSeen.forget(request.NamespacedName)
 	r.Metrics.Forget(metrics.Cluster{Namespace: request.Namespace, Name: request.Name})

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/settle"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
@@ -44,7 +45,12 @@ func TestCordonTriggersSwitchoverBeforeEviction(t *testing.T) {
 	before, pods := e.get().Status.HA, e.podUIDs()
 	node := e.node(before.Primary)
 	node.Spec.Unschedulable = true
+	e.r.Switchovers = &settle.Timer{}
 	e.must(e.api.Update(t.Context(), node))
+	if e.must(e.reconcile()); e.get().Status.HA.Revision != before.Revision {
+		t.Error("the switchover did not wait for kube-proxy")
+	}
+	e.clock.SetTime(e.clock.Now().Add(2 * time.Second))
 	e.mustSettle()
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
 	after := e.get().Status.HA

@@ -91,7 +91,7 @@ func (r *Reconciler) actor(s *scope) instanceop.Actor {
 
 // connecting reports whether the first connection attempt to an instance with a role is still in progress. Without this
 // wait, an operator that has just started would briefly report every cluster as unreachable and trigger alerts. The
-// attempt is bounded by the client's dial timeout. Without a CA no attempt is made, so there is no wait; otherwise the
+// attempt is bounded by the client's timeouts. Without a CA no attempt is made, so there is no wait; otherwise the
 // status would never report the CA problem.
 func (s *scope) connecting() bool {
 	if !s.certificates.CA.IsKnown() {

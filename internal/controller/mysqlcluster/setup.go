@@ -14,18 +14,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
-	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/lanes"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 )
 
 // Options configures the controller's concurrency and retries.
 type Options struct {
-	// Concurrency is the number of clusters that are reconciled at once.
+	// Concurrency is the number of clusters that are reconciled at once. Urgent clusters have as many workers again.
 	Concurrency int
 	// RateLimiter provides the retry backoff; nil selects the controller-runtime default.
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
@@ -58,13 +57,18 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 	}
 	b = b.Watches(&corev1.Node{}, r.toClustersOn(), builder.WithPredicates(nodeChanged()))
 	b = b.Watches(&corev1.Pod{}, expediteFailingPrimary())
-	wakeups := make(chan event.TypedGenericEvent[wakeup])
-	b = b.WatchesRawSource(source.Channel(wakeups, enqueueWakeup()))
-	if err := mgr.Add(r.forwardChanges(wakeups, leader.Of(mgr))); err != nil {
-		return fmt.Errorf("watch instances: %w", err)
+	b = b.WatchesRawSource(r.forwardChanges(leader.Of(mgr)))
+	workers := max(1, options.Concurrency)
+	newQueue := func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) requestQueue {
+		return lanes.New(lanes.Options{
+			Routine: leader.NewQueue(mgr, name, limiter), Urgent: leader.NewQueue(mgr, name+"-urgent", limiter),
+			Workers: workers, Throttle: &r.rightOfWay.throttle,
+			Priority: func(request reconcile.Request) int { return r.triage.priority(request.NamespacedName) },
+		})
 	}
 	err := leader.Complete(mgr, b, controller.Options{
-		MaxConcurrentReconciles: options.Concurrency,
+		MaxConcurrentReconciles: 2 * workers,
+		NewQueue:                newQueue,
 		RateLimiter:             options.RateLimiter,
 		ReconciliationTimeout:   kube.ReconcileTimeout,
 		SkipNameValidation:      new(options.SkipNameValidation),

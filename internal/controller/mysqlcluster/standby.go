@@ -5,7 +5,6 @@ package mysqlcluster
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -37,7 +36,7 @@ func (s *standby) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Res
 		return ctrl.Result{}, nil
 	}
 	// Otherwise a former leader would keep planning for the cluster's progress checks.
-	s.triage.forget(request.NamespacedName)
+	s.triage.standBy(request.NamespacedName, s.Clock.Now())
 	cluster := &mysqlv1.MySQLCluster{}
 	switch err := s.Client.Get(ctx, request.NamespacedName, cluster); {
 	case apierrors.IsNotFound(err):
@@ -100,13 +99,18 @@ func (r *Reconciler) requestAll(ctx context.Context, cache client.Reader, queue 
 
 // takeoverPriority puts a cluster first if its clients may be waiting for a decision.
 func (r *Reconciler) takeoverPriority(cluster *mysqlv1.MySQLCluster) int {
-	ha, now := clusterstate.HAOf(cluster), r.Clock.Now()
-	if ha.Bootstrapped && slices.ContainsFunc(ha.InSync, func(m mysqlv1.MemberStatus) bool {
-		return r.Instances.Observe(instances.Key{Namespace: cluster.Namespace, Cluster: cluster.Name, Instance: m.Name}).IsFailing(now)
-	}) {
-		return priorityUrgent
+	if state := (&clusterstate.State{Cluster: cluster}); state.HA().Bootstrapped && state.ChangesPrimary() {
+		return priorityBlocked
 	}
-	return handler.LowPriority
+	priority := 0
+	for _, m := range clusterstate.HAOf(cluster).InSync {
+		key := instances.Key{Namespace: cluster.Namespace, Cluster: cluster.Name, Instance: m.Name}
+		priority = max(priority, priorityOf(r.Instances.Observe(key), r.Clock.Now()))
+	}
+	if priority == 0 {
+		return handler.LowPriority
+	}
+	return max(priority, priorityUrgent)
 }
 
 // setup registers the standby controller with the manager.

@@ -3,7 +3,6 @@
 package mysqlcluster
 
 import (
-	"context"
 	"slices"
 	"sync"
 	"time"
@@ -14,13 +13,21 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/lanes"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 const (
-	// priorityUrgent is the queue priority of a cluster whose clients may be blocked. Other work has 0 or less.
-	priorityUrgent = 100
-	// priorityResumed lets a reconcile that has yielded continue before the backlog.
+	// priorityBlocked is the queue priority of a cluster whose primary fails or changes. Routine work has 0 or less.
+	priorityBlocked = priorityUrgent + 1
+	// priorityUrgent is that of a cluster whose replica fails, stops or joins.
+	priorityUrgent = lanes.Urgent
+	// prioritySuspect is that of a cluster with a member that stays silent. The planner acts only when another member
+	// reports the effect, which raises the priority.
+	prioritySuspect = 2
+	// priorityResumed lets a reconcile that has yielded continue before the backlog. It also applies to the first
+	// one, because the operator sees no failure until it has connected to the instances.
 	priorityResumed = 1
 	// checkInterval is the shortest time between two progress checks of a cluster. It is short enough for a missed
 	// heartbeat to be noticed before the failure threshold.
@@ -36,11 +43,12 @@ type triage struct {
 	// checks is nil unless the reconciler runs in a manager.
 	checks checkQueue
 	// wake requests a reconcile. It is set together with checks.
-	wake func(context.Context, wakeup)
+	wake func(wakeup)
 }
 
 type attention struct {
-	urgent bool
+	// priority is 0, or at least prioritySuspect.
+	priority int
 	// running is true during a reconcile, and postponed holds the progress that was reported meanwhile.
 	running   bool
 	postponed *instances.Change
@@ -50,6 +58,9 @@ type attention struct {
 	steadyUntil time.Time
 	checkedAt   time.Time
 }
+
+// isNew reports whether the operator has not begun to connect to the cluster's instances.
+func (a attention) isNew() bool { return a.checkedAt.IsZero() }
 
 func (t *triage) get(key types.NamespacedName) attention {
 	t.mu.Lock()
@@ -105,9 +116,9 @@ func (t *triage) end(key types.NamespacedName) (postponed *instances.Change) {
 func (t *triage) record(s *scope, out kube.Outcome) {
 	// The planner also asks for a requeue if a heartbeat is a millisecond late.
 	done := out.Name() == kube.Done().Name() || out.Err() == nil && out.Reason() == mysqlv1.Reason(planner.ReasonHealthy)
-	urgent, steady := s.isUrgent(), done && !s.found.fastPath && s.isSteady()
+	priority, steady := s.priority(), done && !s.found.fastPath && s.isSteady()
 	t.update(client.ObjectKeyFromObject(s.cluster), func(a *attention) {
-		a.urgent, a.checkedAt = urgent, s.now
+		a.priority, a.checkedAt = priority, s.now
 		if steady {
 			a.steadyUntil = s.now.Add(kube.Jitter(steadyInterval))
 		}
@@ -115,6 +126,12 @@ func (t *triage) record(s *scope, out kube.Outcome) {
 			a.yields = 0
 		}
 	})
+}
+
+// standBy notes that a standby watches the cluster, and drops what it knew as the leader.
+func (t *triage) standBy(key types.NamespacedName, now time.Time) {
+	t.begin(key)
+	t.update(key, func(a *attention) { *a = attention{checkedAt: now} })
 }
 
 func (t *triage) forget(key types.NamespacedName) {
@@ -125,19 +142,41 @@ func (t *triage) forget(key types.NamespacedName) {
 
 // priority returns the queue priority of a cluster.
 func (t *triage) priority(key types.NamespacedName) int {
-	switch a := t.get(key); {
-	case a.urgent:
-		return priorityUrgent
-	case a.yields > 0:
-		return priorityResumed
+	a := t.get(key)
+	if a.yields > 0 || a.isNew() {
+		return max(a.priority, priorityResumed)
 	}
-	return 0
+	return a.priority
 }
 
-// isUrgent reports whether clients may be waiting for the next decision.
-func (s *scope) isUrgent() bool {
-	failing := func(m mysqlv1.MemberStatus) bool { return s.observations[m.Name].IsFailing(s.now) }
-	return s.ha().Bootstrapped && (s.found.fastPath && !s.found.yielded || s.changesPrimary() || slices.ContainsFunc(s.ha().InSync, failing))
+// priority rates whether clients may be waiting for the next decision.
+func (s *scope) priority() (priority int) {
+	switch {
+	case !s.ha().Bootstrapped:
+		return 0
+	case s.changesPrimary():
+		return priorityBlocked
+	case s.found.fastPath && !s.found.yielded:
+		priority = priorityUrgent
+	}
+	for _, m := range s.ha().InSync {
+		priority = max(priority, priorityOf(s.observations[m.Name], s.now))
+	}
+	return priority
+}
+
+// priorityOf returns the priority that one instance gives its cluster.
+func priorityOf(o Observation, now time.Time) int {
+	aboutPrimary := o.Snapshot.GetMarker().GetRole() == wire.Role_ROLE_PRIMARY || o.Snapshot.GetServer().GetReceiverDownMilliseconds() > 0
+	switch {
+	case o.ReportsFailure() && aboutPrimary:
+		return priorityBlocked
+	case o.ReportsFailure():
+		return priorityUrgent
+	case o.IsFailing(now):
+		return prioritySuspect
+	}
+	return 0
 }
 
 // isSteady reports whether the planner has nothing to do, and all instances are well and keep up.

@@ -3,15 +3,12 @@
 package mysqlcluster
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/clock"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
@@ -36,7 +33,7 @@ func TestProgressIsReconciledOnlyIfNeeded(t *testing.T) {
 	checks := &recordedChecks{}
 	e.r.triage.checks = checks
 	var woken []int
-	e.r.triage.wake = func(_ context.Context, w wakeup) { woken = append(woken, w.priority) }
+	e.r.triage.wake = func(w wakeup) { woken = append(woken, w.priority) }
 	expect := func(what string, want ...int) {
 		t.Helper()
 		if !slices.Equal(woken, want) {
@@ -47,18 +44,18 @@ func TestProgressIsReconciledOnlyIfNeeded(t *testing.T) {
 	key := instances.Key{Namespace: e.key.Namespace, Cluster: e.key.Name, Instance: "c-0"}
 	progress := instances.Change{Key: key, Progress: true}
 
-	e.r.route(t.Context(), progress)
+	e.r.route(progress)
 	e.r.checkProgress(t.Context(), e.key)
-	e.r.route(t.Context(), progress)
+	e.r.route(progress)
 	expect("progress")
 	if want := []time.Duration{0, checkInterval}; !slices.Equal(checks.delays, want) {
 		t.Errorf("checks are due after %v, want %v", checks.delays, want)
 	}
-	e.r.route(t.Context(), instances.Change{Key: key})
+	e.r.route(instances.Change{Key: key})
 	expect("a change of state", 0)
 
 	e.r.Plan = func(view planner.View) planner.Decision {
-		e.r.route(t.Context(), progress)
+		e.r.route(progress)
 		return planner.Plan(view)
 	}
 	checks.delays = nil
@@ -69,23 +66,23 @@ func TestProgressIsReconciledOnlyIfNeeded(t *testing.T) {
 	}
 
 	e.clock.SetTime(e.clock.Now().Add(2 * steadyInterval))
-	e.r.route(t.Context(), progress)
+	e.r.route(progress)
 	expect("progress long after the last reconcile", 0)
 	e.mustSettle()
 
 	e.sim.lag = map[string]time.Duration{"c-1": time.Minute}
 	e.r.checkProgress(t.Context(), e.key)
-	e.r.route(t.Context(), progress)
+	e.r.route(progress)
 	expect("a lagging replica", 0, 0)
 	e.sim.lag = nil
 	e.mustSettle()
 
 	e.sim.kill("c-0")
-	e.r.route(t.Context(), instances.Change{Key: key})
+	e.r.route(instances.Change{Key: key})
 	e.r.checkProgress(t.Context(), e.key)
-	expect("a failed primary", priorityUrgent, priorityUrgent)
+	expect("a failed primary", priorityBlocked, priorityBlocked)
 	e.must(e.reconcile())
-	if got := e.r.triage.priority(e.key); got != priorityUrgent {
+	if got := e.r.triage.priority(e.key); got != priorityBlocked {
 		t.Errorf("during the failover the priority is %d", got)
 	}
 	e.mustSettle()
@@ -114,44 +111,28 @@ func TestChildWritesYieldToUrgentClusters(t *testing.T) {
 	}
 }
 
-func TestTurnEndsByTimeoutOrAlarm(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := &rightOfWay{turns: make(chan struct{}, 1)}
-		var now clock.RealClock // synctest replaces its time
-		start, alarm := now.Now(), w.next()
-		w.awaitTurn(alarm) // never released, as behind a hanging webhook
-		if _, ok := w.awaitTurn(alarm); !ok || now.Since(start) != turnLength {
-			t.Errorf("awaitTurn() = %t after %s, want a turn after %s", ok, now.Since(start), turnLength)
-		}
-		w.raise()
-		if _, ok := w.awaitTurn(alarm); ok {
-			t.Error("a reconcile kept waiting for its turn after an alarm")
-		}
-	})
-}
-
 func TestFailingInstanceIsRecognized(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	for name, test := range map[string]struct {
 		change func(*Observation)
-		want   bool
+		want   int
 	}{
-		"healthy":          {func(*Observation) {}, false},
-		"connecting":       {func(o *Observation) { *o = Observation{} }, false},
-		"cloning":          {func(o *Observation) { o.Snapshot = &wire.Snapshot{State: wire.State_STATE_CLONING} }, false},
-		"broken stream":    {func(o *Observation) { o.Err = errors.New("reset") }, true},
-		"missed heartbeat": {func(o *Observation) { o.Received = now.Add(-2 * time.Second) }, true},
-		"down":             {func(o *Observation) { o.Snapshot.State = wire.State_STATE_DOWN }, true},
-		"terminating":      {func(o *Observation) { o.Snapshot.StopRequested = true }, true},
-		"hanging":          {func(o *Observation) { o.Snapshot.Hang = &wire.Hang{} }, true},
-		"lost its source":  {func(o *Observation) { o.Snapshot.Server.ReceiverDownMilliseconds = 1 }, true},
-		"blocked commit":   {func(o *Observation) { o.Snapshot.Server.OldestWaitMilliseconds = 1000 }, true},
+		"healthy":          {func(*Observation) {}, 0},
+		"connecting":       {func(o *Observation) { *o = Observation{} }, 0},
+		"cloning":          {func(o *Observation) { o.Snapshot = &wire.Snapshot{State: wire.State_STATE_CLONING} }, 0},
+		"broken stream":    {func(o *Observation) { o.Err = errors.New("reset") }, prioritySuspect},
+		"missed heartbeat": {func(o *Observation) { o.Received = now.Add(-2 * time.Second) }, prioritySuspect},
+		"down":             {func(o *Observation) { o.Snapshot.State = wire.State_STATE_DOWN }, priorityUrgent},
+		"terminating":      {func(o *Observation) { o.Snapshot.StopRequested = true }, priorityUrgent},
+		"hanging":          {func(o *Observation) { o.Snapshot.Hang = &wire.Hang{} }, priorityUrgent},
+		"lost its source":  {func(o *Observation) { o.Snapshot.Server.ReceiverDownMilliseconds = 1 }, priorityBlocked},
+		"blocked commit":   {func(o *Observation) { o.Snapshot.Server.OldestWaitMilliseconds = 1000 }, priorityUrgent},
 	} {
 		o := Observation{Received: now, Snapshot: &wire.Snapshot{
 			State: wire.State_STATE_RUNNING, Marker: &wire.Marker{Initialized: true}, Server: &wire.Server{},
 		}}
-		if test.change(&o); o.IsFailing(now) != test.want {
-			t.Errorf("%s: isFailing() = %t", name, !test.want)
+		if test.change(&o); priorityOf(o, now) != test.want {
+			t.Errorf("%s: the priority is %d, want %d", name, priorityOf(o, now), test.want)
 		}
 	}
 }

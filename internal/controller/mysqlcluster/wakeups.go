@@ -5,7 +5,6 @@ package mysqlcluster
 import (
 	"context"
 	"errors"
-	"sync"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -15,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
@@ -48,12 +47,6 @@ func (w wakeup) addTo(queue requestQueue) {
 	queue.Add(request)
 }
 
-func enqueueWakeup() handler.TypedEventHandler[wakeup, reconcile.Request] {
-	return handler.TypedFuncs[wakeup, reconcile.Request]{
-		GenericFunc: func(_ context.Context, e event.TypedGenericEvent[wakeup], queue requestQueue) { e.Object.addTo(queue) },
-	}
-}
-
 // expediteFailingPrimary moves a cluster to the front of the queue if the pod of its primary is not Ready or is
 // terminating. An operator that has just started has no other sign of which clusters need it first.
 func expediteFailingPrimary() handler.EventHandler {
@@ -70,37 +63,39 @@ func expediteFailingPrimary() handler.EventHandler {
 
 // forwardChanges triggers a reconcile or a progress check of a cluster when one of its instances reports a change. A
 // standby discards the changes: every past failure would otherwise still be urgent when it takes over.
-func (r *Reconciler) forwardChanges(to chan<- event.TypedGenericEvent[wakeup], role *leader.Role) manager.Runnable {
-	r.triage.checks = workqueue.NewTypedDelayingQueue[types.NamespacedName]()
-	r.triage.wake = func(ctx context.Context, w wakeup) {
-		select {
-		case <-ctx.Done():
-		case to <- event.TypedGenericEvent[wakeup]{Object: w}:
+func (r *Reconciler) forwardChanges(role *leader.Role) source.Source {
+	return source.Func(func(ctx context.Context, queue requestQueue) error {
+		r.triage.checks = workqueue.NewTypedDelayingQueue[types.NamespacedName]()
+		r.triage.wake = func(w wakeup) {
+			if w.priority >= priorityUrgent {
+				r.triage.update(w.cluster, func(a *attention) { a.priority = max(a.priority, w.priority) })
+				r.rightOfWay.raise()
+			}
+			if w.priority == priorityBlocked {
+				r.rightOfWay.throttle.Hold()
+			}
+			w.addTo(queue)
 		}
-		if w.priority == priorityUrgent {
-			r.rightOfWay.raise()
-		}
-	}
-	return manager.RunnableFunc(func(ctx context.Context) error {
-		var checker sync.WaitGroup
-		checker.Go(func() { r.runChecks(ctx) })
-		defer checker.Wait()
-		defer r.triage.checks.ShutDown()
-		for {
-			select {
-			case <-ctx.Done():
-				return nil
-			case change := <-r.Instances.Changes():
-				if role.Leads() {
-					r.route(ctx, change)
+		go r.runChecks(ctx)
+		go func() {
+			defer r.triage.checks.ShutDown()
+			for {
+				select {
+				case <-ctx.Done():
+					return
+				case change := <-r.Instances.Changes():
+					if role.Leads() {
+						r.route(change)
+					}
 				}
 			}
-		}
+		}()
+		return nil
 	})
 }
 
 // route passes a change to the reconciler, unless it is only the progress of a steady cluster.
-func (r *Reconciler) route(ctx context.Context, change instances.Change) {
+func (r *Reconciler) route(change instances.Change) {
 	if naming.IsReadReplica(change.Cluster, change.Instance) {
 		return // their controller polls
 	}
@@ -108,20 +103,23 @@ func (r *Reconciler) route(ctx context.Context, change instances.Change) {
 	if r.triage.postpone(key, change) {
 		return
 	}
-	switch a := r.triage.get(key); {
-	case change.Progress && now.Before(a.steadyUntil):
+	a := r.triage.get(key)
+	if change.Progress && now.Before(a.steadyUntil) {
 		r.triage.checks.AddAfter(key, a.checkedAt.Add(checkInterval).Sub(now))
-	case a.urgent || r.Instances.Observe(change.Key).IsFailing(now):
-		r.triage.wake(ctx, wakeup{key, priorityUrgent})
-	default:
-		r.triage.wake(ctx, wakeup{cluster: key})
+		return
 	}
+	reported := r.Instances.Observe(change.Key)
+	priority := max(a.priority, priorityOf(reported, now))
+	if reported.Err != nil && a.priority == 0 {
+		priority = priorityUrgent // once, because the container may have exited
+	}
+	r.triage.wake(wakeup{key, priority})
 }
 
 // routePostponed routes the progress that was reported during a reconcile.
-func (r *Reconciler) routePostponed(ctx context.Context, key types.NamespacedName) {
+func (r *Reconciler) routePostponed(key types.NamespacedName) {
 	if change := r.triage.end(key); change != nil {
-		r.route(ctx, *change)
+		r.route(*change)
 	}
 }
 
@@ -153,11 +151,11 @@ func (r *Reconciler) checkProgress(ctx context.Context, key types.NamespacedName
 		return
 	}
 	r.triage.unsettle(key)
-	if err == nil && s.isUrgent() {
-		r.triage.wake(ctx, wakeup{key, priorityUrgent})
-		return
+	priority := r.triage.priority(key)
+	if err == nil { // the reconcile reports an error
+		priority = max(priority, s.priority())
 	}
-	r.triage.wake(ctx, wakeup{key, r.triage.priority(key)}) // the reconcile reports an error
+	r.triage.wake(wakeup{key, priority})
 }
 
 // planReadOnly returns a scope with the planner's decision. Its objects are shared with the cache. It does not wait for

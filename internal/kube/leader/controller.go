@@ -16,18 +16,30 @@ import (
 )
 
 // Complete builds a controller that reconciles only on the leader. A standby collects the requests with their
-// priorities, so that it starts with the most urgent ones when it takes over.
+// priorities, so that it starts with the most urgent ones when it takes over. An options.NewQueue must be built on
+// NewQueue.
 func Complete(mgr manager.Manager, b *builder.Builder, options controller.Options, r reconcile.Reconciler) error {
 	role := Of(mgr)
 	if role == nil {
 		return b.WithOptions(options).Complete(r)
 	}
-	options.NewQueue = func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
-		return newQueue(role, priorityqueue.New(name, func(o *priorityqueue.Opts[reconcile.Request]) {
-			o.Log, o.RateLimiter = mgr.GetLogger().WithValues("controller", name), limiter
-		}))
+	if options.NewQueue == nil {
+		options.NewQueue = func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
+			return NewQueue(mgr, name, limiter)
+		}
 	}
 	return b.WithOptions(options).Complete(role.reconciler(r))
+}
+
+// NewQueue returns a queue that hands out requests only on the leader.
+func NewQueue(mgr manager.Manager, name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) priorityqueue.PriorityQueue[reconcile.Request] {
+	inner := priorityqueue.New(name, func(o *priorityqueue.Opts[reconcile.Request]) {
+		o.Log, o.RateLimiter = mgr.GetLogger().WithValues("controller", name), limiter
+	})
+	if role := Of(mgr); role != nil {
+		return newQueue(role, inner)
+	}
+	return inner
 }
 
 // reconciler cancels a reconcile when the term ends, and repeats it in the next term without a backoff.
