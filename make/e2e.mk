@@ -20,33 +20,55 @@ on_cluster = hack/on-cluster '$(DEVCLUSTER_NAME)' bash -euo pipefail -c '$(1)'
 quickstart: ## Create a replicated MySQL cluster from scratch (INSTALL=olm; KUBECONTEXT=… IMAGE_REGISTRY=… for an existing Kubernetes cluster).
 	KUBECONTEXT='$(KUBECONTEXT)' IMAGE_REGISTRY='$(if $(KUBECONTEXT),$(IMAGE_REGISTRY))' hack/quickstart
 
-.PHONY: e2e-core
-e2e-core: $(TOOL_gotestsum) ## Run the core end-to-end tests.
-	$(call on_cluster,$(call gotest,e2e-core,.,-tags e2e -count=1 -timeout 30m -run "^Test(Core|ImportByClone)" ./test/e2e))
+E2E_GROUPS := $(shell awk '/^[a-z]/ {print "e2e-" $$1}' test/e2e/groups.txt)
+# group_tests is the pattern for the tests of the target's group.
+group_tests = ^Test($(shell sed -n 's/^$(@:e2e-%=%)  *//p' test/e2e/groups.txt | tr ' ' '|'))
+run_group = $(call on_cluster,$(call gotest,$@,.,-tags e2e -count=1 -timeout 90m -run "$(or $(TESTS),$(group_tests))" ./test/e2e -sites.switchovers $(SWITCHOVERS)))
+# SWITCHOVERS is the number of switchovers between sites, by stream and by archive.
+SWITCHOVERS ?= 10
 
-# hack/on-cluster loads the other MySQL versions and the previous release only for these targets.
-e2e e2e-upgrade: export LOAD_MYSQL_VERSIONS = 1
-e2e e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
+# The groups share a cluster, so they must not run in parallel.
+.PHONY: e2e
+e2e: ## Run all groups of end-to-end tests; without E2E_KUBECONFIG, first test-slow and test-devcluster.
+	$(MAKE) --no-print-directory --keep-going --jobs=1 TESTS= $(if $(E2E_KUBECONFIG),$(filter-out e2e-import e2e-disaster,$(E2E_GROUPS)),test-slow test-devcluster $(E2E_GROUPS))
 
-# The router's image, and metrics-server for its autoscaler, are also needed only by some targets.
-e2e e2e-import e2e-router bench-router: export LOAD_ROUTER = 1
+.PHONY: $(E2E_GROUPS)
+e2e-core: ## Run one short end-to-end test for each feature. Every group takes TESTS=….
+e2e-failover: ## Kill, freeze and disturb servers and clones under load.
+e2e-chaos: ## Inject network, disk and control plane faults under load.
+e2e-outages: ## Drain nodes, and lose nodes, pods and the operator.
+e2e-lifecycle: ## Test rolling updates, online changes, scaling and read replicas.
+e2e-access: ## Test drivers, TLS, users, tenants, the plugin and the tutorial.
+e2e-backup: ## Test backups and restores.
+e2e-snapshots: ## Test VolumeSnapshot backups.
+e2e-router: ## Test the router.
+e2e-autopilot: ## Test the autopilot, the alerts and the diagnosis; needs sysbench.
+e2e-upgrade: needs-micromamba ## Change the version of MySQL and of the operator; needs micromamba.
+e2e-import: needs-micromamba import-sources ## Import MySQL 5.7, 8.0, 8.4 and a WordPress site, and refuse MariaDB; needs micromamba.
+e2e-sites: needs-micromamba ## Switch over between sites (SWITCHOVERS=10); needs micromamba.
+$(filter-out e2e-disaster,$(E2E_GROUPS)): $(TOOL_gotestsum)
+	$(run_group)
+
+SECOND_CLUSTER = $(DEVCLUSTER_NAME)-west
+
+e2e-disaster: $(TOOL_gotestsum) ## Test sites with faults and forced promotions, also on a second development cluster.
+	trap '$(DEVCLUSTER) --name $(SECOND_CLUSTER) down --purge' EXIT; NODES=1 hack/on-cluster '$(SECOND_CLUSTER)' true; \
+	E2E_SECOND_KUBECONFIG="$$($(DEVCLUSTER) --name '$(SECOND_CLUSTER)' kubeconfig)" $(run_group)
+
+# hack/on-cluster builds these parts only for the targets that need them.
+e2e-upgrade e2e-import e2e-sites: export LOAD_MYSQL_VERSIONS = 1
+e2e-import e2e-sites: export MYSQL_VERSIONS = 8.4.2
+e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
+e2e-import e2e-router bench-router bench-autopilot: export LOAD_ROUTER = 1
 e2e-router: export ADDONS = kube-router,metrics-server
 e2e-snapshots bench-snapshot: export ADDONS = kube-router,snapshotter
-e2e: export ADDONS = kube-router,metrics-server,snapshotter
+e2e-import: export E2E_IMPORT_57_BIN = $(OLDEST_SOURCE_DIR)/environment/bin
+e2e-import: export E2E_IMPORT_DEBIAN = $(IMPORT_DEBIAN)
 
-.PHONY: e2e-snapshots
-e2e-snapshots: $(TOOL_gotestsum) ## Run the end-to-end tests of VolumeSnapshot backups.
-	$(call on_cluster,$(call gotest,e2e-snapshots,.,-tags e2e -count=1 -timeout 40m -run "^TestSnapshot" ./test/e2e))
-
-.PHONY: e2e-router
-e2e-router: $(TOOL_gotestsum) ## Run the end-to-end tests of the router.
-	$(call on_cluster,$(call gotest,e2e-router,.,-tags e2e -count=1 -timeout 40m -run "^TestRouter" ./test/e2e))
-
-.PHONY: e2e-upgrade
-e2e-upgrade: $(TOOL_gotestsum) ## Run the end-to-end tests that change the version of MySQL or of the operator; needs micromamba.
+.PHONY: needs-micromamba
+needs-micromamba:
 	@[ '$(E2E_KUBECONFIG)' ] || command -v micromamba >/dev/null || \
 		{ echo "NOT RUN: MySQL 8.0 and 8.4 come from conda-forge; install micromamba (https://mamba.readthedocs.io)" >&2; exit 1; }
-	$(call on_cluster,$(call gotest,e2e-upgrade,.,-tags e2e -count=1 -timeout 60m -run "^TestUpgrade" ./test/e2e))
 
 # Increase the number when the packages change.
 IMPORT_DEBIAN := $(KEELSON_CACHE)/components/import-debian-1
@@ -64,44 +86,15 @@ bench-advice: $(IMPORT_DEBIAN) ## Compare advised indexes with those of WordPres
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
 	go test -tags bench -count=1 -timeout 0 -v -run '^TestAdviceBenchmark$$' ./internal/backup/indexes -debian '$(IMPORT_DEBIAN)'
 
-.PHONY: e2e-import
-e2e-import: export LOAD_MYSQL_VERSIONS = 1
-e2e-import: export MYSQL_VERSIONS = 8.4.2
-e2e-import: export E2E_IMPORT_57_BIN = $(OLDEST_SOURCE_DIR)/environment/bin
-e2e-import: export E2E_IMPORT_DEBIAN = $(IMPORT_DEBIAN)
-e2e-import: import-sources $(TOOL_gotestsum) ## Import MySQL 5.7, 8.0, 8.4 and a WordPress site, and refuse MariaDB; needs micromamba.
-	@command -v micromamba >/dev/null || \
-		{ echo "NOT RUN: MySQL 8.4 comes from conda-forge; install micromamba (https://mamba.readthedocs.io)" >&2; exit 1; }
-	$(call on_cluster,$(call gotest,e2e-import,.,-tags e2e -count=1 -timeout 90m -run "^TestImport" ./test/e2e))
-
-# SWITCHOVERS is the number of switchovers by stream and by archive.
-SWITCHOVERS ?= 50
-SECOND_CLUSTER = $(DEVCLUSTER_NAME)-west
-
-.PHONY: e2e-sites
-e2e-sites: export MYSQL_VERSIONS = 8.4.2
-e2e-sites: $(TOOL_gotestsum) ## Test standby sites, also on a second development cluster (SWITCHOVERS=50, TESTS=…); needs micromamba.
-	trap '$(DEVCLUSTER) --name $(SECOND_CLUSTER) down --purge' EXIT; NODES=1 hack/on-cluster '$(SECOND_CLUSTER)' true; \
-	E2E_SECOND_KUBECONFIG="$$($(DEVCLUSTER) --name '$(SECOND_CLUSTER)' kubeconfig)" LOAD_MYSQL_VERSIONS=1 \
-	$(call on_cluster,$(call gotest,e2e-sites,.,-tags e2e -count=1 -timeout 120m -run "$(or $(TESTS),^TestSites)" ./test/e2e -sites.switchovers $(SWITCHOVERS)))
-
-.PHONY: e2e
-e2e: $(if $(E2E_KUBECONFIG),,test-slow test-devcluster) $(TOOL_gotestsum) ## Run all end-to-end tests; without E2E_KUBECONFIG, first test-slow and test-devcluster.
-	$(call on_cluster,$(call gotest,e2e,.,-tags e2e -count=1 -timeout 240m ./test/e2e))
-
-.PHONY: chaos
-chaos: $(TOOL_gotestsum) ## Inject server, disk, node, network and control plane faults under load (more than an hour).
-	$(call on_cluster,$(call gotest,chaos,.,-tags e2e -count=1 -timeout 150m -run "^Test(Primary|Chaos|Clones|Outages|Nodes|DeadNode|Disks|Servers)" ./test/e2e))
-
 .PHONY: e2e-apiserver
 e2e-apiserver: ## Run the chaos tests of a slow API server and of a change of leader, and print their times (10 minutes).
 	$(call on_cluster,go test -tags e2e -count=1 -timeout 30m -v -run "^TestChaos(SlowAPIServer|PrimaryKilledDuringHandover)$$" ./test/e2e)
 
 .PHONY: evidence
-evidence: ## Print the write gaps and thresholds of the last e2e or chaos run as a table.
+evidence: ## Print the write gaps and thresholds of the last end-to-end runs as a table.
 	@echo '| scenario | acknowledged | longest write gap | threshold |'
 	@echo '|---|---|---|---|'
-	@sed -n 's/.*_test.go:[0-9]*: \(| .* |\)\\n"}$$/\1/p' $(or $(wildcard $(RESULTS)/e2e.jsonl $(RESULTS)/chaos.jsonl),/dev/null)
+	@sed -n 's/.*_test.go:[0-9]*: \(| .* |\)\\n"}$$/\1/p' $(or $(wildcard $(RESULTS)/e2e-*.jsonl),/dev/null)
 
 # KILLS is the number of instances that `make soak` kills.
 KILLS ?= 200

@@ -10,7 +10,7 @@ FUZZED ?= ./...
 gotest = mkdir -p $(RESULTS) && cd $(2) && $(if $(filter -race,$(3)),CGO_ENABLED=1) $(TOOL_gotestsum) --format pkgname --format-hide-empty-pkg --jsonfile $(ROOT)/$(RESULTS)/$(1).jsonl -- $(3)
 
 # KEELSON_S3_SERVER is the versitygw binary that tests start as their S3 server.
-test-unit test-slow test-mysql: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
+test-unit test-race test-slow test-mysql: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
 
 ##@ Test
 
@@ -21,15 +21,29 @@ test: test-unit test-modules e2e-core ## Run the unit and integration tests, and
 # SLOW_TESTS are the fault tests of the main module that test-slow runs instead of test-unit.
 SLOW_TESTS := $(shell sed 's/\#.*//' test/slow-tests.txt | xargs | tr ' ' '|')
 
-# test/devcluster builds kube-apiserver, etcd and mysqld once per machine. The slowest package is listed first, so that
-# its tests wait for servers while the other packages use the CPU. archtest only reads files, and the race detector
-# would add minutes to it.
+# RACED are the packages that test-unit runs with the race detector. It would double the time of the others, so only
+# test-race covers them. The tests of cmd/manager run all controllers with their queues.
+RACED := ./internal/instance/... ./cmd/manager ./internal/kube/lanes ./internal/kube/leader ./internal/feed ./internal/objectstore \
+	./internal/backup/archive ./internal/backup/repository ./internal/importer/agent ./internal/site/agent ./internal/site/link
+# make check runs go vet.
+UNIT_FLAGS = -vet=off -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$'
+# packages_except lists the packages of the main module without archtest and the given ones.
+packages_except = $$(go list ./... | grep -vxF "$$(go list ./internal/archtest $(1))")
+# test/devcluster builds kube-apiserver, etcd and mysqld once per machine.
+export_servers = assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; \
+	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
+	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"
+HALF_THE_CPUS = $$((($$(getconf _NPROCESSORS_ONLN) + 1) / 2))
+
+.PHONY: unit-raced unit-plain
+unit-raced:
+	$(call gotest,$@,.,-race -p $(HALF_THE_CPUS) $(UNIT_FLAGS) $(RACED))
+unit-plain:
+	$(call gotest,$@,.,-p $(HALF_THE_CPUS) $(UNIT_FLAGS) $(call packages_except,$(RACED)))
+
 .PHONY: test-unit
 test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the tests of the main module, with real mysqld, API and S3 servers.
-	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
-	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"; \
-	packages="$$(go list ./... | grep -v '/internal/archtest$$')"; \
-	$(call gotest,unit,.,-race -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$' ./internal/instance/instancetest $$packages)
+	$(export_servers); $(MAKE) --no-print-directory --jobs=2 unit-raced unit-plain
 	$(call gotest,archtest,.,-count=1 ./internal/archtest)
 	@$(MAKE) --no-print-directory fuzz FUZZED=./internal/gtid FUZZTIME=1x # exercises the target that the nightly workflow runs
 
@@ -38,10 +52,13 @@ debian-packages: ## Install the Debian packages that the tests need (root).
 	apt-get update
 	sed 's/#.*//' hack/debian-packages.txt | xargs apt-get install -y --no-install-recommends
 
+.PHONY: test-race
+test-race: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the race detector on the packages that test-unit runs without it.
+	$(export_servers); $(call gotest,race,.,-race $(UNIT_FLAGS) $(call packages_except,$(RACED)))
+
 .PHONY: test-slow
 test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that test/slow-tests.txt lists.
-	assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
-	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"; \
+	$(export_servers); \
 	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/... ./internal/importer/...)
 
 # MYSQL_TESTED are the packages whose tests use a real mysqld.

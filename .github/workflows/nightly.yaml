@@ -24,7 +24,7 @@ jobs:
       - run: make fuzz FUZZTIME=5m
 
   slow:
-    name: make test-slow
+    name: make test-slow and test-race
     runs-on: ubuntu-24.04
     container:
       image: docker.io/library/golang:1.26.8-bookworm
@@ -43,6 +43,7 @@ jobs:
           persist-credentials: false
       - run: make debian-packages
       - run: make test-slow
+      - run: make test-race
 
   stores:
     name: make test-stores

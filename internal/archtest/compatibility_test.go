@@ -23,7 +23,7 @@ const platforms = `
 | Component | Status |
 |---|---|
 | MySQL 9.7 from Debian, MySQL 8.0 and 8.4 from conda-forge | **tested** |
-| The official MySQL image. The operator needs mysqld, mysql and mysqldump on PATH, usable by any non-root user | *not tested* |
+| The official MySQL image. The operator needs only mysqld, mysql, mysqldump, sh and cat on PATH, usable by any non-root user | *not tested* |
 | The CRDs and samples on a Kubernetes 1.30.3 API server | **tested** |
 | cgroup v1 | **tested** |
 | cgroup v2 | *not tested* |

@@ -102,14 +102,20 @@ func TestOLM(t *testing.T) {
 	a := application(t, c)
 
 	var steps []olmStep
+	var previous, current recoveryPoint
 	for _, release := range version.Releases() {
 		if release.Version == oldestRelease {
 			break
 		}
+		if release.Version == version.Releases()[1].Version {
+			steps = append([]olmStep{{"the previous release backs up and archives", previous.record}}, steps...)
+		}
 		steps = append(upgradeTo(release.Version), steps...)
 	}
 	for _, step := range append(steps, []olmStep{
-		{"the upgraded cluster is backed up and restored to a point in time", restoresAPointInTime},
+		{"the upgraded cluster continues the archive", current.record},
+		{"it is restored to a time after the upgrade", current.restore},
+		{"it is restored to a time before the upgrade", previous.restore},
 		{"it is given a user", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			restartsNothing(t, c, a, func() { givenAUser(t, c) })
 		}},
@@ -207,21 +213,35 @@ func databaseNeedsRestart(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	awaitSQLObject(t, database, &database.Status.SQLObjectStatus, mysqlv1.ReasonRestartRequired)
 }
 
-// restoresAPointInTime enables backups under load, and restores in place to a moment at which the clients were writing.
-func restoresAPointInTime(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	var want, moment string
+// recoveryPoint is a moment at which the clients were writing, and the digest of their table then.
+type recoveryPoint struct{ digest, moment string }
+
+// record enables backups under load, and waits until the archive covers a new moment.
+func (p *recoveryPoint) record(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	a.report(t, func(load *framework.Load) {
 		mergePatch(t, c.DeepCopy(), `{"spec":{"backup":{"volumeSize":"2Gi"}}}`)
 		becomes(t, c, backupTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
 		becomes(t, c, backupTimeout, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionTrue, ""})
-		want, moment = ledgerAtAMoment(t, a)
+		p.digest, p.moment = ledgerAtAMoment(t, a)
 		must(t, load.Flows(t.Context()))
+		moment, err := time.Parse(time.RFC3339Nano, p.moment)
+		must(t, err)
+		eventually(t, backupTimeout, func() error {
+			if until := read(t, c).Status.Backup.RecoverableTo; until == nil || !until.After(moment) {
+				return fmt.Errorf("the archive ends at %v, before %s", until, p.moment)
+			}
+			return nil
+		})
 	}, "-pause", thinkTime)
-	if a.write(t, digestLedger) == want {
+}
+
+// restore restores the cluster in place to the moment.
+func (p *recoveryPoint) restore(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	if a.write(t, digestLedger) == p.digest {
 		t.Fatal("nothing was written after the target, so a restore would prove nothing")
 	}
-	finishes(t, beginRestore(t, c, &mysqlv1.RecoveryTarget{Time: moment}), mysqlv1.OperationCompleted, "")
-	a.expect(t, digestLedger, want)
+	finishes(t, beginRestore(t, c, &mysqlv1.RecoveryTarget{Time: p.moment}), mysqlv1.OperationCompleted, "")
+	a.expect(t, digestLedger, p.digest)
 	equalSets(t, ready(t, c, backupTimeout))
 }
 

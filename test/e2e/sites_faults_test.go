@@ -103,7 +103,7 @@ func (p *sitePair) discardedTransactionStaysAway(t *testing.T) {
 func TestSitesOnTwoKubernetesClusters(t *testing.T) {
 	kubeconfig := os.Getenv("E2E_SECOND_KUBECONFIG")
 	if kubeconfig == "" {
-		t.Skip("not run: E2E_SECOND_KUBECONFIG does not name a second cluster; run make e2e-sites")
+		t.Skip("not run: E2E_SECOND_KUBECONFIG does not name a second cluster; run make e2e-disaster")
 	}
 	t.Setenv("E2E_KUBECONFIG", kubeconfig)
 	second, err := framework.Connect()
