@@ -21,10 +21,10 @@ test: test-unit test-modules e2e-core ## Run the unit and integration tests, and
 # SLOW_TESTS are the fault tests of the main module that test-slow runs instead of test-unit.
 SLOW_TESTS := $(shell sed 's/\#.*//' test/slow-tests.txt | xargs | tr ' ' '|')
 
-# RACED are the packages that test-unit runs with the race detector. It would double the time of the others, so only
-# test-race covers them. The tests of cmd/manager run all controllers with their queues.
-RACED := ./internal/instance/... ./cmd/manager ./internal/kube/lanes ./internal/kube/leader ./internal/feed ./internal/objectstore \
-	./internal/backup/archive ./internal/backup/repository ./internal/importer/agent ./internal/site/agent ./internal/site/link
+# RACED are the packages that test-unit runs with the race detector. It is too slow for all, so test-race covers the
+# others. The tests of cmd/manager run the controllers with their queues.
+RACED := ./cmd/manager ./internal/instance $(addprefix ./internal/instance/,client component role server supervisor) \
+	$(addprefix ./internal/,kube/lanes kube/leader feed objectstore importer/agent site/agent site/link)
 # make check runs go vet.
 UNIT_FLAGS = -vet=off -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$'
 # packages_except lists the packages of the main module without archtest and the given ones.
@@ -33,17 +33,12 @@ packages_except = $$(go list ./... | grep -vxF "$$(go list ./internal/archtest $
 export_servers = assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; \
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
 	export KUBEBUILDER_ASSETS="$$assets" KEELSON_MYSQL_BIN="$$mysql"
-HALF_THE_CPUS = $$((($$(getconf _NPROCESSORS_ONLN) + 1) / 2))
 
-.PHONY: unit-raced unit-plain
-unit-raced:
-	$(call gotest,$@,.,-race -p $(HALF_THE_CPUS) $(UNIT_FLAGS) $(RACED))
-unit-plain:
-	$(call gotest,$@,.,-p $(HALF_THE_CPUS) $(UNIT_FLAGS) $(call packages_except,$(RACED)))
-
+# The slowest packages are listed first, so that neither runs alone at the end.
 .PHONY: test-unit
 test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the tests of the main module, with real mysqld, API and S3 servers.
-	$(export_servers); $(MAKE) --no-print-directory --jobs=2 unit-raced unit-plain
+	$(export_servers); $(call gotest,unit,.,$(UNIT_FLAGS) ./internal/instance/instancetest ./internal/controller/mysqlcluster $(call packages_except,$(RACED)))
+	$(export_servers); $(call gotest,unit-race,.,-race $(UNIT_FLAGS) $(RACED))
 	$(call gotest,archtest,.,-count=1 ./internal/archtest)
 	@$(MAKE) --no-print-directory fuzz FUZZED=./internal/gtid FUZZTIME=1x # exercises the target that the nightly workflow runs
 

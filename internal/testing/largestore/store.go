@@ -9,6 +9,7 @@ import (
 	"maps"
 	"path"
 	"runtime"
+	"runtime/debug"
 	"runtime/metrics"
 	"slices"
 	"strings"
@@ -53,6 +54,7 @@ type Cost struct {
 
 // Measure returns the cost of an operation. No other test may run beside it.
 func (s *Store) Measure(operation func()) Cost {
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the heap includes garbage
 	runtime.GC()
 	s.requests, s.baseline, s.peak = 0, heap(), 0
 	operation()
