@@ -228,6 +228,10 @@ func (w *world) grow(name string) {
 	w.await(name, "it acknowledges and has the barrier", func(s *wire.Snapshot) bool {
 		return w.applied(s) && s.GetServer().GetReplicaStatus() && held(s).Contains(set(p.GetServer().GetBarrier()))
 	})
+	// A replica reports semi-sync before it requests the binlog, and a test may freeze it next.
+	w.await(w.ha.primary, "every member is connected", func(s *wire.Snapshot) bool {
+		return int(s.GetServer().GetClients()) >= w.ha.waitFor
+	})
 	w.cas(func(h *ha) { h.inSync = append(slices.Clone(h.inSync), name) })
 	w.sendRoles()
 }
