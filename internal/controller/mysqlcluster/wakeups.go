@@ -66,16 +66,7 @@ func expediteFailingPrimary() handler.EventHandler {
 func (r *Reconciler) forwardChanges(role *leader.Role) source.Source {
 	return source.Func(func(ctx context.Context, queue requestQueue) error {
 		r.triage.checks = workqueue.NewTypedDelayingQueue[types.NamespacedName]()
-		r.triage.wake = func(w wakeup) {
-			if w.priority >= priorityUrgent {
-				r.triage.update(w.cluster, func(a *attention) { a.priority = max(a.priority, w.priority) })
-				r.rightOfWay.raise()
-			}
-			if w.priority == priorityBlocked {
-				r.rightOfWay.throttle.Hold()
-			}
-			w.addTo(queue)
-		}
+		r.triage.wake = func(w wakeup) { w.enqueue(queue, &r.triage, &r.rightOfWay) }
 		go r.runChecks(ctx)
 		go func() {
 			defer r.triage.checks.ShutDown()
@@ -92,6 +83,18 @@ func (r *Reconciler) forwardChanges(role *leader.Role) source.Source {
 		}()
 		return nil
 	})
+}
+
+// enqueue requests a reconcile, and makes other work give way to an urgent one.
+func (w wakeup) enqueue(queue requestQueue, t *triage, way *rightOfWay) {
+	if w.priority >= priorityUrgent {
+		t.update(w.cluster, func(a *attention) { a.priority = max(a.priority, w.priority) })
+		way.raise()
+	}
+	if w.priority == priorityBlocked {
+		way.throttle.Hold()
+	}
+	w.addTo(queue)
 }
 
 // route passes a change to the reconciler, unless it is only the progress of a steady cluster.
