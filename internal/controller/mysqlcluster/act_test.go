@@ -85,3 +85,17 @@ func mustNotWait(t *testing.T, s *scope, longest time.Duration, others ...string
 		}
 	})
 }
+
+func TestOnlyTheEndOfAFailoverBeginsWrites(t *testing.T) {
+	states := []mysqlv1.HAStatus{
+		{Epoch: 1, Primary: "c-0", Opened: true},
+		{Epoch: 2, Primary: "c-0", Opened: true, Step: "Elect"},
+		{Epoch: 3, Primary: "c-1", Step: "Promote"},
+		{Epoch: 3, Primary: "c-1", Opened: true},
+	}
+	for i, want := range []bool{false, false, true} {
+		if got := beginsWrites(states[i], states[i+1]); got != want {
+			t.Errorf("beginsWrites() = %t for the step %q", got, states[i+1].Step)
+		}
+	}
+}

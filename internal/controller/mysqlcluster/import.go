@@ -80,5 +80,7 @@ func (s *scope) awaitsUnfence() bool {
 
 // beginsWrites reports whether a change of the HA state lets a primary accept writes.
 func beginsWrites(before, after mysqlv1.HAStatus) bool {
-	return after.Opened && !after.Following && (!before.Opened || before.Following || after.Epoch != before.Epoch)
+	// An election starts a new epoch while the failed primary is still stored as opened.
+	newEpoch := after.Epoch != before.Epoch && after.Step == ""
+	return after.Opened && !after.Following && (!before.Opened || before.Following || newEpoch)
 }
