@@ -86,7 +86,7 @@ const (
 	ReasonAllInstancesReady Reason = "AllInstancesReady"
 	// ReasonInstancesNotReady means that some instances are not Ready. The message names them and the cause.
 	ReasonInstancesNotReady Reason = "InstancesNotReady"
-	// ReasonChangeInProgress means that an update, a restart, scaling or a switchover is in progress, and that nothing has
+	// ReasonChangeInProgress means that an update, a restart, scaling or a switchover is in progress. Nothing has
 	// failed. The conditions Available and Durable show its effect on writes.
 	ReasonChangeInProgress Reason = "ChangeInProgress"
 	// ReasonFollowing means that the primary applies the transactions of another server, and accepts no other writes.

@@ -32,7 +32,8 @@ type MySQLClusterStatus struct {
 	// +optional
 	Selector string `json:"selector,omitempty"`
 
-	// primary is the name of the primary instance, copied from ha.primary.
+	// primary is the name of the primary instance, copied from ha.primary. It can follow a change two seconds
+	// later, because reopening the cluster comes first.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Primary",order=2,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}

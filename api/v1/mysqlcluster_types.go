@@ -98,8 +98,8 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="MySQL version",order=2,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	Version string `json:"version,omitempty"`
 
-	// image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
-	// on PATH and be able to run as any non-root user.
+	// image is a container image to use instead of the one that version selects. It must have mysqld, mysql,
+	// mysqldump, sh and cat on PATH and be able to run as any non-root user.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
 	// +kubebuilder:validation:XValidation:rule="!self.matches('^(.*/)?mysql(-server)?:8[.]0[.]([12]?[0-9]|3[01])([^0-9].*)?$')",message="MySQL 8.0 is supported from 8.0.32: use a later version"

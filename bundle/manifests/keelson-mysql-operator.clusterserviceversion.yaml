@@ -711,8 +711,8 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
-          on PATH and be able to run as any non-root user.
+          image is a container image to use instead of the one that version selects. It must have mysqld, mysql,
+          mysqldump, sh and cat on PATH and be able to run as any non-root user.
         displayName: Image
         path: image
         x-descriptors:
@@ -965,7 +965,9 @@ spec:
         path: phase
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.phase
-      - description: primary is the name of the primary instance, copied from ha.primary.
+      - description: |-
+          primary is the name of the primary instance, copied from ha.primary. It can follow a change two seconds
+          later, because reopening the cluster comes first.
         displayName: Primary
         path: primary
         x-descriptors:

@@ -819,8 +819,8 @@ spec:
                 type: boolean
               image:
                 description: |-
-                  image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
-                  on PATH and be able to run as any non-root user.
+                  image is a container image to use instead of the one that version selects. It must have mysqld, mysql,
+                  mysqldump, sh and cat on PATH and be able to run as any non-root user.
                 maxLength: 512
                 minLength: 1
                 type: string
@@ -5000,8 +5000,9 @@ spec:
                 maxLength: 32
                 type: string
               primary:
-                description: primary is the name of the primary instance, copied from
-                  ha.primary.
+                description: |-
+                  primary is the name of the primary instance, copied from ha.primary. It can follow a change two seconds
+                  later, because reopening the cluster comes first.
                 maxLength: 64
                 type: string
               readReplicas:

@@ -1935,7 +1935,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:9337a379826268761f43926a133e14e321fbbf03870f06152e0d9eba3d035d7b
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:8ad8fee885fef1f39496904003dd27aa7c69b7345f1b10bd6020bca7dde11961
 name: keelson-mysql-operator.v0.4.0
 package: keelson-mysql-operator
 properties:
@@ -2690,8 +2690,8 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: |-
-            image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
-            on PATH and be able to run as any non-root user.
+            image is a container image to use instead of the one that version selects. It must have mysqld, mysql,
+            mysqldump, sh and cat on PATH and be able to run as any non-root user.
           displayName: Image
           path: image
           x-descriptors:
@@ -2944,7 +2944,9 @@ properties:
           path: phase
           x-descriptors:
           - urn:alm:descriptor:io.kubernetes.phase
-        - description: primary is the name of the primary instance, copied from ha.primary.
+        - description: |-
+            primary is the name of the primary instance, copied from ha.primary. It can follow a change two seconds
+            later, because reopening the cluster comes first.
           displayName: Primary
           path: primary
           x-descriptors:
@@ -3507,7 +3509,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:9337a379826268761f43926a133e14e321fbbf03870f06152e0d9eba3d035d7b
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:8ad8fee885fef1f39496904003dd27aa7c69b7345f1b10bd6020bca7dde11961
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

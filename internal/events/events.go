@@ -24,6 +24,8 @@ type Event struct {
 // Reasons that are used only by events.
 const (
 	ReasonPrimaryChanged      mysqlv1.Reason = "PrimaryChanged"
+	ReasonSwitchoverStarted   mysqlv1.Reason = "SwitchoverStarted"
+	ReasonSwitchoverAborted   mysqlv1.Reason = "SwitchoverAborted"
 	ReasonBootstrapping       mysqlv1.Reason = "Bootstrapping"
 	ReasonBootstrapped        mysqlv1.Reason = "Bootstrapped"
 	ReasonOpened              mysqlv1.Reason = "Opened"
@@ -59,6 +61,16 @@ func PrimaryChanged(from, to string, epoch int64, because []string) Event {
 		return normal(ReasonPrimaryChanged, "Elect", "Primary is %s (epoch %d)%s", to, epoch, facts(because))
 	}
 	return normal(ReasonPrimaryChanged, "Elect", "Primary changed from %s to %s (epoch %d)%s", from, to, epoch, facts(because))
+}
+
+// SwitchoverStarted is recorded when the primary begins to close for a switchover. It names the cause.
+func SwitchoverStarted(from string, epoch int64, because []string) Event {
+	return normal(ReasonSwitchoverStarted, "Switchover", "Closing %s (epoch %d)%s", from, epoch, facts(because))
+}
+
+// SwitchoverAborted is recorded when a switchover ends and the primary has not changed.
+func SwitchoverAborted(to string, because []string) Event {
+	return warning(ReasonSwitchoverAborted, "Switchover", "The switchover to %s was aborted%s", to, facts(because))
 }
 
 // Bootstrapping is recorded when an instance is chosen to initialize the cluster's data.

@@ -77,3 +77,11 @@ func TestSwitchoverIgnoresClosedReportFromEarlierAttempt(t *testing.T) {
 		"Check lets a change for that pass": {Check(earlier, tooSoon) == nil, false},
 	}.check(t)
 }
+
+func TestAbortedSwitchoverBlamesNoStatementForARestart(t *testing.T) {
+	d := Plan(sample(state(0, StateStarting), func(v *View) {
+		v.HA = *startSwitchover(*v, "c-1", "").Persist
+		v.Now = v.HA.StepDeadline.Add(1)
+	}))
+	cases{"the cause": {d.Because[0], "c-0 stopped during the switchover"}}.check(t)
+}

@@ -216,6 +216,9 @@ func targetLost(v View) string {
 }
 
 func whyTimedOut(old Instance, r Report) string {
+	if r.State != StateRunning {
+		return old.Name + " stopped during the switchover"
+	}
 	if !drained(r) {
 		return old.Name + " did not close in time: a commit, lock or statement did not finish"
 	}

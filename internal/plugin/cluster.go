@@ -145,6 +145,8 @@ func unobservedNotice(c *mysqlv1.MySQLCluster) string {
 		return "The operator has not reported on this cluster yet. Check that it is running: kubectl -n " + naming.OperatorNamespace + " get pods"
 	case c.Status.ObservedGeneration < c.Generation:
 		return "The operator has not observed the latest spec yet."
+	case c.Status.Primary != "" && haStatus(c).Primary != "" && c.Status.Primary != haStatus(c).Primary:
+		return "The primary has just changed to " + haStatus(c).Primary + ". The instances and conditions are from before the change."
 	}
 	return ""
 }

@@ -300,3 +300,9 @@ func TestStaleStatusIsFlagged(t *testing.T) {
 		mustContain(t, r.out, "The status below is out of date: orders-0 is no longer Ready.")
 	}
 }
+
+func TestStatusFromBeforeAChangeOfPrimaryIsFlagged(t *testing.T) {
+	c := healthy()
+	c.Status.Primary, c.Status.HA.Primary = "orders-0", "orders-1"
+	mustContain(t, renderStatus(c), "The primary has just changed to orders-1")
+}

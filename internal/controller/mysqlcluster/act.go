@@ -84,61 +84,10 @@ func (r *Reconciler) persist(ctx context.Context, s *scope) kube.Outcome {
 	if before.Primary != "" && before.Primary != stored.Primary {
 		r.Metrics.PrimaryChanged(metrics.Cluster{Namespace: s.cluster.Namespace, Name: s.cluster.Name})
 	}
+	s.found.events = append(s.found.events, switchoverEvents(before, d)...)
 	s.found.events = append(s.found.events, haEvents(before, *stored, d.Because, change.Affects)...)
 	s.found.events = append(s.found.events, answerEvents(before, *stored, s.view.Request, d.Because)...)
 	return kube.Done()
-}
-
-// answerEvents returns the event for the result of a promote request. A refusal changes neither the cluster nor its
-// conditions, so the event is its only record.
-func answerEvents(before, after mysqlv1.HAStatus, r planner.Request, because []string) []events.Event {
-	switch {
-	case r.ID == "" || after.Answered != r.ID || before.Answered == r.ID:
-		return nil
-	case after.Primary == r.Promote:
-		return []events.Event{events.RequestDone(r.ID, r.Promote)}
-	}
-	return []events.Event{events.RequestRefused(r.ID, r.Promote, because)}
-}
-
-// haEvents returns the events for the differences between two stored HA states. requested reports whether an instance
-// is expected to leave the in-sync set.
-func haEvents(before, after mysqlv1.HAStatus, because []string, requested func(string) bool) []events.Event {
-	var out []events.Event
-	if after.Bootstrapping != "" && before.Bootstrapping == "" {
-		out = append(out, events.Bootstrapping(after.Bootstrapping))
-	}
-	if after.Bootstrapped && !before.Bootstrapped {
-		out = append(out, events.Bootstrapped(after.Primary))
-	}
-	if after.Primary != before.Primary && after.Primary != "" {
-		out = append(out, events.PrimaryChanged(before.Primary, after.Primary, after.Epoch, because))
-	}
-	joined, left := memberChanges(before.InSync, after.InSync)
-	out = append(out, events.InSyncChanged(joined, left, requested)...)
-	if beginsWrites(before, after) {
-		out = append(out, events.Opened(after.Primary, after.Epoch))
-	}
-	return out
-}
-
-func memberChanges(before, after []mysqlv1.MemberStatus) (joined, left []string) {
-	was, is := map[mysqlv1.MemberStatus]bool{}, map[mysqlv1.MemberStatus]bool{}
-	for _, m := range before {
-		was[m] = true
-	}
-	for _, m := range after {
-		is[m] = true
-		if !was[m] {
-			joined = append(joined, m.Name)
-		}
-	}
-	for _, m := range before {
-		if !is[m] {
-			left = append(left, m.Name)
-		}
-	}
-	return joined, left
 }
 
 // order sends the orders concurrently and returns when all have been answered or have timed out. An instance that does

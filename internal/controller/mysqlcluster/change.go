@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
@@ -23,7 +25,7 @@ func requestedChange(s *scope) status.Change {
 	if !isInService(s) {
 		return status.Change{}
 	}
-	change := status.Change{Switchover: status.IsSwitchingOver(s.cluster.Status.Decisions, s.now)}
+	change := status.Change{Switchover: status.IsSwitchingOver(s.cluster.Status.Decisions, s.now) && !reportsFault(s.cluster)}
 	for ordinal := range s.instanceCount() {
 		switch name := naming.Instance(s.cluster.Name, ordinal); {
 		case hasFailed(s, name):
@@ -35,6 +37,12 @@ func requestedChange(s *scope) status.Change {
 		}
 	}
 	return change
+}
+
+// reportsFault reports whether a cluster is still Degraded after the new primary has opened. The switchover does not
+// explain that, as when it followed the deletion of the primary's pod.
+func reportsFault(c *mysqlv1.MySQLCluster) bool {
+	return c.Status.HA.Step == "" && meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionDegraded))
 }
 
 // isInService is false for a cluster that is new, paused or hibernating, which the conditions report as such.

@@ -114,6 +114,21 @@ func TestFaultDuringARequestedOperationWarns(t *testing.T) {
 	}
 }
 
+func TestSwitchoverDoesNotExplainARejoinAfterAFault(t *testing.T) {
+	t.Parallel()
+	e := readyCluster(t, 3)
+	e.ask(mysqlv1.PromoteRequest{ID: "r", Object: string(e.get().UID), Instance: "c-1"})
+	e.runUntil("promoted", func(c *mysqlv1.MySQLCluster) bool { return c.Status.HA.Primary == "c-1" })
+	e.unschedulable = "c-0"
+	e.deletePod("c-0")
+	e.mustSettle()
+	e.unschedulable = ""
+	e.runUntil("Ready", func(c *mysqlv1.MySQLCluster) bool {
+		return meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionReady))
+	})
+	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
+}
+
 func TestNewPodMayWaitForANode(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)

@@ -46,13 +46,26 @@ func TestEventsReportPrimaryAndInSyncChanges(t *testing.T) {
 		}
 	}
 	e.ask(mysqlv1.PromoteRequest{ID: "r1", Object: string(e.get().UID), Instance: "c-1"})
-	expectEvents("Normal PrimaryChanged Primary changed from c-0 to c-1 (epoch ", "Normal Opened c-1 accepts writes (epoch ")
+	expectEvents("Normal PrimaryChanged Primary changed from c-0 to c-1 (epoch ", "Normal Opened c-1 accepts writes (epoch ",
+		"Normal SwitchoverStarted Closing c-0 (epoch ")
 	e.edit(func(c *mysqlv1.MySQLCluster) {
 		c.Annotations = map[string]string{naming.AnnotationFence("c-2"): string(c.UID)}
 	})
 	expectEvents("Warning LeftInSync c-2 left the in-sync set")
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Annotations = nil })
 	expectEvents("Normal JoinedInSync c-2 joined the in-sync set")
+}
+
+func TestAbortedSwitchoverHasAnEvent(t *testing.T) {
+	t.Parallel()
+	e := readyCluster(t, 3)
+	e.ask(mysqlv1.PromoteRequest{ID: "r", Object: string(e.get().UID), Instance: "c-1"})
+	e.must(e.reconcile())
+	e.wipe("c-1")
+	e.mustSettle()
+	if got := e.recordedEvents("Warning SwitchoverAborted The switchover to c-1 was aborted"); len(got) != 1 {
+		t.Errorf("the events are %q, want one", got)
+	}
 }
 
 func TestInstanceIsFencedWhileRequested(t *testing.T) {

@@ -27,8 +27,8 @@ type MySQLClusterSpecApplyConfiguration struct {
 	// docker.io/library/mysql:<version>, unless the operator is configured with another repository. Either version or
 	// image is required. An existing cluster can be upgraded one series at a time; see docs/upgrades.md.
 	Version *string `json:"version,omitempty"`
-	// image is a container image to use instead of the one that version selects. It must have mysqld, mysql and mysqldump
-	// on PATH and be able to run as any non-root user.
+	// image is a container image to use instead of the one that version selects. It must have mysqld, mysql,
+	// mysqldump, sh and cat on PATH and be able to run as any non-root user.
 	Image *string `json:"image,omitempty"`
 	// imagePullSecrets lists up to 8 Secrets in the same namespace for pulling the image.
 	ImagePullSecrets []corev1.LocalObjectReference `json:"imagePullSecrets,omitempty"`

@@ -24,7 +24,8 @@ type MySQLClusterStatusApplyConfiguration struct {
 	ReadyReplicas *int32 `json:"readyReplicas,omitempty"`
 	// selector selects the instances' pods (for /scale).
 	Selector *string `json:"selector,omitempty"`
-	// primary is the name of the primary instance, copied from ha.primary.
+	// primary is the name of the primary instance, copied from ha.primary. It can follow a change two seconds
+	// later, because reopening the cluster comes first.
 	Primary *string `json:"primary,omitempty"`
 	// instances is the state of each instance, by ordinal.
 	Instances []InstanceStatusApplyConfiguration `json:"instances,omitempty"`
