@@ -55,6 +55,7 @@ func (s *testSite) addUser(t *testing.T) *mysqlv1.MySQLUser {
 }
 
 func TestCoreSiteSwitchover(t *testing.T) {
+	t.Parallel()
 	p := newSites(t, "one_instance")
 	kubectl := install(t, create(t, p.east.c.Namespace, "one_instance"))
 	ready(t, p.east.c, siteTimeout)

@@ -80,6 +80,7 @@ func deleteSQLObject(t *testing.T, object client.Object) {
 
 // A user and a database that are applied together with their cluster work. Deleting them drops only the user.
 func TestCoreUserAndDatabase(t *testing.T) {
+	t.Parallel()
 	c := create(t, namespace(t), "one_instance")
 	shop := givenAUser(t, c)
 	if got := shop.write(t, "SELECT DATABASE(), @@collation_database"); got != "shop_eu\tutf8mb4_bin" {
