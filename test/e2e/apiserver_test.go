@@ -36,6 +36,9 @@ func TestChaosSlowAPIServer(t *testing.T) {
 	withoutOperator(t)
 	o := startRelayedOperator(t)
 	leads(t, relayedName+"_")
+	// A killed mysqld resumes its role within a second unless an operator is already watching it.
+	must(t, env.Promote(t.Context(), now, naming.Instance(c.Name, 1)))
+	now = hasInstances(t, c, 3)
 
 	for _, step := range []struct {
 		name      string
