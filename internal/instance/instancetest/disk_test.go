@@ -182,7 +182,8 @@ func TestServerIsKilledWhenDataIsGone(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.instances["db-0"]
 	w.build(1)
-	w.must(os.RemoveAll(n.setup.Paths.Datadir()))
+	// The removal fails if mysqld creates a file meanwhile.
+	w.eventually("the datadir is removed", func() bool { return os.RemoveAll(n.setup.Paths.Datadir()) == nil })
 	w.await("db-0", "mysqld is ended", func(s *wire.Snapshot) bool {
 		return s.GetState() == wire.State_STATE_QUARANTINED && s.GetServer() == nil
 	})
