@@ -56,8 +56,11 @@ func TestAuditWebhookRecordsRequests(t *testing.T) {
 	}
 	scale := func() {
 		patch := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"replicas":5}}`))
-		g.Expect(alice.SubResource("scale").Patch(ctx, cluster(), patch, client.WithSubResourceBody(&autoscalingv1.Scale{}))).To(gomega.Succeed())
-		g.Expect(alice.Patch(ctx, cluster(), patch)).To(gomega.Succeed())
+		scaled := &autoscalingv1.Scale{}
+		g.Expect(alice.SubResource("scale").Patch(ctx, cluster(), patch, client.WithSubResourceBody(scaled))).To(gomega.Succeed())
+		// Without the version, the API server may first apply the patch to its cached object, which has three replicas.
+		empty := fmt.Appendf(nil, `{"metadata":{"resourceVersion":%q},"spec":{"replicas":5}}`, scaled.ResourceVersion)
+		g.Expect(alice.Patch(ctx, cluster(), client.RawPatch(types.MergePatchType, empty))).To(gomega.Succeed())
 		g.Expect(alice.Create(ctx, newCluster(namespace, "dry"), client.DryRunAll)).To(gomega.Succeed())
 	}
 	for _, want := range []string{
