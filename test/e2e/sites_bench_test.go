@@ -37,18 +37,23 @@ func TestSitesBenchmark(t *testing.T) {
 	sysbench, err := env.Sysbench(t.Context(), p.east.c, naming.ServiceRW(p.east.c.Name), 100_000)
 	must(t, err)
 	must(t, sysbench.Prepare(t.Context()))
-	latency := func() string {
-		out, err := sysbench.Run(t.Context(), "oltp_write_only", "--threads=4", "--rate=200", fmt.Sprint("--time=", siteBench.Seconds()))
+	run := func(pattern string, flags ...string) []string {
+		out, err := sysbench.Run(t.Context(), "oltp_write_only", append(flags, fmt.Sprint("--time=", siteBench.Seconds()))...)
 		must(t, err)
-		found := regexp.MustCompile(`(?s)avg: +(\S+).*percentile: +(\S+)`).FindStringSubmatch(out)
+		return regexp.MustCompile(pattern).FindStringSubmatch(out)
+	}
+	// With --rate, sysbench would add the time in its own queue, which grows without bound on a slow machine.
+	latency := func() string {
+		found := run(`(?s)avg: +(\S+).*percentile: +(\S+)`, "--threads=1")
 		return "mean " + found[1] + " ms, 95th percentile " + found[2] + " ms"
 	}
+	writes := func() string { return run(`transactions: +\d+ +\((\S+)`, "--threads=4", "--rate=200")[1] }
 	results := []string{"commit latency without a standby: " + latency()}
 	p.addWest(t)
 	p.east.leads(t)
 	becomes(t, p.west.c, siteTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
 	p.west.reports(t, mysqlv1.ReasonStandbySite, "by stream")
-	results = append(results, "commit latency with a standby: "+latency(), "lag by stream (target 1 s): "+p.lagDuring(t, latency))
+	results = append(results, "commit latency with a standby: "+latency(), "lag by stream (target 1 s): "+p.lagDuring(t, writes))
 	gaps := p.underLoad(t, func(load *framework.Load) {
 		for n := range 6 {
 			p.switchTo(t, p.both()[(n+1)%2], load)
@@ -57,10 +62,11 @@ func TestSitesBenchmark(t *testing.T) {
 	results = append(results, fmt.Sprint("write gaps of switchovers by stream, in ms (target 5000): ", slices.Sorted(slices.Values(gaps))))
 	changeSpec(t, p.west.c, func(s *mysqlv1.MySQLClusterSpec) { s.Sites.Peers[0].Stream = nil })
 	p.west.reports(t, mysqlv1.ReasonStandbySite, "by archive")
-	t.Log("\n" + strings.Join(append(results, "lag by archive (target 10 s): "+p.lagDuring(t, latency)), "\n"))
+	t.Log("\n" + strings.Join(append(results, "lag by archive (target 10 s): "+p.lagDuring(t, writes)), "\n"))
 }
 
-// lagDuring measures how long a write at east takes to become visible at west, again and again.
+// lagDuring measures how long a write at east takes to become visible at west, again and again. The load
+// returns the rate that it reached.
 func (p *sitePair) lagDuring(t *testing.T, load func() string) string {
 	t.Helper()
 	east, west := p.east.connect(t), p.west.connect(t)
@@ -79,13 +85,13 @@ func (p *sitePair) lagDuring(t *testing.T, load func() string) string {
 		}
 		done <- lags
 	}()
-	load()
+	rate := load()
 	cancel()
 	lags := slices.Sorted(slices.Values(<-done))
 	if len(lags) == 0 {
 		t.Fatal("the standby never caught up")
 	}
-	return fmt.Sprintf("median %s, maximum %s, %d samples", lags[len(lags)/2], lags[len(lags)-1], len(lags))
+	return fmt.Sprintf("median %s, maximum %s, %d samples at %s transactions/s", lags[len(lags)/2], lags[len(lags)-1], len(lags), rate)
 }
 
 // connect logs in to the site's primary from this machine.
