@@ -10,10 +10,11 @@ ROOT := $(CURDIR)
 ifeq ($(shell command -v go),)
 export PATH := $(PATH):/usr/local/go/bin
 endif
-# Go compiles a package again for each combination of these two settings, and the Kubernetes libraries take minutes.
+# Go compiles a package again for each value of CGO_ENABLED and -trimpath, and the Kubernetes libraries take minutes.
 # Everything uses those of the operator's image, except tests with the race detector, which needs cgo.
 export CGO_ENABLED := 0
-export GOFLAGS := $(filter-out -trimpath,$(shell PATH='$(PATH)' go env GOFLAGS 2>/dev/null)) -trimpath
+# make check runs go vet. The subset that go test runs would analyze every library once more.
+export GOFLAGS := $(filter-out -trimpath -vet=off,$(shell PATH='$(PATH)' go env GOFLAGS 2>/dev/null)) -trimpath -vet=off
 
 # VERSION is the release version of the images, the manifests and the binaries.
 VERSION ?= 0.4.0

@@ -10,6 +10,11 @@ MODULES = . $(patsubst %/go.mod,%,$(wildcard test/*/go.mod))
 check: drift vet lint lint-modules lint-api lint-proto lint-kustomize lint-chart lint-workflows lint-bundle test-imports vulncheck scan-image scan-bundle ## Run all static checks.
 	@echo "check: passed"
 
+# check-ahead fills the caches that check uses, and changes no file of the checkout, so it can run beside tests.
+.PHONY: check-ahead
+check-ahead: $(foreach tool,operator-sdk golangci-lint kube-api-linter buf kustomize kube-score crd-ref-docs actionlint \
+	govulncheck vulndb controller-gen kubebuilder helm opm,$(TOOL_$(tool))) vet lint lint-modules lint-api
+
 .PHONY: fmt
 fmt: $(TOOL_golangci-lint) ## Format the code.
 	$(TOOL_golangci-lint) fmt ./...

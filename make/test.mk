@@ -6,8 +6,11 @@ FUZZTIME ?= 30s
 # FUZZED are the packages whose fuzz targets run.
 FUZZED ?= ./...
 
+# The race detector needs its own build of every library. Most of that is generated Kubernetes code.
+RACE_BUILD = -gcflags=all=-dwarf=false "-gcflags=k8s.io/...=$(QUICK_COMPILE)"
+
 # gotest NAME DIRECTORY ARGUMENTS
-gotest = mkdir -p $(RESULTS) && cd $(2) && $(if $(filter -race,$(3)),CGO_ENABLED=1) $(TOOL_gotestsum) --format pkgname --format-hide-empty-pkg --jsonfile $(ROOT)/$(RESULTS)/$(1).jsonl -- $(3)
+gotest = mkdir -p $(RESULTS) && cd $(2) && $(if $(filter -race,$(3)),CGO_ENABLED=1) $(TOOL_gotestsum) --format pkgname --format-hide-empty-pkg --jsonfile $(ROOT)/$(RESULTS)/$(1).jsonl -- $(if $(filter -race,$(3)),$(RACE_BUILD)) $(3)
 
 # KEELSON_S3_SERVER is the versitygw binary that tests start as their S3 server.
 test-unit test-race test-slow test-mysql: export KEELSON_S3_SERVER ?= $(TOOL_versitygw)
@@ -25,8 +28,7 @@ SLOW_TESTS := $(shell sed 's/\#.*//' test/slow-tests.txt | xargs | tr ' ' '|')
 # others. The tests of cmd/manager run the controllers with their queues.
 RACED := ./cmd/manager ./internal/instance $(addprefix ./internal/instance/,client component role server supervisor) \
 	$(addprefix ./internal/,kube/lanes kube/leader feed objectstore importer/agent site/agent site/link)
-# make check runs go vet.
-UNIT_FLAGS = -vet=off -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$'
+UNIT_FLAGS = -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$'
 # packages_except lists the packages of the main module without archtest and the given ones.
 packages_except = $$(go list ./... | grep -vxF "$$(go list ./internal/archtest $(1))")
 # test/devcluster builds kube-apiserver, etcd and mysqld once per machine.
@@ -136,7 +138,7 @@ MUTATE := $(ROOT)/_output/mutate
 mutate: ## Run mutation tests on the planner's election and in-sync set logic.
 	@rm -rf $(MUTATE) && mkdir -p $(MUTATE)
 	go run ./hack/mutate $(MUTATE) internal/planner $(MUTATED:%=%.go)
-	go test -c -vet=off -overlay $(MUTATE)/overlay.json -o $(MUTATE)/test ./internal/planner
+	go test -c -overlay $(MUTATE)/overlay.json -o $(MUTATE)/test ./internal/planner
 	cd internal/planner && $(MUTATE)/test >$(MUTATE)/log || { cat $(MUTATE)/log; exit 1; }
 	@cd internal/planner && seq "$$(wc -l <$(MUTATE)/mutants)" | xargs -P "$$(getconf _NPROCESSORS_ONLN)" -I% sh -c \
 		'if MUTANT=% $(MUTATE)/test -test.failfast -test.timeout=1m >/dev/null 2>&1; then sed -n %p $(MUTATE)/mutants; fi' >$(MUTATE)/survivors

@@ -11,10 +11,15 @@ tool_path = $(KEELSON_CACHE)/tools/$(1)-$(shell { echo '$(GO_VERSION)'; cat tool
 # Without this tag, tools that read container images would need C libraries. Other tools ignore it.
 TOOL_TAGS := containers_image_openpgp
 
+# Without inlining and debug information, the compiler needs a third less time, and the program runs a little slower.
+QUICK_COMPILE := -l -dwarf=false
+# tool_gcflags NAME keeps the defaults for a tool that shares compiled libraries with the operator, or that runs for long.
+tool_gcflags = $(if $(filter tools/$(1),$(ALIGNED) tools/golangci-lint tools/govulncheck),,$(QUICK_COMPILE))
+
 define tool_rule
 TOOL_$(1) := $$(call tool_path,$(1))
 $$(TOOL_$(1)):
-	@hack/build-tool '$(1)' '$$@' '$(TOOL_TAGS)'
+	@hack/build-tool '$(1)' '$$@' '$(TOOL_TAGS)' '$$(call tool_gcflags,$(1))'
 endef
 $(foreach tool,$(TOOLS),$(eval $(call tool_rule,$(tool))))
 # A file with the final name is complete. Without this, an interrupted make would delete a tool that another make has
