@@ -64,7 +64,7 @@ func sourceHost(t *testing.T) string {
 	t.Helper()
 	host := os.Getenv("E2E_SOURCE_HOST")
 	if host == "" {
-		t.Skip("not run: the source runs on this machine, which only the development cluster reaches (E2E_SOURCE_HOST)")
+		t.Skip("not run: the test starts a server on this machine, which only the development cluster reaches (E2E_SOURCE_HOST)")
 	}
 	return host
 }

@@ -17,7 +17,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -69,7 +68,7 @@ func TestOutages(t *testing.T) {
 // recoverAfterFailure waits until the cluster is healthy after a failed subtest, because the next one requires that.
 func recoverAfterFailure(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	t.Helper()
-	if end, limited := t.Deadline(); limited && time.Until(end) < time.Hour {
+	if end, limited := t.Deadline(); limited && time.Until(end) < 30*time.Minute {
 		t.Fatal("not running the remaining subtests: the remaining time is needed for other tests")
 	}
 	eventually(t, 2*time.Minute, func() error { // the status is stale while the Lease holder is gone
@@ -417,31 +416,6 @@ func slowNetwork(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	if got.GapMilliseconds >= lasting.Milliseconds() {
 		t.Errorf("the write gap was %d ms, as long as the network was slow", got.GapMilliseconds)
 	}
-}
-
-// dnsServerLost sends every second DNS query to an address that does not answer, as happens for almost a minute after
-// the node of a DNS server is lost. The instances must still find each other. There is no load, because clients would
-// wait for DNS themselves.
-func dnsServerLost(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	a.isServed(t)
-	port := func(name string, protocol corev1.Protocol) discoveryv1.EndpointPort {
-		return discoveryv1.EndpointPort{Name: &name, Port: new(int32(53)), Protocol: &protocol}
-	}
-	lost := &discoveryv1.EndpointSlice{
-		ObjectMeta:  metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, GenerateName: "lost-", Labels: map[string]string{discoveryv1.LabelServiceName: "kube-dns"}},
-		AddressType: discoveryv1.AddressTypeIPv4,
-		// Reserved for documentation (RFC 5737).
-		Endpoints: []discoveryv1.Endpoint{{Addresses: []string{"192.0.2.1"}}},
-		Ports:     []discoveryv1.EndpointPort{port("dns", corev1.ProtocolUDP), port("dns-tcp", corev1.ProtocolTCP)},
-	}
-	must(t, env.Create(t.Context(), lost))
-	found := once(t, func() error { return client.IgnoreNotFound(env.Delete(context.WithoutCancel(t.Context()), lost)) })
-	begin := time.Now()
-	signal(t, c, c.Status.HA.Primary, "KILL")
-	replaced(t, c)
-	t.Logf("another primary is open after %s", time.Since(begin).Round(100*time.Millisecond))
-	ready(t, c, time.Minute)
-	found()
 }
 
 // primaries watches a cluster for a minute and returns its primaries in order.
