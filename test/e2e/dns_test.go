@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // dnsServerLost sends every second DNS query to a server that does not answer, as happens for almost a minute after
@@ -24,15 +25,33 @@ import (
 func dnsServerLost(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	a.isServed(t)
 	server := addSilentDNSServer(t)
+	for _, i := range c.Status.Instances {
+		awaitDNSRoute(t, server, c.Namespace, i.Name)
+	}
 	begin := time.Now()
 	signal(t, c, c.Status.HA.Primary, "KILL")
 	replaced(t, c)
 	t.Logf("another primary is open after %s", time.Since(begin).Round(100*time.Millisecond))
 	ready(t, c, time.Minute)
-	must(t, server.SetReadDeadline(time.Now().Add(time.Second)))
-	if _, _, err := server.ReadFrom(make([]byte, 512)); err != nil {
-		t.Errorf("no query reached the silent DNS server, so the fault had no effect: %v", err)
-	}
+}
+
+// awaitDNSRoute waits until kube-proxy routes some of an instance's DNS traffic to the server. A failover could
+// otherwise be over before the fault begins.
+func awaitDNSRoute(t *testing.T, server net.PacketConn, ns, instance string) {
+	t.Helper()
+	const send = `while read -r key value; do [ "$key" != nameserver ] || printf %s "$0" >"/dev/udp/$value/53"; done </etc/resolv.conf`
+	packet := make([]byte, 512)
+	eventually(t, time.Minute, func() error {
+		if _, err := execute(t.Context(), ns, instance, naming.ContainerMySQL, "bash", "-c", send, instance); err != nil {
+			return err
+		}
+		must(t, server.SetReadDeadline(time.Now().Add(100*time.Millisecond)))
+		for {
+			if n, _, err := server.ReadFrom(packet); err != nil || string(packet[:n]) == instance {
+				return err
+			}
+		}
+	})
 }
 
 // addSilentDNSServer adds a socket on this machine to the cluster's DNS Service until the test ends.
