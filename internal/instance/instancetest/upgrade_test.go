@@ -53,6 +53,7 @@ func TestReplicaIsUpgradedAndRolledBackOnCommand(t *testing.T) {
 		})
 	}
 
+	replicates("8.0.32", "0") // 8.4 could not apply the CREATE USER, because its plugin is disabled there
 	w.restartWith(replica, next, func(*wire.VersionOrder) {})
 	w.learn(replica)
 	replicates("8.4.2", "1")
