@@ -40,6 +40,8 @@ type commitWait struct {
 	slowLoginsSince time.Time
 	// receivedSince is since when every member is known to hold first, or zero.
 	receivedSince time.Time
+	// lastRelayLogWrite is when a member was last known to write its relay log.
+	lastRelayLogWrite time.Time
 }
 
 // slowLoginsHangAfter is how long every login must time out before that is reported as a hang. The operator would
@@ -60,6 +62,9 @@ func (w *commitWait) observeDiagnosis(found *stall, now time.Time) {
 	}
 	track(&w.slowLoginsSince, found != nil && found.logins == mysql.LoginsSlow)
 	track(&w.receivedSince, found != nil && found.hangs == hangUnacknowledged)
+	if found != nil && found.members.anyWritingRelayLog() {
+		w.lastRelayLogWrite = now
+	}
 }
 
 // loginsSlowFor reports whether every login has timed out for at least that long.
@@ -69,14 +74,16 @@ func (w *commitWait) loginsSlowFor(limit time.Duration, now time.Time) bool {
 
 // hangs returns why the commits will never finish according to a diagnosis, which may be nil, and for how long that has
 // been so. The reason is "" if they may finish. The time in which the members received a large transaction is no hang,
-// and they get as long again to sync it.
+// nor the time in which they report that they sync it. They get at least as long to sync as they took to receive,
+// because earlier releases do not report it.
 func (w *commitWait) hangs(found *stall, now time.Time) (why string, lasts time.Duration) {
 	switch {
 	case found == nil || found.hangs == hangLoginsSlow && !w.loginsSlowFor(slowLoginsHangAfter, now):
 		return "", 0
 	case found.hangs == hangUnacknowledged:
 		received := cmp.Or(w.receivedSince, now)
-		return found.hangs, max(0, now.Sub(received)-min(received.Sub(w.since), maxReceiveAllowance))
+		allowance := max(received.Sub(w.since), w.lastRelayLogWrite.Sub(received))
+		return found.hangs, max(0, now.Sub(received)-min(allowance, maxReceiveAllowance))
 	}
 	return found.hangs, now.Sub(w.since)
 }

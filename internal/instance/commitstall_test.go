@@ -136,3 +136,23 @@ func TestSendingALargeTransactionIsNoHang(t *testing.T) {
 		}
 	}
 }
+
+// A disk can be much slower than the network, so the time to receive a transaction does not limit the time to sync it.
+func TestSyncingALargeTransactionIsNoHang(t *testing.T) {
+	began, idle := time.Unix(1000, 0), &stall{hangs: hangUnacknowledged}
+	syncing := &stall{hangs: hangUnacknowledged, members: replies{{Name: "c-1"}: {}, {Name: "c-2"}: {WritingRelayLog: true}}}
+	for name, c := range map[string]struct{ syncing, waiting, want time.Duration }{
+		"just synced":        {20 * time.Second, 0, 0},
+		"never acknowledged": {20 * time.Second, 3 * time.Second, 3 * time.Second},
+		"never synced":       {maxReceiveAllowance + 3*time.Second, 0, 3 * time.Second},
+	} {
+		w, received := &commitWait{since: began}, began.Add(time.Second)
+		now := received.Add(c.syncing + c.waiting)
+		w.observeDiagnosis(syncing, received)
+		w.observeDiagnosis(syncing, received.Add(c.syncing))
+		w.observeDiagnosis(idle, now)
+		if _, lasts := w.hangs(idle, now); lasts != c.want {
+			t.Errorf("%s: the hang lasts %s, want %s", name, lasts, c.want)
+		}
+	}
+}

@@ -124,6 +124,16 @@ func (r replies) lacking(set gtid.Set) []string {
 	return out
 }
 
+// anyWritingRelayLog reports whether a member is still writing what it has received.
+func (r replies) anyWritingRelayLog() bool {
+	for _, reply := range r {
+		if reply.GetWritingRelayLog() {
+			return true
+		}
+	}
+	return false
+}
+
 // allHold reports whether every other member of the stored list responded and holds the whole set.
 func (r replies) allHold(rec marker.Record, self string, set gtid.Set) bool {
 	all := !slices.ContainsFunc(rec.Order.Members, func(m marker.Member) bool {

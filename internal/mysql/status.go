@@ -88,6 +88,9 @@ type Channel struct {
 	ReceiverErrno int
 	ReceiverError string
 	ApplierError  string
+	// WritingRelayLog is true while the receiver writes, syncs or rotates the relay log. Received can already include
+	// the transaction, which is acknowledged only afterwards.
+	WritingRelayLog bool
 	// Filtered is true if a replication filter is set.
 	Filtered bool
 	// LagSeconds of the applier; -1 when unknown.
@@ -319,6 +322,8 @@ func channel(row map[string]sql.NullString) (Channel, error) {
 		Received: received, ReceiverErrno: errno, ReceiverError: withoutAttempt(row["Last_IO_Error"].String),
 		ApplierError: row["Last_SQL_Error"].String, LagSeconds: lag, Filtered: isFiltered(row),
 		AnyHostName: row["Source_SSL_Verify_Server_Cert"].String == "No",
+		// The rest of the state depends on terminology_use_previous.
+		WritingRelayLog: strings.HasPrefix(row["Replica_IO_State"].String, "Queueing "),
 	}, nil
 }
 

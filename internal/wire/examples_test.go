@@ -103,6 +103,7 @@ func examples() map[string]proto.Message {
 		"ask":       &wire.AskRequest{Instance: "db-0"},
 		"ask-reply": &wire.AskReply{Instance: "db-1", Marker: markerOfReplica(), Gtid: &wire.GTIDs{Executed: uuid0 + ":1-7"}, SourceUuid: uuid0, Locked: []string{"keelson_repl_2"}},
 		"stopping":  &wire.AskReply{Instance: "db-1", StopRequested: true},
+		"syncing":   &wire.AskReply{Instance: "db-1", WritingRelayLog: true},
 		"lend":      &wire.LendCloneRequest{Recipient: "db-2"},
 		"set-reads": &wire.SetReadsRequest{Selected: true},
 		"watch":     &wire.WatchRequest{Standby: true},

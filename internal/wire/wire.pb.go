@@ -2304,8 +2304,11 @@ type AskReply struct {
 	// certificate. Only backup pods get them.
 	ServerFingerprint string `protobuf:"bytes,7,opt,name=server_fingerprint,json=serverFingerprint,proto3" json:"server_fingerprint,omitempty"`
 	ServerAnchors     []byte `protobuf:"bytes,8,opt,name=server_anchors,json=serverAnchors,proto3" json:"server_anchors,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// writing_relay_log is true while the receiver writes, syncs or rotates the relay log. It acknowledges only afterwards.
+	// Releases before 0.4.0 do not send it.
+	WritingRelayLog bool `protobuf:"varint,9,opt,name=writing_relay_log,json=writingRelayLog,proto3" json:"writing_relay_log,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *AskReply) Reset() {
@@ -2392,6 +2395,13 @@ func (x *AskReply) GetServerAnchors() []byte {
 		return x.ServerAnchors
 	}
 	return nil
+}
+
+func (x *AskReply) GetWritingRelayLog() bool {
+	if x != nil {
+		return x.WritingRelayLog
+	}
+	return false
 }
 
 type LendCloneRequest struct {
@@ -2781,7 +2791,7 @@ const file_wire_proto_rawDesc = "" +
 	"\bestimate\x18\x04 \x01(\x03R\bestimate\"(\n" +
 	"\n" +
 	"AskRequest\x12\x1a\n" +
-	"\binstance\x18\x01 \x01(\tR\binstance\"\xb9\x02\n" +
+	"\binstance\x18\x01 \x01(\tR\binstance\"\xe5\x02\n" +
 	"\bAskReply\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12/\n" +
 	"\x06marker\x18\x02 \x01(\v2\x17.keelson.wire.v1.MarkerR\x06marker\x12*\n" +
@@ -2791,7 +2801,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x06locked\x18\x05 \x03(\tR\x06locked\x12%\n" +
 	"\x0estop_requested\x18\x06 \x01(\bR\rstopRequested\x12-\n" +
 	"\x12server_fingerprint\x18\a \x01(\tR\x11serverFingerprint\x12%\n" +
-	"\x0eserver_anchors\x18\b \x01(\fR\rserverAnchors\"0\n" +
+	"\x0eserver_anchors\x18\b \x01(\fR\rserverAnchors\x12*\n" +
+	"\x11writing_relay_log\x18\t \x01(\bR\x0fwritingRelayLog\"0\n" +
 	"\x10LendCloneRequest\x12\x1c\n" +
 	"\trecipient\x18\x01 \x01(\tR\trecipient\"\xae\x01\n" +
 	"\x0eLendCloneReply\x12\x14\n" +
