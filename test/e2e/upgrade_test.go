@@ -220,19 +220,37 @@ func TestUpgradeIsRolledBackAndRetried(t *testing.T) {
 	equalSets(t, c)
 }
 
+// upgradeReplicas upgrades all instances except the primary.
+func upgradeReplicas(t *testing.T, c *mysqlv1.MySQLCluster, version string) {
+	t.Helper()
+	mergePatch(t, c.DeepCopy(), fmt.Sprintf(`{"spec":{"version":%q,"updateStrategy":{"primary":"Supervised"}}}`, version))
+	eventually(t, upgradeTimeout, func() error {
+		if r := read(t, c).Status.Rollout; r.WaitingFor != mysqlv1.WaitingForPromotion {
+			return errors.New("the replicas are not upgraded yet: " + r.Message)
+		}
+		return nil
+	})
+}
+
+// The preflight does not see what clients run after it. MySQL 8.4 cannot apply this statement, so both replicas stop.
+func TestUpgradeIsRolledBackIfReplicasCannotApply(t *testing.T) {
+	needsVersions(t, "8.0.32", "8.4.2")
+	c := clusterOfVersion(t, "three_instances", "8.0.32")
+	application(t, c).report(t, func(*framework.Load) {
+		upgradeReplicas(t, c, "8.4.2")
+		mustLocal(t, c.Namespace, c.Status.HA.Primary, "CREATE USER legacy IDENTIFIED WITH mysql_native_password BY 'x'")
+		updateStops(t, c, mysqlv1.ReasonRolledBack, "")
+		c = isRolledBack(t, c, "8.0.32", 2)
+	}, "-pause", thinkTime)
+	equalSets(t, c)
+}
+
 // MySQL cannot undo this patch upgrade in place, and the first replica to be rolled back cannot clone from the other.
 func TestUpgradeOfBothReplicasIsReverted(t *testing.T) {
 	needsVersions(t, "8.0.32", "8.0.33")
 	c := clusterOfVersion(t, "three_instances", "8.0.32")
 	application(t, c).underLoad(t, func() {
-		supervised := `{"spec":{"version":"8.0.33","updateStrategy":{"primary":"Supervised"}}}`
-		must(t, env.Patch(t.Context(), c.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(supervised))))
-		eventually(t, upgradeTimeout, func() error {
-			if r := read(t, c).Status.Rollout; r.WaitingFor != mysqlv1.WaitingForPromotion {
-				return errors.New("the replicas are not upgraded yet: " + r.Message)
-			}
-			return nil
-		})
+		upgradeReplicas(t, c, "8.0.33")
 		must(t, patchVersion(t, c.DeepCopy(), "8.0.32"))
 		c = isRolledBack(t, c, "8.0.32", 2)
 	})
