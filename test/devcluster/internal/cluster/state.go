@@ -65,9 +65,6 @@ func (m *Manager) logf(format string, args ...any) {
 
 // lock prevents two commands from changing clusters at the same time. The kernel releases it when the command exits.
 func (m *Manager) lock() (func(), error) {
-	if err := os.MkdirAll(m.State, 0o755); err != nil {
-		return nil, fmt.Errorf("create state directory: %w", err)
-	}
 	return filelock.Take(filepath.Join(m.State, ".lock"))
 }
 
