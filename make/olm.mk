@@ -78,7 +78,7 @@ bundle-release: ## Store the bundle of this release, with images by digest. The 
 	mv bundle '$(RELEASED_BUNDLES)/$(VERSION)' && mv _output/bundle bundle
 	$(MAKE) --no-print-directory catalog
 
-# The earlier releases and their commits. Tests upgrade from them, and `make olm-push` publishes them.
+# The releases and their commits. Tests upgrade from them, and `make olm-push` publishes them.
 RELEASED := 0.1.0=24601ab 0.2.0=1bd0e48 0.3.0=2a4b9bfa
 
 .PHONY: images-released
@@ -89,7 +89,8 @@ $(IMAGE_DIR)/mysql-operator-%.tar:
 	hack/at-commit '$(patsubst $*=%,%,$(filter $*=%,$(RELEASED)))' $(MAKE) --no-print-directory images-operator VERSION='$*' IMAGE_DIR='$(IMAGE_DIR)/released' PLATFORMS='$(PLATFORMS)'
 	@mv '$(IMAGE_DIR)/released/mysql-operator.tar' '$@' && rmdir '$(IMAGE_DIR)/released'
 
-PREVIOUS := $(firstword $(subst =, ,$(lastword $(RELEASED))))
+# RELEASED includes VERSION until the next release is started.
+PREVIOUS := $(firstword $(subst =, ,$(lastword $(filter-out $(VERSION)=%,$(RELEASED)))))
 
 # Prints the image name.
 .PHONY: cluster-load-previous
@@ -182,7 +183,7 @@ olm_install = KUBECONTEXT='$(KUBECONTEXT)' hack/olm-install
 # The cluster is checked first, because building the images can take minutes.
 .PHONY: olm-install
 olm-install: own-registry ## Push the images to your registry, subscribe to their catalog and wait for the operator (IMAGE_REGISTRY=…).
-	@$(olm_install) check '$(VERSION)' '$(firstword $(subst =, ,$(lastword $(RELEASED))))'
+	@$(olm_install) check '$(VERSION)' '$(PREVIOUS)'
 	$(MAKE) --no-print-directory catalog-push
 	@$(olm_install) subscribe '$(VERSION)' "$(call by_digest,$(CATALOG_IMAGE),$(OWN_DIR)/catalog.tar)" "$$(cat '$(OWN_DIR)/build')"
 

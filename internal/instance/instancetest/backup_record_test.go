@@ -14,7 +14,9 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
@@ -63,6 +65,8 @@ func TestRecordBackups(t *testing.T) {
 	r.base.Timeline = plan.Timeline{ID: w.ha.uid, Created: time.Now()}
 
 	r.archiving(r.writeUnencrypted)
+	// The first run is merged, and the second keeps its small segments.
+	w.compact(repository.New(objectstore.NewDirectory(filepath.Join(dir, storeDir)), namespace, cluster, repository.Keys{}), r.base.Timeline)
 	r.base.IdentityFile = filepath.Join(dir, keyFile)
 	r.archiving(r.writeEncrypted)
 
