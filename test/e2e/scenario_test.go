@@ -31,13 +31,19 @@ type scenario struct {
 	happens func(*testing.T, *mysqlv1.MySQLCluster, app)
 }
 
-// survives runs scenarios in turn. After each, the cluster must recover automatically with no acknowledged write
-// missing.
+// survives runs scenarios under a load that also creates and drops accounts.
 func survives(t *testing.T, c *mysqlv1.MySQLCluster, scenarios ...scenario) {
 	t.Helper()
 	now := ready(t, c, 4*time.Minute)
 	must(t, env.LetCreateUsers(t.Context(), c))
-	a := application(t, c)
+	runScenarios(t, now, scenarios...)
+}
+
+// runScenarios runs scenarios in turn on a Ready cluster. After each, the cluster must recover automatically with no
+// acknowledged write missing.
+func runScenarios(t *testing.T, now *mysqlv1.MySQLCluster, scenarios ...scenario) {
+	t.Helper()
+	a := application(t, now)
 	for _, m := range scenarios {
 		if !t.Run(m.name, func(t *testing.T) {
 			a.within(m.threshold).underLoad(t, func() {

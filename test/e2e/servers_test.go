@@ -72,6 +72,21 @@ func TestServersAreLost(t *testing.T) {
 				t.Errorf("%s is the primary, but only %s has the acknowledged writes", now.Status.HA.Primary, last)
 			}
 		}},
+		scenario{"both replicas are lost at once, and come back", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
+			back := absent(t, c, replicas(c)...)
+			decided(t, c, planner.ReasonReplicaLost)
+			becomes(t, c, 10*time.Second, state{mysqlv1.ConditionAvailable, metav1.ConditionFalse, ""})
+			back()
+		}},
+		scenario{"the primary and a replica are lost, with dataDurability Preferred", 8 * time.Second, oneIsLeft},
+		scenario{"the mysqld of the primary and of a replica are killed, with dataDurability Preferred", 3 * time.Second, oneIsLeftAtOnce},
+	)
+}
+
+// These clients change no accounts. If such a statement waited for the replicas, the primary would restart and refuse
+// writes instead of letting them wait (ADR 0020).
+func TestPrimaryWithoutReplicasLetsWritesWait(t *testing.T) {
+	runScenarios(t, ready(t, create(t, namespace(t), "three_instances"), 4*time.Minute),
 		scenario{"both replicas are lost at once", 0, func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			withoutReplicas(t, c, a, absent(t, c, replicas(c)...))
 		}},
@@ -82,8 +97,6 @@ func TestServersAreLost(t *testing.T) {
 			second := absent(t, c, replicas(c)[1])
 			withoutReplicas(t, c, a, func() { first(); second() })
 		}},
-		scenario{"the primary and a replica are lost, with dataDurability Preferred", 8 * time.Second, oneIsLeft},
-		scenario{"the mysqld of the primary and of a replica are killed, with dataDurability Preferred", 3 * time.Second, oneIsLeftAtOnce},
 	)
 }
 
