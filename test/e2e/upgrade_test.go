@@ -40,10 +40,13 @@ func needsVersions(t *testing.T, versions ...string) {
 }
 
 // clusterOfVersion creates a cluster with a short soak and waits until it is Ready.
-func clusterOfVersion(t *testing.T, name, version string) *mysqlv1.MySQLCluster {
+func clusterOfVersion(t *testing.T, name, version string, changes ...func(*mysqlv1.MySQLClusterSpec)) *mysqlv1.MySQLCluster {
 	t.Helper()
 	c := manifest(t, namespace(t), name)
 	c.Spec.Version, c.Spec.UpdateStrategy.Soak = version, &metav1.Duration{Duration: 2 * time.Second}
+	for _, change := range changes {
+		change(&c.Spec)
+	}
 	must(t, env.Create(t.Context(), c))
 	return ready(t, c, upgradeTimeout)
 }
@@ -235,11 +238,13 @@ func upgradeReplicas(t *testing.T, c *mysqlv1.MySQLCluster, version string) {
 // The preflight does not see what clients run after it. MySQL 8.4 cannot apply this statement, so both replicas stop.
 func TestUpgradeIsRolledBackIfReplicasCannotApply(t *testing.T) {
 	needsVersions(t, "8.0.32", "8.4.2")
-	c := clusterOfVersion(t, "three_instances", "8.0.32")
+	c := clusterOfVersion(t, "three_instances", "8.0.32", func(spec *mysqlv1.MySQLClusterSpec) {
+		spec.Resources.Limits[corev1.ResourceMemory] = *resourceQuantity(t, "1Gi") // the replicas exhaust 640Mi here
+	})
 	application(t, c).report(t, func(*framework.Load) {
 		upgradeReplicas(t, c, "8.4.2")
 		mustLocal(t, c.Namespace, c.Status.HA.Primary, "CREATE USER legacy IDENTIFIED WITH mysql_native_password BY 'x'")
-		updateStops(t, c, mysqlv1.ReasonRolledBack, "")
+		updateStops(t, c, mysqlv1.ReasonRolledBack, "cannot replicate with MySQL 8.4.2")
 		c = isRolledBack(t, c, "8.0.32", 2)
 	}, "-pause", thinkTime)
 	equalSets(t, c)

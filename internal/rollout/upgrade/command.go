@@ -29,6 +29,8 @@ type Instance struct {
 	Running      bool
 	// Provisioning is true if it is empty or being cloned.
 	Provisioning bool
+	// Broken is the replication error that only a clone can repair, if it has one.
+	Broken string
 	// Approved is true if its pod has the revision of the spec, which requests this series and passed the preflight.
 	Approved bool
 	// Protected is true if only the user may discard its data.
@@ -107,20 +109,29 @@ func (v View) primary() Instance {
 	return Instance{}
 }
 
-// LacksDonor describes an empty instance with a newer version that no instance with data has, or returns "". It cannot
-// be cloned, and the update would wait for it before it upgrades another instance.
+// LacksDonor describes an empty or broken instance with a newer version that no working instance has, or returns "". It
+// cannot be cloned, and the update would wait for it forever.
 func (v View) LacksDonor() string {
 	unknown := func(i Instance) bool { return i.Server == version.MySQL{} }
 	if !v.primary().Running || slices.ContainsFunc(v.Instances, unknown) {
 		return ""
 	}
 	for _, i := range v.Instances {
-		donor := func(o Instance) bool { return !o.Provisioning && o.Server.CloneGroup() == i.Server.CloneGroup() }
-		if i.Provisioning && i.Server.Compare(v.Data) > 0 && !slices.ContainsFunc(v.Instances, donor) {
-			return i.Name + " has no data, and no other instance has MySQL " + i.Server.String() + " to clone it from"
+		donor := func(o Instance) bool { return !o.needsClone() && o.Server.CloneGroup() == i.Server.CloneGroup() }
+		if i.needsClone() && i.Server.Compare(v.Data) > 0 && !slices.ContainsFunc(v.Instances, donor) {
+			return i.whyNoDonor()
 		}
 	}
 	return ""
+}
+
+func (i Instance) needsClone() bool { return i.Provisioning || i.Broken != "" }
+
+func (i Instance) whyNoDonor() string {
+	if i.Provisioning {
+		return i.Name + " has no data, and no other instance has MySQL " + i.Server.String() + " to clone it from"
+	}
+	return i.Name + " cannot replicate with MySQL " + i.Server.String() + ": " + i.Broken
 }
 
 // Floor returns the version whose data every later image must be able to use. It is that of the last running primary.

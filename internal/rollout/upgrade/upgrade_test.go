@@ -86,3 +86,28 @@ func TestBlockersListEachCauseWithItsRemedy(t *testing.T) {
 		t.Errorf("9.7 lacks the plugin: Blockers() = %q", got)
 	}
 }
+
+func TestLacksDonorOnlyIfNoInstanceOfTheNewVersionWorks(t *testing.T) {
+	broken := func(v version.MySQL) Instance { return Instance{Name: "c-1", Server: v, Data: v, Broken: "error 1524"} }
+	const cannot = "c-1 cannot replicate with MySQL 8.4.2: error 1524"
+	for name, c := range map[string]struct {
+		data          version.MySQL
+		first, second Instance
+		want          string
+	}{
+		"a broken canary":                     {v8032, broken(v84), running(v8032), cannot},
+		"all upgraded replicas are broken":    {v8032, broken(v84), broken(v84), cannot},
+		"one is broken and the other empty":   {v8032, broken(v84), Instance{Server: v84, Provisioning: true}, cannot},
+		"another upgraded replica works":      {v8032, broken(v84), running(v84), ""},
+		"another replica is unreachable":      {v8032, broken(v84), Instance{}, ""},
+		"a broken replica of the old version": {v8032, broken(v8032), running(v84), ""},
+		"after the switchover":                {v84, broken(v84), broken(v84), ""},
+	} {
+		primary := running(c.data)
+		primary.Name = "c-0"
+		v := View{Data: c.data, Primary: primary.Name, Instances: []Instance{primary, c.first, c.second}}
+		if got := v.LacksDonor(); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
