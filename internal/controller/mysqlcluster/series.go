@@ -53,7 +53,7 @@ func (r *Reconciler) reconcileVersions(ctx context.Context, s *scope) kube.Outco
 
 func (s *scope) versionView() upgrade.View {
 	ha := s.ha()
-	view := upgrade.View{Data: s.dataVersion(), Primary: ha.Primary, Opened: ha.Opened && ha.Step == ""}
+	view := upgrade.View{Data: s.dataVersion(), Primary: ha.Primary, Opened: convert.StaysOpen(ha)}
 	view.LacksReplicas = convert.StaysClosed(ha, s.observations[ha.Primary].Snapshot, s.now)
 	for _, name := range s.names() {
 		view.Instances = append(view.Instances, s.versionInstance(name))

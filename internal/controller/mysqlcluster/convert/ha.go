@@ -113,6 +113,13 @@ func timeFromPlanner(t time.Time) *metav1.MicroTime {
 	return &out
 }
 
+// StaysOpen reports whether the primary has opened and is not being replaced. The re-clone of a replica does not count,
+// because it may be waiting for that replica's rollback.
+func StaysOpen(ha mysqlv1.HAStatus) bool {
+	const stepReprovision = "Reprovision"
+	return ha.Opened && (ha.Step == "" || ha.Step == stepReprovision)
+}
+
 // StaysClosed reports whether an elected primary has applied everything that it holds, and has not opened in time.
 func StaysClosed(ha mysqlv1.HAStatus, primary *wire.Snapshot, now time.Time) bool {
 	const stepPromote = "Promote"
