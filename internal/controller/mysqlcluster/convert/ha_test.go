@@ -33,3 +33,14 @@ func TestHAStatusRoundTrips(t *testing.T) {
 		t.Errorf("a field is lost (-before +after):\n%s", diff)
 	}
 }
+
+func TestPrimaryStaysOpenWhileAReplicaIsRecloned(t *testing.T) {
+	for step, want := range map[string]bool{"": true, "Reprovision": true, "Switchover": false, "Elect": false} {
+		if got := StaysOpen(mysqlv1.HAStatus{Opened: true, Step: step}); got != want {
+			t.Errorf("step %q: got %t, want %t", step, got, want)
+		}
+		if StaysOpen(mysqlv1.HAStatus{Step: step}) {
+			t.Errorf("step %q: a primary that has not opened counts as open", step)
+		}
+	}
+}
