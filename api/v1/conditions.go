@@ -65,8 +65,8 @@ const (
 	// ConditionDegraded indicates a problem that needs attention, even if the cluster is Ready.
 	//   - True: the first of these that applies. A PVC in use was deleted (VolumeClaimDeleted); a cluster of several
 	//     instances is not Durable (that condition's reason); an instance is not Ready (InstancesNotReady); mysqld is hung
-	//     (InstanceHangs); a volume is almost full (VolumeAlmostFull); a disk is slow (DiskSlow); an instance ran out of
-	//     memory in the last hour (OutOfMemory).
+	//     (InstanceHangs); a replica cannot replicate (ReplicationBroken); a volume is almost full (VolumeAlmostFull); a
+	//     disk is slow (DiskSlow); an instance ran out of memory in the last hour (OutOfMemory).
 	//   - False: none of these applies (AllInstancesReady), or only because of a requested change (ChangeInProgress).
 	ConditionDegraded ConditionType = "Degraded"
 	// ConditionPerformanceNormal indicates whether queries are as fast as their learned baselines. It never affects Ready,
@@ -114,6 +114,9 @@ const (
 	// ReasonCommitsBlocked means that commits on the primary wait for acknowledgements that do not arrive. Restore the
 	// replica, resume a paused cluster, or set replication.maxAckDelay so that a slow replica is removed.
 	ReasonCommitsBlocked Reason = "CommitsBlocked"
+	// ReasonReplicationBroken means that a replica cannot apply a transaction, or needs one that the primary has purged.
+	// It cannot take over until it is re-cloned. The condition Progressing says what that waits for.
+	ReasonReplicationBroken Reason = "ReplicationBroken"
 	// ReasonVolumeAlmostFull means that at least 85% of an instance's volume is used. Raise storage.size or set
 	// storage.maxSize. From 90%, the instance purges binlogs even if a replica or the archive still needs them.
 	ReasonVolumeAlmostFull Reason = "VolumeAlmostFull"

@@ -3,7 +3,6 @@
 package mysqlcluster
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -73,11 +72,7 @@ func (s *scope) versionInstance(name string) upgrade.Instance {
 	}
 	out.Running = s.serves(name)
 	out.Provisioning = !marker.GetInitialized()
-	if server := reported.GetServer(); server.GetNeedsClone() {
-		out.Broken = cmp.Or(server.GetReceiverError(), "the primary can no longer send what it lacks")
-	} else if !server.GetApplierRunning() {
-		out.Broken = server.GetApplierError()
-	}
+	out.Broken = convert.WhyBroken(reported.GetServer())
 	out.Approved = s.upgradeApproved(name, out.Server)
 	member := planner.Member{Name: name, Incarnation: marker.GetIncarnation()}
 	out.Protected = wantsFence(s.cluster, name) || convert.HAToPlanner(s.ha()).Keeps(member)

@@ -130,6 +130,9 @@ func addHealthFacts(f *status.Facts, s *scope, name string) {
 	if why := hangMessage(reported); why != "" {
 		f.Hanging = append(f.Hanging, name+" "+why)
 	}
+	if why := convert.WhyBroken(reported.GetServer()); why != "" && name != s.ha().Primary {
+		f.Broken = append(f.Broken, name+" cannot replicate: "+why)
+	}
 	if isAlmostFull(reported.GetVolume()) {
 		f.AlmostFull = append(f.AlmostFull, name)
 	}

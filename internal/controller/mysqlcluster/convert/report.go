@@ -3,6 +3,7 @@
 package convert
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -208,4 +209,15 @@ func toConnectedReplicas(instance string, accounts []string) []string {
 	}
 	slices.Sort(out)
 	return out
+}
+
+// WhyBroken returns the replication error that only a clone can repair, or "".
+func WhyBroken(s *wire.Server) string {
+	switch {
+	case s.GetNeedsClone():
+		return cmp.Or(s.GetReceiverError(), "the primary can no longer send what it lacks")
+	case s.GetApplierRunning():
+		return ""
+	}
+	return s.GetApplierError()
 }

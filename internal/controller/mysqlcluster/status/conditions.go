@@ -205,6 +205,8 @@ func degradedCondition(f Facts, durable kube.Condition) kube.Condition {
 	switch {
 	case len(f.Hanging) > 0:
 		return yes(t, mysqlv1.ReasonInstanceHangs, strings.Join(f.Hanging, "; "))
+	case len(f.Broken) > 0:
+		return yes(t, mysqlv1.ReasonReplicationBroken, strings.Join(f.Broken, "; "))
 	case len(f.AlmostFull) > 0:
 		return yes(t, mysqlv1.ReasonVolumeAlmostFull, fmt.Sprintf("%s: at least %d%% of the volume is used; raise storage.size or storage.maxSize",
 			strings.Join(f.AlmostFull, ", "), AlmostFullPercent))

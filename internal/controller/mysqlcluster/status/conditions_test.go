@@ -192,9 +192,10 @@ func TestReasonsOfThePlannerAreReasonsOfConditions(t *testing.T) {
 
 func TestDegradedReportsProblemsOfAReadyCluster(t *testing.T) {
 	for want, change := range map[mysqlv1.Reason]func(*Facts){
-		mysqlv1.ReasonOutOfMemory:   func(f *Facts) { f.OutOfMemory = []string{"c-0: container mysql ran out of memory at 11:59 UTC"} },
-		mysqlv1.ReasonDiskSlow:      func(f *Facts) { f.SlowDisks = []string{"c-0"} },
-		mysqlv1.ReasonInstanceHangs: func(f *Facts) { f.Hanging = []string{"c-0 hangs: mysqld does not answer"} },
+		mysqlv1.ReasonOutOfMemory:       func(f *Facts) { f.OutOfMemory = []string{"c-0: container mysql ran out of memory at 11:59 UTC"} },
+		mysqlv1.ReasonDiskSlow:          func(f *Facts) { f.SlowDisks = []string{"c-0"} },
+		mysqlv1.ReasonReplicationBroken: func(f *Facts) { f.Broken = []string{"c-0 cannot replicate: error 1524"} },
+		mysqlv1.ReasonInstanceHangs:     func(f *Facts) { f.Hanging = []string{"c-0 hangs: mysqld does not answer"} },
 	} {
 		f := healthyFacts()
 		change(&f)

@@ -19,6 +19,7 @@ type Facts struct {
 	Outdated                   []string          // instances whose pod has an older template
 	TerminatingPVCs            []string          // instances whose PVC will be removed with their pod
 	Hanging                    []string          // one message for each instance whose mysqld hangs
+	Broken                     []string          // one message for each replica that cannot replicate
 	WritesBlocked              Problem           // why writes cannot complete even if the primary is open
 	AlmostFull                 []string          // instances whose volume is almost full
 	SlowDisks                  []string          // instances that report a slow disk
