@@ -127,7 +127,10 @@ func isAbnormal(c metav1.Condition) bool {
 
 // isSummary reports whether a condition only summarizes others.
 func isSummary(c metav1.Condition) bool {
-	alone := []mysqlv1.Reason{mysqlv1.ReasonVolumeClaimDeleted, mysqlv1.ReasonInstanceHangs, mysqlv1.ReasonDiskSlow, mysqlv1.ReasonOutOfMemory}
+	alone := []mysqlv1.Reason{
+		mysqlv1.ReasonVolumeClaimDeleted, mysqlv1.ReasonInstanceHangs, mysqlv1.ReasonReplicationBroken,
+		mysqlv1.ReasonVolumeAlmostFull, mysqlv1.ReasonDiskSlow, mysqlv1.ReasonOutOfMemory,
+	}
 	return c.Type == string(mysqlv1.ConditionDegraded) && !slices.Contains(alone, mysqlv1.Reason(c.Reason))
 }
 
