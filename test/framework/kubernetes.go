@@ -10,8 +10,10 @@ import (
 	"sync"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -70,6 +72,9 @@ func (k *Kubernetes) Image() string { return "docker.io/library/mysql:" + k.Vers
 // While pods remain, Kubernetes rechecks a terminating namespace only after half of their grace period.
 func (k *Kubernetes) DeleteNamespace(ctx context.Context, ns *corev1.Namespace) error {
 	err := k.DeleteAllOf(ctx, &mysqlv1.MySQLCluster{}, client.InNamespace(ns.Name))
+	if err == nil { // a Job would replace its pod
+		err = k.DeleteAllOf(ctx, &batchv1.Job{}, client.InNamespace(ns.Name), client.PropagationPolicy(metav1.DeletePropagationBackground))
+	}
 	if err == nil {
 		err = k.DeleteAllOf(ctx, &corev1.Pod{}, client.InNamespace(ns.Name), client.GracePeriodSeconds(0))
 	}
@@ -78,10 +83,11 @@ func (k *Kubernetes) DeleteNamespace(ctx context.Context, ns *corev1.Namespace) 
 	}
 	err = Poll(ctx, 2*time.Minute, func() error {
 		left := &corev1.PodList{}
-		if err := k.List(ctx, left, client.InNamespace(ns.Name)); err != nil || len(left.Items) > 0 {
-			return errors.Join(fmt.Errorf("%d pods are left", len(left.Items)), err)
+		err := k.List(ctx, left, client.InNamespace(ns.Name))
+		for _, pod := range left.Items {
+			err = errors.Join(err, fmt.Errorf("pod %s is left: %s, created at %s", pod.Name, pod.Status.Phase, pod.CreationTimestamp))
 		}
-		return nil
+		return err
 	})
 	if err != nil {
 		return err
