@@ -44,6 +44,7 @@ e2e-snapshots: ## Test VolumeSnapshot backups.
 e2e-router: ## Test the router.
 e2e-autopilot: ## Test the autopilot, the alerts and the diagnosis; needs sysbench.
 e2e-upgrade: needs-micromamba ## Change the version of MySQL and of the operator; needs micromamba.
+e2e-rollback: needs-micromamba ## Undo upgrades of MySQL; needs micromamba.
 e2e-import: needs-micromamba import-sources ## Import MySQL 5.7, 8.0, 8.4 and a WordPress site, and refuse MariaDB; needs micromamba.
 e2e-sites: needs-micromamba ## Switch over between sites (SWITCHOVERS=10); needs micromamba.
 $(filter-out e2e-disaster,$(E2E_GROUPS)): $(TOOL_gotestsum)
@@ -56,7 +57,7 @@ e2e-disaster: $(TOOL_gotestsum) ## Test sites with faults and forced promotions,
 	E2E_SECOND_KUBECONFIG="$$($(DEVCLUSTER) --name '$(SECOND_CLUSTER)' kubeconfig)" $(run_group)
 
 # hack/on-cluster builds these parts only for the targets that need them.
-e2e-upgrade e2e-import e2e-sites: export LOAD_MYSQL_VERSIONS = 1
+e2e-upgrade e2e-rollback e2e-import e2e-sites: export LOAD_MYSQL_VERSIONS = 1
 e2e-import e2e-sites: export MYSQL_VERSIONS = 8.4.2
 e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
 e2e-import e2e-router bench-router bench-autopilot: export LOAD_ROUTER = 1

@@ -34,7 +34,7 @@ func needsVersions(t *testing.T, versions ...string) {
 	available := append(strings.Fields(os.Getenv("E2E_MYSQL_VERSIONS")), env.Version)
 	for _, v := range versions {
 		if !slices.Contains(available, v) {
-			t.Skipf("not run: E2E_MYSQL_VERSIONS lacks MySQL %s; install micromamba and run make e2e-upgrade", v)
+			t.Skipf("not run: E2E_MYSQL_VERSIONS lacks MySQL %s; install micromamba and run make e2e-upgrade e2e-rollback", v)
 		}
 	}
 }
