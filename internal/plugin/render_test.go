@@ -148,7 +148,7 @@ func TestStatusAndWhyOutput(t *testing.T) {
 
 // These problems appear only in the Degraded condition, and `why` must still show them.
 func TestWhyShowsDegradedOnlyReasons(t *testing.T) {
-	for _, reason := range []string{"VolumeClaimDeleted", "InstanceHangs", "DiskSlow", "OutOfMemory"} {
+	for _, reason := range []string{"VolumeClaimDeleted", "InstanceHangs", "ReplicationBroken", "VolumeAlmostFull", "DiskSlow", "OutOfMemory"} {
 		c := healthy()
 		set(c, mysqlv1.ConditionDegraded, metav1.ConditionTrue, reason, "something is with orders-1")
 		if text := renderWhy(c, nil, now); !strings.Contains(text, "something is with orders-1") || strings.Contains(text, "No action is needed") {
