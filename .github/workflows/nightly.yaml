@@ -115,4 +115,5 @@ jobs:
           fetch-depth: 0 # the previous release is built from its commit
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
       - run: make debian-packages
-      - run: make --keep-going e2e-upgrade e2e-rollback
+      - run: make e2e-upgrade
+      - run: make e2e-rollback
