@@ -30,10 +30,7 @@ func TestAutopilotStorage(t *testing.T) {
 	class.ObjectMeta = metav1.ObjectMeta{Name: p.c.Namespace}
 	p.configure(`{"mode":"Auto","placement":{"fasterStorageClass":"` + class.Name + `"}}`)
 	p.whileWriting(func() {
-		fast := disk(t, p.c, primary, "slow", "fast")
-		const compete = `for n in 1 2 3; do dd if=/dev/zero of="$0/neighbor$n" bs=4k count=2000 oflag=sync >/dev/null 2>&1 & done`
-		_, err := execute(t.Context(), p.c.Namespace, primary, naming.ContainerMySQL, "sh", "-c", compete, naming.PathData)
-		must(t, err)
+		fast := delayWrites(t, p.c, primary)
 		p.await("the missing class", func(s mysqlv1.AutopilotStatus) bool {
 			return strings.Contains(fmt.Sprint(s.Recommendations), "not found")
 		})

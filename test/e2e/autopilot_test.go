@@ -273,11 +273,7 @@ func TestAutopilotPlacement(t *testing.T) {
 	p := newPiloted(t, 2, ownVolumes)
 	p.configure(`{"mode":"Auto","placement":{}}`)
 	p.whileWriting(func() {
-		fast := disk(t, p.c, p.c.Status.HA.Primary, "slow", "fast")
-		// The fault limits the writes per second, so each write is slow only if others queue up with it.
-		const compete = `for n in 1 2 3; do dd if=/dev/zero of="$0/neighbor$n" bs=4k count=600 oflag=sync >/dev/null 2>&1 & done`
-		_, err := execute(t.Context(), p.c.Namespace, p.c.Status.HA.Primary, naming.ContainerMySQL, "sh", "-c", compete, naming.PathData)
-		must(t, err)
+		fast := delayWrites(t, p.c, p.c.Status.HA.Primary)
 		p.awaitResults("PrimaryDiskSlow " + aReplica(p.c) + " Kept")
 		fast()
 	})

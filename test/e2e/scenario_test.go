@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/planner"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
@@ -120,6 +121,26 @@ func disk(t *testing.T, c *mysqlv1.MySQLCluster, instance, what, undo string) (e
 	return once(t, func() error { return framework.Disk(ctx, c.Namespace, instance, undo) })
 }
 
+// delayWrites makes every write to an instance's volume take about half a second. The fault only limits the volume to
+// 100 writes per second, so 45 writers keep its queue full. Otherwise, the latency would depend on what MySQL flushes.
+func delayWrites(t *testing.T, c *mysqlv1.MySQLCluster, instance string) (end func()) {
+	t.Helper()
+	run := func(script string) error {
+		_, err := execute(context.WithoutCancel(t.Context()), c.Namespace, instance, naming.ContainerMySQL, "sh", "-ec", script, naming.PathData+"/neighbor")
+		return err
+	}
+	fast := disk(t, c, instance, "slow", "fast")
+	must(t, run(`for n in $(seq 45); do
+		: >"$0$n"
+		while dd if=/dev/zero of="$0$n" bs=4k count=50 oflag=direct conv=nocreat,notrunc; do :; done >/dev/null 2>&1 &
+	done`))
+	stop := once(t, func() error { return run(`rm "$0"*`) })
+	return func() {
+		fast()
+		stop()
+	}
+}
+
 // A full or stalled disk removes only its own instance from service. A slow disk (half a second per fsync) slows writes
 // and is reported in the status, but changes no role.
 func TestDisks(t *testing.T) {
@@ -180,7 +201,7 @@ func deletedAfterAHang(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 
 func slows(t *testing.T, c *mysqlv1.MySQLCluster, a app, instance string) {
 	t.Helper()
-	fast := disk(t, c, instance, "slow", "fast")
+	fast := delayWrites(t, c, instance)
 	if all := primaries(t, c); len(all) > 1 {
 		t.Errorf("the primary changed: %v, for %+v", all, read(t, c).Status.Decisions)
 	}

@@ -126,7 +126,7 @@ func volumeCommand(g *global) *cobra.Command {
 	fill.Flags().StringVar(&leave, "leave", "0", "bytes to leave free, for example 10Mi")
 	var writes int
 	slow := each(g, "slow", "Limit the write rate, to simulate a slow disk", func(v cluster.Mounted) error { return v.Slow(writes) })
-	slow.Flags().IntVar(&writes, "writes", 20, "writes per second; at 20, an fsync of a busy MySQL takes half a second")
+	slow.Flags().IntVar(&writes, "writes", 100, "writes per second")
 	cmd.AddCommand(
 		fill,
 		slow,
