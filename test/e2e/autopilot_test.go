@@ -162,7 +162,7 @@ func (m mainStimuli) awaitExecutions(count int) {
 func TestAutopilotControl(t *testing.T) {
 	t.Parallel()
 	p := newPiloted(t, 2, func(s *mysqlv1.MySQLClusterSpec) {
-		s.Resources.Requests[corev1.ResourceCPU], s.Storage.Size = resource.MustParse("250m"), resource.MustParse("3Gi")
+		s.Resources.Requests[corev1.ResourceCPU], s.Storage.Size = resource.MustParse("400m"), resource.MustParse("3Gi")
 		s.Autopilot.Mode = mysqlv1.AutopilotOff
 	})
 	load := p.prepare(smallTable)
@@ -270,7 +270,10 @@ func TestAutopilotTuning(t *testing.T) {
 // A slow disk under the primary causes one switchover.
 func TestAutopilotPlacement(t *testing.T) {
 	t.Parallel()
-	p := newPiloted(t, 2, ownVolumes)
+	p := newPiloted(t, 2, func(s *mysqlv1.MySQLClusterSpec) {
+		ownVolumes(s)
+		s.Switchover.Timeout = &metav1.Duration{Duration: 30 * time.Second} // each commit takes 2.5 s on the slow disk
+	})
 	p.configure(`{"mode":"Auto","placement":{}}`)
 	p.whileWriting(func() {
 		fast := delayWrites(t, p.c, p.c.Status.HA.Primary)
