@@ -104,9 +104,10 @@ func addReportedFacts(reported *wire.Snapshot, p rollout.Progress, i *rollout.In
 	if state == wire.State_STATE_DOWN || state == wire.State_STATE_QUARANTINED {
 		i.Crash = reported.GetWhy()
 	}
-	// After a first exit, an instance is down too briefly for a busy operator to see it. A canary that soaks was running.
+	// After a first exit, an instance is down too briefly for a busy operator to see it. A canary that has begun to
+	// soak was running. The phase does not show that, because a report that mysqld is not responding ends the soak.
 	restarts := (state == wire.State_STATE_OFFLINE || state == wire.State_STATE_STARTING) && reported.GetMysqldExits() > 0
-	if restarts && p.Phase == rollout.PhaseSoaking && p.Instance == i.Name {
+	if restarts && !p.SoakEnd.IsZero() && p.Instance == i.Name {
 		i.Crash = "mysqld exited and is being restarted"
 	}
 }
