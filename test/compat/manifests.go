@@ -98,7 +98,7 @@ func documents(name, text string) []string {
 	}
 	var all []string
 	for _, block := range blocks {
-		all = append(all, strings.Split(block, "\n---\n")...)
+		all = append(all, regexp.MustCompile("\n *---\n").Split(block, -1)...) // a block in a list is indented
 	}
 	return all
 }

@@ -141,3 +141,11 @@ func TestBreakingChangesAreDetected(t *testing.T) {
 		}
 	}
 }
+
+// A release is recorded from its commit, so an unreadable example must be found before then.
+func TestExamplesCanBeRecorded(t *testing.T) {
+	t.Parallel()
+	if all, err := Manifests(checkout); err != nil || len(all) == 0 {
+		t.Errorf("found %d examples: %v", len(all), err)
+	}
+}
