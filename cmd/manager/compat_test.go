@@ -36,7 +36,7 @@ func earlierReleases(t *testing.T) []compat.Record {
 func TestFlagsOfEarlierReleasesParse(t *testing.T) {
 	// The keys are types, and the names of flags that have a type of their own.
 	values := map[string]string{
-		"bool": "true", "string": "text", "int": "1", "float": "1.5", "duration": "1s",
+		"bool": "true", "string": "text", "int": "1", "uint": "1", "float": "1.5", "duration": "1s",
 		"--zap-encoder": "json", "--zap-log-level": "debug", "--zap-stacktrace-level": "error", "--zap-time-encoding": "epoch",
 	}
 	for _, r := range earlierReleases(t) {
