@@ -202,6 +202,12 @@ func degradedCondition(f Facts, durable kube.Condition) kube.Condition {
 	case f.Ready < f.Replicas:
 		return yes(t, mysqlv1.ReasonInstancesNotReady, notReadyMessage(f))
 	}
+	return instanceProblem(f, healthy)
+}
+
+// instanceProblem returns Degraded for the first problem that an instance reports, or else healthy.
+func instanceProblem(f Facts, healthy kube.Condition) kube.Condition {
+	const t = mysqlv1.ConditionDegraded
 	switch {
 	case len(f.Hanging) > 0:
 		return yes(t, mysqlv1.ReasonInstanceHangs, strings.Join(f.Hanging, "; "))
