@@ -44,9 +44,10 @@ func newMainStimuli(t *testing.T, replicas int32) mainStimuli {
 }
 
 // useIndex starts the query that dropIndex slows down. It runs only after the other loads, because on two cores they
-// would raise its baseline to the time of a table scan.
+// would raise its baseline to the time of a table scan. For the same reason it looks up only the lowest keys, whose
+// pages stay in the buffer pool.
 func (m mainStimuli) useIndex() {
-	m.start(m.rw, "select_random_points", "--rate=2", "--rand-type=uniform")
+	m.start(m.sysbench(naming.ServiceRW, smallTable), "select_random_points", "--rate=2", "--rand-type=uniform")
 }
 
 func (m mainStimuli) missThePool() (stop func()) {
