@@ -21,8 +21,12 @@ const (
 // The zero value is ready to use.
 type task[R any] struct {
 	mu sync.Mutex
-	// key identifies the request that the other fields belong to.
-	key string
+	// requests are independent, because the operator polls several in turn.
+	requests map[string]*requestState[R]
+}
+
+type requestState[R any] struct {
+	polled time.Time
 	// cancel ends the current run, and is nil if there is none.
 	cancel context.CancelFunc
 	last   *outcome[R]
@@ -41,36 +45,49 @@ type outcome[R any] struct {
 func (t *task[R]) poll(ctx context.Context, key string, pending R, check func(context.Context) (R, error)) (R, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if key != t.key {
-		if t.cancel != nil {
-			t.cancel()
-		}
-		t.key, t.cancel, t.last = key, nil, nil
+	if t.requests == nil {
+		t.requests = map[string]*requestState[R]{}
 	}
-	if t.last != nil && time.Since(t.last.finished) > 2*t.last.rest+pollGrace {
-		t.last = nil
+	if t.requests[key] == nil {
+		t.requests[key] = &requestState[R]{}
 	}
-	if t.cancel == nil && (t.last == nil || time.Since(t.last.finished) >= t.last.rest) {
-		ctx, t.cancel = context.WithCancel(context.WithoutCancel(ctx))
-		go t.run(ctx, check)
+	r := t.requests[key]
+	r.polled = time.Now()
+	t.dropAbandoned()
+	if r.last != nil && time.Since(r.last.finished) > 2*r.last.rest+pollGrace {
+		r.last = nil
 	}
-	if t.last == nil {
+	if r.cancel == nil && (r.last == nil || time.Since(r.last.finished) >= r.last.rest) {
+		ctx, r.cancel = context.WithCancel(context.WithoutCancel(ctx))
+		go t.run(ctx, r, check)
+	}
+	if r.last == nil {
 		return pending, nil
 	}
-	return t.last.result, t.last.err
+	return r.last.result, r.last.err
 }
 
-func (t *task[R]) run(ctx context.Context, check func(context.Context) (R, error)) {
+// dropAbandoned cancels and forgets the requests that are no longer polled.
+func (t *task[R]) dropAbandoned() {
+	for key, r := range t.requests {
+		if time.Since(r.polled) <= pollGrace {
+			continue
+		}
+		if r.cancel != nil {
+			r.cancel()
+		}
+		delete(t.requests, key)
+	}
+}
+
+func (t *task[R]) run(ctx context.Context, r *requestState[R], check func(context.Context) (R, error)) {
 	began := time.Now()
 	result, err := check(ctx)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if ctx.Err() != nil {
-		return // another request has taken its place
-	}
-	t.cancel()
-	t.cancel, t.last = nil, &outcome[R]{result: result, err: err, finished: time.Now(), rest: minRest}
+	r.cancel()
+	r.cancel, r.last = nil, &outcome[R]{result: result, err: err, finished: time.Now(), rest: minRest}
 	if err == nil {
-		t.last.rest = max(minRest, restFactor*time.Since(began))
+		r.last.rest = max(minRest, restFactor*time.Since(began))
 	}
 }

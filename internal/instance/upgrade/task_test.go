@@ -36,3 +36,34 @@ func TestTaskServesOnlyRecentResultsOfTheSameRequest(t *testing.T) {
 		}
 	})
 }
+
+// The operator asks a replica to open all tables, and in turn to open those that failed.
+func TestTaskAnswersAlternatingRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var background task[string]
+		for _, step := range [][2]string{{"all", "pending"}, {"all", "all"}, {"failed", "pending"}, {"all", "all"}, {"failed", "failed"}} {
+			key, want := step[0], step[1]
+			got, err := background.poll(t.Context(), key, "pending", func(context.Context) (string, error) { return key, nil })
+			if synctest.Wait(); got != want || err != nil {
+				t.Errorf("poll(%s) = %s, %v; want %s", key, got, err, want)
+			}
+		}
+	})
+}
+
+func TestTaskCancelsAnAbandonedRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var background task[int]
+		canceled := false
+		_, _ = background.poll(t.Context(), "a", 0, func(ctx context.Context) (int, error) {
+			<-ctx.Done()
+			canceled = true
+			return 0, ctx.Err()
+		})
+		time.Sleep(2 * pollGrace) // on the fake clock
+		_, _ = background.poll(t.Context(), "b", 0, func(context.Context) (int, error) { return 1, nil })
+		if synctest.Wait(); !canceled {
+			t.Error("the first check still runs")
+		}
+	})
+}
