@@ -142,6 +142,8 @@ func TestUpgradeFrom80To97(t *testing.T) {
 	c = ready(t, c, upgradeTimeout)
 	must(t, env.LetCreateUsers(t.Context(), c))
 	a := application(t, c)
+	// A view that is already broken must not hold an upgrade.
+	a.write(t, "CREATE TABLE gone (id INT PRIMARY KEY); CREATE VIEW stale AS SELECT id FROM gone; DROP TABLE gone")
 	a.underLoad(t, func() {
 		versionIsRefused(t, flat, "9.7.4", "one step at a time")
 		before := podUIDs(t, c)
