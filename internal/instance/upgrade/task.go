@@ -58,7 +58,7 @@ func (t *task[R]) poll(ctx context.Context, key string, pending R, check func(co
 		r.last = nil
 	}
 	if r.cancel == nil && (r.last == nil || time.Since(r.last.finished) >= r.last.rest) {
-		ctx, r.cancel = context.WithCancel(context.WithoutCancel(ctx))
+		ctx, r.cancel = context.WithCancel(context.WithoutCancel(ctx)) //nolint:gosec // run or dropAbandoned calls it
 		go t.run(ctx, r, check)
 	}
 	if r.last == nil {
