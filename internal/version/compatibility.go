@@ -2,6 +2,8 @@
 
 package version
 
+import "slices"
+
 // Evidence says how it is known that a combination of versions works.
 type Evidence string
 
@@ -48,12 +50,12 @@ type Release struct {
 // for what was run: users plan upgrades with this table.
 func Releases() []Release {
 	kubernetes := []Tried{{"1.37", EvidenceRun}, {OldestKubernetes + " to 1.36", EvidenceNone}}
-	// The tests use Debian's build of 9.7 and conda-forge's build of 8.4.
+	// The tests use Debian's build of 9.7 and conda-forge's builds of 8.4 and 8.0.
 	mysql := []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.2", EvidenceRun}, {"other 8.4.x", EvidenceNone}}
 	return []Release{
 		{
 			Version: "0.4.0", Kubernetes: kubernetes, Replaces: []Edge{{"0.3.0", EvidenceRun}},
-			MySQL: []Tried{{"9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}, {"8.0.32 and later", EvidenceNone}},
+			MySQL: slices.Concat(mysql, []Tried{{"8.0.32", EvidenceRun}, {"later 8.0.x", EvidenceNone}}),
 		},
 		{
 			Version: "0.3.0", Kubernetes: kubernetes, Replaces: []Edge{{"0.2.0", EvidenceRun}},
