@@ -98,6 +98,7 @@ func (s *site) prepare(t *testing.T) {
 	if err == nil {
 		version = version[:strings.LastIndexByte(version, '.')] + ".99"
 		s.env = append(s.env, "VERSION="+version)
+		s.run(t, `printf '\n## [%s]\n\nA test release.\n' "$VERSION" >> CHANGELOG.md`)
 		s.run(t, "make bundle catalog-promote CHANNEL=candidate-v0 && git commit --all --message 'begin a release'")
 	}
 	s.env = append(s.env, "GITHUB_REF_NAME=v"+version, "RELEASE="+version, "CHANNEL=fast-v0")
