@@ -31,6 +31,9 @@ entries:
 - name: keelson-mysql-operator.v0.3.0
   replaces: keelson-mysql-operator.v0.2.0
   skipRange: '>=0.2.0 <0.3.0'
+- name: keelson-mysql-operator.v0.4.0
+  replaces: keelson-mysql-operator.v0.3.0
+  skipRange: '>=0.3.0 <0.4.0'
 name: fast-v0
 package: keelson-mysql-operator
 schema: olm.channel
@@ -43,6 +46,9 @@ entries:
 - name: keelson-mysql-operator.v0.3.0
   replaces: keelson-mysql-operator.v0.2.0
   skipRange: '>=0.2.0 <0.3.0'
+- name: keelson-mysql-operator.v0.4.0
+  replaces: keelson-mysql-operator.v0.3.0
+  skipRange: '>=0.3.0 <0.4.0'
 name: stable-v0
 package: keelson-mysql-operator
 schema: olm.channel
