@@ -7,7 +7,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -123,20 +122,18 @@ func (p *purger) pass(ctx context.Context, env component.Env, db *sql.DB) error 
 		return err
 	}
 	f.transactions = func(one file) (gtid.Set, bool) { return p.transactions(env.Log, one) }
-	victims := decide(f)
-	if len(victims) == 0 {
-		return nil
-	}
-	if f.sizeBytes > 0 && f.freeBytes < purgeSpace {
-		p.makeRoom(env.Log, victims)
-	}
-	keep := f.files[len(victims)].name
-	_, err = db.ExecContext(ctx, "PURGE BINARY LOGS TO ?", keep)
-	p.report(env.Log, victims)
-	if err != nil {
-		return fmt.Errorf("purge the binlogs before %s: %w", keep, err)
-	}
-	return nil
+	r := removal{facts: f, dir: p.paths.Datadir(), full: p.full, purgeTo: func(keep string) error {
+		_, err := db.ExecContext(ctx, "PURGE BINARY LOGS TO ?", keep)
+		return err
+	}}
+	err = r.run()
+	p.report(env.Log, r.victims)
+	return err
+}
+
+func (p *purger) full() bool {
+	space, _ := volume.Stat(p.paths.Data) // zero means unknown
+	return space.Size > 0 && space.Free < purgeSpace
 }
 
 // gather reads all facts except the transactions.
@@ -207,19 +204,6 @@ func (p *purger) transactions(log logr.Logger, one file) (set gtid.Set, readable
 		p.scanned.name, p.scanned.size, p.scanned.transactions = one.name, one.size, transactions
 	}
 	return p.scanned.transactions, true
-}
-
-// makeRoom deletes files directly until mysqld can purge. mysqld tolerates that the oldest files are missing.
-func (p *purger) makeRoom(log logr.Logger, victims []victim) {
-	for _, one := range victims {
-		if err := os.Remove(p.path(one.name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			log.Error(err, "Failed to delete a binlog from the full volume")
-			return
-		}
-		if space, _ := volume.Stat(p.paths.Data); space.Free >= purgeSpace {
-			return
-		}
-	}
 }
 
 // report logs and counts the files that are gone. mysqld keeps a file that it is sending, and all later ones.

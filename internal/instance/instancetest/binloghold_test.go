@@ -169,3 +169,27 @@ func TestBinlogsOfStoppedReplicaAreKeptUntilVolumeIsNearlyFull(t *testing.T) {
 	w.eventually("files are purged from the full volume", func() bool { return layout.Gone(before[3]) })
 	churn(2)
 }
+
+func TestBinlogsArePurgedIfVolumeFillsDuringPass(t *testing.T) {
+	w := newWorld(t, 1)
+	v, churn := smallVolume(w)
+	n, admin := w.instances["db-0"], w.admin("db-0")
+	churn(40)
+	files, _ := n.binlogs()
+
+	// A pass reads this table after it has measured the free space.
+	lock, err := admin.db.Conn(t.Context())
+	w.must(err)
+	_, err = lock.ExecContext(t.Context(), "LOCK TABLES mysql.keelson_defaults WRITE")
+	w.must(err)
+	w.must(os.Chtimes(files[0], time.Time{}, time.Now().AddDate(-1, 0, 0)))
+	w.must(w.pool.HoldBinlogs(t.Context(), n.key(), &wire.HoldRequest{Enabled: true, Archived: admin.query("SELECT @@global.gtid_executed")}))
+	w.eventually("a pass waits for the table", func() bool {
+		return admin.query("SELECT COUNT(*) FROM performance_schema.processlist WHERE info LIKE 'SELECT COUNT(*) = 0 %keelson_defaults'") != "0"
+	})
+	v.fill()
+	w.must(lock.Close())
+
+	w.eventually("files are purged from the full volume", func() bool { return layout.Gone(files[3]) })
+	churn(2)
+}
