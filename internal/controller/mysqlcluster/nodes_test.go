@@ -50,7 +50,7 @@ func TestCordonTriggersSwitchoverBeforeEviction(t *testing.T) {
 	if e.must(e.reconcile()); e.get().Status.HA.Revision != before.Revision {
 		t.Error("the switchover did not wait for kube-proxy")
 	}
-	e.clock.SetTime(e.clock.Now().Add(2 * time.Second))
+	e.clock.SetTime(e.clock.Now().Add(3 * time.Second))
 	e.mustSettle()
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
 	after := e.get().Status.HA

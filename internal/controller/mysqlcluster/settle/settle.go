@@ -18,8 +18,9 @@ import (
 )
 
 const (
-	// quietTime is kube-proxy's default minSyncPeriod, and the time that a pod's change needs to reach it.
-	quietTime = 1200 * time.Millisecond
+	// quietTime is twice kube-proxy's default minSyncPeriod, and the time that two syncs take. A pod is in several
+	// EndpointSlices: the first change is applied at once, and the others in a second sync, which starts another period.
+	quietTime = 2500 * time.Millisecond
 	// maxDelay applies if the pods keep changing.
 	maxDelay = 3 * time.Second
 	// expiry is how long the wait of a switchover that has not started counts for the next one.
