@@ -137,12 +137,20 @@ func (r *Reconciler) recordOrderResult(ctx context.Context, s *scope, o planner.
 	log.Info("Command failed", naming.LogReason, err.Error())
 	if code := status.Code(err); code == codes.FailedPrecondition || code == codes.Aborted {
 		event := events.OrderRefused
-		if requestedChange(s).Affects(o.Instance) {
+		if isRefusalExpected(s, o) {
 			event = events.OrderPostponed
 		}
 		s.found.events = append(s.found.events, event(o.Instance, string(o.Kind), errors.New(status.Convert(err).Message())))
 	}
 	return kube.Wait(kube.OrderRetryInterval, mysqlv1.Reason(s.found.decision.Reason))
+}
+
+// isRefusalExpected reports whether an instance has a harmless reason to reject an order for now. One whose new data is
+// complete accepts a role only after it has deleted the data that a restore replaced.
+func isRefusalExpected(s *scope, o planner.Order) bool {
+	state := s.observations[o.Instance].Snapshot.GetState()
+	provisioning := state == wire.State_STATE_INITIALIZING || state == wire.State_STATE_CLONING
+	return o.Kind == planner.OrderSetRole && provisioning || requestedChange(s).Affects(o.Instance)
 }
 
 // buildOrder builds the wire message for an order. Its header is the stored state that the decision was based on.
