@@ -123,6 +123,8 @@ func (s *state) archiverCondition() kube.Condition {
 				"new recoverable range")
 	case failure != "" && storeCause == "" && s.awaitsPrimary():
 		return archiverUnavailable("it is waiting for the primary to start")
+	case storeCause == "" && s.isArchiverStarting():
+		return archiverUnavailable("it is not connected to the primary")
 	case failure != "":
 		return isFalse(t, mysqlv1.ReasonArchiveFailed, failure)
 	case archive.LagSeconds > maxLagSeconds:
@@ -148,6 +150,14 @@ func (s *state) awaitsPrimary() bool {
 	}
 	return s.condition(mysqlv1.ConditionReady).Reason == string(mysqlv1.ReasonChangeInProgress) ||
 		available.Status == metav1.ConditionFalse && archived.Status != metav1.ConditionTrue
+}
+
+// isArchiverStarting reports whether a new archiver is making its first attempts to connect. They can fail until
+// NetworkPolicies admit its pod. The lag counts from the archiver's start.
+func (s *state) isArchiverStarting() bool {
+	archive := s.archiver.Status.Archive
+	return s.condition(mysqlv1.ConditionBinlogsArchived).Status == metav1.ConditionUnknown &&
+		archive.Primary == "" && !archive.Full && archive.LagSeconds < errorGraceSeconds
 }
 
 // archiveFailure returns the error that keeps the archiver from working, or "". storeCause is set if the error is the

@@ -78,7 +78,11 @@ func TestBinlogsArchivedToleratesAShortReconnection(t *testing.T) {
 	}{
 		"failover":          {metav1.ConditionTrue, task.ArchiveStatus{Error: "EOF", LagSeconds: 3}, mysqlv1.ReasonArchiving},
 		"lasting error":     {metav1.ConditionTrue, task.ArchiveStatus{Error: "EOF", LagSeconds: 20}, mysqlv1.ReasonArchiveFailed},
-		"error at start":    {metav1.ConditionUnknown, task.ArchiveStatus{Error: "denied"}, mysqlv1.ReasonArchiveFailed},
+		"store error":       {metav1.ConditionUnknown, task.ArchiveStatus{Error: "denied", StoreCause: "denied"}, mysqlv1.ReasonArchiveFailed},
+		"first attempt":     {metav1.ConditionUnknown, task.ArchiveStatus{Error: "refused", LagSeconds: 1}, mysqlv1.ReasonArchiverUnavailable},
+		"never connects":    {metav1.ConditionUnknown, task.ArchiveStatus{Error: "refused", LagSeconds: 20}, mysqlv1.ReasonArchiveFailed},
+		"connected":         {metav1.ConditionUnknown, task.ArchiveStatus{Error: "corrupt", Primary: "shop-0"}, mysqlv1.ReasonArchiveFailed},
+		"failed before":     {metav1.ConditionFalse, task.ArchiveStatus{Error: "refused", LagSeconds: 1}, mysqlv1.ReasonArchiveFailed},
 		"not connected yet": {metav1.ConditionUnknown, task.ArchiveStatus{}, mysqlv1.ReasonArchiverUnavailable},
 	} {
 		s := stateWith()
