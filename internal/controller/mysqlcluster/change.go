@@ -12,6 +12,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/status"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/internal/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/wire"
@@ -19,6 +20,9 @@ import (
 
 // schedulingGrace is how long a pod of a requested change may wait for its volume, or for an autoscaler to add a node.
 const schedulingGrace = 3 * time.Minute
+
+// volumeGrace is how long a pod of a new cluster may wait for its PVC to be created and bound.
+const volumeGrace = time.Minute
 
 // requestedChange tells requested changes from faults. It affects only conditions and events.
 func requestedChange(s *scope) status.Change {
@@ -132,6 +136,22 @@ func awaitsResources(s *scope, name string) bool {
 	failure := s.startupFailure(name)
 	waits := failure.Reason == mysqlv1.ReasonPodUnschedulable || strings.Contains(failure.Message, naming.PVC(name)+" is being deleted")
 	return waits && s.now.Sub(s.seen[name].since) < schedulingGrace
+}
+
+// awaitsFirstVolume reports whether the scheduler waits for a PVC of a cluster that is not in service yet, and has not
+// for long. It calls a pod unschedulable until it sees the PVC, and with Immediate binding until the PVC is bound.
+func awaitsFirstVolume(s *scope, name string) bool {
+	failure := s.startupFailure(name)
+	return failure.Reason == mysqlv1.ReasonPodUnschedulable && strings.Contains(strings.ToLower(failure.Message), "persistentvolumeclaim") &&
+		!isInService(s) && s.now.Sub(s.seen[name].since) < volumeGrace
+}
+
+// recheckFirstVolumes schedules a reconcile while a pod awaits its volume, because no event marks the end of volumeGrace.
+func recheckFirstVolumes(s *scope) kube.Outcome {
+	if slices.ContainsFunc(s.names(), func(name string) bool { return awaitsFirstVolume(s, name) }) {
+		return kube.Wait(missingPodInterval, mysqlv1.ReasonInstancesNotReady)
+	}
+	return kube.Done()
 }
 
 func isRunning(s *scope, name string) bool {

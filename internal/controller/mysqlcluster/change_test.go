@@ -129,19 +129,48 @@ func TestSwitchoverDoesNotExplainARejoinAfterAFault(t *testing.T) {
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
 }
 
+// failScheduling reports a pod as unschedulable, as the scheduler does, and lets the operator react.
+func (e *env) failScheduling(name, message string) {
+	e.t.Helper()
+	pod := &corev1.Pod{}
+	e.must(e.api.Get(e.t.Context(), client.ObjectKey{Namespace: e.key.Namespace, Name: name}, pod))
+	pod.Status.Conditions = []corev1.PodCondition{{
+		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: message,
+	}}
+	e.must(e.api.Status().Update(e.t.Context(), pod))
+	e.mustSettle()
+}
+
+func TestNewClusterMayWaitForItsVolumes(t *testing.T) {
+	t.Parallel()
+	for message, warnsAtOnce := range map[string]bool{
+		`persistentvolumeclaim "data-c-1" not found`:       false,
+		"pod has unbound immediate PersistentVolumeClaims": false,
+		"3 Insufficient memory":                            true,
+	} {
+		t.Run(message, func(t *testing.T) {
+			e := newEnv(t, 3)
+			e.unschedulable = "c-1"
+			e.create(e.cluster(3))
+			e.mustSettle()
+			e.failScheduling("c-1", "0/3 nodes are available: "+message)
+			if got := e.recordedEvents(string(mysqlv1.ReasonPodUnschedulable)); (len(got) > 0) != warnsAtOnce {
+				t.Errorf("got the events %q, want a warning: %t", got, warnsAtOnce)
+			}
+			e.clock.SetTime(e.clock.Now().Add(volumeGrace))
+			e.mustSettle()
+			e.mustBe(mysqlv1.ConditionReady, metav1.ConditionFalse, mysqlv1.ReasonPodUnschedulable)
+		})
+	}
+}
+
 func TestNewPodMayWaitForANode(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	e.unschedulable = "c-1"
 	e.requestRestart(e.restartRequest("r", "c-1"))
 	e.mustSettle()
-	pod := &corev1.Pod{}
-	e.must(e.api.Get(t.Context(), client.ObjectKey{Namespace: e.key.Namespace, Name: "c-1"}, pod))
-	pod.Status.Conditions = []corev1.PodCondition{{
-		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "0/3 nodes are available",
-	}}
-	e.must(e.api.Status().Update(t.Context(), pod))
-	e.mustSettle()
+	e.failScheduling("c-1", "0/3 nodes are available")
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonChangeInProgress)
 	e.clock.SetTime(e.clock.Now().Add(schedulingGrace))
 	e.mustSettle()

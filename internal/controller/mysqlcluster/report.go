@@ -41,7 +41,7 @@ func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 		}
 	}
 	r.publish(s, status)
-	return recheckWhilePaused(s)
+	return recheckWhilePaused(s).Merge(recheckFirstVolumes(s))
 }
 
 func (r *Reconciler) publish(s *scope, status mysqlv1.MySQLClusterStatus) {

@@ -94,7 +94,8 @@ func gatherFacts(s *scope) status.Facts {
 		} else if i < f.Replicas {
 			f.NotReady = append(f.NotReady, name)
 		}
-		if o := s.startupFailure(name); o.Message != "" && f.PodFailure.Message == "" && !slices.Contains(f.Change.Instances, name) {
+		expected := slices.Contains(f.Change.Instances, name) || awaitsFirstVolume(s, name)
+		if o := s.startupFailure(name); o.Message != "" && f.PodFailure.Message == "" && !expected {
 			f.PodFailure = status.Problem{Reason: o.Reason, Message: name + ": " + o.Message}
 		}
 		if pod != nil && isOutdated(s.set, pod) {
