@@ -123,8 +123,6 @@ func (s *state) archiverCondition() kube.Condition {
 				"new recoverable range")
 	case failure != "" && storeCause == "" && s.awaitsPrimary():
 		return archiverUnavailable("it is waiting for the primary to start")
-	case storeCause == "" && s.isArchiverStarting():
-		return archiverUnavailable("it is not connected to the primary")
 	case failure != "":
 		return isFalse(t, mysqlv1.ReasonArchiveFailed, failure)
 	case archive.LagSeconds > maxLagSeconds:
@@ -164,7 +162,7 @@ func (s *state) isArchiverStarting() bool {
 // store's. A request that is still being retried counts, because it returns its error only after minutes.
 func (s *state) archiveFailure() (message, storeCause string) {
 	archive, retrying := s.archiver.Status.Archive, s.archiver.Status.Retrying
-	if archive == nil {
+	if archive == nil || archive.StoreCause == "" && s.isArchiverStarting() {
 		return "", ""
 	}
 	grace := float64(errorGraceSeconds)
