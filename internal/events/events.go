@@ -154,7 +154,7 @@ func OrderRefused(instance, kind string, err error) Event {
 	return warning(ReasonOrderRefused, "Order", "%s rejected the %s command: %v", instance, kind, err)
 }
 
-// OrderPostponed is recorded when an instance rejects a command during a requested change, or a role while it initializes or clones.
+// OrderPostponed is recorded when an instance rejects a command during a requested change, initialization or clone.
 func OrderPostponed(instance, kind string, err error) Event {
 	return normal(ReasonOrderRefused, "Order", "%s cannot accept the %s command yet: %v", instance, kind, err)
 }

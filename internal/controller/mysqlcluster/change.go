@@ -146,7 +146,7 @@ func awaitsFirstVolume(s *scope, name string) bool {
 		!isInService(s) && s.now.Sub(s.seen[name].since) < volumeGrace
 }
 
-// recheckFirstVolumes schedules a reconcile while a pod awaits its volume, because no event marks the end of volumeGrace.
+// recheckFirstVolumes schedules a reconcile while a pod awaits its volume, to notice the end of volumeGrace.
 func recheckFirstVolumes(s *scope) kube.Outcome {
 	if slices.ContainsFunc(s.names(), func(name string) bool { return awaitsFirstVolume(s, name) }) {
 		return kube.Wait(missingPodInterval, mysqlv1.ReasonInstancesNotReady)
