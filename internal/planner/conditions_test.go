@@ -260,7 +260,7 @@ func TestSlowMemberIsDetected(t *testing.T) {
 	var h HA
 	now := sample().Now
 	h.Resting = []Rest{{"c-1", now.Add(time.Second)}, {"c-2", now.Add(time.Second)}, {"c-3", now}}
-	startRejoinCooldown(&h, "c-1", now)
+	startRejoinCooldown(&h, "c-1", now, slowReplicaCooldown)
 	cases{
 		"not for long":         {slow(reportAge, 12), ""},
 		"who lacks it":         {slow(reportAge+1, 12), "c-1"},

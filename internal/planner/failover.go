@@ -19,8 +19,7 @@ const (
 	electAnswerTimeout = time.Second
 	// promoteDeadline is the time within which a new primary should open.
 	promoteDeadline = 10 * time.Second
-	// openGracePeriod is how long a new primary that has enough replicas stays closed for members that are about to
-	// attach.
+	// openGracePeriod is how long a new primary that has enough replicas stays closed for any healthy member.
 	openGracePeriod = time.Second
 	// maxFailoverLag is the highest lag at which a replica replaces a primary that may return. It equals the time that
 	// the primary is given to start.

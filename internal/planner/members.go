@@ -30,7 +30,7 @@ func dropMember(v View) (Decision, bool) {
 		ha := v.HA.Clone()
 		ha.InSync, ha.Joining = without(ha.InSync, m), without(ha.Joining, m)
 		if reason == ReasonReplicaSlow {
-			startRejoinCooldown(&ha, m.Name, v.Now)
+			startRejoinCooldown(&ha, m.Name, v.Now, slowReplicaCooldown)
 		}
 		return Decision{
 			Reason: reason, Because: []string{why}, Persist: &ha, Available: availability(r), Progressing: true,
@@ -96,6 +96,10 @@ const reportAge = 2 * time.Second
 // rejoin whenever the load drops.
 const slowReplicaCooldown = time.Minute
 
+// lateReplicaCooldown is how long a member stays out of the set if a new primary opens without it. A primary opens only
+// when every replica on its list is connected, so an immediate rejoin would keep it closed.
+const lateReplicaCooldown = 5 * time.Second
+
 // slowest returns the member that delays commits for too long, or "". Only one is removed at a time: until the primary
 // has stopped waiting for it, the others look slow too.
 func slowest(v View, primary Report) string {
@@ -115,9 +119,9 @@ func slowest(v View, primary Report) string {
 }
 
 // startRejoinCooldown starts an instance's cooldown and drops the entries that have expired.
-func startRejoinCooldown(ha *HA, instance string, now time.Time) {
+func startRejoinCooldown(ha *HA, instance string, now time.Time, length time.Duration) {
 	ha.Resting = slices.DeleteFunc(ha.Resting, func(r Rest) bool { return r.Instance == instance || !now.Before(r.Until) })
-	ha.Resting = append(ha.Resting, Rest{Instance: instance, Until: now.Add(slowReplicaCooldown)})
+	ha.Resting = append(ha.Resting, Rest{Instance: instance, Until: now.Add(length)})
 }
 
 // joinBlocked reports whether an instance may not join: it is about to stop, or it is in a cooldown and is not needed.

@@ -99,10 +99,14 @@ func openPrimary(v View) (Decision, bool) {
 		return Decision{}, false
 	}
 	held := append([]Member{p.member()}, holders(v, r)...)
-	if len(held) < v.Spec.requiredCopies() || awaitsMoreMembers(v, held) {
+	late := lateMembers(v, held)
+	if len(held) < v.Spec.requiredCopies() || slices.ContainsFunc(late, v.awaitsMember) {
 		return Decision{}, false
 	}
 	ha := v.HA.Clone()
+	for _, i := range late {
+		startRejoinCooldown(&ha, i.Name, v.Now, lateReplicaCooldown)
+	}
 	ha.InSync, ha.Joining, ha.MinInSync, ha.Opened = held, nil, v.Spec.requiredCopies(), true
 	ha.Step, ha.StepDeadline = "", time.Time{}
 	return Decision{
@@ -132,17 +136,35 @@ func holders(v View, primary Report) []Member {
 	return held
 }
 
-// awaitsMoreMembers reports whether a new primary should wait briefly for members that are about to attach. A member
-// that is not included now has to join again.
-func awaitsMoreMembers(v View, held []Member) bool {
-	if v.HA.Step != stepPromote || v.Now.After(v.HA.StepDeadline.Add(openGracePeriod-promoteDeadline)) {
-		return false
+// lateMembers returns the healthy members that do not hold the barrier of a new primary yet.
+func lateMembers(v View, held []Member) (late []Instance) {
+	if v.HA.Step != stepPromote {
+		return nil
 	}
-	return slices.ContainsFunc(v.HA.InSync, func(m Member) bool {
+	for _, m := range v.HA.InSync {
 		i, _ := v.instance(m.Name)
-		r, _ := i.live()
-		return !slices.Contains(held, m) && r.State == StateRunning && unelectable(v, m) == "" && !i.errant()
-	})
+		if r, _ := i.live(); !slices.Contains(held, m) && r.State == StateRunning && unelectable(v, m) == "" && !i.errant() {
+			late = append(late, i)
+		}
+	}
+	return late
+}
+
+// awaitsMember reports whether a new primary should stay closed for a late member. Leaving it out takes time too: the
+// primary must lock its account and lower the count, and commits wait again when it rejoins. One that is attaching
+// therefore gets as long as a disconnected member of an open primary.
+func (v View) awaitsMember(i Instance) bool {
+	waited := v.Now.Sub(v.HA.promotedAt())
+	return waited <= openGracePeriod || waited <= FailureThreshold && v.isAttaching(i)
+}
+
+// isAttaching reports whether a member has its order to replicate from the new primary and reports no obstacle. A
+// former primary with a waiting commit has to be restarted first.
+func (v View) isAttaching(i Instance) bool {
+	r, _ := i.live()
+	m, _ := r.Marker.Get()
+	s, _ := r.Server.Get()
+	return v.orderedToReplicate(m) && s.ReceiverError == "" && !commitsWait(r)
 }
 
 // applied reports whether the primary's running mysqld has applied its stored order.
