@@ -32,7 +32,7 @@ func (c Change) Affects(instance string) bool {
 
 // IsSwitchingOver reports whether the latest decisions are those of a switchover that is going well.
 func IsSwitchingOver(decisions []mysqlv1.DecisionStatus, now time.Time) bool {
-	steps := []planner.Reason{planner.ReasonPromoting, planner.ReasonOpening, planner.ReasonReplicaJoined}
+	steps := []planner.Reason{planner.ReasonPromoting, planner.ReasonOpening, planner.ReasonJoiningReplica, planner.ReasonReplicaJoined}
 	var promoted time.Time
 	for _, d := range slices.Backward(decisions) {
 		switch reason := planner.Reason(d.Reason); {
