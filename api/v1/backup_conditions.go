@@ -11,7 +11,7 @@ const (
 	// ConditionBinlogsArchived reports whether committed transactions reach the storage path.
 	// True: they do. Reason Archiving.
 	// False: ArchiveLagging, ArchiveGap, ArchiveFailed, RestartRequired or SecretMissing.
-	// Unknown: the archiver has not started or is unreachable. Reason ArchiverUnavailable.
+	// Unknown: the archiver is unreachable or has not connected yet. Reason ArchiverUnavailable.
 	ConditionBinlogsArchived ConditionType = "BinlogsArchived"
 	// ConditionBackupVerified reports the result of the most recent restore drill.
 	// True: it succeeded. Reason DrillSucceeded.
@@ -100,7 +100,7 @@ const (
 	ReasonArchiveGap Reason = "ArchiveGap"
 	// ReasonArchiveFailed means that the archiver cannot read from the primary or write to the storage path.
 	ReasonArchiveFailed Reason = "ArchiveFailed"
-	// ReasonArchiverUnavailable means that the archiver pod is not running or does not answer.
+	// ReasonArchiverUnavailable means that the archiver is not running, does not answer, or has not connected yet.
 	ReasonArchiverUnavailable Reason = "ArchiverUnavailable"
 	// ReasonDrillSucceeded means that the latest point was restored from the storage path and every table checked.
 	ReasonDrillSucceeded Reason = "DrillSucceeded"
