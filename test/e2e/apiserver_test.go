@@ -19,6 +19,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -147,13 +148,40 @@ func (o relayedOperator) reconciles(t *testing.T) (count, seconds float64) {
 func (o relayedOperator) failsOver(t *testing.T, c *mysqlv1.MySQLCluster, threshold time.Duration) {
 	t.Helper()
 	countBefore, secondsBefore := o.reconciles(t)
-	signal(t, c, c.Status.HA.Primary, "KILL")
-	killed := time.Now()
-	replaced(t, c)
+	killed := killUntilReplaced(t, c)
 	took(t, "another primary is open", killed, threshold)
 	ready(t, c, 4*time.Minute)
 	count, seconds := o.reconciles(t)
 	t.Logf("%.0f reconciles took %.2f s on average", count-countBefore, (seconds-secondsBefore)/(count-countBefore))
+}
+
+// killUntilReplaced returns the time of the kill that caused a failover. If the operator is in a slow reconcile, mysqld
+// restarts before an election begins, and remains the primary.
+func killUntilReplaced(t *testing.T, c *mysqlv1.MySQLCluster) (killed time.Time) {
+	t.Helper()
+	for range 3 {
+		signal(t, c, c.Status.HA.Primary, "KILL")
+		killed = time.Now()
+		var remains error
+		eventually(t, 2*time.Minute, func() error {
+			now, err := env.Read(t.Context(), c)
+			if err != nil {
+				return err
+			}
+			remains = framework.Replaced(c, now)
+			available := meta.FindStatusCondition(now.Status.Conditions, string(mysqlv1.ConditionAvailable))
+			if framework.Healthy(now) == nil && available.LastTransitionTime.After(killed) {
+				return nil
+			}
+			return remains
+		})
+		if remains == nil {
+			return killed
+		}
+		t.Logf("%s restarted before it was replaced", c.Status.HA.Primary)
+	}
+	t.Fatalf("%s is still the primary after three kills", c.Status.HA.Primary)
+	return killed
 }
 
 func (o relayedOperator) primaryKilledWithLatency(t *testing.T, c *mysqlv1.MySQLCluster) {

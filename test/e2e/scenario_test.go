@@ -186,17 +186,29 @@ func TestDisks(t *testing.T) {
 // deletedAfterAHang verifies that the cooldown after a hang does not block the switchover from a terminating primary.
 // Without the switchover, writes would wait until the pod had exited.
 func deletedAfterAHang(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
-	end := disk(t, c, c.Status.HA.Primary, "fill", "empty")
-	replaced(t, c)
-	end()
-	next := ready(t, c, 4*time.Minute)
-	if ha := next.Status.HA; ha.RestCause != "Hang" || ha.RestUntil.Time.Before(time.Now()) {
-		t.Fatalf("the scenario needs a cooldown after the hang, and there is none: %+v", ha)
-	}
+	next := replacedForAHang(t, c)
 	planned := expectNoElection(t, next)
 	deletePrimary(t, next)
 	replaced(t, next)
 	planned()
+}
+
+// replacedForAHang fills the primary's disk until a failover starts the cooldown after a hang. Depending on which write
+// fails first, mysqld exits instead of hanging.
+func replacedForAHang(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
+	t.Helper()
+	for range 3 {
+		end := disk(t, c, c.Status.HA.Primary, "fill", "empty")
+		replaced(t, c)
+		end()
+		c = ready(t, c, 4*time.Minute)
+		if ha := c.Status.HA; ha.RestCause == "Hang" && ha.RestUntil.After(time.Now()) {
+			return c
+		}
+		t.Logf("no cooldown after these decisions: %+v", c.Status.Decisions)
+	}
+	t.Fatalf("the scenario needs a cooldown after a hang, and there is none: %+v", c.Status.HA)
+	return nil
 }
 
 func slows(t *testing.T, c *mysqlv1.MySQLCluster, a app, instance string) {
