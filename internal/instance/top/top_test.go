@@ -88,7 +88,7 @@ func (f fixture) limitsAreRead(t *testing.T) {
 	admin("SET GLOBAL max_connections = 2")
 	f.await(t, func(s activity.Snapshot) bool { return s.Full })
 	admin("SET GLOBAL max_connections = 99")
-	f.await(t, func(s activity.Snapshot) bool { return !s.Full })
+	f.await(t, func(s activity.Snapshot) bool { return s.MaxConnections == 99 && !s.Full })
 }
 
 func (f fixture) killingTheRootEndsTheQueue(t *testing.T) {
