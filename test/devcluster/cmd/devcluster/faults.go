@@ -84,7 +84,7 @@ func killNodeCommand(g *global) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return m.Revive(node)
+			return m.Revive(cmd.Context(), node)
 		},
 	}
 	cmd.Flags().StringVar(&node, "node", "", "the node: 2 or node2")

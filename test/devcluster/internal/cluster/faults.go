@@ -102,7 +102,7 @@ func (m *Manager) KillNode(node string) error {
 }
 
 // Revive starts a killed node, as after a power failure: its disks are intact and its processes are gone.
-func (m *Manager) Revive(node string) error {
+func (m *Manager) Revive(ctx context.Context, node string) error {
 	unlock, err := m.lock()
 	if err != nil {
 		return err
@@ -120,7 +120,7 @@ func (m *Manager) Revive(node string) error {
 	if err := m.Cgroups.Remove(t.cluster.Cgroup(t.name), teardownTimeout); err != nil {
 		return err
 	}
-	return m.startNode(t.cluster, t.number, t.record.Choices)
+	return m.startNode(ctx, t.cluster, t.number, t.record.Choices)
 }
 
 // StopAPI kills the API server. The control plane's init process is stopped first, because it would restart the server.

@@ -53,7 +53,7 @@ func (m *Manager) Up(ctx context.Context, o Options) error {
 		return err
 	}
 	m.logf("starting the control plane and %d nodes", o.Nodes)
-	if err := m.start(c, o); err != nil {
+	if err := m.start(ctx, c, o); err != nil {
 		return err
 	}
 	return m.settle(ctx, c, o)
@@ -126,25 +126,25 @@ func (m *Manager) identities(c layout.Cluster) error {
 }
 
 // start starts the machines that do not run.
-func (m *Manager) start(c layout.Cluster, o Options) error {
+func (m *Manager) start(ctx context.Context, c layout.Cluster, o Options) error {
 	if err := network.EnsureBridge(c); err != nil {
 		return err
 	}
 	if err := writeFiles(components.PlaneFiles(c)); err != nil {
 		return err
 	}
-	if err := m.startMachine(c, layout.Plane, components.Plane(c, m.Programs, o.Choices)); err != nil {
+	if err := m.startMachine(ctx, c, layout.Plane, components.Plane(c, m.Programs, o.Choices)); err != nil {
 		return err
 	}
 	for n := 1; n <= o.Nodes; n++ {
-		if err := m.startNode(c, n, o.Choices); err != nil {
+		if err := m.startNode(ctx, c, n, o.Choices); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (m *Manager) startNode(c layout.Cluster, n int, t components.Choices) error {
+func (m *Manager) startNode(ctx context.Context, c layout.Cluster, n int, t components.Choices) error {
 	name := layout.NodeName(n)
 	if err := m.Cgroups.Create(c.Cgroup(name)); err != nil {
 		return err
@@ -157,14 +157,14 @@ func (m *Manager) startNode(c layout.Cluster, n int, t components.Choices) error
 	if err := writeFiles(components.NodeFiles(c, m.Programs, n, t)); err != nil {
 		return err
 	}
-	return m.startMachine(c, name, components.Node(c, m.Programs, n, t))
+	return m.startMachine(ctx, c, name, components.Node(c, m.Programs, n, t))
 }
 
 // startMachine starts a machine unless it is running. The machine is released only after its record is written, so an
 // interrupted command never leaves a machine without a record.
-func (m *Manager) startMachine(c layout.Cluster, machine string, config nodeinit.Config) error {
+func (m *Manager) startMachine(ctx context.Context, c layout.Cluster, machine string, config nodeinit.Config) error {
 	if r, ok := running(c, machine); ok {
-		return restartOutdated(r)
+		return errors.Join(network.Confine(ctx, c, r.PID), restartOutdated(r))
 	}
 	configFile := c.Path("machines", machine+".json")
 	if err := config.Save(configFile); err != nil {
@@ -174,7 +174,7 @@ func (m *Manager) startMachine(c layout.Cluster, machine string, config nodeinit
 	if err != nil {
 		return fmt.Errorf("start %s: %w", machine, err)
 	}
-	if err := register(c, machine, pending.PID); err != nil {
+	if err := register(ctx, c, machine, pending.PID); err != nil {
 		pending.Abandon()
 		return fmt.Errorf("start %s: %w", machine, err)
 	}
@@ -199,12 +199,15 @@ func restartOutdated(first procid.Record) error {
 	return first.Signal(syscall.SIGCONT)
 }
 
-func register(c layout.Cluster, machine string, pid int) error {
+func register(ctx context.Context, c layout.Cluster, machine string, pid int) error {
 	r, err := procid.Of(pid)
 	if err != nil {
 		return err
 	}
 	if err := r.Save(pidFile(c, machine)); err != nil {
+		return err
+	}
+	if err := network.Confine(ctx, c, pid); err != nil {
 		return err
 	}
 	return network.Attach(c, machine, pid)

@@ -39,7 +39,7 @@ func Check(g Cgroups) error {
 			missing = append(missing, c.words)
 		}
 	}
-	for _, program := range []string{"runc", "iptables", "iptables-save", "conntrack", "ipset", "nsenter", "losetup", "mkfs.xfs", "xfs_growfs"} {
+	for _, program := range []string{"runc", "iptables", "iptables-save", "ip6tables", "conntrack", "ipset", "nsenter", "losetup", "mkfs.xfs", "xfs_growfs"} {
 		if _, err := exec.LookPath(program); err != nil {
 			missing = append(missing, fmt.Sprintf("%s is not installed (packages: hack/debian-packages.txt)", program))
 		}

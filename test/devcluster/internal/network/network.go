@@ -30,6 +30,9 @@ func EnsureBridge(c layout.Cluster) error {
 	if err != nil {
 		return fmt.Errorf("find bridge: %w", err)
 	}
+	if err := disableForwarding(c); err != nil {
+		return err
+	}
 	address := &netlink.Addr{IPNet: ipnet(c.HostAddress(), c.Network().Bits())}
 	if err := netlink.AddrReplace(link, address); err != nil {
 		return fmt.Errorf("set address of bridge: %w", err)
