@@ -115,7 +115,7 @@ func nextImportStep(c *mysqlv1.MySQLCluster) string {
 		mysqlv1.ReasonSourceRefused:   "Fix the blockers. The operator checks again automatically; to see the result" + report,
 		mysqlv1.ReasonSourceChecked:   "To copy and follow the source" + report + " --follow --watch",
 		mysqlv1.ReasonImportStalled:   "Fix the cause, and check again" + report,
-		mysqlv1.ReasonTablesDiffer:    "Fix the cause, and compare the tables again" + report + " --verify",
+		mysqlv1.ReasonTablesDiffer:    "If the difference remains, delete the MySQLCluster and its PVCs, and import again. To check" + report + " --verify",
 		mysqlv1.ReasonReadyForCutover: "To make the source read-only and open the cluster for writes" + cutover,
 		mysqlv1.ReasonCutoverWaiting:  "The cutover starts automatically when it can. To withdraw it" + report + " --follow",
 		mysqlv1.ReasonCutoverAborted:  "Fix the cause, and retry" + cutover,

@@ -48,7 +48,7 @@ func (s session) printWayBack(c *mysqlv1.MySQLCluster) error {
 	switch {
 	case !hasWayBack(c):
 		return errors.New("the source runs MySQL 5.7, which cannot replicate from the cluster, because it lacks the " +
-			"default collation of later versions; to move back, load a dump")
+			"default collation of later versions; to move back, load a dump into a new server")
 	case c.Status.ImportStep() != mysqlv1.ImportDone || c.Status.Import.Cutover == nil:
 		return errors.New("the old server can replicate from " + c.Name + " only after the cutover has finished")
 	case importReason(c) == mysqlv1.ReasonSourceWritten:

@@ -72,7 +72,7 @@ func (w *restoration) load(ctx context.Context, server *tempserver.Server, backu
 			return err
 		}
 		return task.Permanent(fmt.Errorf("%w; backup %s is of MySQL %s: restore it on the nearest version, or correct "+
-			"the object on the source and take another backup", err, backup.ID, backup.MySQLVersion))
+			"the object on a copy of the source, and back up that copy", err, backup.ID, backup.MySQLVersion))
 	}
 	return w.download(ctx, backup, func(ctx context.Context, from io.Reader) error {
 		return pipe(ctx, func(_ context.Context, to io.Writer) error { return sqldump.Adapt(from, to) }, run)
@@ -98,7 +98,7 @@ func convertToInnoDB(ctx context.Context, db *sql.DB) error {
 	for _, table := range tables {
 		if err := inSession(ctx, db, mode, `ALTER TABLE `+table+` ENGINE = InnoDB, ROW_FORMAT = DEFAULT`); err != nil {
 			return task.Permanent(fmt.Errorf("table %s cannot be converted to InnoDB, the only engine of a cluster; "+
-				"convert it on the source and take another backup: %w", table, err))
+				"convert it on a copy of the source, and back up that copy: %w", table, err))
 		}
 	}
 	return err

@@ -73,7 +73,8 @@ func (t transition) followingState() (mysqlv1.Reason, string) {
 	case t.isStalled():
 		return mysqlv1.ReasonImportStalled, r.Problem
 	case len(v.Mismatches) > 0:
-		return mysqlv1.ReasonTablesDiffer, fmt.Sprintf("tables differ from the source's (%d); %s: %s; see docs/import.md for the repair",
+		return mysqlv1.ReasonTablesDiffer, fmt.Sprintf("tables differ from the source's (%d); %s: %s; leave the source's "+
+			"tables as they are; stop any writes with sql_log_bin=0, delete the MySQLCluster and its PVCs, and import again",
 			len(v.Mismatches), v.Mismatches[0].Table, v.Mismatches[0].Message)
 	case r.LagSeconds == nil:
 		return mysqlv1.ReasonBehindSource, cmp.Or(r.Problem, "catching up with the source")

@@ -80,9 +80,11 @@ func tableBlockers(s Source, c Cluster) (f findings) {
 	foreign, _ := s.tables(func(t Table) bool {
 		return !slices.Contains([]string{"InnoDB", "MyISAM", "MEMORY", "CSV", "ARCHIVE"}, t.Engine)
 	})
-	f.addFor(foreign, "tables are damaged, or have an engine that InnoDB cannot replace (%s); repair, convert or drop them on the source")
+	f.addFor(foreign, "tables are damaged, or have an engine that InnoDB cannot replace (%s); "+
+		"import from a replica that has them in InnoDB or omits them, or import a dump")
 	if locked, bytes := s.tables(func(t Table) bool { return !t.Transactional() }); bytes > maxLocked {
-		f.addFor(locked, "more than 64 MiB are not in InnoDB, and would be locked during their copy (%s); run ALTER TABLE ... ENGINE=InnoDB")
+		f.addFor(locked, "more than 64 MiB are not in InnoDB, and would be locked during their copy (%s); "+
+			"import from a replica that has them with ENGINE=InnoDB, or import a dump")
 	}
 	return f
 }

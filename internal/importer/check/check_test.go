@@ -38,7 +38,7 @@ func TestEachBlockerNamesItsRemedy(t *testing.T) {
 		"seconds to at least 212400":  func(s *Source, _ *Cluster) { s.Tables[0].DataBytes = 2 << 40 },
 		"size to at least 2Gi":        func(_ *Source, c *Cluster) { c.VolumeBytes = 1 << 30 },
 		"ENGINE=InnoDB":               func(s *Source, _ *Cluster) { s.Tables[0].Engine = "MyISAM" },
-		"convert or drop":             func(s *Source, _ *Cluster) { s.Tables[0] = Table{Engine: "FEDERATED"} },
+		"InnoDB or omits":             func(s *Source, _ *Cluster) { s.Tables[0] = Table{Engine: "FEDERATED"} },
 		"initdb.owner":                func(s *Source, _ *Cluster) { s.Accounts[0].User = "app" },
 		`mysql_native_password: "ON"`: func(s *Source, _ *Cluster) { s.Accounts[0].Plugin = accounts.NativePlugin },
 		`partial_revokes: "ON"`:       func(s *Source, _ *Cluster) { s.Variables["partial_revokes"] = "ON" },

@@ -20,7 +20,7 @@ func MayFence(grants []string) bool {
 func Warnings(s Source, c Cluster) []string {
 	var f findings
 	keyless, _ := s.tables(func(t Table) bool { return t.Keyless })
-	f.addFor(keyless, "tables without a primary key replicate slowly (%s); add one if they are large and change")
+	f.addFor(keyless, "tables without a primary key replicate slowly (%s); postpone bulk updates and deletes in them until after the cutover")
 	converted, _ := s.tables(func(t Table) bool { return !t.Transactional() })
 	f.addFor(converted, "tables become InnoDB tables, and their writers wait while they are copied or compared (%s)")
 	encrypted, _ := s.tables(func(t Table) bool { return t.Encrypted })

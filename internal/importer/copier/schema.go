@@ -110,12 +110,17 @@ func (j *job) refuse(object string, err error) error {
 		return err
 	}
 	const syntax, autoColumn = 1064, 1075
-	remedy := "change it on the source"
+	remedy := "change its definition"
+	if strings.HasPrefix(object, "table ") {
+		// ALTER TABLE can lose values, of which the source has the only copy.
+		remedy = "import from a replica on which you have changed its definition"
+	}
 	switch {
 	case tables.IsError(err, syntax):
 		remedy += ": quote words that are now reserved, such as rank, and replace removed syntax, such as GROUP BY ... DESC"
 	case tables.IsError(err, autoColumn):
-		remedy = "InnoDB cannot number rows within groups; let the application assign these numbers, and remove AUTO_INCREMENT"
+		remedy = "InnoDB cannot number rows within groups; let the application assign these numbers, and import from a " +
+			"replica that has the table without AUTO_INCREMENT"
 	}
 	j.findings.Blockers = append(j.findings.Blockers, fmt.Sprintf("MySQL %s refuses %s (%v); %s", j.cluster.Version, object, err, remedy))
 	return nil

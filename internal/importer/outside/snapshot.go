@@ -168,7 +168,7 @@ func (s *Server) begin(ctx context.Context, brief *sql.Conn, snapshot *Snapshot,
 	// In the other order, the flush of LockGlobal would wait for the lasting lock.
 	if err = acquire(ctx, brief, momentary); err == nil {
 		if err = acquire(ctx, snapshot.Locked, lasting); err != nil {
-			err = fmt.Errorf("%w; if this persists, convert all tables to InnoDB", err)
+			err = fmt.Errorf("%w; if this persists, import from a replica that has all tables in InnoDB", err)
 		}
 	}
 	for _, conn := range snapshot.Sessions {
