@@ -304,5 +304,5 @@ func TestStaleStatusIsFlagged(t *testing.T) {
 func TestStatusFromBeforeAChangeOfPrimaryIsFlagged(t *testing.T) {
 	c := healthy()
 	c.Status.Primary, c.Status.HA.Primary = "orders-0", "orders-1"
-	mustContain(t, renderStatus(c), "The primary has just changed to orders-1")
+	mustContain(t, renderStatus(c, liveCounts{}), "The primary has just changed to orders-1")
 }

@@ -121,13 +121,18 @@ func (s session) lag(ctx context.Context, namespace, instance string) (seen samp
 
 // metric reads a single-series metric of an instance. known is false if it cannot be read.
 func (s session) metric(ctx context.Context, namespace, instance, name string) (value float64, known bool) {
+	return parseMetric(s.metrics(ctx, namespace, instance), name)
+}
+
+// metrics returns the metrics of an instance, or nil if they cannot be read.
+func (s session) metrics(ctx context.Context, namespace, instance string) []byte {
 	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
 	defer cancel()
 	text, err := s.ReadMetrics(ctx, s.flags, types.NamespacedName{Namespace: namespace, Name: instance})
 	if err != nil {
-		return 0, false
+		return nil
 	}
-	return parseMetric(text, name)
+	return text
 }
 
 // parseMetric returns the value of the first series of a gauge in the Prometheus text format, whatever its labels are.

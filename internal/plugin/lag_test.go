@@ -145,13 +145,15 @@ func TestMetricsAreReadThroughTheAPIServer(t *testing.T) {
 }
 
 // The page is generated from the instance's metrics. A rename there would silently disable all forecasts.
-func TestLagMetricExists(t *testing.T) {
+func TestStatusMetricsExist(t *testing.T) {
 	page, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(string(page), "`"+lagMetric+"`") {
-		t.Errorf("no instance has the metric %s", lagMetric)
+	for _, name := range []string{lagMetric, executedMetric, unappliedMetric} {
+		if !strings.Contains(string(page), "`"+name+"`") {
+			t.Errorf("no instance has the metric %s", name)
+		}
 	}
 }
 

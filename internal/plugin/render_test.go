@@ -137,7 +137,7 @@ func TestStatusAndWhyOutput(t *testing.T) {
 	}
 	wanted := map[string]bool{}
 	for name, c := range clusters {
-		for command, text := range map[string]string{"status": renderStatus(c), "why": renderWhy(c, events, now)} {
+		for command, text := range map[string]string{"status": renderStatus(c, liveCounts{}), "why": renderWhy(c, events, now)} {
 			file := filepath.Join("testdata", name+"."+command+".golden.txt")
 			wanted[file] = true
 			golden.Compare(t, file, []byte(text+"\n"))

@@ -83,12 +83,12 @@ func TestRestartAllRejectsPointlessRequests(t *testing.T) {
 func TestStatusShowsBothVersionsDuringAnUpgrade(t *testing.T) {
 	c := withRollout(mysqlv1.RolloutStatus{Phase: mysqlv1.RolloutUpdating})
 	c.Spec.Version, c.Status.MySQL = "9.7.4", &mysqlv1.MySQLStatus{Version: "8.4.2"}
-	if got := renderStatus(c); !strings.Contains(got, "8.4.2 on the primary, 9.7.4 requested") {
+	if got := renderStatus(c, liveCounts{}); !strings.Contains(got, "8.4.2 on the primary, 9.7.4 requested") {
 		t.Errorf("status:\n%s", got)
 	}
 }
 
 func TestStatusShowsTheProgressOfAnUpdate(t *testing.T) {
 	c := withRollout(mysqlv1.RolloutStatus{Revision: "b", Phase: mysqlv1.RolloutSoaking, PendingInstances: []string{"orders-0", "orders-1"}})
-	mustContain(t, renderStatus(c), "Soaking, 1 of 3 instances done, to revision b; remaining: orders-0, orders-1")
+	mustContain(t, renderStatus(c, liveCounts{}), "Soaking, 1 of 3 instances done, to revision b; remaining: orders-0, orders-1")
 }

@@ -29,6 +29,7 @@ import (
 // runTool runs a command line with the Exec and OpenLog of tool, against a fake API server that holds the cluster.
 func runTool(t *testing.T, tool Tool, c *mysqlv1.MySQLCluster, input io.Reader, args ...string) ran {
 	t.Helper()
+	tool.ReadMetrics = noMetrics
 	scheme, err := newScheme()
 	if err != nil {
 		t.Fatal(err)

@@ -58,8 +58,8 @@ func TestSitesShowsStateAndLoss(t *testing.T) {
 
 func TestStandbyIsNamedByOtherCommands(t *testing.T) {
 	c := standbySite()
-	mustContain(t, renderStatus(c), "west, Standby, paired with east, lag 62s")
-	mustContain(t, renderStatus(c), "is read-only because this site is a standby")
+	mustContain(t, renderStatus(c, liveCounts{}), "west, Standby, paired with east, lag 62s")
+	mustContain(t, renderStatus(c, liveCounts{}), "is read-only because this site is a standby")
 	mustContain(t, renderWhy(c, nil, now), "read-only standby")
 	set(c, mysqlv1.ConditionSitesReady, metav1.ConditionFalse, "SiteLinkLost", "site east does not report")
 	mustContain(t, renderWhy(c, nil, now), "$ kubectl mysql sites -n shop orders")

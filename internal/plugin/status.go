@@ -25,16 +25,17 @@ func statusCommand(open opener) *cobra.Command {
 attention.
 
 The GTIDS column compares an instance's executed transactions with the primary's: "=" means equal, "-42" means 42 are
-missing, and "+3" means 3 that the primary does not have. It is updated only when the cluster's status changes, not for
-each transaction.
+missing, and "+3" means 3 that the primary does not have. UNAPPLIED counts the transactions that a replica has received
+but not applied; it must apply them before it can become the primary.
 
 If a replica lags too much to serve reads, the command samples it for five seconds and estimates when it will catch up.
-This requires the get permission on pods/proxy. With pods/exec, it also shows exhausted connections and lock pile-ups.`,
+This and current counts require the get permission on pods/proxy. With pods/exec, the command also shows
+exhausted connections and lock pile-ups.`,
 		Example:           "  kubectl mysql status my-cluster -n shop",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: complete(open, false),
 		RunE: onCluster(open, func(ctx context.Context, s session, cluster *mysqlv1.MySQLCluster, _ []string) error {
-			s.print(paragraphs(s.staleNotice(ctx, cluster), renderStatus(cluster)))
+			s.print(paragraphs(s.staleNotice(ctx, cluster), renderStatus(cluster, s.readCounts(ctx, cluster))))
 			if problems := s.clientProblems(ctx, cluster); len(problems) > 0 {
 				s.print("\n" + paragraphs(problems...))
 			}
@@ -46,8 +47,8 @@ This requires the get permission on pods/proxy. With pods/exec, it also shows ex
 	}
 }
 
-func renderStatus(c *mysqlv1.MySQLCluster) string {
-	return paragraphs(unobservedNotice(c), summary(c), instancesTable(c), readReplicasTable(c), conditionsTable(c))
+func renderStatus(c *mysqlv1.MySQLCluster, live liveCounts) string {
+	return paragraphs(unobservedNotice(c), summary(c), instancesTable(c, live), live.notice(c), readReplicasTable(c, live), conditionsTable(c))
 }
 
 func summary(c *mysqlv1.MySQLCluster) string {
@@ -117,14 +118,17 @@ func writeState(c *mysqlv1.MySQLCluster) string {
 	return "is unreachable from the operator"
 }
 
-func instancesTable(c *mysqlv1.MySQLCluster) string {
+func instancesTable(c *mysqlv1.MySQLCluster, live liveCounts) string {
 	if len(c.Status.Instances) == 0 {
 		return ""
 	}
 	yesNo := map[bool]string{true: "yes", false: "no"}
-	rows := [][]string{{"INSTANCE", "ROLE", "IN SYNC", "READY", "STATE", "GTIDS", "NODE", "WHY"}}
+	rows := [][]string{{"INSTANCE", "ROLE", "IN SYNC", "READY", "STATE", "GTIDS", "UNAPPLIED", "NODE", "WHY"}}
 	for _, i := range c.Status.Instances {
-		rows = append(rows, []string{i.Name, i.Role, yesNo[i.InSync], yesNo[i.Ready], i.State, transactions(i.GTID), i.Node, i.Why})
+		rows = append(rows, []string{
+			i.Name, i.Role, yesNo[i.InSync], yesNo[i.Ready], i.State,
+			live.gtidsCell(i, haStatus(c).Primary), live.unappliedCell(i.Name), i.Node, i.Why,
+		})
 	}
 	return columns(rows)
 }

@@ -4,14 +4,14 @@ package plugin
 
 import mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 
-func readReplicasTable(c *mysqlv1.MySQLCluster) string {
+func readReplicasTable(c *mysqlv1.MySQLCluster, live liveCounts) string {
 	if len(c.Status.ReadReplicas) == 0 {
 		return ""
 	}
 	yesNo := map[bool]string{true: "yes", false: "no"}
-	rows := [][]string{{"READ REPLICA", "SERVING", "STATE", "WHY"}}
+	rows := [][]string{{"READ REPLICA", "SERVING", "STATE", "UNAPPLIED", "WHY"}}
 	for _, r := range c.Status.ReadReplicas {
-		rows = append(rows, []string{r.Name, yesNo[r.Serving], string(r.State), r.Message})
+		rows = append(rows, []string{r.Name, yesNo[r.Serving], string(r.State), live.unappliedCell(r.Name), r.Message})
 	}
 	return columns(rows)
 }

@@ -116,6 +116,7 @@ func values() []value {
 		gauge("gtid_executed_transactions", "Number of executed transactions.", onSets(func(g *wire.GTIDs) string { return g.GetExecuted() })),
 		gauge("gtid_received_transactions", "Number of transactions received by the replication channel.",
 			onSets(func(g *wire.GTIDs) string { return g.GetReceived() })),
+		gauge("gtid_unapplied_transactions", "Number of transactions that the replica has received but not applied.", unapplied),
 		gauge("semisync_clients", "Number of connected semi-sync replicas.", onServer(func(s *wire.Server) float64 { return float64(s.GetClients()) })),
 		gauge("semisync_waits_for", "Number of acknowledgements that each commit waits for.", onServer(waitsFor)),
 		gauge("semisync_waiting_commits", "Number of commits that are waiting for an acknowledgement.",
@@ -157,6 +158,13 @@ func onSets(f func(*wire.GTIDs) string) func(*wire.Snapshot, Usage) (float64, bo
 		set, err := gtid.Parse(f(s.GetGtid()))
 		return float64(set.Count()), err == nil
 	}
+}
+
+// unapplied is unknown while mysqld is stopped, because the scan of the logs does not show what was applied.
+func unapplied(s *wire.Snapshot, _ Usage) (float64, bool) {
+	received, errReceived := gtid.Parse(s.GetGtid().GetReceived())
+	executed, errExecuted := gtid.Parse(s.GetGtid().GetExecuted())
+	return float64(received.Subtract(executed).Count()), s.GetGtid() != nil && !s.GetOffline() && errReceived == nil && errExecuted == nil
 }
 
 func waitsFor(s *wire.Server) float64 {
