@@ -212,3 +212,19 @@ func TestRolloutOrdersReadReplicasAfterCanaryAndBeforePrimary(t *testing.T) {
 		}
 	}
 }
+
+func TestCrashLoopingReadReplicasAreUpdatedFirst(t *testing.T) {
+	run(t, []testCase{
+		{"before a working one, and not in place", func(v *View, a, _ *Replica) {
+			v.Update.Target, a.Pod.CrashLooping, a.Pod.Online = "b", true, true
+		}, "2, Pending DeletePod, Serving*"},
+		{"one at a time, outside the window", func(v *View, a, b *Replica) {
+			v.Update.Target, v.Update.MayBegin, v.Update.MayRestart = "b", false, false
+			a.Pod.CrashLooping, b.Pod.CrashLooping = true, true
+		}, "2, Pending DeletePod, Serving*"},
+		{"the second waits for the first", func(v *View, a, b *Replica) {
+			v.Update.Target, a.Pod.Revision, a.Report.Ready, b.Pod.CrashLooping = "b", "b", false, true
+		}, "2, Pending, Serving*"},
+		{"not without a change", func(_ *View, a, _ *Replica) { a.Pod.CrashLooping = true }, "2, Serving*, Serving*"},
+	})
+}

@@ -67,11 +67,15 @@ func works(s mysqlv1.ReadReplicaStatus) bool {
 	return s.State == mysqlv1.ReadReplicaServing || s.State == mysqlv1.ReadReplicaCatchingUp
 }
 
+func isDown(s mysqlv1.ReadReplicaStatus) bool {
+	return s.State == mysqlv1.ReadReplicaPending || s.State == mysqlv1.ReadReplicaUnreachable
+}
+
 // failedOn names a read replica that has a revision and does not run. The revision may be the cause, so no working
 // read replica gets it.
 func failedOn(all []mysqlv1.ReadReplicaStatus, revision string) string {
 	for _, s := range all {
-		if s.Revision == revision && (s.State == mysqlv1.ReadReplicaPending || s.State == mysqlv1.ReadReplicaUnreachable) {
+		if s.Revision == revision && isDown(s) {
 			return s.Name
 		}
 	}
@@ -99,9 +103,34 @@ func (v View) update(decisions []Decision) {
 			busy = v.continueUpdate(r, d) || busy
 		}
 	}
-	if !busy && v.Update.MayBegin {
-		v.beginUpdate(decisions)
+	if !busy {
+		v.beginNext(decisions)
 	}
+}
+
+// beginNext recreates the pod of a crash-looping read replica, or if there is none begins to update a working one. The
+// former waits only for other read replicas, because it would lose its clients within moments anyway.
+func (v View) beginNext(decisions []Decision) {
+	at := slices.IndexFunc(decisions, v.needsRepair)
+	switch {
+	case at < 0 && v.Update.MayBegin:
+		v.beginUpdate(decisions)
+	case at >= 0 && v.Update.TemplateReady && !slices.ContainsFunc(decisions, v.isRestarting):
+		decisions[at] = v.replica(decisions[at].Name).in(mysqlv1.ReadReplicaPending, "it is crash-looping, and is updated first").
+			with(ActionDeletePod)
+	}
+}
+
+// needsRepair reports whether an outdated read replica is crash-looping, and is not being cloned or removed.
+func (v View) needsRepair(d Decision) bool {
+	r := v.replica(d.Name)
+	return r.Pod.CrashLooping && v.isOutdated(r) && (works(d.ReadReplicaStatus) || isDown(d.ReadReplicaStatus))
+}
+
+// isRestarting reports whether a read replica is getting a new pod, which has neither started nor failed yet.
+func (v View) isRestarting(d Decision) bool {
+	r := v.replica(d.Name)
+	return d.State == mysqlv1.ReadReplicaPending && r.Blocker == "" && !v.isOutdated(r) && r.Pod.Failure == "" && !r.Pod.CrashLooping
 }
 
 // isStuck reports whether an outdated read replica cannot work with its current revision. It serves nothing, so its pod
@@ -133,7 +162,7 @@ func (v View) beginUpdate(decisions []Decision) {
 // continueUpdate reports whether the update of a read replica is still in progress.
 func (v View) continueUpdate(r Replica, d *Decision) bool {
 	// An online change that takes half of the timeout gives way to a restart.
-	online := r.Pod.Online && r.Stored.Deadline.Sub(v.Now) > v.Update.Timeout/2
+	online := r.Pod.Online && !r.Pod.CrashLooping && r.Stored.Deadline.Sub(v.Now) > v.Update.Timeout/2
 	switch {
 	case !v.isOutdated(r):
 		if d.Serving || r.Pod.Failure != "" {

@@ -75,6 +75,8 @@ type Pod struct {
 	Online bool
 	// Failure is why the pod or one of its containers cannot start.
 	Failure string
+	// CrashLooping is true if mysqld or its container keeps exiting, even if it is Ready at the moment.
+	CrashLooping bool
 }
 
 // Report is what a read replica's manager has reported.

@@ -88,7 +88,7 @@ func checkUpdate(v View, step Step) error {
 	case i.Name == v.Primary && len(v.Instances) > 1:
 		return errors.New("the primary role has not been moved")
 	}
-	if others := v.matching(func(o Instance) bool { return o.Name != i.Name && !isHealthy(o) }); len(others) > 0 {
+	if others := v.unreliableOthers(i.Name); len(others) > 0 {
 		return fmt.Errorf("%s is not Ready and in sync", others[0].Name)
 	}
 	return nil

@@ -191,7 +191,7 @@ func policyBlocker(v View, p Progress, i Instance) (what Wait, message string) {
 // healthBlocker lets an update advance only in a healthy cluster. A replica is rolled back even if the planner is busy,
 // because that replica may be the cause.
 func healthBlocker(v View, p Progress, i Instance) (what Wait, message string) {
-	if others := v.matching(func(o Instance) bool { return o.Name != i.Name && !isHealthy(o) }); len(others) > 0 {
+	if others := v.unreliableOthers(i.Name); len(others) > 0 {
 		return WaitCluster, awaitingMessage(others[0])
 	}
 	if !v.Update.Healthy && (p.Phase != PhaseRollingBack || i.Name == v.Primary) {

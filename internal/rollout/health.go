@@ -22,9 +22,23 @@ const (
 // instance's own report, so both are required.
 func isHealthy(i Instance) bool { return i.Pod.Ready && i.InSync && i.Reachable && i.ReportsReady }
 
+// isLoopingReplica reports whether a replica is about to exit again, however healthy it looks at the moment.
+func isLoopingReplica(v View, i Instance) bool { return i.CrashLooping && i.Name != v.Primary }
+
+// isDispensable reports whether a crash-looping replica may be restarted at any point of its loop. Without a running
+// primary, it may be needed for a failover.
+func isDispensable(v View, i Instance) bool {
+	return isLoopingReplica(v, i) && !i.Donating && v.instance(v.Primary).MySQLRunning
+}
+
+// unreliableOthers returns the instances that the cluster cannot count on while the named one is updated.
+func (v View) unreliableOthers(name string) []Instance {
+	return v.matching(func(o Instance) bool { return o.Name != name && (!isHealthy(o) || isLoopingReplica(v, o)) })
+}
+
 // isDown reports whether the cluster loses nothing if an instance is restarted.
 func isDown(v View, i Instance) bool {
-	return i.Name != v.Primary && !i.InSync || !i.Pod.Ready && !i.MySQLRunning
+	return i.Name != v.Primary && !i.InSync || !i.Pod.Ready && !i.MySQLRunning || isDispensable(v, i)
 }
 
 // needsRepair reports whether an instance is updated without waiting for a healthy cluster or the maintenance window.
@@ -37,12 +51,14 @@ func needsRepair(v View, p Progress, i Instance) bool {
 	if p.changesOnlyManager() || !p.needsUpdate(i) || !isDown(v, i) || i.Cloning || mayBeLastCandidate(v, i) {
 		return false
 	}
-	return isAbandoned(v, p, i) || isFailing(i)
+	return isAbandoned(v, p, i) || isFailing(v, i)
 }
 
-// isFailing reports whether an instance cannot start, and has had the time to recover if it has served before.
-func isFailing(i Instance) bool {
-	return cmp.Or(i.Crash, i.PodFailure) != "" && (!i.Pod.WasReady || i.Pod.NotReadyFor >= repairGrace)
+// isFailing reports whether an instance cannot start, and has had the time to recover if it has served before. A
+// replica that is Ready between its crashes would never use up that time.
+func isFailing(v View, i Instance) bool {
+	broken := i.CrashLooping || cmp.Or(i.Crash, i.PodFailure) != ""
+	return isDispensable(v, i) || broken && (!i.Pod.WasReady || i.Pod.NotReadyFor >= repairGrace)
 }
 
 // isAbandoned reports whether an instance is down with a revision that has failed or was replaced before it was proven.

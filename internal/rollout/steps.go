@@ -146,7 +146,7 @@ func applyOnline(v View, p Progress, i Instance) (Progress, Step) {
 		return p.released(), Step{}
 	case !p.needsUpdate(i):
 		return p.at(WaitInstance, awaitingMessage(i)), Step{}
-	case i.Crash != "" && i.Pod.Applying:
+	case crashedFromChange(v, i):
 		return AfterOnline(p, OnlineResult{State: OnlineFailed, Message: i.Crash}), Step{}
 	case !isOnline(v, p, i):
 		return p.released(), Step{}
@@ -155,6 +155,12 @@ func applyOnline(v View, p Progress, i Instance) (Progress, Step) {
 		return AfterOnline(p, OnlineResult{State: OnlineFailed, Message: message}), Step{}
 	}
 	return p, Step{Action: ActionApply, Instance: i.Name, Reason: ReasonUpdate}
+}
+
+// crashedFromChange reports whether mysqld has exited during an online change. A replica that had crashed before gets
+// the change in a new pod instead; otherwise the memory that it lacks would be rolled back before it has arrived.
+func crashedFromChange(v View, i Instance) bool {
+	return i.Crash != "" && i.Pod.Applying && !isDispensable(v, i)
 }
 
 // OnlineState is the state of a change that is applied without a restart.

@@ -60,6 +60,9 @@ type Instance struct {
 	PodAge time.Duration
 	// Crash is why mysqld has exited or may not start, as reported from the current pod.
 	Crash string
+	// CrashLooping is true if mysqld or its container keeps exiting. Unlike Crash, it stays true while the instance is
+	// briefly Ready between two exits.
+	CrashLooping bool
 	// PodFailure is why the pod or one of its containers cannot start. Unschedulable is true if no node fits it.
 	PodFailure    string
 	Unschedulable bool

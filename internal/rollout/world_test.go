@@ -15,6 +15,8 @@ type world struct {
 	v View
 	// crashes reports whether mysqld fails with a revision on an instance.
 	crashes func(instance, revision string) bool
+	// loops reports whether mysqld is killed every few seconds with the revision that its pod was created with.
+	loops func(instance, revision string) bool
 	// online is the result of applying a revision without a restart. If it is nil, every change needs a restart.
 	online func(instance, revision string) OnlineState
 	// log has one entry for each action of the operator that affects an instance.
@@ -91,6 +93,10 @@ func (w *world) start(i *Instance) {
 	if !up && !i.Unschedulable {
 		i.Crash = "mysqld exited"
 		i.Pod.NotReadyFor += time.Second
+	}
+	i.CrashLooping = i.CrashLooping || w.loops != nil && w.loops(i.Name, i.Pod.Revision)
+	if i.CrashLooping && (w.v.Update.Now.Unix()+3*int64(i.Name[2]))%6 < 3 { // neighbours take turns, and stay in sync
+		i.Pod.Ready, i.ReportsReady, i.MySQLRunning, i.Crash = false, false, false, "out of memory"
 	}
 }
 

@@ -71,6 +71,7 @@ func (r *Reconciler) addUpdateFacts(s *scope, i *rollout.Instance) {
 			i.Crash = ""
 		}
 	}
+	i.CrashLooping = clusterstate.IsCrashLooping(pod, s.observations[i.Name], s.now)
 	failure := clusterstate.PodFailure(pod)
 	i.PodFailure, i.Unschedulable = failure.Message, failure.Reason == mysqlv1.ReasonPodUnschedulable
 	if pod.Status.Phase == corev1.PodFailed && pod.Status.Reason != "" {

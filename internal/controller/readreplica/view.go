@@ -122,7 +122,7 @@ func (r *Reconciler) viewReadReplica(s *scope, name string) readreplica.Replica 
 		Selected: pod.Labels[naming.LabelTraffic] == naming.TrafficRO,
 		Revision: pod.Annotations[naming.AnnotationRevision], Applying: pod.Annotations[naming.AnnotationApplying] != "",
 		Online: r.isOnline(s, pod), Failure: clusterstate.ReportingFailure(pod).Message,
-		OldManager: s.needsNewManager(pod),
+		OldManager: s.needsNewManager(pod), CrashLooping: clusterstate.IsCrashLooping(pod, observed, s.Now),
 	}
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue {
