@@ -25,9 +25,11 @@ const (
 	inlineBytes = 256
 )
 
-// Copier copies rows between two pools from Open. The source must have been given to PrepareSource.
+// Copier copies rows between two servers.
 type Copier struct {
-	Source, Target *sql.DB
+	// Source is a pool from Open that has been given to PrepareSource.
+	Source *sql.DB
+	Target Target
 	// Throttle is called before each transaction, and may delay it.
 	Throttle func(context.Context)
 	// Progress receives the size of the values that were written, or read by Sum. It is called concurrently.
@@ -55,11 +57,17 @@ func (c Copier) copy(ctx context.Context, part Part, format rowFormat, into Name
 	if settings[1] != "SYSTEM" && t.Definition.hasExpressions() {
 		r.format = r.format.inZone(mysql.Quote(settings[1]))
 	}
+	r.write = func(b *batch) {
+		if err := c.write(ctx, b, r.packet); err != nil {
+			fail(err)
+		}
+	}
 	var writing sync.WaitGroup
 	for range min(part.Writers, writersFor(t)) {
 		writing.Go(func() {
-			if err := c.write(ctx, batches); err != nil {
-				fail(fmt.Errorf("write rows: %w", err))
+			for b := range batches {
+				r.write(b)
+				r.pending.Done()
 			}
 		})
 	}
@@ -98,6 +106,9 @@ type reader struct {
 	// packet is max_allowed_packet of the target.
 	packet  int
 	batches chan<- *batch
+	// write writes a batch, or cancels the copy. pending counts the batches that the writers have not finished.
+	write   func(*batch)
+	pending sync.WaitGroup
 	open    *batch
 	// capacity is a little more than the length of the previous statement.
 	capacity int
@@ -125,7 +136,7 @@ func (r *reader) read(ctx context.Context, part Part) (Checksum, error) {
 	return sum.Checksum, err
 }
 
-// add appends a row to the open batch. A large row gets its own batch with parameters, because the limit on a packet
+// add appends a row to the open batch. A long row gets its own batch with parameters, because the limit on a packet
 // then applies to each value instead of the escaped statement.
 func (r *reader) add(ctx context.Context, row []sql.RawBytes) error {
 	// A statement can have a full batch and one more row, in which each byte is escaped.
@@ -154,75 +165,45 @@ func (r *reader) add(ctx context.Context, row []sql.RawBytes) error {
 	return nil
 }
 
+// flush passes the open batch to a writer. The reader writes a large row itself, so that it neither copies that row nor
+// reads the next one meanwhile.
 func (r *reader) flush(ctx context.Context) error {
-	if r.open == nil {
+	b := r.open
+	if b == nil {
 		return nil
 	}
-	r.capacity = len(r.open.text) * 9 / 8
-	select {
-	case r.batches <- r.open:
-		r.open = nil
-		return nil
-	case <-ctx.Done():
+	r.open, r.capacity = nil, min(len(b.text), batchBytes)*9/8
+	if b.isLarge() {
+		r.pending.Wait() // a table with full-text document IDs needs its rows in order
+		r.write(b)
 		return context.Cause(ctx)
 	}
+	b.ownParameters()
+	r.pending.Add(1)
+	r.batches <- b
+	return context.Cause(ctx)
 }
 
-func (c Copier) write(ctx context.Context, batches <-chan *batch) error {
-	for b := range batches {
-		c.Throttle(ctx)
-		if err := RetryLocked(ctx, StallTimeout, func() error { return c.insert(ctx, b) }); err != nil {
-			return err
-		}
-		c.Progress(int64(b.bytes))
+func (c Copier) write(ctx context.Context, b *batch, packet int) error {
+	c.Throttle(ctx)
+	if err := RetryLocked(ctx, StallTimeout, func() error { return c.Target.insert(ctx, b, packet) }); err != nil {
+		return fmt.Errorf("write rows: %w", err)
 	}
+	c.Progress(int64(b.bytes))
 	return nil
-}
-
-func (c Copier) insert(ctx context.Context, b *batch) error {
-	conn, err := c.Target.Conn(ctx)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = conn.Close() }() // back to the pool
-	if b.zone == "" {
-		return b.execute(ctx, conn)
-	}
-	if err = Exec(ctx, conn, "SET time_zone = "+b.zone); err == nil {
-		err = b.execute(ctx, conn)
-	}
-	if Exec(ctx, conn, "SET time_zone = '+00:00'") != nil {
-		Discard(conn)
-	}
-	return err
-}
-
-func (b *batch) execute(ctx context.Context, conn *sql.Conn) error {
-	if len(b.parameters) == 0 {
-		_, err := conn.ExecContext(ctx, string(b.text))
-		return err
-	}
-	// ExecContext would put the parameters into the text.
-	statement, err := conn.PrepareContext(ctx, string(b.text))
-	if err != nil {
-		return err
-	}
-	defer func() { _ = statement.Close() }() // the result is known
-	_, err = statement.ExecContext(ctx, b.parameters...)
-	return err
 }
 
 // Sum reads a copy of a table from the target, and returns its checksum.
 func (c Copier) Sum(ctx context.Context, t Table, copied Name) (Checksum, error) {
-	return c.sum(ctx, c.Target, newRowFormat(t), copied)
+	format := newRowFormat(t)
+	return c.sum(ctx, c.Target.readerFor(format.selectCompared(copied)), format, copied)
 }
 
 func (c Copier) sum(ctx context.Context, from Querier, format rowFormat, name Name) (Checksum, error) {
 	sum, unreported := newSummer(format), 0
-	query := "SELECT " + strings.Join(format.compared, ", ") + " FROM " + name.String()
-	err := eachRow(ctx, from, query, nil, func(row []sql.RawBytes) error {
+	err := eachRow(ctx, from, format.selectCompared(name), nil, func(row []sql.RawBytes) error {
 		sum.add(format.normalize(row))
-		if unreported += sizeOf(row); unreported >= batchBytes {
+		if unreported += format.storedSize(row); unreported >= batchBytes {
 			c.Progress(int64(unreported))
 			unreported = 0
 		}

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -44,7 +45,34 @@ func (c Copier) CopyPart(ctx context.Context, part Part) error {
 
 // SumLive returns a checksum that does not depend on the version of the server.
 func (c Copier) SumLive(ctx context.Context, from Querier, t Table) (Checksum, error) {
-	return c.sum(ctx, from, liveFormat(t), t.Name)
+	return c.sum(ctx, from, liveFormat(t).withDigests(), t.Name)
+}
+
+// withDigests has the server replace each large string with its length and its hash. The pod that compares two servers
+// would otherwise hold a large row of each.
+func (f rowFormat) withDigests() rowFormat {
+	for i, c := range f.copied {
+		if c.long {
+			ifLarge := fmt.Sprintf("IF(LENGTH(%s) > %d, ", c.name, largeRow)
+			f.compared[i] = ifLarge + "NULL, " + c.name + ")"
+			digest := fmt.Sprintf("CONCAT(LENGTH(%[1]s), ' ', SHA2(%[1]s, 256))", c.name)
+			f.compared = slices.Insert(f.compared, f.firstGenerated, ifLarge+digest+", NULL)")
+			f.firstGenerated, f.digests = f.firstGenerated+1, f.digests+1
+		}
+	}
+	return f
+}
+
+// storedSize returns the size of a row, including the values that digests stand for.
+func (f rowFormat) storedSize(row []sql.RawBytes) int {
+	size := sizeOf(row)
+	for _, digest := range row[f.firstGenerated-f.digests : f.firstGenerated] {
+		if text, _, found := bytes.Cut(digest, []byte(" ")); found {
+			length, _ := strconv.Atoi(string(text)) // it is an integer expression
+			size += length
+		}
+	}
+	return size
 }
 
 var wholeDouble = regexp.MustCompile(`("(?:[^"\\]|\\.)*")|\.0\b`)
@@ -68,24 +96,28 @@ func numberEdits(document []byte) []byte {
 	if !unusualNumber.Match(document) {
 		return nil
 	}
-	var root any
 	decoder := json.NewDecoder(bytes.NewReader(document))
 	decoder.UseNumber()
-	_ = decoder.Decode(&root) // the server refuses an invalid document
-	return appendEdits(nil, "$", root)
+	return appendEdits(nil, "$", decoder)
 }
 
-func appendEdits(edits []byte, path string, node any) []byte {
-	switch node := node.(type) {
-	case map[string]any:
-		for key, member := range node {
-			quoted, _ := json.Marshal(key) //nolint:errchkjson // a string
-			edits = appendEdits(edits, path+"."+string(quoted), member)
+// appendEdits reads one value. It builds no tree, which would take many times the size of a large document.
+func appendEdits(edits []byte, path string, from *json.Decoder) []byte {
+	token, _ := from.Token() // the server prints only valid documents
+	switch node := token.(type) {
+	case json.Delim:
+		// The offset stops advancing if the text is invalid after all.
+		for i, last := 0, int64(0); from.More() && from.InputOffset() > last; i++ {
+			last = from.InputOffset()
+			step := "[" + strconv.Itoa(i) + "]"
+			if node == '{' {
+				key, _ := from.Token()
+				quoted, _ := json.Marshal(key) //nolint:errchkjson // a string
+				step = "." + string(quoted)
+			}
+			edits = appendEdits(edits, path+step, from)
 		}
-	case []any:
-		for i, element := range node {
-			edits = appendEdits(edits, path+"["+strconv.Itoa(i)+"]", element)
-		}
+		_, _ = from.Token() // the closing bracket
 	case json.Number:
 		if literal := exactNumber(node.String()); literal != "" {
 			edits = fmt.Appendf(edits, ",_utf8mb4 x'%x',%s", path, literal)

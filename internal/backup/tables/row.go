@@ -40,6 +40,8 @@ type rowFormat struct {
 	zone string
 	// live is true for a server that was not given to PrepareSource. JSON columns then have no hints.
 	live bool
+	// digests is the number of expressions before the generated columns that stand for a large value; see withDigests.
+	digests int
 }
 
 func (c column) expression() string {
@@ -106,6 +108,10 @@ func (f rowFormat) zoneOf(row []sql.RawBytes) string {
 	return fmt.Sprintf("'+%02d:%02d'", minutes/hour, minutes%hour)
 }
 
+func (f rowFormat) selectCompared(table Name) string {
+	return "SELECT " + strings.Join(f.compared, ", ") + " FROM " + table.String()
+}
+
 func (f rowFormat) insertInto(table Name) string {
 	names := make([]string, len(f.copied))
 	for i, c := range f.copied {
@@ -157,7 +163,8 @@ func (f rowFormat) appendScalar(b *batch, k kind, value []byte) {
 
 // batch is one INSERT statement, and so one transaction.
 type batch struct {
-	text       []byte
+	text []byte
+	// parameters refer to the row that is being read, until ownParameters is called.
 	parameters []any
 	rows       int
 	// bytes is the size of the values.
@@ -165,9 +172,17 @@ type batch struct {
 	zone  string
 }
 
+func (b *batch) ownParameters() {
+	for i, parameter := range b.parameters {
+		if value, ok := parameter.([]byte); ok {
+			b.parameters[i] = bytes.Clone(value)
+		}
+	}
+}
+
 func (b *batch) appendBytes(value []byte, inline int) {
 	if len(value) > inline {
-		b.text, b.parameters = append(b.text, "CAST(? AS BINARY)"...), append(b.parameters, bytes.Clone(value))
+		b.text, b.parameters = append(b.text, "CAST(? AS BINARY)"...), append(b.parameters, value)
 		return
 	}
 	b.text = append(b.text, "_binary'"...)

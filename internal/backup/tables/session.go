@@ -8,6 +8,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
+	"runtime/debug"
 	"slices"
 	"time"
 
@@ -34,15 +35,16 @@ const sessionSetup = readerSetup + `, foreign_key_checks = 0, explicit_defaults_
 
 // Open returns a pool with the sessions that this package needs, on both sides of a copy. The account needs
 // SESSION_VARIABLES_ADMIN. Open does not connect yet.
-func Open(config *mysql.Config) (*sql.DB, error) { return open(config, sessionSetup) }
+func Open(config *mysql.Config) (*sql.DB, error) { return open(config, sessionSetup, 0) }
 
 // OpenReader is Open for a server of MySQL 5.7 or later that receives no rows. It needs no privilege.
-func OpenReader(config *mysql.Config) (*sql.DB, error) { return open(config, readerSetup) }
+func OpenReader(config *mysql.Config) (*sql.DB, error) { return open(config, readerSetup, 0) }
 
-func open(config *mysql.Config, setup string) (*sql.DB, error) {
+// open returns a pool that sends parameters in pieces of packet bytes, or for 0 of the server's max_allowed_packet.
+func open(config *mysql.Config, setup string, packet int) (*sql.DB, error) {
 	config = config.Clone()
 	config.InterpolateParams, config.Logger = true, &mysql.NopLogger{}
-	config.MaxAllowedPacket = 0 // the driver asks the server, and sends larger parameters in pieces
+	config.MaxAllowedPacket = packet
 	config.ReadTimeout, config.WriteTimeout = StallTimeout, StallTimeout
 	plain, err := mysql.NewConnector(config)
 	if err != nil {
@@ -134,11 +136,21 @@ func eachRow(ctx context.Context, db Querier, query string, args []any, visit fu
 		if err := rows.Scan(into...); err != nil {
 			return err
 		}
+		releaseAfter(values)
 		if err := visit(values); err != nil {
 			return err
 		}
+		releaseAfter(values)
 	}
 	return rows.Err()
+}
+
+// releaseAfter frees the copies that the driver makes while it reads or sends a very large row. The collector would let
+// them add up to ten times the row, in a container that also runs a mysqld.
+func releaseAfter(row []sql.RawBytes) {
+	if sizeOf(row) > 8*largeRow {
+		debug.FreeOSMemory()
+	}
 }
 
 // IsError reports whether the server has answered with one of the error numbers.

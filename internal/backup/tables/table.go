@@ -5,6 +5,7 @@ package tables
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -68,6 +69,8 @@ type column struct {
 	kind kind
 	// generated is true for a stored generated column. Virtual columns are not listed.
 	generated bool
+	// long is true for a string column whose values can exceed largeRow.
+	long bool
 }
 
 // Describe reads a table's definition, columns and size.
@@ -97,6 +100,7 @@ func readColumns(ctx context.Context, db Querier, name Name) (columns []column, 
 		if !strings.Contains(row[2], "VIRTUAL GENERATED") {
 			columns = append(columns, column{
 				name: identifier.Quote(row[0]), kind: kindOf(row[1]), generated: strings.Contains(row[2], "STORED GENERATED"),
+				long: slices.Contains([]string{"mediumblob", "mediumtext", "longblob", "longtext"}, row[1]),
 			})
 		}
 	}

@@ -62,8 +62,9 @@ func (c Cluster) Connect(ctx context.Context) (*Primary, error) {
 	}
 	brake := &throttle{}
 	return &Primary{
-		DB: loader, Throttle: brake.wait, Close: closeAll,
-		UsedBytes: func(ctx context.Context) (int64, error) { return usedBytes(ctx, pools[primary.Instance.Name]) },
+		Target: loader, Name: primary.Instance.Name, Throttle: brake.wait, Close: closeAll,
+		Recoveries: func(ctx context.Context) map[string]string { return recoveries(ctx, pools) },
+		UsedBytes:  func(ctx context.Context) (int64, error) { return usedBytes(ctx, pools[primary.Instance.Name]) },
 		Watch: func(ctx context.Context) error {
 			for name, db := range pools {
 				if name != primary.Instance.Name {
@@ -75,19 +76,19 @@ func (c Cluster) Connect(ctx context.Context) (*Primary, error) {
 	}, nil
 }
 
-func (c Cluster) openLoader(ctx context.Context, instance task.Instance) (*sql.DB, error) {
+func (c Cluster) openLoader(ctx context.Context, instance task.Instance) (tables.Target, error) {
 	login, err := c.Client.Login(ctx, instance, naming.AccountBackup)
 	if err != nil {
-		return nil, err
+		return tables.Target{}, err
 	}
 	password, err := os.ReadFile(c.PasswordFile)
 	if err != nil {
-		return nil, task.Permanent(fmt.Errorf("read the password of %s: %w", naming.AccountLoader, err))
+		return tables.Target{}, task.Permanent(fmt.Errorf("read the password of %s: %w", naming.AccountLoader, err))
 	}
 	config := mysql.NewConfig()
 	config.Net, config.Addr, config.TLS, config.Timeout = "tcp", login.Address, login.TLS, dialTimeout
 	config.User, config.Passwd = naming.AccountLoader, strings.TrimSpace(string(password))
-	return tables.Open(config)
+	return tables.OpenTarget(config)
 }
 
 func usedBytes(ctx context.Context, db *sql.DB) (used int64, err error) {

@@ -59,9 +59,14 @@ func must(t *testing.T, err error) {
 
 func open(t *testing.T, s *mysqld.Server, user, password string) *sql.DB {
 	t.Helper()
+	return openTarget(t, s, user, password).DB
+}
+
+func openTarget(t *testing.T, s *mysqld.Server, user, password string) tables.Target {
+	t.Helper()
 	config := driver.NewConfig()
 	config.Net, config.Addr, config.User, config.Passwd = "unix", s.Socket, user, password
-	db, err := tables.Open(config)
+	db, err := tables.OpenTarget(config)
 	must(t, err)
 	t.Cleanup(func() { _ = db.Close() })
 	return db
@@ -80,11 +85,12 @@ func (e *env) attempt(t *testing.T, number int, objects ...task.Object) Restore 
 		Task:   task.Tables{Prefix: naming.StagingPrefix(t.Name()), Attempt: number, Objects: objects},
 		Report: &task.Reporter{}, Log: testr.New(t),
 		Connect: func(context.Context) (*Primary, error) {
-			db := open(t, e.target, naming.AccountLoader, "secret")
+			db, root := openTarget(t, e.target, naming.AccountLoader, "secret"), open(t, e.target, "root", "")
 			return &Primary{
-				DB: db, Close: func() { _ = db.Close() },
-				UsedBytes: func(ctx context.Context) (int64, error) { return usedBytes(ctx, open(t, e.target, "root", "")) },
-				Watch:     func(ctx context.Context) error { <-ctx.Done(); return nil },
+				Target: db, Name: "db-0", Close: func() { _, _ = db.Close(), root.Close() },
+				Recoveries: func(ctx context.Context) map[string]string { return recoveries(ctx, map[string]*sql.DB{"db-0": root}) },
+				UsedBytes:  func(ctx context.Context) (int64, error) { return usedBytes(ctx, root) },
+				Watch:      func(ctx context.Context) error { <-ctx.Done(); return nil },
 				Throttle: func(context.Context) {
 					if e.throttle != nil {
 						e.throttle()

@@ -4,7 +4,6 @@ package undo
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"time"
@@ -26,8 +25,12 @@ const (
 
 // Primary is the open primary of a cluster.
 type Primary struct {
-	// DB is a pool from tables.Open, for naming.AccountLoader.
-	DB *sql.DB
+	// Target has the sessions of naming.AccountLoader.
+	tables.Target
+
+	Name string
+	// Recoveries identifies the last crash recovery of each instance that answers, or has "" if there was none.
+	Recoveries func(context.Context) map[string]string
 	// Throttle delays a transaction while replicas lag.
 	Throttle func(context.Context)
 	// UsedBytes returns the size of the primary's tablespaces.
@@ -59,18 +62,23 @@ func (r Restore) onPrimary(ctx context.Context, work func(context.Context, *Prim
 
 func (p *Primary) run(ctx context.Context, work func(context.Context, *Primary) error) error {
 	defer p.Close()
+	return watched(ctx, func(ctx context.Context) error { return work(ctx, p) }, p.Watch)
+}
+
+// watched runs work, and interrupts it with the error of watch.
+func watched(ctx context.Context, work, watch func(context.Context) error) error {
 	ctx, stop := context.WithCancelCause(ctx)
-	watched := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
-		defer close(watched)
-		stop(p.Watch(ctx))
+		defer close(done)
+		stop(watch(ctx))
 	}()
-	err := work(ctx, p)
+	err := work(ctx)
 	if err != nil && ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
 	stop(nil)
-	<-watched
+	<-done
 	return err
 }
 
@@ -128,7 +136,8 @@ func classify(err error) error {
 		1180, 3100, // the commit was interrupted
 		3024,                   // max_execution_time, before the session has been set up
 		1290, 1792, 1836, 3032, // read-only, or offline
-	) {
+		3118, // an account is locked while the instance changes its role
+	) || isOutOfMemory(err) {
 		return err
 	}
 	return task.Permanent(err)

@@ -78,6 +78,7 @@ type load struct {
 	// passes counts how often the staging databases have been set up.
 	passes   int
 	warnings []string
+	crashes  crashes
 }
 
 // Run copies the objects from a temporary server that was opened with tables.Open. After a failover, it keeps the
@@ -108,7 +109,7 @@ func (l *load) pass(ctx context.Context, p *Primary) error {
 		return err
 	}
 	if state != markerPublished {
-		if err := l.stage(ctx, p); err != nil {
+		if err := l.crashes.guard(ctx, p, l.stage); err != nil {
 			return err
 		}
 	}
@@ -128,7 +129,7 @@ func (l *load) stage(ctx context.Context, p *Primary) error {
 	if err := l.createStaging(ctx, p.DB); err != nil {
 		return err
 	}
-	copier := tables.Copier{Source: l.source, Target: p.DB, Throttle: p.Throttle, Progress: l.Report.Add}
+	copier := tables.Copier{Source: l.source, Target: p.Target, Throttle: p.Throttle, Progress: l.Report.Add}
 	data, _ := l.bytes()
 	l.begin(task.StageCopying, data)
 	checks := newNamer(p.DB, l.Task.Prefix)

@@ -96,10 +96,10 @@ func (j *job) installPlugins(ctx context.Context) error {
 func (j *job) disableEvents(ctx context.Context) error {
 	databases, err := outside.Column(ctx, j.db, `SELECT DISTINCT EVENT_SCHEMA FROM information_schema.EVENTS`)
 	for _, database := range databases {
-		events, failed := outside.Events(ctx, j.db, database)
+		events, failed := outside.Events(ctx, j.db.DB, database)
 		for _, event := range events {
 			event.Enabled = false
-			failed = errors.Join(failed, imported.SetEvent(ctx, j.db, database, event))
+			failed = errors.Join(failed, imported.SetEvent(ctx, j.db.DB, database, event))
 		}
 		err = errors.Join(err, failed)
 	}

@@ -4,7 +4,6 @@ package copier
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"os"
@@ -42,7 +41,7 @@ type job struct {
 	findings task.ImportFindings
 	// server is nil until it is started, and db is a pool for it.
 	server *tempserver.Server
-	db     *sql.DB
+	db     tables.Target
 }
 
 // Run serves the findings, and the copy if there is one, until the context ends.
@@ -173,12 +172,12 @@ func (j *job) copy(ctx context.Context) error {
 func (j *job) finish(ctx context.Context, origin imported.Origin) error {
 	target := j.cluster.Accounts()
 	origin.Accounts, origin.RunsEvents = target.Records(j.facts.Accounts), j.facts.On("event_scheduler")
-	warnings, err := imported.ApplyAccounts(ctx, j.db, target.Changes(nil, j.facts.Accounts))
+	warnings, err := imported.ApplyAccounts(ctx, j.db.DB, target.Changes(nil, j.facts.Accounts))
 	if err != nil {
 		return err
 	}
 	j.findings.Warnings = append(j.findings.Warnings, warnings...)
-	if err := errors.Join(origin.Store(ctx, j.db), tables.Exec(ctx, j.db, mysql.RecordGeneration()...), j.addOwnAccounts(ctx)); err != nil {
+	if err := errors.Join(origin.Store(ctx, j.db.DB), tables.Exec(ctx, j.db, mysql.RecordGeneration()...), j.addOwnAccounts(ctx)); err != nil {
 		return err
 	}
 	size, err := datadir.Size(j.directory())
@@ -195,7 +194,7 @@ func (j *job) addOwnAccounts(ctx context.Context) error {
 	if err := errors.Join(errBackup, errOwner, errImporter); err != nil {
 		return fmt.Errorf("read the cluster's passwords: %w", err)
 	}
-	if err := imported.CreateImporter(ctx, j.db, j.cluster.Version, string(importer)); err != nil {
+	if err := imported.CreateImporter(ctx, j.db.DB, j.cluster.Version, string(importer)); err != nil {
 		return fmt.Errorf("create the account %s: %w", naming.AccountImporter, err)
 	}
 	return mysql.SetRestoredAccounts(ctx, j.server.DB, j.cluster.Database, mysql.Accounts{

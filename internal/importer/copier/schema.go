@@ -131,7 +131,7 @@ func (j *job) createTables(ctx context.Context, s schema) error {
 		return fmt.Errorf("create the databases: %w", err)
 	}
 	for _, t := range s.tables {
-		err := imported.InSession(ctx, j.db, "USE "+mysql.QuoteName(t.Name.Database), portable(t))
+		err := imported.InSession(ctx, j.db.DB, "USE "+mysql.QuoteName(t.Name.Database), portable(t))
 		if err := j.refuse("table "+t.Name.String(), err); err != nil {
 			return fmt.Errorf("create table %s: %w", t.Name, err)
 		}
@@ -143,12 +143,12 @@ func (j *job) createTables(ctx context.Context, s schema) error {
 // other.
 func (j *job) createPrograms(ctx context.Context, s schema) (failed error) {
 	create := func(p program) error {
-		return imported.InSession(ctx, j.db, "USE "+mysql.QuoteName(p.database), p.Session, p.Create)
+		return imported.InSession(ctx, j.db.DB, "USE "+mysql.QuoteName(p.database), p.Session, p.Create)
 	}
 	created := func(p program) bool { return create(p) == nil }
 	left := slices.DeleteFunc(slices.Clone(s.programs), created)
 	if len(left) > 0 { // a view needs the definers of the functions that it calls; finish reports the warnings
-		_, failed = imported.ApplyAccounts(ctx, j.db, j.cluster.Accounts().Changes(nil, j.facts.Accounts))
+		_, failed = imported.ApplyAccounts(ctx, j.db.DB, j.cluster.Accounts().Changes(nil, j.facts.Accounts))
 	}
 	for before := 0; len(left) != before; {
 		before = len(left)

@@ -72,14 +72,14 @@ func (j *job) start(ctx context.Context) (err error) {
 	}
 	config := mysqldriver.NewConfig()
 	config.Net, config.Addr, config.User, config.Passwd = "unix", j.server.Socket, naming.AccountManager, j.server.Password
-	if j.db, err = tables.Open(config); err == nil {
+	if j.db, err = tables.OpenTarget(config); err == nil {
 		j.db.SetMaxIdleConns(maxSessions)
 	}
 	return err
 }
 
 func (j *job) kill() {
-	if j.db != nil {
+	if j.db.DB != nil {
 		_ = j.db.Close() // the data is discarded
 	}
 	if j.server != nil {

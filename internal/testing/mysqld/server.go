@@ -210,3 +210,9 @@ func (s *Server) ResidentMiB(t *testing.T) int {
 	}
 	return kib / 1024
 }
+
+// StartAgain starts a server that has exited, with the same arguments.
+func (s *Server) StartAgain(t *testing.T) *Server {
+	t.Helper()
+	return Start(t, s.Socket, s.cmd.Args[1:]...)
+}
