@@ -18,7 +18,7 @@ const (
 	// checksumAt is the offset of the checksum algorithm from the end of the format description event. It is the byte
 	// before that event's own checksum, which is always present.
 	checksumAt = checksumSize + 1
-	// maxBody is the largest event body that is read into memory.
+	// maxBody bounds the events that are read in full, of which only Previous_gtids can be long.
 	maxBody = 64 << 20
 )
 
@@ -125,10 +125,10 @@ func (s *fileScan) event(r *reader) (more bool, err error) {
 		s.note(kind)
 		return true, r.skip(body)
 	}
-	if body > maxBody {
+	if body > maxBody && kind != eventQuery {
 		return false, fmt.Errorf("%w: event %d of %d bytes", ErrDamaged, kind, body)
 	}
-	data, err := r.read(int(body))
+	data, err := r.readBody(kind, body)
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		s.truncated = true
 		return false, nil

@@ -13,7 +13,8 @@ type Statement struct {
 	GTID string
 	// Schema is the session's default database.
 	Schema string
-	Text   string
+	// Text is truncated at about 1 MiB.
+	Text string
 }
 
 // Follower reads the statements of one binlog file while the server writes it. The zero value starts at the beginning.
@@ -55,10 +56,10 @@ func (f *Follower) event(r *reader, visit func(Statement)) (complete bool, err e
 	if body < checksumSize || body > r.left {
 		return false, nil
 	}
-	if !wanted(kind) || body > maxBody {
+	if !wanted(kind) || body > maxBody && kind != eventQuery {
 		return true, r.skip(body)
 	}
-	data, err := r.read(int(body))
+	data, err := r.readBody(kind, body)
 	if err == nil {
 		err = f.decode(kind, data[:len(data)-checksumSize], visit)
 	}

@@ -191,6 +191,19 @@ func (r *reader) read(n int) ([]byte, error) {
 	return b, err
 }
 
+// readBody consumes the body of an event. Of a long statement it returns only the start, because the memory of a scan
+// counts against the limit of mysqld's container.
+func (r *reader) readBody(kind eventType, size int64) ([]byte, error) {
+	if kind != eventQuery || size <= maxDescription {
+		return r.read(int(size))
+	}
+	start, err := r.read(maxDescription)
+	if err != nil {
+		return nil, err
+	}
+	return start, r.skip(size - maxDescription)
+}
+
 func (r *reader) skip(n int64) error {
 	r.left -= n
 	if n <= int64(r.buf.Buffered())+bufferSize {
