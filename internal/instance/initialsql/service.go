@@ -29,7 +29,7 @@ const maxRuns = 2
 // New returns the component that serves the InitialSQL service. db returns the pool of the Accounts service, or nil if
 // there is none yet. Its single connection serializes the decisions; the files run on connections of their own.
 func New(socket string, db func() *sql.DB) component.Registration {
-	s := &service{socket: socket, db: db, jobs: make(chan job, maxRuns)}
+	s := &service{socket: socket, db: db, jobs: make(chan job, maxRuns), turns: script.NewTurns()}
 	return component.Registration{
 		Name: "initialsql", Component: s,
 		Services: []server.Service{{
@@ -44,6 +44,7 @@ type service struct {
 	db     func() *sql.DB
 	env    atomic.Pointer[component.Env]
 	jobs   chan job
+	turns  script.Turns
 	// active has the account names of the jobs whose results are not recorded yet, and count their number.
 	active sync.Map
 	count  atomic.Int32
@@ -112,7 +113,7 @@ func (s *service) start(ctx context.Context, database admin.InitialSQL, r *wire.
 		return errors.New("the primary is running the initial SQL of other databases")
 	}
 	j := job{run: run, runner: script.Runner{
-		Socket: s.socket, User: database.Account.Name, Password: rand.Text(), Database: r.GetDatabase(), StatementTimeout: statementTimeout,
+		Socket: s.socket, User: database.Account.Name, Password: rand.Text(), Database: r.GetDatabase(), StatementTimeout: statementTimeout, Turns: s.turns,
 	}}
 	for _, f := range r.GetFiles() {
 		j.files = append(j.files, script.File{Name: f.GetName(), Content: f.GetContent(), Confidential: f.GetConfidential()})

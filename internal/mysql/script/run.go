@@ -36,6 +36,7 @@ type Runner struct {
 	Socket, User, Password, Database string
 	// StatementTimeout limits the wait for each statement. The caller must kill the session after a timeout.
 	StatementTimeout time.Duration
+	Turns            Turns
 
 	confidential bool
 }
@@ -90,7 +91,10 @@ func (r Runner) runSession(ctx context.Context, db *sql.DB, statements *scanner)
 		return fmt.Errorf("connect to mysqld: %w", err)
 	}
 	defer func() { _ = conn.Close() }() // the server may have closed it
-	for readMode := true; ; {
+	long := turn{of: r.Turns}
+	defer long.release()
+	statements.onLong = func() error { return long.take(ctx) }
+	for readMode := true; ; long.release() {
 		if readMode {
 			if err := conn.QueryRowContext(ctx, readSQLMode).Scan(&statements.sqlMode); err != nil {
 				return r.explain(ctx, err)

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -29,10 +30,12 @@ type scanner struct {
 	line, start int
 	text        []byte
 	err         error
+	// onLong is called when a statement reaches longStatement, and may wait.
+	onLong func() error
 }
 
 func newScanner(r io.Reader) *scanner {
-	return &scanner{in: bufio.NewReader(r), delimiter: ";", line: 1}
+	return &scanner{in: bufio.NewReader(r), delimiter: ";", line: 1, onLong: func() error { return nil }}
 }
 
 // next returns the next statement without its delimiter, or io.EOF. The last statement needs no delimiter.
@@ -47,7 +50,11 @@ func (s *scanner) next() (string, error) {
 		}
 	}
 	if s.err == nil || errors.Is(s.err, io.EOF) && len(s.text) > 0 {
-		return string(s.text), nil
+		statement := string(s.text)
+		if cap(s.text) >= maxStatement {
+			s.text = nil
+		}
+		return statement, nil
 	}
 	return "", s.err
 }
@@ -143,6 +150,9 @@ func (s *scanner) take() byte {
 		s.err = err
 	case len(s.text) >= maxStatement:
 		s.err = errTooLong
+	case len(s.text) == longStatement:
+		s.err = s.onLong()
+		s.text = append(slices.Grow(s.text, maxStatement-longStatement), c) // growing in steps would leave many copies
 	default:
 		s.text = append(s.text, c)
 	}
