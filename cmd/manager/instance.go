@@ -23,6 +23,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
+	"github.com/keelson-dev/mysql-operator/internal/instance/pressure"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
 	"github.com/keelson-dev/mysql-operator/internal/instance/routing"
@@ -76,6 +77,7 @@ func instanceComponents(cfg instance.Config) component.Set {
 		initialsql.New(paths.Socket(), shared.DB),
 		numbering.New(paths),
 		shared.From(online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit})),
+		pressure.New(paths),
 		querylog.New(paths),
 		sampling, inspecting,
 		routing.New(paths, cfg.Namespace, cfg.Cluster),

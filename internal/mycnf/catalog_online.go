@@ -55,6 +55,9 @@ func changesOnline(series, name, before, after string) bool {
 		// mysqld does not see the value before its next start, which an invalid one would prevent.
 		return after == "" || listed("ON OFF 1 0", strings.ToUpper(after))
 	}
+	if listed(connectionLimits, name) && (before == "" || after == "") {
+		return false // what these limits count is chosen at startup; see LimitsRows
+	}
 	// The instance manager blocks connections with max_connections = 1, so that value is never replaced online.
 	return Online(series, name) && (name != "max_connections" || before != "1" && after != "1")
 }

@@ -9,6 +9,7 @@ import (
 )
 
 const (
+	kiB = int64(1) << 10
 	miB = int64(1) << 20
 	giB = int64(1) << 30
 )
@@ -27,39 +28,32 @@ const (
 	//
 	// Only the instance manager uses this value, so it changes neither the ConfigMap nor the pod template. A running pod
 	// keeps the reserve of its own manager.
-	ReservedConnections = 20
-	// assumedLimit is used when there is no memory limit. It is small, because no more is guaranteed.
-	assumedLimit = giB
+	ReservedConnections = 21
 )
 
 // defaults returns the settings that mysql.config may replace, in the order of my.cnf.
 func defaults(in Input) []option {
-	limit := in.MemoryLimit
-	if limit <= 0 {
-		limit = assumedLimit
-	}
-	pool := bufferPool(limit)
-	openTables := clamp(limit/miB, 400, 8000)
-	connections := clamp(limit/(8*miB), 100, 4000)
-	out := []option{
-		size("innodb_buffer_pool_size", pool.bytes),
-		number("innodb_buffer_pool_instances", pool.instances),
-		size("innodb_redo_log_capacity", redoCapacity(limit, in.VolumeSize)),
-		size("innodb_log_buffer_size", clamp(roundDown(limit/64, miB), 8*miB, 64*miB)),
-		number("max_connections", connections),
-		number("max_user_connections", maxUserConnections(in.Settings, connections)),
-		number("table_open_cache", openTables),
-		number("table_definition_cache", clamp(openTables/2, 400, 4000)),
-		// The server's default is 3% of the node's memory, and at least 1 GiB.
-		size("temptable_max_ram", clamp(roundDown(limit/32, miB), 16*miB, giB)),
-	}
-	out = append(out, performanceSchema(limit)...)
+	b := in.budget()
+	out := append(
+		b.memoryOptions(),
+		size("innodb_redo_log_capacity", redoCapacity(b.limit, in.VolumeSize)),
+		size("innodb_log_buffer_size", b.logBuffer),
+		number("max_connections", b.connections),
+		number("max_user_connections", maxUserConnections(in.Settings, b.connections)),
+		number("table_open_cache", b.openTables),
+		number("table_definition_cache", clamp(b.openTables/2, 400, 4000)),
+		// A reused thread would pass the low CPU priority of a client on to a replica or to the manager.
+		number("thread_cache_size", 0),
+		// With MySQL 9.7's default of ten million, the history of changed rows grows to hundreds of megabytes.
+		number("binlog_transaction_dependency_history_size", clamp(b.limit/giB*25000, 25000, 1000000)),
+	)
+	out = append(out, refusals(in)...)
 	out = append(out, containerAware(in.Version)...)
 	out = append(out, defaults80(in.Version)...)
 	return append(
 		append(out, diskLimits(in.VolumeSize)...),
 		number("binlog_expire_logs_seconds", binlogDays*24*60*60),
-		number("replica_parallel_workers", 4),
+		number(keyWorkers, b.Workers),
 		// A STOP REPLICA that waits for a long statement blocks other sessions, for a year by default.
 		number("rpl_stop_replica_timeout", 10),
 		option{"tls_version", "TLSv1.2,TLSv1.3"},
@@ -83,22 +77,6 @@ func maxUserConnections(s Settings, connections int64) int64 {
 	return max(connections-ReservedConnections, connections/2, 0)
 }
 
-// performanceSchema fixes its two largest tables at the sizes that the server chooses for our other defaults. It would
-// otherwise grow them with max_connections, by 90 MiB above 302, which a small container does not have.
-func performanceSchema(limit int64) []option {
-	digests, history := int64(10000), int64(10000)
-	switch {
-	case limit <= 800*miB:
-		digests, history = 1000, 100
-	case limit <= 1600*miB:
-		digests, history = 5000, 1000
-	}
-	return []option{
-		number("performance_schema_digests_size", digests),
-		number("performance_schema_events_statements_history_long_size", history),
-	}
-}
-
 // containerAware makes the server size itself by the container instead of the node. 8.4 lacks the variable.
 // server_memory would do the same, but stops mysqld if the limit exceeds the node's memory.
 func containerAware(v version.MySQL) []option {
@@ -106,23 +84,6 @@ func containerAware(v version.MySQL) []option {
 		return nil
 	}
 	return []option{{"container_aware", "ON"}}
-}
-
-type pool struct{ bytes, instances int64 }
-
-// bufferPool returns three quarters of the memory that mysqld does not need otherwise. MySQL 9.7.4 has 310 MiB
-// resident with an empty pool, 100 connections and performance_schema; 400 MiB leaves room for per-connection memory.
-//
-// The server rounds the pool up to a multiple of chunk × instances, which with 128 MiB chunks and 8 instances can
-// exceed the limit by up to 1 GiB. So the number of instances is chosen here, and the pool is rounded down to fit.
-func bufferPool(limit int64) pool {
-	const reserved, chunk, smallest = 400 * miB, 128 * miB, 64 * miB
-	want := (limit - reserved) / 4 * 3
-	instances := clamp(want/giB, 1, 8)
-	if want < chunk {
-		return pool{bytes: smallest, instances: 1}
-	}
-	return pool{bytes: roundDown(want, chunk*instances), instances: instances}
 }
 
 func clamp(n, low, high int64) int64 { return min(max(n, low), high) }

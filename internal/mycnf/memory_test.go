@@ -12,9 +12,7 @@ import (
 
 func TestMoreConnectionsDoNotEnlargePerformanceSchema(t *testing.T) {
 	flags := []string{"--max-connections=500", "--table-definition-cache=400"}
-	for _, o := range performanceSchema(512 * miB) {
-		flags = append(flags, "--"+o.name+"="+o.value)
-	}
+	flags = append(flags, DivideMemory(512*miB, nil).Flags()...)
 	used := mysqld.StartBare(t, flags...).Query(t, `SELECT SUM(CURRENT_NUMBER_OF_BYTES_USED) DIV 1048576
 		FROM performance_schema.memory_summary_global_by_event_name WHERE EVENT_NAME LIKE 'memory/performance_schema/%'`)
 	if mib, err := strconv.Atoi(strings.TrimSpace(used)); err != nil || mib > 180 {

@@ -20,6 +20,12 @@ type Input struct {
 	MemoryLimit int64
 	// VolumeSize is the size of the data volume in bytes; 0 when it is unknown.
 	VolumeSize int64
+	// Unenforced is true if MemoryLimit is only a request.
+	Unenforced bool
+	// Shortage is true while mysqld recovers from an OOM kill with a reduced buffer pool.
+	Shortage bool
+	// Running holds the options with which the running mysqld was started, if the result is meant for that process.
+	Running map[string]string
 }
 
 // option is one line of my.cnf.
@@ -56,6 +62,9 @@ func Render(in Input) ([]byte, error) {
 			continue
 		}
 		fmt.Fprintf(&b, "%s = %s\n", optional(key), quote(in.Settings.Config[key]))
+	}
+	if in.Shortage {
+		fmt.Fprintf(&b, "\n# Until mysqld has recovered from an OOM kill\n%s = %s\n", keyPool, FormatSize(in.budget().reducedPool()))
 	}
 	return []byte(b.String()), nil
 }

@@ -142,24 +142,6 @@ func TestRenderAcceptsAnotherPatchVersion(t *testing.T) {
 	}
 }
 
-func TestBufferPoolFitsTheLimitAndTheServersRounding(t *testing.T) {
-	last := int64(0)
-	for limit := 256 * miB; limit < 300*giB; limit += 61 * miB {
-		p := bufferPool(limit)
-		if p.bytes < 64*miB || p.bytes > max(64*miB, limit-400*miB) {
-			t.Fatalf("limit %d MiB: pool %d MiB leaves too little", limit/miB, p.bytes/miB)
-		}
-		if p.bytes >= 128*miB && p.bytes%(128*miB*p.instances) != 0 {
-			t.Fatalf("limit %d MiB: the server would round %d MiB in %d instances up", limit/miB, p.bytes/miB, p.instances)
-		}
-		// Rounding down to whole instances may give back up to one chunk for each.
-		if p.bytes+128*miB*p.instances <= last {
-			t.Fatalf("limit %d MiB: pool %d MiB is smaller than with less memory, %d MiB", limit/miB, p.bytes/miB, last/miB)
-		}
-		last = p.bytes
-	}
-}
-
 func TestQuote(t *testing.T) {
 	for name, c := range map[string]struct{ value, want string }{
 		"a number":       {"500", "500"},

@@ -14,11 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
-const (
-	keyBufferPool = "innodb_buffer_pool_size"
-	// memoryBesidePool is what mysqld and its manager need apart from the buffer pool.
-	memoryBesidePool = 400 << 20
-)
+const keyBufferPool = "innodb_buffer_pool_size"
 
 // checkedEntries returns the settings that no other rule rejects and that mysqld must know.
 func checkedEntries(s *mysqlv1.MySQLClusterSpec) []mycnf.Entry {
@@ -103,10 +99,6 @@ func variableWarnings(s *mysqlv1.MySQLClusterSpec) []string {
 		if mycnf.Lookup(series, e.Name) == mycnf.PresenceUnknown && !catalogCovers(s) {
 			out = append(out, fmt.Sprintf("spec.mysql: %s is not a known variable of MySQL %s, and mysqld will not start unless this image has it%s",
 				e.Name, series, variableRemedy(series, e.Name)))
-		}
-		if left, known := memoryLeft(s, e); known && left > 0 && left < memoryBesidePool {
-			out = append(out, "spec.mysql: "+e.Name+" leaves less than 400Mi of the memory limit, so mysqld may be OOM-killed; "+
-				"lower it or raise the limit")
 		}
 	}
 	return out

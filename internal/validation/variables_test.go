@@ -32,7 +32,7 @@ func TestVariablesAreCheckedAtAdmission(t *testing.T) {
 		"of a plugin":             {withVariable("9.7.4", "", "connection_control_min_connection_delay", "2000"), "", ""},
 		"of a component":          {withVariable("9.7.4", "", "validate_password.length", "12"), "", ""},
 		"pool above the limit":    {withVariable("9.7.4", "", keyBufferPool, "2G"), "does not fit into the memory limit of 1Gi", ""},
-		"pool close to the limit": {withVariable("9.7.4", "", keyBufferPool, "896M"), "", "leaves less than 400Mi"},
+		"pool close to the limit": {withVariable("9.7.4", "", keyBufferPool, "896M"), "", "set at least 2"},
 		"pool that fits":          {withVariable("9.7.4", "", keyBufferPool, "512M"), "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -96,13 +95,6 @@ func withdrawn(s *mysqlv1.MySQLClusterSpec) bool {
 	const number = "8.4.1"
 	v, known := version.ParseImage(s.Image)
 	return known && v.String() == number || s.Version == number
-}
-
-func warnOfMemory(s *mysqlv1.MySQLClusterSpec) string {
-	if _, ok := s.Resources.Limits[corev1.ResourceMemory]; ok {
-		return ""
-	}
-	return warningMemory
 }
 
 func warnOfDeletion(s *mysqlv1.MySQLClusterSpec) string {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
 	"github.com/keelson-dev/mysql-operator/internal/gtid"
 )
 
@@ -36,7 +37,7 @@ func ServerFlags() []string {
 		"--relay-log-index=" + relayLogBase + ".index",
 		// Without this, transactions whose server_id equals that of the temporary server would be skipped.
 		"--replicate-same-server-id",
-		"--replica-parallel-workers=" + strconv.Itoa(min(max(2*runtime.GOMAXPROCS(0), minWorkers), maxWorkers)),
+		"--replica-parallel-workers=" + strconv.Itoa(min(max(2*runtime.GOMAXPROCS(0), minWorkers), maxWorkers, int(tempserver.Budget().Workers))),
 		// Dependencies still order conflicting transactions, and no client reads the states in between.
 		"--replica-preserve-commit-order=OFF",
 		"--replica-checkpoint-group=8192",

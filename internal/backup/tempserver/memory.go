@@ -3,37 +3,21 @@
 package tempserver
 
 import (
-	"os"
-	"strconv"
-	"strings"
+	"cmp"
+
+	"github.com/keelson-dev/mysql-operator/internal/cgroup"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 )
+
+// Budget divides the memory of this container as that of an instance. A temporary server writes no binlog, which saves
+// the memory for the task's own buffers.
+func Budget() mycnf.Budget {
+	const withoutLimit = 1600 << 20 // results in a buffer pool of about 512 MiB
+	return mycnf.DivideMemory(cmp.Or(cgroup.Container.MemoryLimit(), withoutLimit), nil)
+}
 
 // LoadFlags speed up a server that loads a dump or replays binlogs. They give up crash safety, which is not needed:
 // after a crash the restore starts again.
 func LoadFlags() []string {
-	return []string{
-		"--innodb-buffer-pool-size=" + strconv.FormatInt(bufferPool(memoryLimit()), 10),
-		"--innodb-flush-log-at-trx-commit=0", "--innodb-doublewrite=OFF",
-	}
-}
-
-// bufferPool leaves room for the rest of mysqld and for our own buffers. A limit of zero means none.
-func bufferPool(limit int64) int64 {
-	const reserved, least, unlimited = 640 << 20, 64 << 20, 512 << 20
-	if limit == 0 {
-		return unlimited
-	}
-	return max(least, (limit-reserved)/2)
-}
-
-// memoryLimit returns the container's limit from cgroup v2 or v1, or zero.
-func memoryLimit() int64 {
-	const none = 1 << 50 // cgroup v1 reports a huge number if there is no limit
-	for _, file := range []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"} {
-		text, _ := os.ReadFile(file) //nolint:gosec // fixed paths, of which one exists
-		if limit, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64); err == nil && limit < none {
-			return limit
-		}
-	}
-	return 0
+	return append(Budget().Flags(), "--innodb-flush-log-at-trx-commit=0", "--innodb-doublewrite=OFF")
 }

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"syscall"
 	"time"
@@ -78,7 +79,9 @@ func (p Programs) mysqld(ctx context.Context, args []string) (*exec.Cmd, *Output
 	if os.Geteuid() == 0 {
 		args = append(args, "--user=root")
 	}
-	return p.Command(ctx, "mysqld", args...)
+	cmd, output := p.Command(ctx, "mysqld", args...)
+	cmd.Env = append(mycnf.AllocatorEnvironment(runtime.GOMAXPROCS(0)), cmd.Environ()...)
+	return cmd, output
 }
 
 // Initialize creates an empty data directory without a root account.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
@@ -123,8 +124,8 @@ func TestDefaultsFitTheVolumeAndTheCgroup(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.instances["db-0"]
 	n.mountVolume("512m")
-	n.setup.Paths.Cgroup = t.TempDir()
-	w.must(os.WriteFile(filepath.Join(n.setup.Paths.Cgroup, "memory.max"), []byte("4294967296\n"), 0o600))
+	n.setup.Paths.Cgroup = cgroup.Dir(t.TempDir())
+	w.must(os.WriteFile(filepath.Join(string(n.setup.Paths.Cgroup), "memory.max"), []byte("4294967296\n"), 0o600))
 	w.build(1)
 	app := w.connect("db-0")
 	app.expect(`SELECT @@innodb_buffer_pool_size >> 20, @@innodb_redo_log_capacity >> 20, @@innodb_max_undo_log_size >> 20,

@@ -25,6 +25,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
+	"github.com/keelson-dev/mysql-operator/internal/instance/pressure"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/sampler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
@@ -51,6 +52,8 @@ type setup struct {
 	Sealed bool
 	// PodUID enables online settings. Without it, a test can keep what it changes with SET GLOBAL.
 	PodUID string
+	// Cgroups are the directories of the cgroups that the process joins.
+	Cgroups []string
 	// EventsOwner replaces the cluster's name in the record of scheduled events.
 	EventsOwner string
 }
@@ -77,6 +80,11 @@ func runManager(file string) error {
 	if err := json.Unmarshal(raw, &s); err != nil {
 		return err
 	}
+	for _, dir := range s.Cgroups {
+		if err := os.WriteFile(dir+"/cgroup.procs", []byte("0"), 0o600); err != nil {
+			return err
+		}
+	}
 	if s.Sealed {
 		if err := seal(s.Paths); err != nil {
 			return err
@@ -92,6 +100,7 @@ func runManager(file string) error {
 		binloghold.New(cfg.Paths),
 		collector.New(cfg.Paths),
 		numbering.New(cfg.Paths),
+		pressure.New(cfg.Paths),
 		querylog.New(cfg.Paths),
 		scheduler.New(cfg.Paths, cmp.Or(s.EventsOwner, s.Namespace+"/"+s.Cluster)),
 	}

@@ -8,21 +8,22 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/keelson-dev/mysql-operator/internal/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // Paths are the mount points of an instance and the path of mysqld.
 type Paths struct {
-	Data     string // the PVC
-	Run      string // in memory: socket, rendered files, copies of certificates
-	Tmp      string // mysqld's tmpdir
-	Config   string // settings.json from the ConfigMap
-	Internal string // Secret with the operator's own passwords
-	App      string // Secret of the application's owner
-	TLS      string // Secret with the certificates of all instances
-	Mysqld   string // the executable
-	Cgroup   string // the container's cgroup file system; empty outside a container
+	Data     string     // the PVC
+	Run      string     // in memory: socket, rendered files, copies of certificates
+	Tmp      string     // mysqld's tmpdir
+	Config   string     // settings.json from the ConfigMap
+	Internal string     // Secret with the operator's own passwords
+	App      string     // Secret of the application's owner
+	TLS      string     // Secret with the certificates of all instances
+	Mysqld   string     // the executable
+	Cgroup   cgroup.Dir // the container's cgroup file system; empty outside a container
 }
 
 // Pod returns the paths in a pod.
@@ -30,7 +31,7 @@ func Pod() Paths {
 	return Paths{
 		Data: naming.PathData, Run: naming.PathRun, Tmp: naming.PathTmp, Config: naming.PathConfig,
 		Internal: naming.PathInternal, App: naming.PathApp, TLS: naming.PathTLS, Mysqld: "mysqld",
-		Cgroup: "/sys/fs/cgroup",
+		Cgroup: cgroup.Container,
 	}
 }
 
@@ -81,6 +82,9 @@ func (p Paths) InitFile() string { return filepath.Join(p.Run, "init.sql") }
 
 // PIDFile returns mysqld's pid file.
 func (p Paths) PIDFile() string { return filepath.Join(p.Run, "mysqld.pid") }
+
+// Shortage returns the file that exists while mysqld recovers from an OOM kill.
+func (p Paths) Shortage() string { return filepath.Join(p.Run, "memory-shortage.json") }
 
 // Settings returns the init container's copy of the settings.
 func (p Paths) Settings() string { return filepath.Join(p.Run, naming.SettingsKey) }

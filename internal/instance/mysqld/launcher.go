@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"time"
 
@@ -23,6 +24,10 @@ import (
 )
 
 const fileMode = 0o600
+
+// serverNice ranks mysqld below the manager, which must answer probes and the operator while the container's CPU is
+// saturated. Package pressure ranks clients lower still.
+const serverNice = 7
 
 // priorityError is the priority of errors in mysqld's log.
 const priorityError = "Error"
@@ -40,6 +45,10 @@ type Launcher struct {
 	// Extra options are added to every start. Tests that run as root need --user.
 	Extra []string
 	Log   logr.Logger
+
+	// previous is the last process of the real server, and shortage the record with which it was started.
+	previous *supervisor.Process
+	shortage Shortage
 }
 
 // FindVersion runs mysqld --version.
@@ -75,6 +84,9 @@ func (l *Launcher) Start(id Identity) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := l.recordShortage(); err != nil {
+		return nil, err
+	}
 	if err := l.prepare(credentials, id); err != nil {
 		return nil, err
 	}
@@ -93,7 +105,7 @@ func (l *Launcher) Start(id Identity) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Credentials = credentials
+	s.Credentials, l.previous = credentials, s.Process
 	s.killAtShutdown(l.Log)
 	return s, nil
 }
@@ -218,9 +230,14 @@ func (l *Launcher) Initialize(ctx context.Context, dir, first string) error {
 }
 
 func (l *Launcher) command(args []string, log *errorLog) supervisor.Command {
-	return supervisor.Command{Path: l.Paths.Mysqld, Args: slices.Concat(args, l.Extra), Output: func(line string) {
-		l.logLine(line, log)
-	}}
+	c := supervisor.Command{
+		Path: l.Paths.Mysqld, Args: slices.Concat(args, l.Extra), Cgroup: l.Paths.Cgroup,
+		DefaultEnv: mycnf.AllocatorEnvironment(runtime.GOMAXPROCS(0)), Output: func(line string) { l.logLine(line, log) },
+	}
+	if l.Paths.Cgroup != "" { // outside a container, every other process would rank above mysqld
+		c.Nice = serverNice
+	}
+	return c
 }
 
 // logLine forwards a line of mysqld's log and records it in seen.

@@ -3,10 +3,7 @@
 package mysqld
 
 import (
-	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
+	"cmp"
 
 	"golang.org/x/sys/unix"
 
@@ -17,28 +14,17 @@ import (
 
 // ConfigInput returns what my.cnf depends on at this moment. declared is the memory size in the environment.
 func ConfigInput(p layout.Paths, settings mycnf.Settings, v version.MySQL, declared int64) mycnf.Input {
-	memory := MemoryLimit(p, declared)
+	// The spec does not show a limit that a LimitRange or a mutating webhook has set.
+	enforced := p.Cgroup.MemoryLimit()
+	memory := cmp.Or(enforced, declared)
 	if settings.Memory > 0 {
 		// While a pod is resized, the smaller of its old and its new size applies.
-		memory = min(settings.Memory, MemoryLimit(p, settings.Memory))
+		memory = min(settings.Memory, cmp.Or(enforced, settings.Memory))
 	}
-	return mycnf.Input{Settings: settings, Version: v, MemoryLimit: memory, VolumeSize: VolumeSize(p)}
-}
-
-// MemoryLimit returns the limit that the kernel enforces on the container, or declared if there is none. The spec does
-// not show a limit that a LimitRange or a mutating webhook has set.
-func MemoryLimit(p layout.Paths, declared int64) int64 {
-	if p.Cgroup == "" {
-		return declared
+	return mycnf.Input{
+		Settings: settings, Version: v, MemoryLimit: memory, VolumeSize: VolumeSize(p),
+		Unenforced: enforced == 0, Shortage: layout.Exists(p.Shortage()),
 	}
-	const unlimited = 1 << 50 // cgroup v1 reports a huge number, and v2 the word "max"
-	for _, file := range []string{"memory.max", "memory/memory.limit_in_bytes"} {
-		text, _ := os.ReadFile(filepath.Join(p.Cgroup, file)) //nolint:gosec // fixed paths, of which one exists
-		if limit, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64); err == nil && limit > 0 && limit < unlimited {
-			return limit
-		}
-	}
-	return declared
 }
 
 // VolumeSize returns the size of the data volume in bytes, or 0 if it is unknown.

@@ -7,7 +7,10 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/keelson-dev/mysql-operator/internal/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
 func TestMemoryLimitPrefersTheCgroup(t *testing.T) {
@@ -22,16 +25,16 @@ func TestMemoryLimitPrefersTheCgroup(t *testing.T) {
 		{v1, "9223372036854771712\n", declared},
 		{"other", "1", declared},
 	} {
-		paths := layout.Paths{Cgroup: t.TempDir()}
-		file := filepath.Join(paths.Cgroup, c.file)
+		paths := layout.Paths{Cgroup: cgroup.Dir(t.TempDir())}
+		file := filepath.Join(string(paths.Cgroup), c.file)
 		if err := os.MkdirAll(filepath.Dir(file), 0o750); err != nil {
 			t.Fatal(err)
 		}
 		if err := os.WriteFile(file, []byte(c.content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got := MemoryLimit(paths, declared); got != c.want {
-			t.Errorf("with %q in %s, MemoryLimit() = %d, want %d", c.content, c.file, got, c.want)
+		if got := ConfigInput(paths, mycnf.Settings{}, version.MySQL{}, declared).MemoryLimit; got != c.want {
+			t.Errorf("with %q in %s, the limit is %d, want %d", c.content, c.file, got, c.want)
 		}
 	}
 }

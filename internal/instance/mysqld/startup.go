@@ -22,6 +22,9 @@ func splitSettings(s mycnf.Settings) (forFile mycnf.Settings, initFile string, e
 	for _, d := range mycnf.GenerationDefaults(s) {
 		statements = append(statements, mysql.SetByGeneration(d.Name, d.Current, d.Legacy))
 	}
+	if mycnf.LimitsRows(s.Config) {
+		statements = append(statements, mysql.CountOnlyRowImages)
+	}
 	statements = append(statements, zones...)
 	// mysqld resolves the option before it runs the init file, and would not start while the tables are empty.
 	const option = "default_time_zone"

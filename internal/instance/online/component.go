@@ -159,6 +159,10 @@ func (a *applier) apply(ctx context.Context, release version.MySQL, stored mycnf
 	if keys := mycnf.RestartKeys(release.Series(), stored.Config, next.Config); len(keys) > 0 {
 		return restartError("only a restart can change " + strings.Join(keys, ", "))
 	}
+	in := mysqld.ConfigInput(a.Paths, next, release, a.MemoryLimit)
+	if in.Running = a.process.options; next.Memory != stored.Memory && in.NeedsRestart() {
+		return restartError("only a restart can fit the applier's workers into the smaller memory limit")
+	}
 	if err := a.converge(ctx, release, next); err != nil {
 		return err
 	}
@@ -168,6 +172,7 @@ func (a *applier) apply(ctx context.Context, release version.MySQL, stored mycnf
 // converge takes a step toward the my.cnf that settings result in.
 func (a *applier) converge(ctx context.Context, release version.MySQL, settings mycnf.Settings) error {
 	in := mysqld.ConfigInput(a.Paths, settings, release, a.MemoryLimit)
+	in.Running = a.process.options
 	text, err := mycnf.Render(in)
 	if err != nil {
 		return refusedError(err.Error())

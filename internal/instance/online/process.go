@@ -30,9 +30,10 @@ type process struct {
 	variables
 
 	series string
-	// rendered is when my.cnf was written, which identifies the run, and started holds its options.
-	rendered time.Time
-	started  map[string]string
+	// rendered is when my.cnf was written, which identifies the run, and options holds its options. started holds
+	// those that can be set at run time.
+	rendered         time.Time
+	options, started map[string]string
 	// managed holds the variables that an option has set.
 	managed map[string]setting
 	// reverted lists the manual changes that were reverted and are not reported yet.
@@ -49,7 +50,7 @@ type setting struct {
 func (s setting) is(value string) bool { return s.confirmed && s.value == value }
 
 func newProcess(v variables, series string, rendered time.Time, options map[string]string) *process {
-	p := &process{variables: v, series: series, rendered: rendered, managed: map[string]setting{}}
+	p := &process{variables: v, series: series, rendered: rendered, options: options, managed: map[string]setting{}}
 	p.started = p.online(options)
 	for name, value := range p.started {
 		p.managed[name] = setting{value, value, true}
@@ -186,8 +187,7 @@ func (p *process) reset(ctx context.Context, name string) error {
 // computedDefaults returns the defaults that mysqld computes at startup, and that DEFAULT therefore does not restore.
 func computedDefaults() map[string]string {
 	return map[string]string{
-		"host_cache_size":   "LEAST(2000, 128 + LEAST(@@max_connections, 500) + (GREATEST(@@max_connections, 500) - 500) DIV 20)",
-		keyIOCapacityMax:    "GREATEST(2000, 2 * @@innodb_io_capacity)",
-		"thread_cache_size": "LEAST(100, 8 + @@max_connections DIV 100)",
+		"host_cache_size": "LEAST(2000, 128 + LEAST(@@max_connections, 500) + (GREATEST(@@max_connections, 500) - 500) DIV 20)",
+		keyIOCapacityMax:  "GREATEST(2000, 2 * @@innodb_io_capacity)",
 	}
 }

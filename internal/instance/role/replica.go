@@ -138,6 +138,10 @@ func (p *pass) apply(want Replica) error {
 		return p.do(p.DB.StopApplier)
 	case want.Donor:
 		return nil
+	case want.CannotApply != "" && !p.st.Channel.Applier:
+		p.Memory.applier.failed(time.Now(), want.CannotApply)
+		p.stalled = waitf("the applier stopped: %s", want.CannotApply)
+		return nil
 	}
 	err := p.keepApplying()
 	if waiting, ok := errors.AsType[WaitingError](err); ok {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/anomaly"
+	"github.com/keelson-dev/mysql-operator/internal/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
@@ -25,7 +26,7 @@ type reading struct {
 	work   statements.Reading
 }
 
-func read(ctx context.Context, conn *sql.Conn, work *statements.Reader, cgroup string) (*reading, error) {
+func read(ctx context.Context, conn *sql.Conn, work *statements.Reader, group cgroup.Dir) (*reading, error) {
 	var (
 		r   reading
 		err error
@@ -36,7 +37,7 @@ func read(ctx context.Context, conn *sql.Conn, work *statements.Reader, cgroup s
 	if err := readStatus(ctx, conn, &r.totals); err != nil {
 		return nil, fmt.Errorf("read the status variables: %w", err)
 	}
-	cpu, known := cpuTime(cgroup)
+	cpu, known := group.CPUTime()
 	t := &r.totals
 	t.Time, t.CPUSeconds, t.CPUKnown = time.Now(), cpu.Seconds(), known
 	var oldest int64

@@ -150,19 +150,3 @@ func TestServiceRefusesBadSettingsAndWaitsForTheFile(t *testing.T) {
 		}
 	}
 }
-
-func TestCPUTimeReadsBothCgroupVersions(t *testing.T) {
-	for file, content := range map[string]string{
-		"cpu.stat": "usage_usec 1500000\nuser_usec 1\n", "cpuacct/cpuacct.usage": "1500000000\n", "cpu,cpuacct/cpuacct.usage": "1500000000\n",
-	} {
-		root := t.TempDir()
-		if _, known := cpuTime(root); known {
-			t.Error("the CPU time is known without a cgroup")
-		}
-		must(t, os.MkdirAll(filepath.Dir(filepath.Join(root, file)), 0o750))
-		must(t, os.WriteFile(filepath.Join(root, file), []byte(content), 0o600))
-		if got, known := cpuTime(root); !known || got != 1500*time.Millisecond {
-			t.Errorf("%s: got %s, %t", file, got, known)
-		}
-	}
-}

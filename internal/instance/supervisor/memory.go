@@ -6,32 +6,10 @@ import (
 	"errors"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
 )
-
-// cgroups is where a container sees its own cgroup.
-const cgroups = "/sys/fs/cgroup"
-
-// memoryKills returns the number of OOM kills in this container, or 0 if it is unavailable. With cgroup v2 the kubelet
-// usually has the whole container killed and reports that itself (see singleProcessOOMKill).
-func memoryKills(cgroups string) int {
-	for _, file := range []string{"memory.events", "memory/memory.oom_control"} { // v2, v1
-		text, err := os.ReadFile(filepath.Join(cgroups, file)) //nolint:gosec // a fixed directory
-		if err != nil {
-			continue
-		}
-		for line := range strings.Lines(string(text)) {
-			if count, is := strings.CutPrefix(line, "oom_kill "); is {
-				n, _ := strconv.Atoi(strings.TrimSpace(count))
-				return n
-			}
-		}
-	}
-	return 0
-}
 
 // OutOfMemory waits for the process to exit and reports whether it was OOM-killed.
 func (p *Process) OutOfMemory() bool {

@@ -4,33 +4,9 @@ package supervisor
 
 import (
 	"errors"
-	"os"
-	"path/filepath"
 	"syscall"
 	"testing"
 )
-
-func TestMemoryKillsReadsBothCgroupVersions(t *testing.T) {
-	for file, text := range map[string]string{
-		"memory.events":             "low 0\nhigh 0\nmax 12\noom 3\noom_kill 2\noom_group_kill 1\n",
-		"memory/memory.oom_control": "oom_kill_disable 0\nunder_oom 0\noom_kill 2\n",
-	} {
-		dir := t.TempDir()
-		if got := memoryKills(dir); got != 0 {
-			t.Errorf("without %s: %d", file, got)
-		}
-		path := filepath.Join(dir, file)
-		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if got := memoryKills(dir); got != 2 {
-			t.Errorf("%s: %d, want 2", file, got)
-		}
-	}
-}
 
 // A SIGKILL counts as an OOM kill only if the kernel's counter rose.
 func TestKilledProcessIsNotOutOfMemory(t *testing.T) {

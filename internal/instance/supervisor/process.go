@@ -11,17 +11,25 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/cgroup"
 )
 
 // Command describes a process to start.
 type Command struct {
 	Path string
 	Args []string
-	Env  []string
 	Dir  string
+	// DefaultEnv holds the variables that the process gets unless it inherits them.
+	DefaultEnv []string
+	// Nice lowers the CPU priority of the process, unless it is 0.
+	Nice int
+	// Cgroup is where an OOM kill of the process is counted.
+	Cgroup cgroup.Dir
 	// Output receives standard output and standard error, line by line, until the process exits.
 	Output func(line string)
 }
@@ -52,7 +60,8 @@ func (s *Supervisor) Start(c Command) (*Process, error) {
 		return nil, fmt.Errorf("find program: %w", err)
 	}
 	// The process is not bound to a context. The caller stops it with Signal or Kill, as its role requires.
-	p.cmd = &exec.Cmd{Path: path, Args: append([]string{c.Path}, c.Args...), Env: c.Env, Dir: c.Dir}
+	p.cmd = &exec.Cmd{Path: path, Args: append([]string{c.Path}, c.Args...), Dir: c.Dir}
+	p.cmd.Env = slices.Concat(c.DefaultEnv, p.cmd.Environ())
 	// Use a separate process group, so that a signal to the manager's group does not reach the child directly.
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	lines := newLineWriter(c.Output)
@@ -60,9 +69,13 @@ func (s *Supervisor) Start(c Command) (*Process, error) {
 	// A grandchild that keeps the output pipe open must not delay the detection of the exit.
 	p.cmd.WaitDelay = time.Second
 	started := make(chan error)
-	go s.run(p, lines, started)
+	go s.run(p, c.Cgroup, lines, started)
 	if err := <-started; err != nil {
 		return nil, fmt.Errorf("start %s: %w", c.Path, err)
+	}
+	if c.Nice != 0 {
+		// The group includes threads that already exist. This fails only if the process has exited or ranks lower already.
+		_ = syscall.Setpriority(syscall.PRIO_PGRP, p.PID(), c.Nice)
 	}
 	return p, nil
 }
@@ -85,16 +98,16 @@ func (s *Supervisor) Output(ctx context.Context, path string, args ...string) ([
 
 // run starts the process and waits for it on one locked thread. The kernel sends the parent-death signal when the
 // thread that started the process exits, and Go may terminate idle threads at any time.
-func (s *Supervisor) run(p *Process, lines io.Closer, started chan<- error) {
+func (s *Supervisor) run(p *Process, group cgroup.Dir, lines io.Closer, started chan<- error) {
 	runtime.LockOSThread()
-	before := memoryKills(cgroups)
+	before := group.MemoryKills()
 	err := s.table.start(p.cmd)
 	started <- err
 	if err != nil {
 		return
 	}
 	p.err = p.cmd.Wait()
-	p.outOfMemory = wasKilled(p.err) && !p.killed.Load() && memoryKills(cgroups) > before
+	p.outOfMemory = wasKilled(p.err) && !p.killed.Load() && group.MemoryKills() > before
 	_ = lines.Close() // flushes the last line; it cannot fail
 	s.table.remove(p.cmd.Process.Pid)
 	close(p.exited)

@@ -36,7 +36,7 @@ func (o *output) text() string {
 
 func shell(t *testing.T, s *Supervisor, script string, out *output) *Process {
 	t.Helper()
-	c := Command{Path: "sh", Args: []string{"-c", script}, Env: os.Environ()}
+	c := Command{Path: "sh", Args: []string{"-c", script}}
 	if out != nil {
 		c.Output = out.add
 	}

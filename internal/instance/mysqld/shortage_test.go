@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysqld
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/keelson-dev/mysql-operator/internal/cgroup"
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+)
+
+func TestShortageStopsApplierOnlyAfterRepeatedKillsOnOneTransaction(t *testing.T) {
+	dir := t.TempDir()
+	paths := layout.Paths{Run: dir, Cgroup: cgroup.Dir(dir)}
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	limit := filepath.Join(dir, "memory.max")
+	must(os.WriteFile(limit, []byte("1000"), fileMode))
+	must(os.WriteFile(paths.PIDFile(), nil, fileMode))
+	l := &Launcher{Paths: paths}
+	for _, run := range [][2]string{{"a:1", "first"}, {"a:2", "second"}, {"a:2", "third"}} {
+		must(l.recordShortage())
+		s, exists := ReadShortage(paths)
+		if !exists || l.CannotApply() != "" {
+			t.Fatalf("%s start: shortage %t, applier error %q", run[1], exists, l.CannotApply())
+		}
+		must(s.Applying(run[0], run[1], 1000).Applying(run[0], run[1], 1000).Write(paths))
+	}
+	if must(l.recordShortage()); l.CannotApply() == "" {
+		t.Error("the applier is started a third time on the same transaction")
+	}
+	if must(os.WriteFile(limit, []byte("2000"), fileMode)); l.CannotApply() != "" {
+		t.Error("the applier stays stopped with a larger limit")
+	}
+	must(os.Remove(paths.PIDFile()))
+	if must(l.recordShortage()); layout.Exists(paths.Shortage()) {
+		t.Error("the shortage outlasts a clean shutdown")
+	}
+}

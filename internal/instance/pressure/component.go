@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package pressure
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
+)
+
+const (
+	// checkInterval is how often the memory usage is read. One CPU fills 25 MiB in that time.
+	checkInterval = 25 * time.Millisecond
+	// passTimeout is long because a blocked statement keeps its session after the client has left. Frequent retries
+	// would use up the connections that are reserved for the manager and the replicas.
+	passTimeout = 10 * time.Minute
+	// retryInterval is the pause after a failed pass.
+	retryInterval = time.Second
+)
+
+// New returns the component.
+func New(paths layout.Paths) component.Registration {
+	g := &guard{paths: paths, interruptions: prometheus.NewCounter(prometheus.CounterOpts{
+		Name: "mysql_instance_memory_interruptions_total",
+		Help: "Client sessions that were interrupted because the container was about to run out of memory.",
+	})}
+	return component.Registration{Name: "pressure", Component: g, Collectors: []prometheus.Collector{g.interruptions}}
+}
+
+type guard struct {
+	paths         layout.Paths
+	interruptions prometheus.Counter
+	db            *sql.DB
+	log           logr.Logger
+
+	// startID identifies the mysqld process, which was first seen at started.
+	startID string
+	started time.Time
+	// interrupted holds the last victims, so that each is counted once.
+	interrupted map[int64]bool
+	// least is the lowest memory usage since the sessions were last read.
+	least int64
+	// lowered and trimmed are when the periodic tasks last ran.
+	lowered, trimmed time.Time
+}
+
+// Run implements component.Component.
+func (g *guard) Run(ctx context.Context, env component.Env) (err error) {
+	if g.paths.Cgroup == "" {
+		return nil
+	}
+	if g.db, err = env.OpenDB(naming.AccountManager, 1); err != nil {
+		return err
+	}
+	g.log = env.Log
+	for {
+		wait := checkInterval
+		snapshot, _ := env.Latest()
+		if err := g.pass(ctx, snapshot); err != nil {
+			g.log.V(1).Info("Failed to check the sessions", "err", err.Error())
+			wait = retryInterval
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(wait):
+		}
+	}
+}
+
+// pass also runs while mysqld is reported as not responding, because lowering the clients' priority may end that.
+func (g *guard) pass(ctx context.Context, snapshot *wire.Snapshot) error {
+	if snapshot.GetState() != wire.State_STATE_RUNNING {
+		return nil
+	}
+	if id := snapshot.GetServer().GetStartId(); id != "" && id != g.startID {
+		g.startID, g.started, g.trimmed, g.interrupted = id, time.Now(), time.Now(), nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, passTimeout)
+	defer cancel()
+	if err := g.freeMemory(ctx); err != nil {
+		return err
+	}
+	return errors.Join(g.lowerClients(ctx), g.watchRecovery(ctx), g.trimAccounts(ctx))
+}
+
+func (g *guard) sessions(ctx context.Context) ([]session, error) {
+	rows, err := g.db.QueryContext(ctx, `SELECT PROCESSLIST_ID, THREAD_OS_ID, COALESCE(PROCESSLIST_USER, ''),
+		COALESCE(PROCESSLIST_STATE, ''), PROCESSLIST_COMMAND <=> 'Sleep', CAST(TOTAL_MEMORY AS SIGNED)
+		FROM performance_schema.threads
+		WHERE NAME IN ('thread/sql/one_connection', 'thread/sql/event_worker') AND PROCESSLIST_ID > 0 AND THREAD_OS_ID > 0`)
+	if err != nil {
+		return nil, fmt.Errorf("list sessions: %w", err)
+	}
+	defer func() { _ = rows.Close() }() // rows.Err reports any failure
+	var all []session
+	for rows.Next() {
+		var s session
+		if err := rows.Scan(&s.id, &s.thread, &s.user, &s.state, &s.idle, &s.memory); err != nil {
+			return nil, fmt.Errorf("list sessions: %w", err)
+		}
+		all = append(all, s)
+	}
+	return all, rows.Err()
+}

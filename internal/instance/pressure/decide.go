@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package pressure
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+)
+
+const (
+	miB = int64(1) << 20
+	// ordinarySession is the memory of a session with default buffers. Interrupting those would free too little.
+	ordinarySession = 2 * miB
+	// largeStatement is the memory above which a statement that is being parsed is expected to need as much again, up to
+	// mostGrowth. A large value is copied several more times, and KILL has no effect by then.
+	largeStatement, mostGrowth = 128 * miB, 256 * miB
+)
+
+// session is a connection or a scheduled event.
+type session struct {
+	id, memory int64
+	// thread is the ID of its thread in the operating system.
+	thread      int
+	user, state string
+	idle        bool
+}
+
+// isClient excludes the manager, replication, clones and backups, and logins that may turn out to be one of them.
+func (s session) isClient() bool {
+	return s.user != "" && s.user != "unauthenticated user" && s.user != naming.AccountManager &&
+		!strings.HasPrefix(s.user, naming.AccountPrefix)
+}
+
+// isCommitting reports whether the session is past the point at which it can be interrupted.
+func (s session) isCommitting() bool {
+	return strings.Contains(s.state, "handler commit") || strings.Contains(s.state, "semi-sync")
+}
+
+// excess returns how much memory must be freed. The margin is for the kernel, and for what sessions allocate before
+// they are interrupted.
+func excess(used, limit int64) int64 {
+	margin := min(max(limit/16, 32*miB), 256*miB)
+	if limit == 0 || used <= limit-margin {
+		return 0
+	}
+	return used - (limit - margin) + margin/2
+}
+
+// victims returns the fewest client sessions that hold the given amount of memory, or else all large ones.
+func victims(sessions []session, bytes int64) []session {
+	large := slices.DeleteFunc(slices.Clone(sessions), func(s session) bool {
+		return !s.isClient() || s.memory <= ordinarySession || s.isCommitting()
+	})
+	slices.SortFunc(large, func(a, b session) int { return cmp.Compare(b.memory, a.memory) })
+	n := 0
+	for ; n < len(large) && bytes > 0; n++ {
+		bytes -= large[n].memory
+	}
+	return large[:n]
+}
+
+// expectedGrowth returns the memory that large statements are about to allocate.
+func expectedGrowth(sessions []session) (bytes int64) {
+	for _, s := range sessions {
+		if s.isClient() && s.state == "starting" && s.memory > largeStatement {
+			bytes += min(s.memory, mostGrowth)
+		}
+	}
+	return bytes
+}
+
+// killStatement returns how to free a session's memory. KILL QUERY has no effect while it waits for its client.
+func killStatement(s session) string {
+	if s.idle || strings.HasSuffix(s.state, " client") {
+		return "KILL CONNECTION ?"
+	}
+	return "KILL QUERY ?"
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package pressure
+
+import (
+	"context"
+	"fmt"
+	"time"
+)
+
+const (
+	// trimInterval is how often the statistics of accounts are checked for room.
+	trimInterval = 10 * time.Minute
+	// notableGrowth is the increase of the usage at which the sessions are read although memory is left.
+	notableGrowth = 16 * miB
+)
+
+// freeMemory interrupts the largest client sessions while the container is nearly out of memory.
+func (g *guard) freeMemory(ctx context.Context) error {
+	used, limit := g.paths.Cgroup.MemoryInUse(), g.paths.Cgroup.MemoryLimit()
+	if g.least = min(g.least, used); excess(used, limit) == 0 && used < g.least+notableGrowth {
+		return nil
+	}
+	sessions, err := g.sessions(ctx)
+	if err != nil {
+		return err
+	}
+	earlier := g.interrupted
+	g.least, g.interrupted = used, map[int64]bool{}
+	for _, s := range victims(sessions, excess(used+expectedGrowth(sessions), limit)) {
+		g.interrupted[s.id] = true
+		// An error means that the session has ended, or the next pass reports it.
+		if _, err := g.db.ExecContext(ctx, killStatement(s), s.id); err == nil && !earlier[s.id] {
+			g.interruptions.Inc()
+			g.log.Info("Interrupted a session because memory is nearly exhausted; raise the memory limit or reduce the load",
+				"connection", s.id, "user", s.user, "sessionMiB", s.memory/miB, "usedMiB", used/miB, "limitMiB", limit/miB)
+		}
+	}
+	return nil
+}
+
+// trimAccounts drops the statistics of clients that have disconnected once their table is full. The memory budget
+// bounds that table, and `kubectl mysql why` would otherwise miss the refused logins of new pods.
+func (g *guard) trimAccounts(ctx context.Context) error {
+	if time.Since(g.trimmed) < trimInterval {
+		return nil
+	}
+	g.trimmed = time.Now()
+	var full bool
+	err := g.db.QueryRowContext(ctx, `SELECT COUNT(*) = @@performance_schema_accounts_size FROM performance_schema.accounts`).Scan(&full)
+	if err == nil && full {
+		_, err = g.db.ExecContext(ctx, `TRUNCATE performance_schema.accounts`)
+	}
+	if err != nil {
+		return fmt.Errorf("trim the statistics of accounts: %w", err)
+	}
+	return nil
+}

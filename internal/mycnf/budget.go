@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mycnf
+
+// The terms of the memory budget, from the resident memory of MySQL 8.4 and 9.7 (ADR 0078).
+const (
+	// assumedLimit is used when there is no memory limit. It is small, because no more is guaranteed.
+	assumedLimit = giB
+	// managerMemory covers the instance manager, the kernel's tables and the code that must stay in the page cache.
+	managerMemory = 65 * miB
+	// serverMemory is mysqld without the terms below. It includes the instrumentation of includedConnections.
+	serverMemory, includedConnections = 270 * miB, 128
+	connectionMemory                  = 400 * kiB
+	digestMemory                      = 5 * kiB
+	historyMemory                     = 3 * kiB
+	openTableMemory                   = 20 * kiB
+	// applierMemory and workerMemory are allocated when the applier starts.
+	applierMemory, workerMemory = 22 * miB, 9 * miB
+	// rowPercent is a replica's peak for consecutive row events, relative to the size of one.
+	rowPercent = 850
+	// packetPercent is the primary's peak for a statement with one large value, relative to its size.
+	packetPercent = 650
+	// poolPercent includes the buffer pool's page descriptors and hash tables.
+	poolPercent = 105
+)
+
+const (
+	keyPool    = "innodb_buffer_pool_size"
+	keyWorkers = "replica_parallel_workers"
+	keyQueue   = "replica_pending_jobs_size_max"
+
+	leastPool, leastWorkers = 64 * miB, 4
+	defaultPacket           = 64 * miB
+)
+
+// Budget is the division of a container's memory. Sizes are in bytes.
+type Budget struct {
+	// Pool is the size of the buffer pool.
+	Pool int64
+	// RowChange is the largest change of one row that a replica can apply: the old row plus the new one.
+	RowChange int64
+	// Workers is the number of applier workers.
+	Workers int64
+
+	limit, chunk, instances, queue                       int64
+	logBuffer, connections, openTables, digests, history int64
+}
+
+// DivideMemory divides a memory limit, which may be 0, between the manager, mysqld's fixed structures, the applier with
+// the largest row, and the buffer pool. On a primary, statements use the applier's share. The settings in config win.
+func DivideMemory(limit int64, config map[string]string) Budget {
+	return Input{MemoryLimit: limit, Settings: Settings{Config: config}}.budget()
+}
+
+func (in Input) budget() Budget {
+	b := in.fixedSizes()
+	b.RowChange = rowChange(b.limit)
+	b.queue = in.number(keyQueue, clamp(roundDown(b.limit/128, miB), 4*miB, 128*miB))
+	b.Workers = clamp(min((b.limit-256*miB)/(64*miB), b.limit/(128*miB)+leastWorkers), leastWorkers, 32)
+	if b.Pool = in.number(keyPool, 0); b.Pool > 0 {
+		// The user has sized the pool for the server's default number of workers, so only spare memory pays for more.
+		b.Workers = clamp(b.Workers+(b.work()-b.applier())/workerMemory, leastWorkers, b.Workers)
+	}
+	b.Workers = in.allocated(keyWorkers, in.number("slave_parallel_workers", b.Workers))
+
+	// A large server needs a quarter of its memory for its many connections.
+	want := min((b.limit-b.fixed()-b.applier())/poolPercent*100, (b.limit-400*miB)/4*3)
+	b.chunk, b.instances = 128*miB, clamp(want/giB, 1, 8)
+	if want < giB {
+		b.chunk = 32 * miB
+	}
+	b.chunk = in.number("innodb_buffer_pool_chunk_size", b.chunk)
+	if b.Pool == 0 {
+		// The server rounds the pool up to a multiple of chunk × instances, which could exceed the limit by 1 GiB.
+		b.Pool = max(roundDown(want, b.chunk*b.instances), leastPool)
+	}
+	return b
+}
+
+// fixedSizes returns the part of the budget that does not depend on the other parts.
+func (in Input) fixedSizes() Budget {
+	limit := in.MemoryLimit
+	if limit <= 0 {
+		limit = assumedLimit
+	}
+	// The server would grow these two tables with max_connections, by 90 MiB above 302.
+	digests, history := int64(10000), int64(10000)
+	switch {
+	case limit <= 800*miB:
+		digests, history = 1000, 100
+	case limit <= 1600*miB:
+		digests, history = 5000, 1000
+	}
+	return Budget{
+		limit:       limit,
+		logBuffer:   clamp(roundDown(limit/64, miB), 8*miB, 64*miB),
+		connections: clamp(limit/(8*miB), 100, 4000),
+		openTables:  clamp(limit/miB, 400, 8000),
+		digests:     in.allocated("performance_schema_digests_size", digests),
+		history:     in.allocated("performance_schema_events_statements_history_long_size", history),
+	}
+}
+
+// rowChange admits the update of a 16 MiB row at 1Gi, and that of a 64 MiB row at 4Gi. MySQL replicates no event above
+// 1 GiB.
+func rowChange(limit int64) int64 {
+	small := min((limit-352*miB)/20, limit/31, 132*miB)
+	return clamp(roundDown(max(small, limit/64), miB), 8*miB, giB)
+}
+
+// number returns the user's value of a variable, or fallback if it is not a plausible size.
+func (in Input) number(name string, fallback int64) int64 {
+	const most = 1 << 48
+	text, _ := Value(in.Settings.Config, name)
+	if n, ok := ParseNumber(text); ok && n > 0 && n < most {
+		return n
+	}
+	return fallback
+}
+
+// allocated is number for a variable whose memory the running server cannot release.
+func (in Input) allocated(name string, fallback int64) int64 {
+	const most = 1 << 20 // the server accepts no more for any of them
+	running, _ := ParseNumber(in.Running[name])
+	return min(max(in.number(name, fallback), running), most)
+}
+
+func (b Budget) fixed() int64 {
+	return managerMemory + serverMemory + b.logBuffer + b.digests*digestMemory + b.history*historyMemory +
+		b.openTables*openTableMemory + max(0, b.connections-includedConnections)*connectionMemory
+}
+
+func (b Budget) applier() int64 {
+	return applierMemory + b.Workers*workerMemory + b.queue + b.RowChange/100*rowPercent
+}
+
+// work returns the memory that a full buffer pool leaves for statements and the applier.
+func (b Budget) work() int64 { return b.limit - b.fixed() - b.Pool/100*poolPercent }
+
+// reducedPool returns the size of the pool after an OOM kill. A large pool keeps half, because below 1 GiB the server
+// would use a single instance until its next restart.
+func (b Budget) reducedPool() int64 {
+	if unit := b.chunk * b.instances; b.Pool >= 2*giB {
+		return roundDown(b.Pool/2+unit-1, unit)
+	}
+	return min(b.Pool, max(leastPool, b.chunk))
+}
+
+// NeedsRestart reports whether the running server holds memory that a smaller buffer pool cannot make up for.
+func (in Input) NeedsRestart() bool {
+	running := in.budget()
+	in.Running = nil
+	return running.work() < running.applier() && running.Workers > in.budget().Workers
+}
+
+// NeededMemory returns the smallest limit, starting at limit, at which neither a statement of max_allowed_packet nor
+// the largest row change gets a server with these settings OOM-killed.
+func NeededMemory(limit int64, config map[string]string) int64 {
+	in := Input{MemoryLimit: limit, Settings: Settings{Config: config}}
+	statement := min(in.number("max_allowed_packet", defaultPacket), giB) / 100 * packetPercent
+	for b := in.budget(); b.work() < max(b.applier(), statement); b = in.budget() {
+		step := max(128*miB, roundDown(b.limit/16, giB))
+		in.MemoryLimit = roundDown(b.limit, step) + step
+	}
+	return in.MemoryLimit
+}
+
+// memoryOptions returns the options that every mysqld gets from its budget.
+func (b Budget) memoryOptions() []option {
+	return []option{
+		size(keyPool, b.Pool),
+		number("innodb_buffer_pool_instances", b.instances),
+		size("innodb_buffer_pool_chunk_size", b.chunk),
+		// The server's default is 3% of the node's memory, and at least 1 GiB.
+		size("temptable_max_ram", clamp(roundDown(b.limit/32, miB), 16*miB, giB)),
+		// Only MyISAM uses the key cache.
+		size("key_buffer_size", miB),
+		number("performance_schema_digests_size", b.digests),
+		number("performance_schema_events_statements_history_long_size", b.history),
+		// Each client address that was ever seen would keep 350 KiB, and pods change their addresses.
+		number("performance_schema_accounts_size", b.connections/2),
+		number("performance_schema_hosts_size", b.connections/8),
+		// Queued events take several times their nominal size. A larger event is applied alone.
+		size(keyQueue, b.queue),
+	}
+}
+
+// Flags returns the budget as the command line of a temporary server.
+func (b Budget) Flags() []string { return formatFlags(b.memoryOptions()) }
