@@ -25,6 +25,7 @@ nav:
   - initial-sql.md
   - tls.md
   - configuration.md
+  - sizing.md
   - high-availability.md
   - read-replicas.md
   - router.md

@@ -58,6 +58,11 @@ test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that 
 	$(export_servers); \
 	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/... ./internal/importer/...)
 
+.PHONY: test-limits
+test-limits: ## Run heavy work on real servers under memory and CPU limits, without Kubernetes (root).
+	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
+	go test -tags e2e -count=1 -parallel 1 -timeout 60m -v -run '$(or $(TESTS),^TestLimits)' ./internal/instance/instancetest
+
 # MYSQL_TESTED are the packages whose tests use a real mysqld.
 MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo ./internal/backup/indexes ./internal/feed ./internal/importer/copier
 # TESTS is a pattern that selects tests by name.

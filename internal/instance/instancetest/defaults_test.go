@@ -129,7 +129,7 @@ func TestDefaultsFitTheVolumeAndTheCgroup(t *testing.T) {
 	w.build(1)
 	app := w.connect("db-0")
 	app.expect(`SELECT @@innodb_buffer_pool_size >> 20, @@innodb_redo_log_capacity >> 20, @@innodb_max_undo_log_size >> 20,
-		@@max_binlog_size >> 20, @@innodb_temp_data_file_path`, "2560\t64\t32\t16\tibtmp1:12M:autoextend:max:64M")
+		@@max_binlog_size >> 20, @@innodb_temp_data_file_path`, "1792\t64\t32\t16\tibtmp1:12M:autoextend:max:64M")
 	app.exec("CREATE TABLE ledger (id INT PRIMARY KEY AUTO_INCREMENT, v LONGBLOB)")
 	for range 10 {
 		app.exec("INSERT INTO ledger (v) VALUES (REPEAT('x', 5000000))")

@@ -89,7 +89,7 @@ func TestOnlineSettings(t *testing.T) {
 	n.applyOnline(changed, 0, settingsApplied)
 	values := n.variables(names)
 	limit := n.variables("max_user_connections")
-	if want := "300|" + limit + "|0.500000|33554432|1|CHAIN|" + hostile + "||50000|28800|11"; values != want || len(limit) != 3 {
+	if want := "300|" + limit + "|0.500000|33554432|1|CHAIN|" + hostile + "||50000|28800|0"; values != want || len(limit) != 3 {
 		t.Errorf("%s = %q, want %q with a derived max_user_connections", names, values, want)
 	}
 
@@ -135,15 +135,15 @@ func TestOnlineBufferPoolResizeIsNotAHang(t *testing.T) {
 	writes.progress(20)
 
 	n.applyOnline(nil, 2<<30, settingsApplied)
-	n.expectVariables("innodb_buffer_pool_size max_connections", "1207959552|256")
+	n.expectVariables("innodb_buffer_pool_size max_connections", "704643072|256")
 	writes.progress(20)
 	n.applyOnline(map[string]string{"innodb_buffer_pool_size": "3G"}, 2<<30, settingsRefused)
 	n.applyOnline(map[string]string{"innodb_buffer_pool_size": "8M"}, 2<<30, settingsRestart)
 
 	w.admin(n.name).exec("SET GLOBAL innodb_buffer_pool_size = 1024 * 1024 * 1024")
 	w.await(n.name, "the drift is reported", func(s *wire.Snapshot) bool { return s.GetDrift() != nil })
-	n.applyOnline(nil, 640<<20, settingsApplied)
-	n.expectVariables("innodb_buffer_pool_size max_connections", "134217728|"+before)
+	n.applyOnline(nil, 768<<20, settingsApplied)
+	n.expectVariables("innodb_buffer_pool_size max_connections", "100663296|"+before)
 	writes.progress(20)
 	writes.end()
 	writes.verify(n.name)
@@ -152,5 +152,5 @@ func TestOnlineBufferPoolResizeIsNotAHang(t *testing.T) {
 	}
 
 	n.restartContainer(func() {})
-	n.expectVariables("innodb_buffer_pool_size", "134217728")
+	n.expectVariables("innodb_buffer_pool_size", "100663296")
 }
