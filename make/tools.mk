@@ -32,7 +32,7 @@ $(foreach tool,$(TOOLS),$(eval $(call tool_rule,$(tool))))
 tools: $(foreach tool,$(TOOLS),$(TOOL_$(tool))) ## Build every pinned tool into the cache.
 
 # ALIGNED are the modules that link large libraries of the operator, and compile with its versions of them.
-ALIGNED := $(addprefix tools/,controller-gen fake-gcs-server grpc-health-probe helm kubebuilder olm opm versitygw) test/devcluster test/gitops test/olm \
+ALIGNED := $(addprefix tools/,controller-gen fake-gcs-server grpc-health-probe helm kubebuilder olm opm versitygw) test/devcluster test/gitops test/heavy test/olm \
 	$(addprefix test/devcluster/build/,addons kube-router kubernetes snapshotter)
 
 .PHONY: align-modules
