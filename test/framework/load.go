@@ -23,62 +23,29 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
-// buildLoad builds a static test/load binary.
-func buildLoad() ([]byte, error) {
-	dir, err := os.MkdirTemp("", "load")
-	if err != nil {
-		return nil, fmt.Errorf("build test/load: %w", err)
-	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	binary := filepath.Join(dir, "load")
-	build := exec.CommandContext(context.Background(), "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", binary, "github.com/keelson-dev/mysql-operator/test/load")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("build test/load: %w: %s", err, out)
-	}
-	return os.ReadFile(binary)
-}
-
-// shell runs a command in a container or on this machine and returns its standard output.
-type shell func(ctx context.Context, stdin io.Reader, command ...string) (string, error)
-
 // Load is a running test/load process, in an application pod or on this machine. It keeps running if the connection to
 // it is lost, for example while the API server is down.
-type Load struct {
-	run   shell
-	until string // creating this file stops it; its output files have this prefix
-}
+type Load struct{ process }
 
-const (
-	begin = `{ "$@" >"$0.out" 2>"$0.err"; echo $? >"$0.new"; mv "$0.new" "$0.ended"; } </dev/null >/dev/null 2>&1 &`
-	flows = `for n in $(seq 600); do
+const flows = `for n in $(seq 600); do
 		[ ! -e "$0.ended" ] || { echo "the load has exited: $(cat "$0.err")" >&2; exit 1; }
 		read -r now < "$0.acknowledged"
 		[ "${now:-0}" -lt $((${before:=${now:-0}} + 20)) ] || exit 0
 		sleep 0.1
 	done; echo "$now writes are acknowledged, compared with $before a minute ago" >&2; exit 1`
-	end = `until [ -e "$0.ended" ]; do sleep 0.2; done; cat "$0.out"; cat "$0.err" >&2; exit "$(cat "$0.ended")"`
-)
 
 // Load starts test/load in a container. It writes until Report is called. The arguments must include -host.
 func (k *Kubernetes) Load(ctx context.Context, c Container, arguments ...string) (*Load, error) {
-	return k.loadThrough(ctx, "/tmp", func(ctx context.Context, stdin io.Reader, command ...string) (string, error) {
-		return k.Execute(ctx, c, stdin, command...)
-	}, arguments...)
+	return k.loadThrough(ctx, "/tmp", k.shellIn(c), arguments...)
 }
 
 func (k *Kubernetes) loadThrough(ctx context.Context, dir string, run shell, arguments ...string) (*Load, error) {
-	binary, err := k.load()
-	if err != nil {
-		return nil, err
-	}
 	program := filepath.Join(dir, "load")
-	if _, err = run(ctx, bytes.NewReader(binary), "sh", "-c", `cat > "$0.new" && chmod +x "$0.new" && mv "$0.new" "$0"`, program); err != nil {
+	if err := run.install(ctx, program, k.load); err != nil {
 		return nil, err
 	}
-	l := &Load{run, filepath.Join(dir, fmt.Sprintf("stop-%d", time.Now().UnixNano()))}
-	_, err = run(ctx, nil, append([]string{"sh", "-c", begin, l.until, program, "-until", l.until}, arguments...)...)
-	return l, err
+	p, err := run.start(ctx, program, arguments...)
+	return &Load{p}, err
 }
 
 // LoadFromHere starts test/load on this machine, for faults that affect every pod. Service addresses must be routable
@@ -147,7 +114,7 @@ func (l *Load) Mark(ctx context.Context) error {
 // Report stops the load and returns the result of verifying every acknowledged write.
 func (l *Load) Report(ctx context.Context) (ledger.Report, error) {
 	var r ledger.Report
-	if _, err := l.run(ctx, nil, "touch", l.until); err != nil {
+	if err := l.stop(ctx); err != nil {
 		return r, err
 	}
 	return l.Wait(ctx)
@@ -156,7 +123,7 @@ func (l *Load) Report(ctx context.Context) (ledger.Report, error) {
 // Wait waits for a load with a time limit (-at-most) and returns its report.
 func (l *Load) Wait(ctx context.Context) (ledger.Report, error) {
 	var r ledger.Report
-	out, err := l.run(ctx, nil, "sh", "-c", end, l.until)
+	out, err := l.wait(ctx)
 	if err != nil {
 		return r, err
 	}
