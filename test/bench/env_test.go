@@ -81,6 +81,11 @@ func resources() corev1.ResourceRequirements {
 	}
 }
 
+// withOneGiB sets the memory limit, from which the settings of the buffer pool and the applier follow.
+func withOneGiB(s *mysqlv1.MySQLClusterSpec) {
+	s.Resources.Limits[corev1.ResourceMemory] = resource.MustParse("1Gi")
+}
+
 // cluster creates a MySQLCluster, after applying change to its spec, and waits until it is healthy.
 func cluster(t *testing.T, ns, name string, replicas int32, change func(*mysqlv1.MySQLClusterSpec)) *mysqlv1.MySQLCluster {
 	t.Helper()

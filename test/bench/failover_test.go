@@ -75,12 +75,15 @@ type fault struct {
 	replica bool
 	// managed is true if the fault needs an instance manager, which plain servers do not have.
 	managed bool
+	// writers is the number of further clients, which write at full speed until the new primary accepts writes.
+	writers int
 	// begin injects the fault. It returns a function that removes the fault, or nil if there is nothing to remove.
 	begin func(ctx context.Context, s subject, victim framework.Container) (end func() error, err error)
 }
 
 var faults = []fault{
 	{name: "mysqld killed", threshold: "p50 1 s, max 3 s", begin: killed},
+	{name: "mysqld killed under 48 writers", threshold: "twice the idle p50", writers: 48, begin: killed},
 	{name: "mysqld stopped (SIGSTOP)", begin: func(ctx context.Context, _ subject, p framework.Container) (func() error, error) {
 		return func() error { return env.SignalMysqld(ctx, p, "CONT") }, env.SignalMysqld(ctx, p, "STOP")
 	}},
@@ -244,6 +247,7 @@ func (b observers) inject(t *testing.T, s subject, f fault) outcome {
 	if f.replica {
 		victim, replaced = b.replica(t, s.(keelson))
 	}
+	stopWriters := b.startWriters(t, s, f.writers)
 	load, err := env.Load(t.Context(), b.clients[s], "-host", s.hosts(), "-pause", thinkTime)
 	must(t, err)
 	control, err := b.control.Load(t.Context(), thinkTime)
@@ -254,6 +258,7 @@ func (b observers) inject(t *testing.T, s subject, f fault) outcome {
 	must(t, err)
 	eventually(t, replaced)
 	must(t, load.Flows(t.Context()))
+	stopWriters()
 	if end != nil {
 		begin = time.Now()
 		must(t, end())
@@ -298,7 +303,7 @@ func (b observers) repeat(t *testing.T, subjects []subject, f fault) map[subject
 // timing.
 func TestFailover(t *testing.T) {
 	ns := namespace(t)
-	ours := cluster(t, ns, "ours", 3, nil)
+	ours := cluster(t, ns, "ours", 3, withOneGiB)
 	must(t, env.LetCreateUsers(t.Context(), ours))
 	subjects := []subject{keelson{ours}}
 	if peerRuns > 0 {
