@@ -74,5 +74,6 @@ nav:
   - development/lifecycle.md
   - development/scenarios.md
   - development/dev-cluster.md
+  - development/heavy-tests.md
   - development/releasing.md
   - adr/README.md

@@ -23,9 +23,14 @@ quickstart: ## Create a replicated MySQL cluster from scratch (INSTALL=olm; KUBE
 E2E_GROUPS := $(shell awk '/^[a-z]/ {print "e2e-" $$1}' test/e2e/groups.txt)
 # group_tests is the pattern for the tests of the target's group.
 group_tests = ^Test($(shell sed -n 's/^$(@:e2e-%=%)  *//p' test/e2e/groups.txt | tr ' ' '|'))
-run_group = $(call on_cluster,$(call gotest,$@,.,-tags e2e -count=1 -timeout 90m -run "$(or $(TESTS),$(group_tests))" ./test/e2e -sites.switchovers $(SWITCHOVERS)))
+run_group = $(call on_cluster,$(call gotest,$@,.,-tags e2e -count=1 -timeout 90m -run "$(or $(TESTS),$(group_tests))" ./test/e2e $(GROUP_FLAGS)))
+GROUP_FLAGS = -sites.switchovers $(SWITCHOVERS) -heavy.kills $(HEAVY_KILLS) -heavy.partitions $(HEAVY_PARTITIONS) -heavy.warehouses $(HEAVY_WAREHOUSES)
 # SWITCHOVERS is the number of switchovers between sites, by stream and by archive.
 SWITCHOVERS ?= 10
+# HEAVY_KILLS and HEAVY_PARTITIONS are the faults of e2e-heavy-faults. HEAVY_WAREHOUSES is the size of TPC-C.
+HEAVY_KILLS ?= 30
+HEAVY_PARTITIONS ?= 5
+HEAVY_WAREHOUSES ?= 1
 
 # The groups share a cluster, so they must not run in parallel.
 .PHONY: e2e
@@ -47,8 +52,16 @@ e2e-upgrade: needs-micromamba ## Change the version of MySQL and of the operator
 e2e-rollback: needs-micromamba ## Undo upgrades of MySQL; needs micromamba.
 e2e-import: needs-micromamba import-sources ## Import MySQL 5.7, 8.0, 8.4 and a WordPress site, and refuse MariaDB; needs micromamba.
 e2e-sites: needs-micromamba ## Switch over between sites (SWITCHOVERS=10); needs micromamba.
+e2e-heavy-limits: ## Test bulk loads, large rows and a saturated CPU under memory and CPU limits.
+e2e-heavy-faults: ## Kill and partition instances under the heavy workload (HEAVY_KILLS=30, HEAVY_PARTITIONS=5).
+e2e-heavy-operations: ## Back up, restore, update, scale and index a cluster under the heavy workload.
+e2e-heavy-migrations: needs-micromamba ## Upgrade, import and switch sites under the heavy workload; needs micromamba.
 $(filter-out e2e-disaster,$(E2E_GROUPS)): $(TOOL_gotestsum)
 	$(run_group)
+
+.PHONY: e2e-heavy
+e2e-heavy: ## Run all e2e-heavy-* groups.
+	$(MAKE) --no-print-directory --keep-going --jobs=1 TESTS= $(filter e2e-heavy-%,$(E2E_GROUPS))
 
 SECOND_CLUSTER = $(DEVCLUSTER_NAME)-west
 
@@ -57,8 +70,8 @@ e2e-disaster: $(TOOL_gotestsum) ## Test sites with faults and forced promotions,
 	E2E_SECOND_KUBECONFIG="$$($(DEVCLUSTER) --name '$(SECOND_CLUSTER)' kubeconfig)" $(run_group)
 
 # hack/on-cluster builds these parts only for the targets that need them.
-e2e-upgrade e2e-rollback e2e-import e2e-sites: export LOAD_MYSQL_VERSIONS = 1
-e2e-import e2e-sites: export MYSQL_VERSIONS = 8.4.2
+e2e-upgrade e2e-rollback e2e-import e2e-sites e2e-heavy-migrations: export LOAD_MYSQL_VERSIONS = 1
+e2e-import e2e-sites e2e-heavy-migrations: export MYSQL_VERSIONS = 8.4.2
 e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
 e2e-import e2e-router bench-router bench-autopilot: export LOAD_ROUTER = 1
 e2e-lifecycle e2e-router: export ADDONS = kube-router,metrics-server

@@ -58,7 +58,7 @@ func (a app) write(t *testing.T, statements string) string {
 	var out string
 	var failed error
 	eventually(t, time.Minute, func() error {
-		out, failed = a.sql(t.Context(), naming.ServiceRW(a.cluster), statements)
+		out, failed = a.sql(guarded(t), naming.ServiceRW(a.cluster), statements)
 		if failed != nil && strings.Contains(failed.Error(), "ERROR 2003") {
 			return failed
 		}

@@ -60,7 +60,7 @@ func namespace(t *testing.T) string {
 
 func eventually(t *testing.T, atMost time.Duration, ask func() error) {
 	t.Helper()
-	must(t, framework.Poll(t.Context(), atMost, ask))
+	must(t, framework.Poll(guarded(t), atMost, ask))
 }
 
 func must(t *testing.T, err error) {

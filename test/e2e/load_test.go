@@ -92,9 +92,9 @@ func verifyLoad(t *testing.T, load *framework.Load, during func(*framework.Load)
 			t.Logf("ledger at the time of the failure: %+v: %v", got, got.Check())
 		}
 	})
-	must(t, load.Flows(t.Context()))
+	must(t, load.Flows(guarded(t)))
 	during(load)
-	must(t, load.Flows(t.Context())) // otherwise a gap that is still open would not be measured
+	must(t, load.Flows(guarded(t))) // otherwise a gap that is still open would not be measured
 	got, err := load.Report(t.Context())
 	must(t, err)
 	t.Logf("%+v", got)

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package e2e
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/test/framework"
+)
+
+// What a primary commits, replicas of the same size apply: here 345 MB in rows of 900 bytes.
+func TestHeavyBulkLoadReplicates(t *testing.T) {
+	const rows = "383000"
+	c := manifest(t, namespace(t), "heavy")
+	withVariable("local_infile", "ON")(&c.Spec)
+	a := createLoaded(t, c, onlyFullPool...).app
+	_, err := a.execute(t.Context(), "sh", "-c", `seq -f "$0" "$1" > /tmp/rows`, "%.0f\t"+strings.Repeat("x", 893), rows)
+	must(t, err)
+	a.write(t, "CREATE TABLE bulk (id INT PRIMARY KEY, body VARCHAR(900))")
+	_, err = a.mysql(guarded(t), naming.ServiceRW(c.Name), "--ssl-mode=VERIFY_IDENTITY --local-infile", "LOAD DATA LOCAL INFILE '/tmp/rows' INTO TABLE bulk")
+	must(t, err)
+	a.isServed(t)
+	converges(t, c)
+	a.expect(t, "SELECT COUNT(*) FROM bulk", rows)
+}
+
+const createFiles = "CREATE TABLE files (id INT PRIMARY KEY, name VARCHAR(50), body LONGBLOB)"
+
+func insertFile(id, megabytes int) string {
+	return fmt.Sprintf("INSERT INTO files VALUES (%d, 'a.pdf', REPEAT(RANDOM_BYTES(1000), %d))", id, megabytes*1000)
+}
+
+// A row of 16 MB is stored. One of 60 MB is stored, or refused with an SQL error.
+func TestHeavyLargeRowKillsNoServer(t *testing.T) {
+	l := createLoaded(t, manifest(t, namespace(t), "heavy"), onlyFullPool...)
+	l.app.write(t, createFiles+"; "+insertFile(1, 16)+"; UPDATE files SET name = 'b.pdf'")
+	serverError, want := regexp.MustCompile(`ERROR [13-9]\d{3} `), "" // the client's errors, such as a lost connection, begin with 2
+	for _, step := range []struct{ statement, result string }{
+		{insertFile(2, 60), ",a.pdf 60000000"},
+		{"UPDATE files SET name = 'b.pdf' WHERE id = 2", ",b.pdf 60000000"},
+	} {
+		_, err := l.app.sql(guarded(t), naming.ServiceRW(l.c.Name), step.statement)
+		if err != nil && serverError.MatchString(err.Error()) {
+			t.Logf("%s was refused: %v", step.statement, err)
+			break
+		}
+		must(t, err)
+		want = step.result
+	}
+	l.app.isServed(t)
+	converges(t, l.c)
+	l.app.expect(t, "SELECT GROUP_CONCAT(name, ' ', size ORDER BY id) FROM (SELECT id, name, LENGTH(body) size FROM files LIMIT 2) f", "b.pdf 16000000"+want)
+}
+
+// Raising the limit is the remedy for replicas that run out of memory, so the update must not wait for them to be Ready.
+// A file in a memory-backed volume takes their memory, because no statement is supposed to cause a crash loop.
+func TestHeavyMemoryIncreaseReachesFailingReplicas(t *testing.T) {
+	c := manifest(t, namespace(t), "heavy")
+	c.Spec.PodTemplate = &mysqlv1.PodTemplateSpec{Spec: &runtime.RawExtension{Raw: fmt.Appendf(nil,
+		`{"volumes":[{"name":"ballast","emptyDir":{"medium":"Memory"}}],
+		"containers":[{"name":%q,"volumeMounts":[{"name":"ballast","mountPath":"/ballast"}]}]}`, naming.ContainerMySQL)}}
+	g := startGuard(t, c.Namespace)
+	must(t, env.Create(t.Context(), c))
+	c = ready(t, c, heavyTimeout)
+	var noticed atomic.Bool
+	g.allow(func(i framework.Incident) bool {
+		noticed.CompareAndSwap(false, i.Kind == framework.OOMKill)
+		return slices.Contains(replicas(c), i.Object)
+	})
+	application(t, c).report(t, func(*framework.Load) {
+		for _, replica := range replicas(c) {
+			eventually(t, 2*time.Minute, func() error { // with cgroup v2, dd is killed with mysqld
+				_, err := execute(t.Context(), c.Namespace, replica, naming.ContainerMySQL, "dd", "if=/dev/zero", "of=/ballast/file", "bs=1M", "count=850", "conv=notrunc")
+				return err
+			})
+			reportsMessage(t, c, replica, "ran out of memory")
+		}
+		changeSpec(t, c, func(s *mysqlv1.MySQLClusterSpec) {
+			s.Resources.Limits[corev1.ResourceMemory] = resource.MustParse("2Gi")
+		})
+		ready(t, c, 4*time.Minute) // after five minutes, any outdated pod in a crash loop is recreated
+		hasInstances(t, c, 3)
+	}, "-pause", "100ms")
+	now := converges(t, c)
+	expectMemoryLimit(t, now, "2Gi")
+	for _, replica := range replicas(c) {
+		if framework.Incarnation(now, replica) != framework.Incarnation(c, replica) {
+			t.Errorf("%s was re-cloned", replica)
+		}
+	}
+	if !noticed.Load() {
+		t.Error("the guard has not noticed the OOM kills")
+	}
+}
+
+// A primary whose clients use up its CPU limit is slow, but stays Ready and is not restarted.
+func TestHeavySortsRestartNothing(t *testing.T) {
+	c := manifest(t, namespace(t), "heavy")
+	c.Spec.Resources.Limits[corev1.ResourceCPU] = resource.MustParse("500m")
+	l := createLoaded(t, c, "-only", "sort", "-clients", "100")
+	l.underLoad(t, func(*framework.Load) {
+		for range 2 { // minutes, which is longer than the liveness probe tolerates
+			lasts(t, func() error { return errors.Join(guarded(t).Err(), framework.Healthy(read(t, c))) })
+		}
+	})
+}
+
+// Rows that the application could store can be restored beside it.
+func TestHeavyAttachmentsAreRestored(t *testing.T) {
+	const rows = 18
+	c := manifest(t, namespace(t), "heavy")
+	c.Spec.Replicas, c.Spec.Backup = new(int32(2)), &mysqlv1.BackupSpec{}
+	a := createLoaded(t, c, onlyFullPool...).app
+	a.write(t, createFiles)
+	for id := range rows {
+		a.write(t, insertFile(id, 10+id%6))
+	}
+	want, before := a.checksum(t, "files"), serverTime(t, a)
+	a.write(t, "DROP TABLE files")
+	a.report(t, func(*framework.Load) {
+		restore := beginTableRestore(t, c, before, mysqlv1.RestoreObject{Database: "app", Table: "files"})
+		finishes(t, restore, mysqlv1.OperationCompleted, fmt.Sprint(rows, " rows"))
+	}, "-pause", "100ms")
+	if got := a.checksum(t, "files"); got != want {
+		t.Errorf("the checksum is %s, want %s", got, want)
+	}
+	converges(t, c)
+}
+
+// A backlog delays a failover long before it changes the cluster's status. A lock causes it here, because whether load
+// does depends on the machine.
+func TestHeavyBacklogIsShownByStatus(t *testing.T) {
+	c := manifest(t, namespace(t), "heavy")
+	c.Spec.Replicas = new(int32(2))
+	p, l := install(t, c), createLoaded(t, c, "-only", "update", "-clients", "48")
+	replica := aReplica(l.c)
+	shows := func(gtids string) error {
+		out, err := p.run(t, "status")
+		if err == nil && !regexp.MustCompile(`(?m)^`+replica+` .* Running +`+gtids+` `).MatchString(out) {
+			err = fmt.Errorf("the GTIDs of %s do not match %s", replica, gtids)
+		}
+		return err
+	}
+	l.underLoad(t, func(load *framework.Load) {
+		resume := stopApplying(t, l.c, l.app, replica)
+		must(t, load.Flows(guarded(t))) // at least 20 transactions
+		must(t, shows(`-\d{2,}`))
+		resume()
+	})
+	eventually(t, time.Minute, func() error { return shows("=") })
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package e2e
+
+import (
+	"net"
+	"strconv"
+	"strings"
+	"testing"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/testing/legacy"
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
+	"github.com/keelson-dev/mysql-operator/test/framework"
+)
+
+// During the upgrade, replicas with MySQL 9.7 apply the binlog of 8.4, which lacks the rows that foreign keys cascade to.
+func TestHeavyUpgradeFrom84To97(t *testing.T) {
+	needsVersions(t, "8.4.2", "9.7.4")
+	c := manifest(t, namespace(t), "heavy")
+	c.Spec.Version = "8.4.2"
+	l := createLoaded(t, c)
+	// The workload has no update that cascades through two levels, because MySQL 9.7.4 refuses it from a client.
+	l.app.write(t, `CREATE TABLE sites (id INT PRIMARY KEY);
+		CREATE TABLE racks (site INT, n INT, PRIMARY KEY (site, n), FOREIGN KEY (site) REFERENCES sites (id) ON UPDATE CASCADE);
+		CREATE TABLE hosts (site INT, n INT, PRIMARY KEY (site, n), FOREIGN KEY (site, n) REFERENCES racks (site, n) ON UPDATE CASCADE);
+		INSERT INTO sites VALUES (1); INSERT INTO racks VALUES (1, 1), (1, 2); INSERT INTO hosts SELECT * FROM racks`)
+	l.underLoad(t, func(*framework.Load) {
+		upgradeReplicas(t, c, "9.7.4")
+		l.app.write(t, "UPDATE sites SET id = 2")
+		mergePatch(t, c.DeepCopy(), `{"spec":{"updateStrategy":{"primary":null}}}`)
+		runsVersion(t, l.c, "9.7.4", 1)
+	})
+	l.app.expect(t, "SELECT GROUP_CONCAT(site) FROM hosts", "2,2")
+}
+
+// The workload moves from the source to the cluster. It runs no DDL, which would restart the copy.
+func TestHeavyImportCutsOver(t *testing.T) {
+	// The source's buffer pool determines the size of the data, which must also exceed the cluster's.
+	source := startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version), Flags: []string{
+		"--innodb-buffer-pool-size=256M", "--sync-binlog=1", "--innodb-flush-log-at-trx-commit=1",
+	}})
+	m := newImport(t, source, "heavy", env.Version)
+	m.c.Spec.Replicas = new(int32(2))
+	startGuard(t, m.c.Namespace)
+	w := newWorkload(t, m.c, env.Application(m.c.Namespace, "workload", shopUser),
+		"-without", "ddl", "-database", "busy", "-host", net.JoinHostPort(source.Host, strconv.Itoa(source.Port))+","+writeService(m.c))
+	source.Exec(t, "CREATE DATABASE busy; GRANT ALL ON busy.* TO "+shopUser) // the shop has a table orders too
+	w.prepare(t)
+	m.underLoad(t, func(*framework.Load) {
+		w.runDuring(t, func() {
+			m.begin(t)
+			m.follows(t, mysqlv1.ImportLogical)
+			m.setPhase(t, mysqlv1.ImportCutover)
+			m.reaches(t, mysqlv1.ReasonImportCompleted)
+		})
+	})
+	mustLocal(t, m.c.Namespace, read(t, m.c).Status.HA.Primary, "DROP EVENT shop.early; DROP EVENT shop.late") // they keep writing
+	converges(t, m.c)
+}
+
+// The standby is cloned, catches up and takes over while the workload runs.
+func TestHeavySiteSwitchover(t *testing.T) {
+	p := newSites(t, "heavy")
+	p.east.c.Spec.Replicas, p.west.c.Spec.Replicas = new(int32(1)), new(int32(1))
+	startGuard(t, p.east.c.Namespace, p.west.c.Namespace)
+	p.startEast(t)
+	w := newWorkload(t, p.east.c, workloadPod(p.east.c), "-host", writeService(p.east.c)+","+writeService(p.west.c))
+	w.prepare(t)
+	got := p.underLoad(t, func(load *framework.Load) {
+		w.runDuring(t, func() {
+			p.addWest(t)
+			p.east.leads(t)
+			p.switchTo(t, p.west, load)
+		})
+	})
+	if got.Servers != 2 {
+		t.Errorf("%d servers acknowledged writes, want 2", got.Servers)
+	}
+	awaitApplied(t, read(t, p.east.c), read(t, p.west.c))
+	_, east, _ := strings.Cut(p.east.sql(t, contentQuery), "\n")
+	if _, west, _ := strings.Cut(p.west.sql(t, contentQuery), "\n"); east != west {
+		t.Errorf("the checksums are\n%s\nat east, and\n%s\nat west", east, west)
+	}
+}
