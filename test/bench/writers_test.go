@@ -13,7 +13,7 @@ import (
 
 var writersTime = flag.Duration("writers.time", time.Minute, "how long the writers of a fault run before it is injected")
 
-// startWriters runs the statement of sysbench's oltp_update_index at full speed, and returns after the replicas have had
+// startWriters runs the statement of sysbench's oltp_update_index at full speed, and returns when the replicas have had
 // time to fall behind. sysbench itself cannot follow a change of the primary in Group Replication.
 func (b observers) startWriters(t *testing.T, s subject, writers int) (stop func()) {
 	t.Helper()

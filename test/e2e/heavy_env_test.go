@@ -33,7 +33,7 @@ func writeService(c *mysqlv1.MySQLCluster) string {
 	return naming.ServiceHost(c.Namespace, naming.ServiceRW(c.Name))
 }
 
-// newWorkload installs test/heavy in a client pod, which gets limits. It writes through -rw unless the flags have -host.
+// newWorkload installs test/heavy in a client pod with limits. It writes through -rw unless the flags have -host.
 func newWorkload(t *testing.T, c *mysqlv1.MySQLCluster, pod *corev1.Pod, flags ...string) workload {
 	t.Helper()
 	pod.Spec.Containers[0].Resources = corev1.ResourceRequirements{

@@ -67,7 +67,7 @@ func TestHeavyLargeRowKillsNoServer(t *testing.T) {
 	l.app.expect(t, "SELECT GROUP_CONCAT(name, ' ', size ORDER BY id) FROM (SELECT id, name, LENGTH(body) size FROM files LIMIT 2) f", "b.pdf 16000000"+want)
 }
 
-// Raising the limit is the remedy for replicas that run out of memory, so the update must not wait for them to be Ready.
+// A higher limit is the remedy for replicas that run out of memory, so the update must not wait for them to be Ready.
 // A file in a memory-backed volume takes their memory, because no statement is supposed to cause a crash loop.
 func TestHeavyMemoryIncreaseReachesFailingReplicas(t *testing.T) {
 	c := manifest(t, namespace(t), "heavy")

@@ -16,7 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// During the upgrade, replicas with MySQL 9.7 apply the binlog of 8.4, which lacks the rows that foreign keys cascade to.
+// During the upgrade, replicas on 9.7 apply the binlog of 8.4, which lacks the rows that foreign keys cascade to.
 func TestHeavyUpgradeFrom84To97(t *testing.T) {
 	needsVersions(t, "8.4.2", "9.7.4")
 	c := manifest(t, namespace(t), "heavy")
