@@ -24,13 +24,16 @@ E2E_GROUPS := $(shell awk '/^[a-z]/ {print "e2e-" $$1}' test/e2e/groups.txt)
 # group_tests is the pattern for the tests of the target's group.
 group_tests = ^Test($(shell sed -n 's/^$(@:e2e-%=%)  *//p' test/e2e/groups.txt | tr ' ' '|'))
 run_group = $(call on_cluster,$(call gotest,$@,.,-tags e2e -count=1 -timeout 90m -run "$(or $(TESTS),$(group_tests))" ./test/e2e $(GROUP_FLAGS)))
-GROUP_FLAGS = -sites.switchovers $(SWITCHOVERS) -heavy.kills $(HEAVY_KILLS) -heavy.partitions $(HEAVY_PARTITIONS) -heavy.warehouses $(HEAVY_WAREHOUSES)
+GROUP_FLAGS = -sites.switchovers $(SWITCHOVERS) -heavy.kills $(HEAVY_KILLS) -heavy.partitions $(HEAVY_PARTITIONS) \
+	-heavy.warehouses $(HEAVY_WAREHOUSES) -heavy.bulk-mb $(HEAVY_BULK_MB)
 # SWITCHOVERS is the number of switchovers between sites, by stream and by archive.
 SWITCHOVERS ?= 10
 # HEAVY_KILLS and HEAVY_PARTITIONS are the faults of e2e-heavy-faults. HEAVY_WAREHOUSES is the size of TPC-C.
 HEAVY_KILLS ?= 30
 HEAVY_PARTITIONS ?= 5
 HEAVY_WAREHOUSES ?= 1
+# HEAVY_BULK_MB is the size of the LOAD DATA in e2e-heavy-limits.
+HEAVY_BULK_MB ?= 345
 
 # The groups share a cluster, so they must not run in parallel.
 .PHONY: e2e
@@ -159,7 +162,7 @@ bench-autopilot: ## Measure the autopilot against fixed sizes, commits with read
 	$(call on_cluster,RUNS=$(AUTOPILOT_RUNS) AUTOPILOT_SECONDS=$(AUTOPILOT_SECONDS) go test -tags bench -count=1 -timeout 0 -v -run "^Test(Autopilot|ReadReplicaCommit|RouterDrain)$$" ./test/bench)
 
 .PHONY: bench-commit
-bench-commit: ## Measure commit latency and throughput, against other replication modes (RUNS=…).
+bench-commit: ## Measure commit latency and throughput, against other replication modes and the settings of 0.4.0 (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestCommit$$" ./test/bench)
 
 .PHONY: bench-rejoin

@@ -84,12 +84,12 @@ func TestAutopilotMain(t *testing.T) {
 		m.awaitResults("BufferPoolMisses 768Mi Kept")
 		stop()
 		expectMemoryLimit(t, m.c, "768Mi")
-		expectVariable(t, m.c, "innodb_buffer_pool_size", "268435456")
+		expectVariable(t, m.c, "innodb_buffer_pool_size", "100663296")
 
 		stop = m.read()
 		m.awaitResults("BufferPoolMisses 768Mi Kept", "HighReadLoad 1 Kept")
 		added := naming.ReadReplica(m.c.Name, 0)
-		if got := mustLocal(t, m.c.Namespace, added, "SELECT @@innodb_buffer_pool_size"); got != "268435456" {
+		if got := mustLocal(t, m.c.Namespace, added, "SELECT @@innodb_buffer_pool_size"); got != "100663296" {
 			t.Errorf("the buffer pool of %s has %s bytes", added, got)
 		}
 		stop()

@@ -6,9 +6,11 @@ package e2e
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -23,19 +25,24 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// What a primary commits, replicas of the same size apply: here 345 MB in rows of 900 bytes.
+var bulkMegabytes = flag.Int("heavy.bulk-mb", 345, "the size of the transaction in TestHeavyBulkLoadReplicates")
+
+// What a primary commits, replicas of the same size apply, without leaving the in-sync set.
 func TestHeavyBulkLoadReplicates(t *testing.T) {
-	const rows = "383000"
+	rows := strconv.Itoa(*bulkMegabytes * 1_000_000 / 900)
 	c := manifest(t, namespace(t), "heavy")
 	withVariable("local_infile", "ON")(&c.Spec)
-	a := createLoaded(t, c, onlyFullPool...).app
+	l := createLoaded(t, c, onlyFullPool...)
+	a := l.app
 	_, err := a.execute(t.Context(), "sh", "-c", `seq -f "$0" "$1" > /tmp/rows`, "%.0f\t"+strings.Repeat("x", 893), rows)
 	must(t, err)
 	a.write(t, "CREATE TABLE bulk (id INT PRIMARY KEY, body VARCHAR(900))")
 	_, err = a.mysql(guarded(t), naming.ServiceRW(c.Name), "--ssl-mode=VERIFY_IDENTITY --local-infile", "LOAD DATA LOCAL INFILE '/tmp/rows' INTO TABLE bulk")
 	must(t, err)
 	a.isServed(t)
-	converges(t, c)
+	if now := converges(t, c).Status; now.HA.Revision != l.c.Status.HA.Revision {
+		t.Errorf("the roles have changed: %+v", now.Decisions)
+	}
 	a.expect(t, "SELECT COUNT(*) FROM bulk", rows)
 }
 
@@ -149,18 +156,18 @@ func TestHeavyBacklogIsShownByStatus(t *testing.T) {
 	c.Spec.Replicas = new(int32(2))
 	p, l := install(t, c), createLoaded(t, c, "-only", "update", "-clients", "48")
 	replica := aReplica(l.c)
-	shows := func(gtids string) error {
+	shows := func(columns string) error {
 		out, err := p.run(t, "status")
-		if err == nil && !regexp.MustCompile(`(?m)^`+replica+` .* Running +`+gtids+` `).MatchString(out) {
-			err = fmt.Errorf("the GTIDs of %s do not match %s", replica, gtids)
+		if err == nil && !regexp.MustCompile(`(?m)^`+replica+` .* Running +`+columns+` `).MatchString(out) {
+			err = fmt.Errorf("GTIDS and UNAPPLIED of %s do not match %s", replica, columns)
 		}
 		return err
 	}
 	l.underLoad(t, func(load *framework.Load) {
 		resume := stopApplying(t, l.c, l.app, replica)
 		must(t, load.Flows(guarded(t))) // at least 20 transactions
-		must(t, shows(`-\d{2,}`))
+		must(t, shows(`-\d{2,} +\d{2,}`))
 		resume()
 	})
-	eventually(t, time.Minute, func() error { return shows("=") })
+	eventually(t, time.Minute, func() error { return shows("= +0") })
 }

@@ -51,11 +51,11 @@ func TestOnlineChanges(t *testing.T) {
 
 		update(mysqlv1.ReasonAllUpToDate, resizeTo("60m", "1Gi"))
 		expectVariable(t, c, "GLOBAL.wait_timeout", "28800")
-		expectVariable(t, c, "innodb_buffer_pool_size", "402653184")
+		expectVariable(t, c, "innodb_buffer_pool_size", "201326592")
 		expectMemoryLimit(t, c, "1Gi")
 
 		update(mysqlv1.ReasonAllUpToDate, resizeTo("50m", "896Mi"))
-		expectVariable(t, c, "innodb_buffer_pool_size", "268435456")
+		expectVariable(t, c, "innodb_buffer_pool_size", "134217728")
 		expectMemoryLimit(t, c, "896Mi")
 	}, "-pause", thinkTime)
 	if after := serverProcesses(t, c); !maps.Equal(before, after) {
