@@ -68,22 +68,6 @@ func clientOf(t *testing.T, user string, warnings rest.WarningHandler) client.Cl
 	return c
 }
 
-// address returns a non-loopback address of this machine, because the API server rejects loopback endpoints.
-func address(t *testing.T) string {
-	t.Helper()
-	addresses, err := net.InterfaceAddrs()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, a := range addresses {
-		if n, ok := a.(*net.IPNet); ok && n.IP.To4() != nil && n.IP.IsGlobalUnicast() {
-			return n.IP.String()
-		}
-	}
-	t.Fatal("this machine has no IPv4 address but loopback")
-	return ""
-}
-
 // freePort returns an unused port.
 func freePort(t *testing.T) int {
 	t.Helper()
@@ -107,7 +91,7 @@ func installOperator(t *testing.T, admin client.Client) (int, *rest.Config) {
 			Labels: map[string]string{discoveryv1.LabelServiceName: naming.WebhookService},
 		},
 		AddressType: discoveryv1.AddressTypeIPv4,
-		Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{address(t)}}},
+		Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{kubeapi.EndpointAddress}}},
 		Ports:       []discoveryv1.EndpointPort{{Name: new(""), Port: new(int32(port)), Protocol: new(corev1.ProtocolTCP)}},
 	}
 	// An earlier run in this process left a stale endpoint.
@@ -119,7 +103,7 @@ func installOperator(t *testing.T, admin client.Client) (int, *rest.Config) {
 	}
 	// The oldest supported API server finds a webhook only through Endpoints.
 	legacy := corev1ac.Endpoints(naming.WebhookService, naming.OperatorNamespace).WithSubsets(corev1ac.EndpointSubset().
-		WithAddresses(corev1ac.EndpointAddress().WithIP(address(t))).WithPorts(corev1ac.EndpointPort().WithPort(int32(port))))
+		WithAddresses(corev1ac.EndpointAddress().WithIP(kubeapi.EndpointAddress)).WithPorts(corev1ac.EndpointPort().WithPort(int32(port))))
 	if err := admin.Apply(t.Context(), legacy, client.FieldOwner("test")); err != nil {
 		t.Fatal(err)
 	}

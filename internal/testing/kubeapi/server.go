@@ -35,6 +35,7 @@ type Server struct {
 	started     bool
 	environment *envtest.Environment
 	converter   converter
+	tunnel      tunnel
 	config      *rest.Config
 	err         error
 }
@@ -127,6 +128,13 @@ func (s *Server) start(ctx context.Context) error {
 	s.environment.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
 	// There is no kube-proxy, so webhooks are called at their endpoints.
 	s.environment.ControlPlane.GetAPIServer().Configure().Set("enable-aggregator-routing", "true")
+	egress, err := s.tunnel.start()
+	if err != nil {
+		return err
+	}
+	s.environment.ControlPlane.GetAPIServer().Configure().Set("egress-selector-config-file", egress)
+	// The default is the address of this machine's default route.
+	s.environment.ControlPlane.GetAPIServer().Configure().Set("advertise-address", EndpointAddress)
 	// OpenShift enables this plugin. It forbids changing the owner of an object that the user may not delete.
 	s.environment.ControlPlane.GetAPIServer().Configure().Set("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
 	s.config, err = s.environment.Start()
@@ -145,6 +153,7 @@ func (s *Server) start(ctx context.Context) error {
 func (s *Server) stop() error {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
+	defer s.tunnel.stop()
 	if s.environment == nil || s.err != nil {
 		return nil
 	}
