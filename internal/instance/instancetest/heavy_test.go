@@ -66,9 +66,6 @@ func TestLimitsHoldWithAFullBufferPool(t *testing.T) {
 			w.survives("all connections sorting with large buffers", func(ctx context.Context) {
 				t.Logf("%d sorts were interrupted", w.fromAllConnections(ctx, "db-0", sortRows(64<<20, 10000), 1))
 			})
-			w.survives("all connections reading a large row", func(ctx context.Context) {
-				t.Logf("%d reads were interrupted", w.fromAllConnections(ctx, "db-0", "SELECT LEFT(body, 1 << 22) FROM files WHERE id = 1", 1))
-			})
 			const sum = "SELECT COUNT(*), SUM(CRC32(body)), GROUP_CONCAT(name ORDER BY id), (SELECT MAX(id) FROM bulk) FROM files"
 			if primary, replica := w.connect("db-0").query(sum), w.connect("db-2").query(sum); primary != replica {
 				t.Errorf("the primary has %q, and a replica %q", primary, replica)

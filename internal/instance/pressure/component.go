@@ -48,7 +48,7 @@ type guard struct {
 	started time.Time
 	// interrupted holds the last victims, so that each is counted once.
 	interrupted map[int64]bool
-	// least is the lowest memory usage since the sessions were last read.
+	// least is the lowest memory usage since it last rose by notableGrowth.
 	least int64
 	// lowered and trimmed are when the periodic tasks last ran.
 	lowered, trimmed time.Time

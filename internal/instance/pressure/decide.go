@@ -17,6 +17,8 @@ const (
 	// largeStatement is the memory above which a statement that is being parsed is expected to need as much again, up to
 	// mostGrowth. A large value is copied several more times, and KILL has no effect by then.
 	largeStatement, mostGrowth = 128 * miB, 256 * miB
+	// turnGrowth is the most that a session is expected to allocate in one turn on the CPU.
+	turnGrowth = 16 * miB
 )
 
 // session is a connection or a scheduled event.
@@ -49,27 +51,33 @@ func excess(used, limit int64) int64 {
 	return used - (limit - margin) + margin/2
 }
 
-// victims returns the fewest client sessions that hold the given amount of memory, or else all large ones.
-func victims(sessions []session, bytes int64) []session {
+// victims returns the sessions to interrupt at a memory usage. An interrupted session frees its memory only when it
+// gets the CPU, and until then the others keep growing. So while the usage rises, their growth is counted in
+// advance.
+func victims(sessions []session, used, limit int64, rising bool) []session {
 	large := slices.DeleteFunc(slices.Clone(sessions), func(s session) bool {
 		return !s.isClient() || s.memory <= ordinarySession || s.isCommitting()
 	})
 	slices.SortFunc(large, func(a, b session) int { return cmp.Compare(b.memory, a.memory) })
+	for _, s := range large {
+		used += s.expectedGrowth(rising)
+	}
 	n := 0
-	for ; n < len(large) && bytes > 0; n++ {
+	for bytes := excess(used, limit); n < len(large) && bytes > 0; n++ {
 		bytes -= large[n].memory
 	}
 	return large[:n]
 }
 
-// expectedGrowth returns the memory that large statements are about to allocate.
-func expectedGrowth(sessions []session) (bytes int64) {
-	for _, s := range sessions {
-		if s.isClient() && s.state == "starting" && s.memory > largeStatement {
-			bytes += min(s.memory, mostGrowth)
-		}
+// expectedGrowth returns the memory that a large session is about to allocate.
+func (s session) expectedGrowth(rising bool) int64 {
+	switch {
+	case s.state == "starting" && s.memory > largeStatement:
+		return min(s.memory, mostGrowth)
+	case rising && !s.idle:
+		return min(s.memory, turnGrowth)
 	}
-	return bytes
+	return 0
 }
 
 // killStatement returns how to free a session's memory. KILL QUERY has no effect while it waits for its client.

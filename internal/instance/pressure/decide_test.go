@@ -23,7 +23,7 @@ func TestVictimsAreTheLargestClients(t *testing.T) {
 		want        []int64
 	}{{950, 1024, nil}, {5000, 0, nil}, {970, 1024, []int64{5}}, {1020, 1024, []int64{5, 1}}} {
 		var got []int64
-		for _, s := range victims(sessions, excess(c.used*miB, c.limit*miB)) {
+		for _, s := range victims(sessions, c.used*miB, c.limit*miB, false) {
 			got = append(got, s.id)
 		}
 		if !slices.Equal(got, c.want) {
@@ -39,13 +39,20 @@ func TestConnectionIsKeptIfInterruptingHelps(t *testing.T) {
 	}
 }
 
-func TestOnlyLargeStatementsInTheParserAreExpectedToGrow(t *testing.T) {
-	got := expectedGrowth([]session{
-		{user: "app", state: "starting", memory: 190 * miB},
-		{user: "app", state: "starting", memory: 50 * miB},
-		{user: "app", state: "executing", memory: 300 * miB},
-	})
-	if got != 190*miB {
-		t.Errorf("expected growth = %d MiB, want 190", got/miB)
+func TestVictimsAreChosenBeforeTheyGrow(t *testing.T) {
+	sorts := slices.Repeat([]session{{user: "app", state: "executing", memory: 4 * miB}}, 100)
+	for name, c := range map[string]struct {
+		sessions []session
+		rising   bool
+		want     int
+	}{
+		"a large literal":   {[]session{{user: "app", state: "starting", memory: 190 * miB}}, false, 1},
+		"one large sort":    {[]session{{user: "app", state: "executing", memory: 250 * miB}}, true, 0},
+		"many steady sorts": {sorts, false, 0},
+		"many rising sorts": {sorts, true, 68},
+	} {
+		if got := len(victims(c.sessions, 800*miB, 1024*miB, c.rising)); got != c.want {
+			t.Errorf("%s: %d victims, want %d", name, got, c.want)
+		}
 	}
 }

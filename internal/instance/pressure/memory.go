@@ -18,7 +18,9 @@ const (
 // freeMemory interrupts the largest client sessions while the container is nearly out of memory.
 func (g *guard) freeMemory(ctx context.Context) error {
 	used, limit := g.paths.Cgroup.MemoryInUse(), g.paths.Cgroup.MemoryLimit()
-	if g.least = min(g.least, used); excess(used, limit) == 0 && used < g.least+notableGrowth {
+	g.least = min(g.least, used)
+	rising := used >= g.least+notableGrowth
+	if limit == 0 || excess(used, limit) == 0 && !rising {
 		return nil
 	}
 	sessions, err := g.sessions(ctx)
@@ -26,8 +28,11 @@ func (g *guard) freeMemory(ctx context.Context) error {
 		return err
 	}
 	earlier := g.interrupted
-	g.least, g.interrupted = used, map[int64]bool{}
-	for _, s := range victims(sessions, excess(used+expectedGrowth(sessions), limit)) {
+	g.interrupted = map[int64]bool{}
+	if rising {
+		g.least = used
+	}
+	for _, s := range victims(sessions, used, limit, rising) {
 		g.interrupted[s.id] = true
 		// An error means that the session has ended, or the next pass reports it.
 		if _, err := g.db.ExecContext(ctx, killStatement(s), s.id); err == nil && !earlier[s.id] {
