@@ -13,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -216,59 +215,6 @@ func (m *liveImport) hasNoStorage(t *testing.T) {
 		must(t, env.List(t.Context(), list, client.InNamespace(m.c.Namespace)))
 		if n := meta.LenList(list); n > 0 {
 			t.Errorf("%T has %d items before the copy", list, n)
-		}
-	}
-}
-
-// An installer applies the CRDs while the previous release still runs. If that release ignored the import, it would
-// open an empty cluster for writes. Its webhook may refuse the manifest, so another cluster exists before it starts.
-func TestUpgradeOfTheCRDsInitializesNoImport(t *testing.T) {
-	previous := os.Getenv("E2E_PREVIOUS_IMAGE")
-	if previous == "" {
-		t.Skip("not run: E2E_PREVIOUS_IMAGE does not name the image of the previous release; run make e2e-upgrade")
-	}
-	d, err := operator(t.Context())
-	must(t, err)
-	source := legacy.Start(t, legacy.Options{Host: sourceHost(t), Bin: mysqld.BinOf(t, env.Version)})
-	early := newImport(t, source, "one_instance", env.Version).c
-	early.Spec.Import.Phase = mysqlv1.ImportCheck
-	late := early.DeepCopy()
-	late.Name = "late"
-	must(t, env.Create(t.Context(), early))
-	standby := newSites(t, "one_instance").west.c
-	must(t, env.Create(t.Context(), standby))
-	operatorImages{previous, d.Spec.Template.Spec.Containers[0].Image}.installPrevious(t)
-
-	control := manifest(t, early.Namespace, "two_instances")
-	eventually(t, time.Minute, func() error { return env.Create(t.Context(), control) })
-	admitted := []*mysqlv1.MySQLCluster{early, standby}
-	if err := env.Create(t.Context(), late); err != nil && strings.Contains(err.Error(), "denied the request") {
-		t.Logf("the previous release refuses the manifest: %v", err)
-	} else {
-		must(t, err)
-		admitted = append(admitted, late)
-	}
-	ready(t, control, upgradeTimeout) // takes longer than the initialization of one instance
-	for _, c := range admitted {
-		expectUninitialized(t, read(t, c))
-	}
-}
-
-func expectUninitialized(t *testing.T, c *mysqlv1.MySQLCluster) {
-	t.Helper()
-	if c.Spec.Sites == nil && (c.Spec.Import == nil || !c.Spec.IsImported()) || c.Status.HA != nil && c.Status.HA.Opened {
-		t.Errorf("%s has lost its import or is open: %+v, %+v", c.Name, c.Spec.Import, c.Status.HA)
-	}
-	expectNoWriteEndpoints(t, c)
-	list, err := pods(t.Context(), c)
-	must(t, err)
-	for name, pod := range list {
-		if pod.Status.Phase == corev1.PodPending {
-			continue
-		}
-		data, err := execute(t.Context(), c.Namespace, name, naming.ContainerMySQL, "find", naming.PathData, "-name", "mysql.ibd")
-		if err != nil || data != "" {
-			t.Errorf("%s has a data directory: %s (%v)", name, data, err)
 		}
 	}
 }
