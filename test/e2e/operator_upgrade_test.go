@@ -46,8 +46,8 @@ func TestUpgradeOfTheOperatorDuringAnOperation(t *testing.T) {
 	}
 }
 
-// The previous release ignores the field. A canary that crashes returns to the previous instance manager, which must
-// start on what the new one has written. The second cluster has the default, and keeps its pod.
+// A canary that crashes returns to the previous instance manager, which must start on what the new one has written.
+// The second cluster has the default, and keeps its pod.
 func (images operatorImages) restartsOptedInClusters(t *testing.T) {
 	images.installPrevious(t)
 	other := create(t, namespace(t), "one_instance")
