@@ -37,15 +37,18 @@ var (
 	compressed       = regexp.MustCompile(`^[^']* KEY_BLOCK_SIZE=(\d+)`)
 )
 
-// Adapt copies a dump with three changes. It allows invalid dates, which the load would turn into zeros. It drops the
-// SQL modes that no longer exist from the settings of routines, triggers and events. And it creates a general
-// tablespace before the first table in it, which mysqldump omits.
+// Adapt copies a dump with four changes. It allows invalid dates, which the load would turn into zeros. It drops the
+// SQL modes that no longer exist from the settings of routines, triggers and events. It creates a general
+// tablespace before the first table in it, which mysqldump omits. And it halves large binary values; see copyInsert.
 func Adapt(from io.Reader, to io.Writer) error {
 	in := bufio.NewReaderSize(from, lineBuffer)
 	a := adapter{out: bufio.NewWriterSize(to, lineBuffer), tablespaces: map[string]bool{
 		"`innodb_system`": true, "`innodb_file_per_table`": true, "`mysql`": true,
 	}}
 	for atStart := true; ; {
+		if err := a.copyRows(in); err != nil {
+			return err
+		}
 		piece, err := in.ReadSlice('\n')
 		if atStart {
 			piece = a.line(piece)
@@ -74,12 +77,15 @@ type adapter struct {
 	// a line in the body of a routine could be taken for one.
 	modeFollows, tableFollows bool
 	modeSet                   bool
+	// rowsFollow is true after the line that precedes the rows of a table.
+	rowsFollow bool
 }
 
 // line examines a line, or the first piece of a long one, and returns what to write for it.
 func (a *adapter) line(line []byte) []byte {
 	modeFollows, tableFollows := a.modeFollows, a.tableFollows
 	a.tableFollows = setCharacterSet.Match(line)
+	a.rowsFollow = bytes.HasPrefix(line, []byte("/*!40000 ALTER TABLE `")) && bytes.HasSuffix(line, []byte("` DISABLE KEYS */;\n"))
 	a.modeFollows = bytes.HasPrefix(line, []byte("/*!50003 SET @saved_sql_mode "))
 	switch {
 	case modeFollows:
