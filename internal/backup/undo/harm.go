@@ -51,7 +51,7 @@ func (c *crashes) observe(recovered map[string]string) error {
 		"OutOfMemory, %s", len(c.crashed), strings.Join(c.crashed, ", "), memoryRemedy)
 }
 
-// guard runs work, and fails for good if that harms the cluster. Repeating it would take one primary down after another.
+// guard runs work, and fails for good if that harms the cluster. A repetition would take the next primary down.
 func (c *crashes) guard(ctx context.Context, p *Primary, work func(context.Context, *Primary) error) error {
 	c.primaries = append(c.primaries, p.Name)
 	if err := c.observe(p.Recoveries(ctx)); err != nil {

@@ -63,8 +63,8 @@ func (s *State) ReadReplicaRollout() readreplica.Rollout {
 	}
 }
 
-// MembersAreHealthy reports whether every member is Ready, in sync and not crash-looping, and no scaling operation is in
-// progress.
+// MembersAreHealthy reports whether every member is Ready, in sync and not crash-looping, and no scaling operation is
+// in progress.
 func (s *State) MembersAreHealthy() bool {
 	ha := s.HA()
 	return ha.Opened && ha.Step == "" && s.Cluster.Status.ScalingStep() == "" && !slices.ContainsFunc(s.Names(), func(name string) bool {
