@@ -61,7 +61,7 @@ func (m *Manager) wantReplica(rec marker.Record) role.Replica {
 		Source: o.Source, Host: o.SourceHost, Port: int(o.SourcePort), Acking: o.Acking, Following: o.Following,
 		Account: naming.AccountCatchup, Password: m.passwords.source, Donor: m.isDonor(),
 		CA: m.cfg.Paths.CA(), Cert: m.cfg.Paths.Cert(), Key: m.cfg.Paths.Key(),
-		AnyHostName: len(m.certs.Status().Anchors) > 0, CannotApply: m.launcher.CannotApply(),
+		AnyHostName: len(m.certs.Status().Anchors) > 0,
 	}
 	if o.Acking {
 		ordinal, _ := naming.Ordinal(m.cfg.Cluster, m.cfg.Instance) // validated at startup

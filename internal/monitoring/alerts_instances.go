@@ -60,6 +60,12 @@ func (c Cluster) availabilityAlerts() []Alert {
 			Summary:     "mysqld of " + pod + " exited unexpectedly or was killed several times in the last hour.",
 			Description: "Each exit disconnects the clients of that instance. A common cause is too little memory. " + c.run("status"),
 		},
+		{
+			Name: "MySQLMemoryExhausted", For: "0m", Severity: severityWarning,
+			Expr:        c.ofInstances("increase(mysql_instance_memory_interruptions_total{SCOPE}[15m]) > 0"),
+			Summary:     "Sessions on " + pod + " were interrupted, because it was nearly out of memory.",
+			Description: "The log of the instance names their users. Raise the memory limit, or run fewer large statements at once.",
+		},
 	}
 }
 

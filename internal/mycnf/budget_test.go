@@ -23,6 +23,17 @@ func TestBudgetFitsTheLimitAndTheServersRounding(t *testing.T) {
 	}
 }
 
+// docs/sizing.md has these sizes.
+func TestBudgetOfCommonLimits(t *testing.T) {
+	for limit, want := range map[int64][2]int64{
+		512: {64, 8}, 1024: {192, 33}, 2048: {672, 66}, 4096: {1792, 132}, 8192: {5120, 132}, 16384: {11264, 256},
+	} {
+		if b := DivideMemory(limit*miB, nil); b.Pool/miB != want[0] || b.RowChange/miB != want[1] {
+			t.Errorf("%dMi has a pool of %d MiB and row changes of %d MiB, want %v", limit, b.Pool/miB, b.RowChange/miB, want)
+		}
+	}
+}
+
 func TestBudgetYieldsToSettings(t *testing.T) {
 	if b := DivideMemory(4*giB, map[string]string{keyPool: "3G"}); b.Pool != 3*giB || b.Workers != leastWorkers {
 		t.Errorf("with a large pool: %+v", b)
@@ -53,8 +64,11 @@ func TestRenderLimitsRowsOnlyUnderAnEnforcedLimit(t *testing.T) {
 		in        Input
 		row, pool string
 	}{
-		{Input{}, "33M", "192M"}, {Input{Unenforced: true}, "", "192M"},
-		{Input{Settings: own}, "", "512M"}, {Input{Settings: own, Shortage: true}, "", "64M"},
+		{Input{}, "33M", "192M"},
+		{Input{Unenforced: true}, "", "192M"},
+		{Input{Headroom: giB}, "66M", "192M"},
+		{Input{Settings: own}, "", "512M"},
+		{Input{Settings: own, Shortage: true}, "", "64M"},
 	} {
 		c.in.Version, c.in.MemoryLimit = v97(), giB
 		text, err := Render(c.in)

@@ -25,7 +25,7 @@ func refusals(in Input) []option {
 	if in.Unenforced || in.MemoryLimit <= 0 {
 		return nil
 	}
-	b := DivideMemory(in.MemoryLimit, nil)
+	b := DivideMemory(in.MemoryLimit+in.Headroom, nil)
 	// A parse tree can be 60 times as large as its statement, and KILL does not interrupt the parser.
 	out := []option{size("parser_max_mem_size", max(roundDown(b.work()/4*3, miB), 96*miB))}
 	if LimitsRows(in.Settings.Config) {

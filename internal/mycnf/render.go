@@ -22,6 +22,8 @@ type Input struct {
 	VolumeSize int64
 	// Unenforced is true if MemoryLimit is only a request.
 	Unenforced bool
+	// Headroom is how far the enforced limit exceeds MemoryLimit, as it does while the autopilot tries a smaller pool.
+	Headroom int64
 	// Shortage is true while mysqld recovers from an OOM kill with a reduced buffer pool.
 	Shortage bool
 	// Running holds the options with which the running mysqld was started, if the result is meant for that process.

@@ -26,11 +26,15 @@ func warnOfMemory(s *mysqlv1.MySQLClusterSpec) string {
 		return warningMemory
 	}
 	config := mycnf.Merge(s.MySQL.Config, s.MySQL.MyCnf)
-	if !mycnf.LimitsRows(config) {
-		return warningRowLimit
-	}
 	if needed := mycnf.NeededMemory(limit.Value(), config); needed > limit.Value() {
 		return fmt.Sprintf(warningMemoryNeeded, resource.NewQuantity(needed, resource.BinarySI))
 	}
 	return ""
+}
+
+func warnOfRowLimit(s *mysqlv1.MySQLClusterSpec) string {
+	if s.Resources.Limits.Memory().IsZero() || mycnf.LimitsRows(mycnf.Merge(s.MySQL.Config, s.MySQL.MyCnf)) {
+		return ""
+	}
+	return warningRowLimit
 }

@@ -31,9 +31,9 @@ func TestVariablesAreCheckedAtAdmission(t *testing.T) {
 		"unknown, custom image":   {withVariable("9.7.4", custom, "userstat", "ON"), "", "userstat is not a known variable"},
 		"of a plugin":             {withVariable("9.7.4", "", "connection_control_min_connection_delay", "2000"), "", ""},
 		"of a component":          {withVariable("9.7.4", "", "validate_password.length", "12"), "", ""},
-		"pool above the limit":    {withVariable("9.7.4", "", keyBufferPool, "2G"), "does not fit into the memory limit of 1Gi", ""},
+		"pool above the limit":    {withVariable("9.7.4", "", keyBufferPool, "2G"), "does not fit into the memory limit of 1Gi", "set at least 4352Mi"},
 		"pool close to the limit": {withVariable("9.7.4", "", keyBufferPool, "896M"), "", "set at least 2"},
-		"pool that fits":          {withVariable("9.7.4", "", keyBufferPool, "512M"), "", ""},
+		"pool that fits":          {withVariable("9.7.4", "", keyBufferPool, "192M"), "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			errs := ValidateCreate(c.cluster)

@@ -32,7 +32,7 @@ func Warnings(c *mysqlv1.MySQLCluster) []string {
 	var out []string
 	for _, warning := range []string{
 		warnOfInstances(&c.Spec), warnOfEndOfLife(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec),
-		warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec),
+		warnOfRowLimit(&c.Spec), warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec),
 	} {
 		if warning != "" {
 			out = append(out, warning)

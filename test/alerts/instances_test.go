@@ -45,6 +45,10 @@ func availability() map[string][]scenario {
 			{"a read replica is not ready", "15m", ready("1x20", "mysql_instance_ready{READER} 0x20"), nil},
 			{"a read replica does not replace a member", "15m", ready("0x20", "mysql_instance_ready{READER} 1x20"), &firing{value: "2"}},
 		},
+		"MySQLMemoryExhausted": {
+			{"sessions were interrupted long ago", "20m", series("mysql_instance_memory_interruptions_total{POD0} 4x20"), nil},
+			{"sessions are interrupted", "20m", series("mysql_instance_memory_interruptions_total{POD0} 0x15 4x5"), &firing{labels: onPod}},
+		},
 		"MySQLOperatorMissing": {
 			{"an operator is connected", "15m", series("mysql_instance_watched{POD0} 1x20"), nil},
 			{"no operator is connected", "15m", series("mysql_instance_watched{POD0} 0x20"), &firing{labels: onPod}},

@@ -28,6 +28,8 @@ type crashes struct {
 	last map[string]string
 	// primaries have received rows directly. crashed has a name for each crash that counts.
 	primaries, crashed []string
+	// interruptedBy is the primary that last interrupted a statement, as its manager does when memory runs out.
+	interruptedBy string
 }
 
 // observe returns an error if the copy must stop. A replica counts only once; otherwise one that is crash-looping for
@@ -63,10 +65,20 @@ func (c *crashes) guard(ctx context.Context, p *Primary, work func(context.Conte
 		}
 		return err
 	})
-	if isOutOfMemory(err) {
+	if isOutOfMemory(err) || c.isInterruptedAgain(p.Name, err) {
 		return refuse("the copy was stopped, because a server has no memory left for it; %s: %w", memoryRemedy, err)
 	}
 	return err
+}
+
+func (c *crashes) isInterruptedAgain(primary string, err error) bool {
+	const interrupted = 1317
+	if !tables.IsError(err, interrupted) {
+		return false
+	}
+	again := primary != "" && c.interruptedBy == primary
+	c.interruptedBy = primary
+	return again
 }
 
 // isOutOfMemory reports whether a server has ended a session at one of its limits on the memory of connections.

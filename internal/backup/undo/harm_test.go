@@ -123,3 +123,13 @@ func TestLockedAccountIsWaitedFor(t *testing.T) {
 		t.Error("the error is permanent")
 	}
 }
+
+func TestCopyStopsWhenOnePrimaryInterruptsItTwice(t *testing.T) {
+	var c crashes
+	interrupted := &mysql.MySQLError{Number: 1317}
+	for i, primary := range []string{"db-0", "db-1", "db-1"} {
+		if stops := c.isInterruptedAgain(primary, interrupted); stops != (i == 2) {
+			t.Errorf("interruption %d stops the copy: %t", i+1, stops)
+		}
+	}
+}

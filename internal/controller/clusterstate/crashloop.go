@@ -44,8 +44,8 @@ func mysqldLoops(reported *wire.Snapshot, now time.Time) bool {
 	case wire.State_STATE_DOWN, wire.State_STATE_OFFLINE, wire.State_STATE_STARTING:
 		return true
 	case wire.State_STATE_RUNNING:
-		started := reported.GetServer() != nil && Milliseconds(reported.GetServer().GetUpMilliseconds()) < UptimeCap
-		return started || now.Sub(time.Unix(reported.GetOutOfMemoryAt(), 0)) < crashWindow
+		// The exits may be months apart, so they alone do not justify the restart of a running server.
+		return now.Sub(time.Unix(reported.GetOutOfMemoryAt(), 0)) < crashWindow
 	}
 	return false
 }

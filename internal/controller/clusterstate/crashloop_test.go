@@ -38,6 +38,7 @@ func TestCrashLoopLastsUntilTheReplicaHasCaughtUp(t *testing.T) {
 		"one exit of mysqld":          {nil, running(1, time.Second, 0), false},
 		"mysqld is briefly Ready":     {nil, running(2, time.Second, 0), true},
 		"mysqld is starting":          {nil, &wire.Snapshot{State: wire.State_STATE_STARTING, MysqldExits: 2}, true},
+		"mysqld had no OOM kill":      {nil, &wire.Snapshot{State: wire.State_STATE_RUNNING, MysqldExits: 2, Server: &wire.Server{}}, false},
 		"mysqld is fenced":            {nil, &wire.Snapshot{State: wire.State_STATE_FENCED, MysqldExits: 2}, false},
 		"mysqld applies it again":     {nil, running(5, time.Minute, time.Hour), true},
 		"mysqld has caught up":        {nil, running(5, time.Minute, 0), false},

@@ -23,7 +23,7 @@ func ConfigInput(p layout.Paths, settings mycnf.Settings, v version.MySQL, decla
 	}
 	return mycnf.Input{
 		Settings: settings, Version: v, MemoryLimit: memory, VolumeSize: VolumeSize(p),
-		Unenforced: enforced == 0, Shortage: layout.Exists(p.Shortage()),
+		Unenforced: enforced == 0, Headroom: max(0, enforced-memory), Shortage: layout.Exists(p.Shortage()),
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 )
 
@@ -75,9 +76,12 @@ func (l *Launcher) recordShortage() error {
 }
 
 // CannotApply explains why starting the applier would get the current mysqld killed again, or returns "".
-func (l *Launcher) CannotApply() string {
+func (l *Launcher) CannotApply(executed gtid.Set) string {
 	s := l.shortage
 	if s.Attempts < maxAttempts || l.Paths.Cgroup.MemoryLimit() > s.Limit {
+		return ""
+	}
+	if transaction, err := gtid.Parse(s.Transaction); err != nil || executed.Contains(transaction) {
 		return ""
 	}
 	return fmt.Sprintf("transaction %s does not fit into the memory limit of %d MiB; raise the limit to apply such rows",

@@ -8,10 +8,12 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/cgroup"
+	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 )
 
 func TestShortageStopsApplierOnlyAfterRepeatedKillsOnOneTransaction(t *testing.T) {
+	const uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562"
 	dir := t.TempDir()
 	paths := layout.Paths{Run: dir, Cgroup: cgroup.Dir(dir)}
 	must := func(err error) {
@@ -24,18 +26,21 @@ func TestShortageStopsApplierOnlyAfterRepeatedKillsOnOneTransaction(t *testing.T
 	must(os.WriteFile(limit, []byte("1000"), fileMode))
 	must(os.WriteFile(paths.PIDFile(), nil, fileMode))
 	l := &Launcher{Paths: paths}
-	for _, run := range [][2]string{{"a:1", "first"}, {"a:2", "second"}, {"a:2", "third"}} {
+	for _, run := range [][2]string{{uuid + ":1", "first"}, {uuid + ":2", "second"}, {uuid + ":2", "third"}} {
 		must(l.recordShortage())
 		s, exists := ReadShortage(paths)
-		if !exists || l.CannotApply() != "" {
-			t.Fatalf("%s start: shortage %t, applier error %q", run[1], exists, l.CannotApply())
+		if !exists || l.CannotApply(gtid.Set{}) != "" {
+			t.Fatalf("%s start: shortage %t, applier error %q", run[1], exists, l.CannotApply(gtid.Set{}))
 		}
 		must(s.Applying(run[0], run[1], 1000).Applying(run[0], run[1], 1000).Write(paths))
 	}
-	if must(l.recordShortage()); l.CannotApply() == "" {
+	if must(l.recordShortage()); l.CannotApply(gtid.Set{}) == "" {
 		t.Error("the applier is started a third time on the same transaction")
 	}
-	if must(os.WriteFile(limit, []byte("2000"), fileMode)); l.CannotApply() != "" {
+	if l.CannotApply(gtid.MustParse(uuid+":1-2")) != "" {
+		t.Error("the applier stays stopped for a transaction that it has applied")
+	}
+	if must(os.WriteFile(limit, []byte("2000"), fileMode)); l.CannotApply(gtid.Set{}) != "" {
 		t.Error("the applier stays stopped with a larger limit")
 	}
 	must(os.Remove(paths.PIDFile()))

@@ -160,8 +160,10 @@ func (a *applier) apply(ctx context.Context, release version.MySQL, stored mycnf
 		return restartError("only a restart can change " + strings.Join(keys, ", "))
 	}
 	in := mysqld.ConfigInput(a.Paths, next, release, a.MemoryLimit)
-	if in.Running = a.process.options; next.Memory != stored.Memory && in.NeedsRestart() {
-		return restartError("only a restart can fit the applier's workers into the smaller memory limit")
+	before, _ := mycnf.Value(stored.Config, keyPool)
+	after, _ := mycnf.Value(next.Config, keyPool)
+	if in.Running = a.process.options; (next.Memory != stored.Memory || before != after) && in.NeedsRestart() {
+		return restartError("only a restart can reduce the applier's workers, which no longer fit beside the buffer pool")
 	}
 	if err := a.converge(ctx, release, next); err != nil {
 		return err

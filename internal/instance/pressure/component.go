@@ -48,6 +48,8 @@ type guard struct {
 	started time.Time
 	// interrupted holds the last victims, so that each is counted once.
 	interrupted map[int64]bool
+	// sizes holds the sessions of the last reading.
+	sizes map[int64]size
 	// least is the lowest memory usage since it last rose by notableGrowth.
 	least int64
 	// lowered and trimmed are when the periodic tasks last ran.
@@ -91,7 +93,7 @@ func (g *guard) pass(ctx context.Context, snapshot *wire.Snapshot) error {
 	if err := g.freeMemory(ctx); err != nil {
 		return err
 	}
-	return errors.Join(g.lowerClients(ctx), g.watchRecovery(ctx), g.trimAccounts(ctx))
+	return errors.Join(g.lowerClients(ctx), g.watchRecovery(ctx, snapshot.GetServer().GetFeed() != nil), g.trimAccounts(ctx))
 }
 
 func (g *guard) sessions(ctx context.Context) ([]session, error) {
@@ -111,5 +113,6 @@ func (g *guard) sessions(ctx context.Context) ([]session, error) {
 		}
 		all = append(all, s)
 	}
+	g.markGrowing(all)
 	return all, rows.Err()
 }

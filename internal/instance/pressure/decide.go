@@ -28,6 +28,8 @@ type session struct {
 	thread      int
 	user, state string
 	idle        bool
+	// growing is true if its memory has increased recently.
+	growing bool
 }
 
 // isClient excludes the manager, replication, clones and backups, and logins that may turn out to be one of them.
@@ -59,8 +61,12 @@ func victims(sessions []session, used, limit int64, rising bool) []session {
 		return !s.isClient() || s.memory <= ordinarySession || s.isCommitting()
 	})
 	slices.SortFunc(large, func(a, b session) int { return cmp.Compare(b.memory, a.memory) })
+	var held int64
 	for _, s := range large {
-		used += s.expectedGrowth(rising)
+		used, held = used+s.expectedGrowth(rising), held+s.memory
+	}
+	if held < notableGrowth {
+		return nil // the memory is held by the buffer pool or the applier
 	}
 	n := 0
 	for bytes := excess(used, limit); n < len(large) && bytes > 0; n++ {
@@ -74,7 +80,7 @@ func (s session) expectedGrowth(rising bool) int64 {
 	switch {
 	case s.state == "starting" && s.memory > largeStatement:
 		return min(s.memory, mostGrowth)
-	case rising && !s.idle:
+	case rising && s.growing && !s.idle:
 		return min(s.memory, turnGrowth)
 	}
 	return 0

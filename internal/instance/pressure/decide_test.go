@@ -40,7 +40,8 @@ func TestConnectionIsKeptIfInterruptingHelps(t *testing.T) {
 }
 
 func TestVictimsAreChosenBeforeTheyGrow(t *testing.T) {
-	sorts := slices.Repeat([]session{{user: "app", state: "executing", memory: 4 * miB}}, 100)
+	sorts := slices.Repeat([]session{{user: "app", state: "executing", memory: 4 * miB, growing: true}}, 100)
+	steady := slices.Repeat([]session{{user: "app", state: "executing", memory: 4 * miB}}, 100)
 	for name, c := range map[string]struct {
 		sessions []session
 		rising   bool
@@ -48,11 +49,17 @@ func TestVictimsAreChosenBeforeTheyGrow(t *testing.T) {
 	}{
 		"a large literal":   {[]session{{user: "app", state: "starting", memory: 190 * miB}}, false, 1},
 		"one large sort":    {[]session{{user: "app", state: "executing", memory: 250 * miB}}, true, 0},
-		"many steady sorts": {sorts, false, 0},
+		"many steady sorts": {steady, true, 0},
 		"many rising sorts": {sorts, true, 68},
 	} {
 		if got := len(victims(c.sessions, 800*miB, 1024*miB, c.rising)); got != c.want {
 			t.Errorf("%s: %d victims, want %d", name, got, c.want)
 		}
+	}
+}
+
+func TestVictimsAreSparedIfThatCannotHelp(t *testing.T) {
+	if got := victims([]session{{user: "app", memory: 3 * miB}}, 990*miB, 1024*miB, false); len(got) > 0 {
+		t.Errorf("victims = %v", got)
 	}
 }

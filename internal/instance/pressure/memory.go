@@ -13,7 +13,27 @@ const (
 	trimInterval = 10 * time.Minute
 	// notableGrowth is the increase of the usage at which the sessions are read although memory is left.
 	notableGrowth = 16 * miB
+	// growthWindow is how long a session counts as growing. On a busy server it waits that long for the CPU.
+	growthWindow = 3 * time.Second
 )
+
+// size is the memory of a session, and when that last increased.
+type size struct {
+	memory int64
+	grew   time.Time
+}
+
+func (g *guard) markGrowing(sessions []session) {
+	sizes, now := make(map[int64]size, len(sessions)), time.Now()
+	for i, s := range sessions {
+		grew := g.sizes[s.id].grew
+		if s.memory > g.sizes[s.id].memory {
+			grew = now
+		}
+		sizes[s.id], sessions[i].growing = size{s.memory, grew}, now.Sub(grew) < growthWindow
+	}
+	g.sizes = sizes
+}
 
 // freeMemory interrupts the largest client sessions while the container is nearly out of memory.
 func (g *guard) freeMemory(ctx context.Context) error {

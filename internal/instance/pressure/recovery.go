@@ -12,9 +12,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 )
 
-// recoveryTime is how long the buffer pool stays reduced at least. The transaction that caused the kill may have to be
-// received again before the applier starts on it.
-const recoveryTime = 30 * time.Second
+const (
+	// recoveryTime is how long the buffer pool stays reduced at least.
+	recoveryTime = 30 * time.Second
+	// refetchTime replaces it while the transaction that caused the kill may still have to be received again.
+	refetchTime = 10 * time.Minute
+)
 
 // oldestTransaction returns the transaction that any applier has worked on longest, and whether that is long.
 const oldestTransaction = `SELECT APPLYING_TRANSACTION, APPLYING_TRANSACTION_START_APPLY_TIMESTAMP < NOW() - INTERVAL 5 SECOND
@@ -23,7 +26,7 @@ const oldestTransaction = `SELECT APPLYING_TRANSACTION, APPLYING_TRANSACTION_STA
 
 // watchRecovery records what a server with a reduced buffer pool applies, and ends the shortage when it is past that.
 // Package online then enlarges the pool.
-func (g *guard) watchRecovery(ctx context.Context) error {
+func (g *guard) watchRecovery(ctx context.Context, follows bool) error {
 	shortage, exists := mysqld.ReadShortage(g.paths)
 	if !exists || g.startID == "" {
 		return nil
@@ -33,7 +36,7 @@ func (g *guard) watchRecovery(ctx context.Context) error {
 	if err := g.db.QueryRowContext(ctx, oldestTransaction).Scan(&transaction, &long); err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return fmt.Errorf("read the applier's transaction: %w", err)
 	}
-	if !long && time.Since(g.started) >= recoveryTime {
+	if !long && g.isPast(ctx, shortage.Transaction, follows) {
 		g.log.Info("Restoring the buffer pool: mysqld has recovered")
 		return mysqld.EndShortage(g.paths)
 	}
@@ -41,4 +44,16 @@ func (g *guard) watchRecovery(ctx context.Context) error {
 		return next.Write(g.paths)
 	}
 	return nil
+}
+
+// isPast reports whether the transaction that was last seen, which may be "", is executed or will not return.
+func (g *guard) isPast(ctx context.Context, transaction string, follows bool) (is bool) {
+	switch up := time.Since(g.started); {
+	case up >= refetchTime:
+		return true
+	case up < recoveryTime, transaction == "" && follows:
+		return false
+	}
+	err := g.db.QueryRowContext(ctx, `SELECT GTID_SUBSET(?, @@GLOBAL.gtid_executed)`, transaction).Scan(&is)
+	return err == nil && is
 }

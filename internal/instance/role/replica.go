@@ -138,10 +138,6 @@ func (p *pass) apply(want Replica) error {
 		return p.do(p.DB.StopApplier)
 	case want.Donor:
 		return nil
-	case want.CannotApply != "" && !p.st.Channel.Applier:
-		p.Memory.applier.failed(time.Now(), want.CannotApply)
-		p.stalled = waitf("the applier stopped: %s", want.CannotApply)
-		return nil
 	}
 	err := p.keepApplying()
 	if waiting, ok := errors.AsType[WaitingError](err); ok {
@@ -169,6 +165,9 @@ func (p *pass) keepApplying() error {
 	case c.Applier:
 		a.running(now)
 		return nil
+	case p.CannotApply != "":
+		a.failed(now, p.CannotApply)
+		return waitf("the applier stopped: %s", p.CannotApply)
 	case c.ApplierError == "":
 		p.Memory.applierStarted = now
 		err := p.do(p.DB.StartApplier)

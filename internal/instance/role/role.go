@@ -88,6 +88,8 @@ type Engine struct {
 	// Compared is the comparison with the source of a replica's order.
 	Compared *Comparison
 	Log      logr.Logger
+	// CannotApply, if not empty, is reported as the applier's error instead of starting it.
+	CannotApply string
 }
 
 func (e *Engine) primarySteps(want Primary) []func(*pass) error {

@@ -45,8 +45,6 @@ type Replica struct {
 	Acking   bool
 	// Donor is true during a donor lease, which keeps the applier stopped.
 	Donor bool
-	// CannotApply, if not empty, is reported as the applier's error instead of starting it.
-	CannotApply string
 	// Following is true if the source applies an outside history.
 	Following bool
 	// CA, Cert and Key are the receiver's TLS files.
