@@ -82,7 +82,7 @@ func withSettingsOf040(s *mysqlv1.MySQLClusterSpec) {
 		"thread_cache_size": "9", "connection_memory_limit": "100G", "parser_max_mem_size": "100G",
 	}
 	if strings.HasPrefix(s.Version, "9.") {
-		s.MySQL.Config["binlog_transaction_dependency_history_size"] = "1000000"
+		s.MySQL.Config["binlog_transaction_dependency_history_size"] = "10000000"
 	}
 	s.PodTemplate = &mysqlv1.PodTemplateSpec{Spec: &runtime.RawExtension{Raw: fmt.Appendf(nil,
 		`{"containers":[{"name":%q,"env":[{"name":"TCMALLOC_AGGRESSIVE_DECOMMIT","value":"0"}]}]}`, naming.ContainerMySQL)}}
