@@ -61,9 +61,9 @@ func (w workload) prepare(t *testing.T) {
 
 // runDuring runs the workload, each activity of which must succeed before and after during. It then checks the history
 // and the consistency conditions.
-func (w workload) runDuring(t *testing.T, during func(), flags ...string) {
+func (w workload) runDuring(t *testing.T, during func()) {
 	t.Helper()
-	run, err := w.Start(t.Context(), flags...)
+	run, err := w.Start(t.Context())
 	must(t, err)
 	stop := once(t, func() error {
 		timeout := heavyTimeout
@@ -91,9 +91,6 @@ type loaded struct {
 	guard    *guard
 }
 
-// onlyFullPool are the flags of test/heavy for a test that needs full buffer pools, but no TPC-C.
-var onlyFullPool = []string{"-only", "scan", "-clients", "1"}
-
 // createLoaded creates a cluster with the workload's data and full buffer pools. The replicas and spec.backup are added
 // after the data, because a clone is several times faster than replication and replay.
 func createLoaded(t *testing.T, c *mysqlv1.MySQLCluster, flags ...string) loaded {
@@ -118,11 +115,31 @@ func createLoaded(t *testing.T, c *mysqlv1.MySQLCluster, flags ...string) loaded
 	return l
 }
 
+// only returns the cluster with a workload of one activity, whose clients do not pause.
+func (l loaded) only(t *testing.T, activity string, clients int) loaded {
+	t.Helper()
+	l.workload = workload{l.workload.With("-only", activity, "-clients", strconv.Itoa(clients))}
+	l.workload.prepare(t)
+	return l
+}
+
+// run runs a subtest on the healthy cluster. An incident fails it, and ends the parent test too.
+func (l loaded) run(t *testing.T, name string, subtest func(*testing.T)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) {
+		ready(t, l.c, heavyTimeout)
+		subtest(t)
+		l.guard.verify(t.Context())
+		must(t, guarded(t).Err())
+	})
+	must(t, guarded(t).Err())
+}
+
 // underLoad runs the ledger and the workload during a function. Afterwards all instances must have the same data.
-func (l loaded) underLoad(t *testing.T, during func(*framework.Load), flags ...string) {
+func (l loaded) underLoad(t *testing.T, during func(*framework.Load)) {
 	t.Helper()
 	l.app.report(t, func(load *framework.Load) {
-		l.workload.runDuring(t, func() { during(load) }, flags...)
+		l.workload.runDuring(t, func() { during(load) })
 	}, "-pause", "100ms")
 	converges(t, l.c)
 }

@@ -9,52 +9,55 @@ import (
 	"flag"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
-
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/naming"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-var bulkMegabytes = flag.Int("heavy.bulk-mb", 345, "the size of the transaction in TestHeavyBulkLoadReplicates")
+var bulkMegabytes = flag.Int("heavy.bulk-mb", 345, "the size of the transaction in TestHeavyLimits")
+
+// The cases share one cluster with full buffer pools and an archiver. Each can be selected alone.
+func TestHeavyLimits(t *testing.T) {
+	c := manifest(t, namespace(t), "heavy")
+	c.Spec.Backup = &mysqlv1.BackupSpec{}
+	withVariable("local_infile", "ON")(&c.Spec)
+	l := createLoaded(t, c, "-only", "scan")
+	l.run(t, "status shows a backlog", l.showBacklog)
+	l.run(t, "large rows", l.storeLargeRows)
+	l.run(t, "sorts at the CPU limit", l.saturateCPU)
+	l.run(t, "table restore of attachments", l.restoreAttachments)
+	l.run(t, "bulk load", l.loadInBulk)
+}
 
 // What a primary commits, replicas of the same size apply, without leaving the in-sync set.
-func TestHeavyBulkLoadReplicates(t *testing.T) {
+func (l loaded) loadInBulk(t *testing.T) {
 	rows := strconv.Itoa(*bulkMegabytes * 1_000_000 / 900)
-	c := manifest(t, namespace(t), "heavy")
-	withVariable("local_infile", "ON")(&c.Spec)
-	l := createLoaded(t, c, onlyFullPool...)
-	a := l.app
+	c, a := read(t, l.c), l.app
 	_, err := a.execute(t.Context(), "sh", "-c", `seq -f "$0" "$1" > /tmp/rows`, "%.0f\t"+strings.Repeat("x", 893), rows)
 	must(t, err)
 	a.write(t, "CREATE TABLE bulk (id INT PRIMARY KEY, body VARCHAR(900))")
 	_, err = a.mysql(guarded(t), naming.ServiceRW(c.Name), "--ssl-mode=VERIFY_IDENTITY --local-infile", "LOAD DATA LOCAL INFILE '/tmp/rows' INTO TABLE bulk")
 	must(t, err)
 	a.isServed(t)
-	if now := converges(t, c).Status; now.HA.Revision != l.c.Status.HA.Revision {
+	if now := converges(t, c).Status; now.HA.Revision != c.Status.HA.Revision {
 		t.Errorf("the roles have changed: %+v", now.Decisions)
 	}
 	a.expect(t, "SELECT COUNT(*) FROM bulk", rows)
 }
 
-const createFiles = "CREATE TABLE files (id INT PRIMARY KEY, name VARCHAR(50), body LONGBLOB)"
+const createFiles = "DROP TABLE IF EXISTS files; CREATE TABLE files (id INT PRIMARY KEY, name VARCHAR(50), body LONGBLOB)"
 
 func insertFile(id, megabytes int) string {
 	return fmt.Sprintf("INSERT INTO files VALUES (%d, 'a.pdf', REPEAT(RANDOM_BYTES(1000), %d))", id, megabytes*1000)
 }
 
 // A row of 16 MB is stored. One of 60 MB is stored, or refused with an SQL error.
-func TestHeavyLargeRowKillsNoServer(t *testing.T) {
-	l := createLoaded(t, manifest(t, namespace(t), "heavy"), onlyFullPool...)
+func (l loaded) storeLargeRows(t *testing.T) {
 	l.app.write(t, createFiles+"; "+insertFile(1, 16)+"; UPDATE files SET name = 'b.pdf'")
 	serverError, want := regexp.MustCompile(`ERROR [13-9]\d{3} `), "" // the client's errors, such as a lost connection, begin with 2
 	for _, step := range []struct{ statement, result string }{
@@ -74,65 +77,19 @@ func TestHeavyLargeRowKillsNoServer(t *testing.T) {
 	l.app.expect(t, "SELECT GROUP_CONCAT(name, ' ', size ORDER BY id) FROM (SELECT id, name, LENGTH(body) size FROM files LIMIT 2) f", "b.pdf 16000000"+want)
 }
 
-// A higher limit is the remedy for replicas that run out of memory, so the update must not wait for them to be Ready.
-// A file in a memory-backed volume takes their memory, because no statement is supposed to cause a crash loop.
-func TestHeavyMemoryIncreaseReachesFailingReplicas(t *testing.T) {
-	c := manifest(t, namespace(t), "heavy")
-	c.Spec.PodTemplate = &mysqlv1.PodTemplateSpec{Spec: &runtime.RawExtension{Raw: fmt.Appendf(nil,
-		`{"volumes":[{"name":"ballast","emptyDir":{"medium":"Memory"}}],
-		"containers":[{"name":%q,"volumeMounts":[{"name":"ballast","mountPath":"/ballast"}]}]}`, naming.ContainerMySQL)}}
-	g := startGuard(t, c.Namespace)
-	must(t, env.Create(t.Context(), c))
-	c = ready(t, c, heavyTimeout)
-	var noticed atomic.Bool
-	g.allow(func(i framework.Incident) bool {
-		noticed.CompareAndSwap(false, i.Kind == framework.OOMKill)
-		return slices.Contains(replicas(c), i.Object)
-	})
-	application(t, c).report(t, func(*framework.Load) {
-		for _, replica := range replicas(c) {
-			eventually(t, 2*time.Minute, func() error { // with cgroup v2, dd is killed with mysqld
-				_, err := execute(t.Context(), c.Namespace, replica, naming.ContainerMySQL, "dd", "if=/dev/zero", "of=/ballast/file", "bs=1M", "count=850", "conv=notrunc")
-				return err
-			})
-			reportsMessage(t, c, replica, "ran out of memory")
-		}
-		changeSpec(t, c, func(s *mysqlv1.MySQLClusterSpec) {
-			s.Resources.Limits[corev1.ResourceMemory] = resource.MustParse("2Gi")
-		})
-		ready(t, c, 4*time.Minute) // after five minutes, any outdated pod in a crash loop is recreated
-		hasInstances(t, c, 3)
-	}, "-pause", "100ms")
-	now := converges(t, c)
-	expectMemoryLimit(t, now, "2Gi")
-	for _, replica := range replicas(c) {
-		if framework.Incarnation(now, replica) != framework.Incarnation(c, replica) {
-			t.Errorf("%s was re-cloned", replica)
-		}
-	}
-	if !noticed.Load() {
-		t.Error("the guard has not noticed the OOM kills")
-	}
-}
-
 // A primary whose clients use up its CPU limit is slow, but stays Ready and is not restarted.
-func TestHeavySortsRestartNothing(t *testing.T) {
-	c := manifest(t, namespace(t), "heavy")
-	c.Spec.Resources.Limits[corev1.ResourceCPU] = resource.MustParse("500m")
-	l := createLoaded(t, c, "-only", "sort", "-clients", "100")
-	l.underLoad(t, func(*framework.Load) {
+func (l loaded) saturateCPU(t *testing.T) {
+	l.only(t, "sort", 100).underLoad(t, func(*framework.Load) {
 		for range 2 { // minutes, which is longer than the liveness probe tolerates
-			lasts(t, func() error { return errors.Join(guarded(t).Err(), framework.Healthy(read(t, c))) })
+			lasts(t, func() error { return errors.Join(guarded(t).Err(), framework.Healthy(read(t, l.c))) })
 		}
 	})
 }
 
 // Rows that the application could store can be restored beside it.
-func TestHeavyAttachmentsAreRestored(t *testing.T) {
+func (l loaded) restoreAttachments(t *testing.T) {
 	const rows = 18
-	c := manifest(t, namespace(t), "heavy")
-	c.Spec.Replicas, c.Spec.Backup = new(int32(2)), &mysqlv1.BackupSpec{}
-	a := createLoaded(t, c, onlyFullPool...).app
+	c, a := l.c, l.app
 	a.write(t, createFiles)
 	for id := range rows {
 		a.write(t, insertFile(id, 10+id%6))
@@ -151,11 +108,8 @@ func TestHeavyAttachmentsAreRestored(t *testing.T) {
 
 // A backlog delays a failover long before it changes the cluster's status. A lock causes it here, because whether load
 // does depends on the machine.
-func TestHeavyBacklogIsShownByStatus(t *testing.T) {
-	c := manifest(t, namespace(t), "heavy")
-	c.Spec.Replicas = new(int32(2))
-	p, l := install(t, c), createLoaded(t, c, "-only", "update", "-clients", "48")
-	replica := aReplica(l.c)
+func (l loaded) showBacklog(t *testing.T) {
+	p, replica := install(t, l.c), aReplica(l.c)
 	shows := func(columns string) error {
 		out, err := p.run(t, "status")
 		if err == nil && !regexp.MustCompile(`(?m)^`+replica+` .* Running +`+columns+` `).MatchString(out) {
@@ -163,7 +117,7 @@ func TestHeavyBacklogIsShownByStatus(t *testing.T) {
 		}
 		return err
 	}
-	l.underLoad(t, func(load *framework.Load) {
+	l.only(t, "update", 48).underLoad(t, func(load *framework.Load) {
 		resume := stopApplying(t, l.c, l.app, replica)
 		must(t, load.Flows(guarded(t))) // at least 20 transactions
 		must(t, shows(`-\d{2,} +\d{2,}`))

@@ -24,21 +24,11 @@ func TestHeavyOperations(t *testing.T) {
 	ownVolumes(&c.Spec) // an index is built only on a volume with free space
 	l := createLoaded(t, c)
 	l.underLoad(t, func(*framework.Load) {
-		for _, operation := range []struct {
-			name string
-			run  func(*testing.T)
-		}{
-			{"table restore", l.restoreTable},
-			{"backup and restore", l.backUpAndRestore},
-			{"automatic index", l.createIndex},
-			{"rolling update", l.rollOut},
-			{"scale-out", l.scaleOut},
-		} {
-			ready(t, c, heavyTimeout)
-			t.Run(operation.name, operation.run)
-			l.guard.verify(t.Context())
-			must(t, guarded(t).Err())
-		}
+		l.run(t, "table restore", l.restoreTable)
+		l.run(t, "backup and restore", l.backUpAndRestore)
+		l.run(t, "automatic index", l.createIndex)
+		l.run(t, "rolling update", l.rollOut)
+		l.run(t, "scale-out", l.scaleOut)
 	})
 }
 

@@ -22,6 +22,9 @@ func (k *Kubernetes) Heavy(ctx context.Context, c Container, flags ...string) (H
 	return h, h.run.install(ctx, heavyProgram, k.heavy)
 }
 
+// With adds flags, which override earlier ones.
+func (h Heavy) With(flags ...string) Heavy { return Heavy{h.run, slices.Concat(h.flags, flags)} }
+
 // Prepare creates and fills the tables, and describes their size.
 func (h Heavy) Prepare(ctx context.Context) (string, error) {
 	out, err := h.execute(ctx, "prepare")
@@ -41,9 +44,9 @@ func (h Heavy) execute(ctx context.Context, command string) (string, error) {
 // HeavyRun is a running workload.
 type HeavyRun struct{ process }
 
-// Start starts the clients, with further flags.
-func (h Heavy) Start(ctx context.Context, flags ...string) (HeavyRun, error) {
-	p, err := h.run.start(ctx, heavyProgram, slices.Concat(h.flags, flags, []string{"run"})...)
+// Start starts the clients.
+func (h Heavy) Start(ctx context.Context) (HeavyRun, error) {
+	p, err := h.run.start(ctx, heavyProgram, slices.Concat(h.flags, []string{"run"})...)
 	return HeavyRun{p}, err
 }
 
