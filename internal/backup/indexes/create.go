@@ -162,7 +162,7 @@ func (c Creation) alter(ctx context.Context, statement string, limit time.Durati
 		return err
 	}
 	defer primary.Close()
-	conn, err := primary.DB.Conn(ctx)
+	conn, err := primary.Conn(ctx)
 	if err != nil {
 		return err
 	}

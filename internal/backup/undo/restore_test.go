@@ -180,7 +180,7 @@ func (e *env) strayKeys(t *testing.T) {
 	primary, err := e.attempt(t, 1).Connect(t.Context())
 	must(t, err)
 	defer primary.Close()
-	conn, err := primary.DB.Conn(t.Context())
+	conn, err := primary.Conn(t.Context())
 	must(t, err)
 	defer tables.Discard(conn)
 	if err := tables.Exec(t.Context(), conn, "SET foreign_key_checks = 1", first); !tables.IsError(err, 1452) {

@@ -98,9 +98,9 @@ func (w *world) largerRowsAreRefused(mebibytes int64, budget mycnf.Budget) {
 			"INSERT INTO bulk (body) VALUES ('')"+strings.Repeat(", ('')", 5<<20))
 	}
 	for _, statement := range refused {
-		w.survives(fmt.Sprintf("%.40s", statement), func(context.Context) {
+		w.survives(fmt.Sprintf("%.40s", statement), func(ctx context.Context) {
 			s := w.connect("db-0")
-			if err := s.try(statement); !isRefusal(err) {
+			if _, err := s.db.ExecContext(ctx, statement); !isRefusal(err) {
 				w.t.Errorf("%.40s: %v, want an SQL error", statement, err)
 			}
 			w.must(s.db.Close())
@@ -122,14 +122,13 @@ func sortRows(buffer, rows int) string {
 func (w *world) fromAllConnections(ctx context.Context, name, statement string, times int) int64 {
 	w.t.Helper()
 	c := w.crowd(name)
-	w.eventually("the application has all its connections", func() bool {
-		for range 100 {
-			if c.refused() != 0 {
-				return true
-			}
-		}
-		return false
-	})
+	conn, err := c.db.Conn(ctx)
+	for ; err == nil; conn, err = c.db.Conn(ctx) {
+		c.all = append(c.all, conn)
+	}
+	if e, is := errors.AsType[*mysql.MySQLError](err); !is || e.Number != 1203 && e.Number != 1040 {
+		w.t.Fatalf("connection %d failed before the limit was reached: %v", len(c.all)+1, err)
+	}
 	var interrupted atomic.Int64
 	var running sync.WaitGroup
 	for _, conn := range c.all {

@@ -32,7 +32,7 @@ func hugeBinlog(t *testing.T) (index string, file *os.File) {
 		header := make([]byte, headerSize)
 		header[typeOffset] = kind
 		binary.LittleEndian.PutUint32(header[sizeOffset:], uint32(size))
-		put(append(header, slices.Concat(body...)...), size)
+		put(slices.Concat(header, slices.Concat(body...)), size)
 	}
 	const small, large, rowEvents = 100, 128 << 20, 12
 	begin := func(number, length int) {
