@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"io"
 	"os/exec"
 	"strings"
 )
@@ -22,12 +21,11 @@ func Run(ctx context.Context, name string, args ...string) error {
 
 // Output runs a program, waits for it and returns its standard output.
 func Output(ctx context.Context, name string, args ...string) (string, error) {
-	var stdout, all bytes.Buffer
+	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, name, args...)
-	cmd.Stdout = io.MultiWriter(&stdout, &all)
-	cmd.Stderr = &all
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	if err := cmd.Run(); err != nil {
-		return "", fmt.Errorf("run %s %s: %w: %s", name, strings.Join(args, " "), err, tail(all.String()))
+		return "", fmt.Errorf("run %s %s: %w: %s", name, strings.Join(args, " "), err, tail(stdout.String()+stderr.String()))
 	}
 	return stdout.String(), nil
 }
