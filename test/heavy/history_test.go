@@ -32,7 +32,7 @@ func TestHistoryAcceptsWhatAFailoverMayCause(t *testing.T) {
 	for name, h := range map[string]*history{
 		"overlapping operations":              overlapping,
 		"an unknown commit that was lost":     inSequence(unanswered(0, 1), swapped(0, 2), observed(2)),
-		"an unknown commit that arrives late": inSequence(unanswered(0, 1), observed(0), observed(1)),
+		"an unknown commit that arrives late": inSequence(swapped(0, 1), unanswered(1, 2), observed(1), observed(2)),
 		"separate registers":                  inSequence(swapped(0, 1), operation{register: 1, proposed: 2}, observed(1)),
 	} {
 		if err := h.check(); err != nil {
