@@ -93,7 +93,7 @@ func (g *guard) pass(ctx context.Context, snapshot *wire.Snapshot) error {
 	if err := g.freeMemory(ctx); err != nil {
 		return err
 	}
-	return errors.Join(g.lowerClients(ctx), g.watchRecovery(ctx, snapshot.GetServer().GetFeed() != nil), g.trimAccounts(ctx))
+	return errors.Join(g.lowerClients(ctx), g.watchRecovery(ctx, snapshot.GetServer().GetFeed()), g.trimAccounts(ctx))
 }
 
 func (g *guard) sessions(ctx context.Context) ([]session, error) {

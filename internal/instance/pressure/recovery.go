@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 const (
@@ -26,7 +27,7 @@ const oldestTransaction = `SELECT APPLYING_TRANSACTION, APPLYING_TRANSACTION_STA
 
 // watchRecovery records what a server with a reduced buffer pool applies, and ends the shortage when it is past that.
 // Package online then enlarges the pool.
-func (g *guard) watchRecovery(ctx context.Context, follows bool) error {
+func (g *guard) watchRecovery(ctx context.Context, feed *wire.Feed) error {
 	shortage, exists := mysqld.ReadShortage(g.paths)
 	if !exists || g.startID == "" {
 		return nil
@@ -36,7 +37,7 @@ func (g *guard) watchRecovery(ctx context.Context, follows bool) error {
 	if err := g.db.QueryRowContext(ctx, oldestTransaction).Scan(&transaction, &long); err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return fmt.Errorf("read the applier's transaction: %w", err)
 	}
-	if !long && g.isPast(ctx, shortage.Transaction, follows) {
+	if !long && g.isPast(ctx, shortage.Transaction, feed) {
 		g.log.Info("Restoring the buffer pool: mysqld has recovered")
 		return mysqld.EndShortage(g.paths)
 	}
@@ -47,11 +48,11 @@ func (g *guard) watchRecovery(ctx context.Context, follows bool) error {
 }
 
 // isPast reports whether the transaction that was last seen, which may be "", is executed or will not return.
-func (g *guard) isPast(ctx context.Context, transaction string, follows bool) (is bool) {
+func (g *guard) isPast(ctx context.Context, transaction string, feed *wire.Feed) (is bool) {
 	switch up := time.Since(g.started); {
 	case up >= refetchTime:
 		return true
-	case up < recoveryTime, transaction == "" && follows:
+	case up < recoveryTime, transaction == "" && feed != nil:
 		return false
 	}
 	err := g.db.QueryRowContext(ctx, `SELECT GTID_SUBSET(?, @@GLOBAL.gtid_executed)`, transaction).Scan(&is)
