@@ -71,19 +71,18 @@ func (k *Kubernetes) Image() string { return "docker.io/library/mysql:" + k.Vers
 // DeleteNamespace deletes the MySQLClusters first, which exercises their finalizers, then the pods, then the namespace.
 // While pods remain, Kubernetes rechecks a terminating namespace only after half of their grace period.
 func (k *Kubernetes) DeleteNamespace(ctx context.Context, ns *corev1.Namespace) error {
-	err := k.DeleteAllOf(ctx, &mysqlv1.MySQLCluster{}, client.InNamespace(ns.Name))
-	if err == nil { // a Job would replace its pod
-		err = k.DeleteAllOf(ctx, &batchv1.Job{}, client.InNamespace(ns.Name), client.PropagationPolicy(metav1.DeletePropagationBackground))
-	}
-	if err == nil {
-		err = k.DeleteAllOf(ctx, &corev1.Pod{}, client.InNamespace(ns.Name), client.GracePeriodSeconds(0))
-	}
-	if err != nil {
+	in := client.InNamespace(ns.Name)
+	if err := k.DeleteAllOf(ctx, &mysqlv1.MySQLCluster{}, in); err != nil {
 		return fmt.Errorf("empty namespace: %w", err)
 	}
-	err = Poll(ctx, 2*time.Minute, func() error {
+	// The deletions are repeated, because a controller can still create a Job or a pod from a stale cache.
+	err := Poll(ctx, 2*time.Minute, func() error {
 		left := &corev1.PodList{}
-		err := k.List(ctx, left, client.InNamespace(ns.Name))
+		err := errors.Join(
+			k.DeleteAllOf(ctx, &batchv1.Job{}, in, client.PropagationPolicy(metav1.DeletePropagationBackground)),
+			k.DeleteAllOf(ctx, &corev1.Pod{}, in, client.GracePeriodSeconds(0)),
+			k.List(ctx, left, in),
+		)
 		for _, pod := range left.Items {
 			err = errors.Join(err, fmt.Errorf("pod %s is left: %s, created at %s", pod.Name, pod.Status.Phase, pod.CreationTimestamp))
 		}

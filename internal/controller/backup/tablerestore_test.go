@@ -184,6 +184,23 @@ func TestTableRestoreIsCleanedUpAfterItsPodHasStopped(t *testing.T) {
 	e.wantEvent("may be missing: the restore was canceled")
 }
 
+func TestTableRestoreStopsItsCleanupIfTheClusterIsDeleted(t *testing.T) {
+	t.Parallel()
+	e := newTableEnv(t)
+	e.request()
+	e.end(task.KindTables, task.Status{Error: "refused", Permanent: true})
+	e.step()
+	job, work := e.job()
+	if work.Kind != task.KindTablesCleanup {
+		t.Fatalf("the Job runs %s, want the cleanup", work.Kind)
+	}
+	e.must(e.api.DeleteAllOf(t.Context(), &mysqlv1.MySQLCluster{}, client.InNamespace(e.namespace)))
+	if e.step(); e.exists(job.Name, &batchv1.Job{}) {
+		t.Error("the cleanup keeps running")
+	}
+	e.wantSettled()
+}
+
 func TestTableRestoreKeepsItsJobOnlyIfTheLogHasMore(t *testing.T) {
 	t.Parallel()
 	for _, truncated := range []bool{true, false} {

@@ -219,10 +219,13 @@ func (r *Reconciler) cleanUp(ctx context.Context, s *state) error {
 		return err
 	}
 	switch step, cause := s.nextCleanupStep(); step {
+	case cleanupAbandon:
+		s.events = append(s.events, s.retained(cause))
+		fallthrough
 	case cleanupSkip:
 		s.clean = true
-	case cleanupAbandon:
-		s.clean, s.events = true, append(s.events, s.retained(cause))
+		// A cleanup that has begun would keep looking for a primary.
+		return r.DeleteJobs(ctx, s.restore.Namespace, backuppod.OwnerSelector(s.restore, task.KindTablesCleanup), "")
 	case cleanupRun:
 		// During a foreground deletion, the garbage collector would delete the new Job.
 		if stopped && !slices.Contains(s.restore.Finalizers, metav1.FinalizerDeleteDependents) {
