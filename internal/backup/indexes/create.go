@@ -17,6 +17,8 @@ import (
 const (
 	// A statement is tried lockAttempts times. Clients that queued behind it run during lockPause.
 	lockAttempts, lockPause = 3, 3 * time.Second
+	// A busy table can have overlapping transactions for a while, so those attempts are repeated after roundPause.
+	lockRounds, roundPause = 6, 15 * time.Second
 	// revertTimeout fits in the grace period of a pod that is being deleted.
 	revertTimeout = 20 * time.Second
 	// revertAttempts span about a quarter of an hour.
@@ -46,7 +48,7 @@ func (c Creation) Run(ctx context.Context) (*task.IndexesResult, error) {
 		return nil, fmt.Errorf("the index was not created: %w", err)
 	}
 	c.Building()
-	if err := c.alter(ctx, x.CreateInvisible(), c.MaxBuildTime); err != nil {
+	if err := c.alterBusyTable(ctx, x.CreateInvisible(), c.MaxBuildTime, c.awaitStart); err != nil {
 		return nil, c.explain(err)
 	}
 	var after map[key]query
@@ -78,7 +80,9 @@ func (c Creation) reveal(ctx context.Context) error {
 		func() error { return c.Wait(ctx, time.Second) }, // InnoDB caches its list of transactions for a moment
 		func() error { return c.awaitTransactions(ctx, "> 0", longPolls) },
 		func() error { return c.awaitQuiet(ctx) },
-		func() error { return c.alter(ctx, c.Create.On().Alter(c.Create.Name, visible), revertTimeout) },
+		func() error {
+			return c.alterBusyTable(ctx, c.Create.On().Alter(c.Create.Name, visible), revertTimeout, c.awaitQuiet)
+		},
 	} {
 		if err := step(); err != nil {
 			return err
@@ -150,10 +154,26 @@ func (c Creation) check(ctx context.Context, before map[key]query) error {
 	if copiesDuringBuild*x.Bytes > c.RoomBytes {
 		return errors.New("the volumes have too little room; increase spec.storage.size")
 	}
-	if err = c.awaitQuiet(ctx); !c.NotAfter.IsZero() && time.Now().After(c.NotAfter) {
+	return c.awaitStart(ctx)
+}
+
+// awaitStart waits until the build may begin.
+func (c Creation) awaitStart(ctx context.Context) error {
+	err := c.awaitQuiet(ctx)
+	if !c.NotAfter.IsZero() && time.Now().After(c.NotAfter) {
 		return errors.New("the Job was delayed, and the maintenance window may have closed")
 	}
 	return err
+}
+
+// alterBusyTable repeats alter while the table's lock cannot be had, as long as await permits another round.
+func (c Creation) alterBusyTable(ctx context.Context, statement string, limit time.Duration, await func(context.Context) error) error {
+	for round := 1; ; round++ {
+		err := c.alter(ctx, statement, limit)
+		if serverCode(err) != errLockWaitTimeout || round == lockRounds || c.Wait(ctx, roundPause) != nil || await(ctx) != nil {
+			return err
+		}
+	}
 }
 
 func (c Creation) alter(ctx context.Context, statement string, limit time.Duration) error {

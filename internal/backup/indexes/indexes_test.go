@@ -80,6 +80,7 @@ func TestOnServer(t *testing.T) {
 	t.Run("foreign keys", w.testForeignKeys)
 	t.Run("creation", w.testCreation)
 	t.Run("creation beside an older snapshot", w.testOlderSnapshot)
+	t.Run("creation on a busy table", w.testBusyTable)
 	t.Run("ANSI_QUOTES", w.testANSIQuotes)
 	t.Run("creation behind a transaction", w.testBlockedCreation)
 }
@@ -228,6 +229,29 @@ func (w world) testBlockedCreation(t *testing.T) {
 	}
 	if must(t, tx.Commit()); w.visibility(t) != "" {
 		t.Error("the index exists")
+	}
+}
+
+// An open handler holds the table's lock without a transaction that the creation could wait for.
+func (w world) testBusyTable(t *testing.T) {
+	conn, err := w.DB.Conn(t.Context())
+	must(t, err)
+	defer func() { _ = conn.Close() }()
+	c := w.creation(t, func(bool) error { w.run(t, "SELECT card FROM t WHERE b < 5"); return nil })
+	wait, held, rounds := c.Wait, false, 0
+	c.Wait = func(ctx context.Context, d time.Duration) error {
+		switch {
+		case d == roundPause:
+			held, rounds = false, rounds+1
+			return execAll(ctx, conn, "HANDLER busy CLOSE")
+		case !held && (rounds == 0 || rounds == 1 && w.visibility(t) == "NO"):
+			held = true
+			must(t, execAll(ctx, conn, "USE shop", "HANDLER t OPEN AS busy"))
+		}
+		return wait(ctx, d)
+	}
+	if result, err := c.Run(t.Context()); err != nil || result.Outcome != task.IndexKept || rounds != 2 {
+		t.Errorf("got %+v, %v after %d more rounds, want one for the build and one to make it visible", result, err, rounds)
 	}
 }
 
