@@ -17,6 +17,11 @@ func (s *Server) SetReadOnly(ctx context.Context) error {
 	return s.lockBriefly(ctx, "set read-only", `SET GLOBAL super_read_only = 1`)
 }
 
+// DrainWrites is SetReadOnly for a primary whose clients are writing.
+func (s *Server) DrainWrites(ctx context.Context) error {
+	return InterruptingLockWaits(ctx, s.db, func() error { return s.SetReadOnly(ctx) })
+}
+
 // lockBriefly runs a statement that waits at most a second for each lock. If only the client timed out, the statement
 // would keep waiting, block writes and DDL, and take effect when it is no longer wanted.
 func (s *Server) lockBriefly(ctx context.Context, doing, statement string) error {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
 	"github.com/keelson-dev/mysql-operator/internal/importer/check"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
 // ErrOtherServer means that the source's address no longer reaches the expected server.
@@ -38,7 +39,7 @@ func (s *Server) Writability(ctx context.Context) (w Writability, _ error) {
 
 // Fence makes the server with a server_uuid read-only until it restarts. It waits for the commits in progress.
 func (s *Server) Fence(ctx context.Context, uuid string) error {
-	return s.set(ctx, uuid, "SET GLOBAL super_read_only = ON")
+	return mysql.InterruptingLockWaits(ctx, s.DB, func() error { return s.set(ctx, uuid, "SET GLOBAL super_read_only = ON") })
 }
 
 // Unfence turns off read_only or, for any other name, super_read_only.

@@ -88,6 +88,8 @@ func TestFailover(t *testing.T) {
 		{"a terminating primary serves until the switchover", stoppingPrimaryServesUntilSwitchover},
 		{"a drain kills no waiting commit and can be reverted", drainIsGentle},
 		{"a member is removed while the primary closes", shrinkWhileItCloses},
+		{"the primary closes despite a row lock wait", closesDespiteRowLockWait},
+		{"KILL does not release a commit", killDoesNotReleaseACommit},
 		{"a hung member still answers an election", hungMemberAnswers},
 		{"a member whose source vanished answers without being killed", sourceVanished},
 		{"a member with a busy disk answers without being killed", busyDisk},

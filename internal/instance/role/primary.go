@@ -337,7 +337,7 @@ func (p *pass) drain(want Primary) error {
 		return nil
 	}
 	if !p.st.SuperReadOnly {
-		err := p.do(p.DB.SetReadOnly)
+		err := p.do(p.DB.DrainWrites)
 		if errors.Is(err, mysql.ErrTimeout) {
 			return PendingError{For: "not closed yet: a write is still running"}
 		}

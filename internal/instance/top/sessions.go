@@ -156,8 +156,7 @@ func queues(waits map[uint64]wait, threads map[uint64]thread) []activity.Queue {
 	})
 }
 
-// Kill closes a client's connection, and returns what the session was doing. The session can begin a commit between the
-// check and the KILL. With KILL QUERY, its client could then be told that an unacknowledged commit succeeded.
+// Kill closes a client's connection, and returns what the session was doing.
 func Kill(ctx context.Context, paths layout.Paths, id uint64) (activity.Session, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysql
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"time"
+)
+
+// lockWaitInterval exceeds 100 ms, because InnoDB renews its list of transactions only if it is not read for that long.
+const lockWaitInterval = 120 * time.Millisecond
+
+// lockWaiters spares appliers, and transactions whose work would be costly to repeat.
+const lockWaiters = `SELECT ID FROM information_schema.INNODB_TRX JOIN information_schema.PROCESSLIST ON ID = trx_mysql_thread_id
+	WHERE trx_state = 'LOCK WAIT' AND trx_rows_modified <= 10000 AND USER <> 'system user'`
+
+// InterruptingLockWaits runs a function that makes a server read-only, and meanwhile interrupts the statements that
+// wait for a row lock. The server waits for those statements, but blocks the next write of the transaction that holds
+// the lock. It does not detect that deadlock, which on a server with contended rows defeats every attempt.
+func InterruptingLockWaits(ctx context.Context, db *sql.DB, setReadOnly func() error) error {
+	done := make(chan error, 1)
+	go func() { done <- setReadOnly() }()
+	for {
+		select {
+		case err := <-done:
+			return err
+		case <-time.After(lockWaitInterval):
+			interruptLockWaits(ctx, db)
+		}
+	}
+}
+
+// interruptLockWaits ignores errors. A session may have ended, and any other failure shows as the caller's timeout.
+func interruptLockWaits(ctx context.Context, db *sql.DB) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	var waiters []int64
+	rows, err := db.QueryContext(ctx, lockWaiters) //nolint:sqlclosecheck // each closes them
+	_ = each(rows, err, func() error {
+		var id int64
+		err := rows.Scan(&id)
+		waiters = append(waiters, id)
+		return err
+	})
+	for _, id := range waiters {
+		_, _ = db.ExecContext(ctx, fmt.Sprintf("KILL QUERY %d", id))
+	}
+}
