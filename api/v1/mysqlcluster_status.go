@@ -320,6 +320,12 @@ type HAStatus struct {
 	// +optional
 	RestCause string `json:"restCause,omitempty"`
 
+	// abortedSwitchovers counts the recent automatic switchovers that a long statement has prevented. Each one doubles
+	// the cooldown.
+	// +kubebuilder:validation:Minimum=0
+	// +optional
+	AbortedSwitchovers int32 `json:"abortedSwitchovers,omitempty"`
+
 	// resting lists the replicas that were removed from the in-sync set for being slow and are in their rejoin cooldown.
 	// +listType=map
 	// +listMapKey=instance

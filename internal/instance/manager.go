@@ -132,6 +132,7 @@ type state struct {
 	catchUpTarget *gtid.Set     // the source's set at connect time, while the relay log is suspect
 	// receiverLost is when the receiver disconnected, or zero while it is connected.
 	receiverLost time.Time
+	receiver     receiverAge
 	connecting   connectAttempt // zero unless the receiver is connecting to the ordered source
 	attached     bool           // the receiver has connected at least once since the manager started
 	fence        string

@@ -45,9 +45,10 @@ type view struct {
 	// outOfMemoryAt is in Unix seconds, or 0 for never.
 	outOfMemoryAt int64
 	// receiverDown is how long the receiver has been disconnected.
-	receiverDown time.Duration
-	up, down     time.Duration
-	hang         *wire.Hang // immutable
+	receiverDown  time.Duration
+	receiverIsNew bool
+	up, down      time.Duration
+	hang          *wire.Hang // immutable
 	// waits is how long commits have waited without progress. mysqld's own measurement is lost when a user resets
 	// performance_schema.
 	waits        time.Duration
@@ -103,6 +104,7 @@ func (m *Manager) viewServer(v *view) {
 	}
 	v.receiverDown, v.closed, v.mustClone = m.receiverDown(), m.memory.Closed(), m.mustClone
 	v.follows = m.memory.Follows()
+	v.receiverIsNew = m.receiver.isNew(m.status, m.upSince, time.Now())
 	v.up = min(time.Since(m.upSince), maxReportedUptime)
 	v.startID, v.status, v.applied, v.opened = m.server.StartID, m.status, m.applied, m.memory.Opened()
 	if b, ok := m.memory.Barrier(); ok {
@@ -123,6 +125,22 @@ func (m *Manager) receiverDown() time.Duration {
 		m.receiverLost = time.Now()
 	}
 	return max(time.Millisecond, time.Since(m.receiverLost))
+}
+
+// catchUpTime is how long the operator lets a new receiver catch up before it makes commits wait for it.
+const catchUpTime = 30 * time.Second
+
+// receiverAge holds when the receiver was first seen connected, or the zero time.
+type receiverAge struct{ since time.Time }
+
+// isNew returns wire.Server.ReceiverIsNew for a mysqld that has responded since up.
+func (a *receiverAge) isNew(st mysql.Status, up, now time.Time) bool {
+	if st.Channel.Receiver != mysql.ReceiverConnected {
+		a.since = time.Time{}
+	} else if a.since.Before(up) {
+		a.since = now
+	}
+	return !st.ReplicaStatus && now.Sub(a.since) < catchUpTime
 }
 
 // republish publishes an order that has just been stored.
@@ -273,6 +291,7 @@ func wireServer(v view) *wire.Server {
 		SourceHost: c.SourceHost, Receiver: receiver(c), ApplierRunning: c.Applier,
 		ReceiverError: c.ReceiverError, ApplierError: c.ApplierError, NeedsClone: c.NeedsClone() || v.mustClone,
 		LagMilliseconds: lag(st), ReceiverDownMilliseconds: v.receiverDown.Milliseconds(), Feed: wireFeed(st.Feed),
+		ReceiverIsNew: v.receiverIsNew,
 	}
 }
 

@@ -23,7 +23,7 @@ func TestWireServerSetsEveryField(t *testing.T) {
 		ReceiverError: "purged", ApplierError: "broken", Received: gtid.MustParse("00000000-0000-0000-0000-000000000001:1"),
 	}
 	v := view{
-		answering: true, startID: "s", opened: true, receiverDown: time.Second, up: time.Second,
+		answering: true, startID: "s", opened: true, receiverDown: time.Second, receiverIsNew: true, up: time.Second,
 		status: mysql.Status{
 			ServerUUID: "u", ServerID: 1, SourceEnabled: true, SourceStatus: true, WaitFor: 2, Clients: 2, WaitSessions: 1, OldestWait: time.Second,
 			ReplicaEnabled: true, ReplicaStatus: true, DumpThreads: []mysql.Session{{User: "keelson_repl_1"}}, Channel: lost, Feed: lost,
@@ -60,6 +60,19 @@ func TestReceiverDownCountsFromDisconnect(t *testing.T) {
 	m.status.Channel.Receiver = mysql.ReceiverConnected
 	if m.receiverDown() != 0 {
 		t.Error("a connected receiver is down")
+	}
+}
+
+func TestReceiverIsNewForALimitedTime(t *testing.T) {
+	var age receiverAge
+	up, connected := time.Now(), mysql.Status{Channel: mysql.Channel{Receiver: mysql.ReceiverConnected}}
+	for i, step := range []struct {
+		status mysql.Status
+		want   bool
+	}{{connected, true}, {connected, true}, {connected, false}, {mysql.Status{}, false}, {connected, true}} {
+		if got := age.isNew(step.status, up, up.Add(time.Duration(i)*catchUpTime/2)); got != step.want {
+			t.Errorf("step %d: isNew() = %t", i, got)
+		}
 	}
 }
 

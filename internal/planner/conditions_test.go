@@ -661,7 +661,7 @@ func TestSwitchoverCooldownDependsOnCause(t *testing.T) {
 		report(1, func(r *Report) { r.GTID = Of(GTIDs{Executed: numbers(1, 8)}) }), report(2, func(r *Report) { r.GTID = Of(GTIDs{Executed: numbers(1, 8)}) }),
 	}
 	cases{
-		"a statement did not end":       {rests(), longSwitchoverCooldown},
+		"a statement did not end":       {rests(), shortSwitchoverCooldown},
 		"the node is not cordoned":      {rests(func(v *View) { v.Instances[0].Leaving = false }), switchoverCooldown},
 		"it had closed":                 {rests(closed...), switchoverCooldown},
 		"a commit waited for a replica": {rests(serving(0, func(s *Server) { s.OldestWait = 2 * stalledCommitAge })), switchoverCooldown},

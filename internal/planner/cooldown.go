@@ -30,10 +30,11 @@ const (
 	electionCooldown = 5 * time.Second
 	// switchoverCooldown keeps an aborted switchover from being retried at once.
 	switchoverCooldown = time.Minute
-	// longSwitchoverCooldown applies instead when the primary can keep running: its node is cordoned, or it is marked for
-	// fencing. A statement that takes hours may keep it from closing, and each attempt blocks writes for the whole
+	// If a statement keeps the primary from closing, the cooldown doubles from shortSwitchoverCooldown up to
+	// longSwitchoverCooldown. The statement may take seconds or hours, and each attempt blocks writes for the whole
 	// switchover timeout.
-	longSwitchoverCooldown = 15 * time.Minute
+	shortSwitchoverCooldown, longSwitchoverCooldown = 30 * time.Second, 15 * time.Minute
+	maxDoublings                                    = 5
 )
 
 func (c RestCause) mayBe(cause RestCause) bool { return c == cause || c == "" }
@@ -63,15 +64,20 @@ func (v View) inSwitchoverCooldown(p Instance, r Report) bool {
 	return v.inCooldown(v.HA.RestUntil, longSwitchoverCooldown)
 }
 
-// cooldownAfterAbort returns the cooldown for a switchover that is aborted now.
-func cooldownAfterAbort(v View) (time.Time, RestCause) {
+// startCooldownAfterAbort sets the cooldown for a switchover that is aborted now.
+func startCooldownAfterAbort(v View, ha *HA) {
+	if v.Now.After(ha.RestUntil.Add(longSwitchoverCooldown)) {
+		ha.Aborts = 0
+	}
+	length, cause := switchoverCooldown, causeSwitchover
 	switch p, r, _ := v.primary(); {
 	case terminating(p, r):
-		return v.Now.Add(switchoverCooldown), causeShutdown
+		cause = causeShutdown
 	case p.evacuationWanted() && !drained(r) && !commitsWait(r) && targetLost(v) == "": // other causes are transient
-		return v.Now.Add(longSwitchoverCooldown), causeSwitchover
+		length = min(shortSwitchoverCooldown<<min(ha.Aborts, maxDoublings), longSwitchoverCooldown)
+		ha.Aborts++
 	case v.inCooldownAfter(causeHang, hangCooldown): // the cause of the earlier hang may also have caused this failure
-		return v.Now.Add(hangCooldown), causeHang
+		length, cause = hangCooldown, causeHang
 	}
-	return v.Now.Add(switchoverCooldown), causeSwitchover
+	ha.RestUntil, ha.RestCause = v.Now.Add(length), cause
 }

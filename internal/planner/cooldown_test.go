@@ -85,3 +85,24 @@ func TestAbortedSwitchoverBlamesNoStatementForARestart(t *testing.T) {
 	}))
 	cases{"the cause": {d.Because[0], "c-0 stopped during the switchover"}}.check(t)
 }
+
+func TestCooldownDoublesWhileThePrimaryCannotClose(t *testing.T) {
+	v := sample(func(v *View) { v.Instances[0].Leaving = true })
+	abort := func(at time.Time) time.Duration {
+		v.Now, v.HA.Target = at, "c-1"
+		v.HA = *abortSwitchover(v, "").Persist
+		return v.HA.RestUntil.Sub(at)
+	}
+	v.HA.RestUntil = v.Now
+	for i, seconds := range []int{30, 60, 120, 240, 480, 900, 900} {
+		if got := abort(v.HA.RestUntil); got != time.Duration(seconds)*time.Second {
+			t.Errorf("cooldown %d is %s, want %d s", i+1, got, seconds)
+		}
+	}
+	if got := abort(v.Now.Add(time.Hour)); got != shortSwitchoverCooldown {
+		t.Errorf("an hour later, the cooldown is %s", got)
+	}
+	if setPrimary(&v.HA, "c-1"); v.HA.Aborts != 0 {
+		t.Error("the next primary inherits the count")
+	}
+}

@@ -225,7 +225,7 @@ func TestAckListAdmitsCloseReplicas(t *testing.T) {
 		return c.currentAckCount(v.marker(0))
 	}
 	followsClosely := func(lacks int) bool {
-		return isClose(Report{GTID: Of(GTIDs{Executed: numbers(1, lacks+1)})}, Report{GTID: Of(GTIDs{Executed: numbers(1, 1)})})
+		return isClose(Report{GTID: Of(GTIDs{Executed: numbers(1, lacks+1)})}, Report{GTID: Of(GTIDs{Executed: numbers(1, 1)})}, growSlack)
 	}
 	follow := func(down time.Duration, edits ...func(*View)) bool {
 		v := sample(append(edits, ha(func(h *HA) { h.InSync = h.InSync[:1] }), serving(1, func(s *Server) { s.ReceiverConnected, s.ReceiverDown = false, down }))...)
@@ -451,4 +451,19 @@ func TestRecoveringPrimaryIsReplacedOnlyByEnoughMembers(t *testing.T) {
 func TestFirstReportIsAwaitedForFailureThreshold(t *testing.T) {
 	awaited := func(d time.Duration) bool { return sample(neverReported(2), unreachableFor(2, d)).awaitsFirstReport() }
 	cases{"so long": {awaited(FailureThreshold), true}, "no longer": {awaited(FailureThreshold + 1), false}}.check(t)
+}
+
+func TestCommitsDoNotWaitForANewReceiverThatIsBehind(t *testing.T) {
+	isNew := serving(2, func(s *Server) { s.ReceiverIsNew = true })
+	joins := func(behind int, edits ...func(*View)) bool {
+		_, does := joinMember(sample(append(edits, ha(func(h *HA) { h.InSync = h.InSync[:2] }),
+			report(0, func(r *Report) { r.GTID = Of(GTIDs{Executed: numbers(1, 1+behind)}) }),
+			report(2, func(r *Report) { r.GTID = Of(GTIDs{Executed: numbers(1, 1)}) }))...))
+		return does
+	}
+	cases{
+		"it has caught up":    {joins(newReceiverSlack, isNew), true},
+		"it is catching up":   {joins(newReceiverSlack+1, isNew), false},
+		"its time has passed": {joins(newReceiverSlack + 1), true},
+	}.check(t)
 }

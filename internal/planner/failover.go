@@ -142,7 +142,7 @@ func canCatchUp(primary, i Instance) bool {
 	theirs, _ := primary.Report.Get()
 	r, _ := i.Report.Get()
 	sets, _ := theirs.GTID.Get()
-	return i.held().Contains(sets.Purged) && isClose(theirs, r)
+	return i.held().Contains(sets.Purged) && isClose(theirs, r, growSlack)
 }
 
 // assessPassedOver detects a member that answered the election too late and has unacknowledged transactions that the
@@ -315,7 +315,7 @@ func promote(v View, answers []Instance, refused map[string]string) Decision {
 // setPrimary records a new primary, which starts closed. It inherits only the cooldown after a hang: a failed
 // switchover says nothing about the new primary, whose node may be drained next.
 func setPrimary(ha *HA, primary string) {
-	ha.Primary, ha.Opened, ha.Joining, ha.Target = primary, false, nil, ""
+	ha.Primary, ha.Opened, ha.Joining, ha.Target, ha.Aborts = primary, false, nil, "", 0
 	if !ha.RestCause.mayBe(causeHang) {
 		ha.RestUntil, ha.RestCause = time.Time{}, ""
 	}

@@ -354,6 +354,10 @@ func endReprovision(ha *HA) {
 // primary commits between two heartbeats. Commits wait while they are transferred.
 const growSlack = 10_000
 
+// newReceiverSlack replaces growSlack until a replica has had time to fetch what it missed, because that many large
+// transactions would block commits for seconds. The time is limited: some replicas keep up only if commits wait.
+const newReceiverSlack = 100
+
 // joinMember makes the primary wait for replicas that have nearly caught up. They count as in sync only after
 // addMember.
 func joinMember(v View) (Decision, bool) {
@@ -365,7 +369,7 @@ func joinMember(v View) (Decision, bool) {
 	var facts []string
 	for _, i := range v.Instances {
 		known := slices.Contains(ha.InSync, i.member()) || slices.Contains(ha.Joining, i.member())
-		if i.Name == p.Name || known || !mayJoin(v, r, i) {
+		if i.Name == p.Name || known || !mayJoin(v, r, i) || isCatchingUp(r, i) {
 			continue
 		}
 		ha.Joining = append(slices.DeleteFunc(ha.Joining, func(o Member) bool { return o.Name == i.Name }), i.member())
@@ -397,14 +401,20 @@ func mayJoin(v View, primary Report, i Instance) bool {
 func keepsUp(primary, r Report) bool {
 	s, _ := r.Server.Get()
 	_, applies := s.Lag.Get()
-	return (applies || r.Donating) && isClose(primary, r)
+	return (applies || r.Donating) && isClose(primary, r, growSlack)
 }
 
-// isClose reports whether the replica lacks at most growSlack of the primary's executed transactions.
-func isClose(primary, r Report) bool {
+func isCatchingUp(primary Report, i Instance) bool {
+	r, _ := i.live()
+	s, _ := r.Server.Get()
+	return s.ReceiverIsNew && !isClose(primary, r, newReceiverSlack)
+}
+
+// isClose reports whether the replica lacks at most slack of the primary's executed transactions.
+func isClose(primary, r Report, slack int64) bool {
 	theirs, known := primary.GTID.Get()
 	mine, ok := r.GTID.Get()
-	return known && ok && theirs.Executed.Subtract(mine.Held()).Count() <= growSlack
+	return known && ok && theirs.Executed.Subtract(mine.Held()).Count() <= slack
 }
 
 // ownsData reports whether the marker describes complete data of this cluster.

@@ -81,6 +81,9 @@ func whyAutoSwitchover(p Instance) string {
 	if p.FenceWanted {
 		return p.Name + " is marked for fencing"
 	}
+	if p.Outdated {
+		return p.Name + " must restart for an update"
+	}
 	return p.Name + " is terminating or on a cordoned node"
 }
 
@@ -284,7 +287,7 @@ func abortSwitchover(v View, why string) Decision {
 	ha := v.HA.Clone()
 	markAnswered(&ha, v.Request, ha.Target)
 	ha.Step, ha.StepDeadline, ha.Target = "", time.Time{}, ""
-	ha.RestUntil, ha.RestCause = cooldownAfterAbort(v)
+	startCooldownAfterAbort(v, &ha)
 	return Decision{
 		Reason: ReasonSwitchoverGivenUp, Because: []string{why, v.HA.Primary + " remains the primary and reopens"},
 		Persist: &ha, Available: Of(false), Progressing: true,

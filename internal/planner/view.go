@@ -101,6 +101,8 @@ type HA struct {
 	RestUntil time.Time
 	// RestCause determines which changes are postponed.
 	RestCause RestCause
+	// Aborts counts the recent automatic switchovers in which the primary could not close.
+	Aborts int32
 	// Resting are the rejoin cooldowns of instances that were removed for being slow.
 	Resting []Rest
 	// Reprovision is the only incarnation that a clone may overwrite now.
@@ -199,6 +201,8 @@ type Instance struct {
 	// Leaving is true if the instance will be stopped soon: its node is cordoned or drained, or has not seen the pod's
 	// deletion.
 	Leaving bool
+	// Outdated is true if Leaving is set for a rolling update.
+	Outdated bool
 	// FenceWanted is true while the user requests that the instance be stopped.
 	FenceWanted bool
 	// Gone is true if mysqld cannot be running: the pod does not exist and its volume is detached, or the node is marked
@@ -364,6 +368,8 @@ type Server struct {
 	Closed bool
 	// ReceiverDown is how long the receiver has not been connected; 0 while it is.
 	ReceiverDown time.Duration
+	// ReceiverIsNew is true for a limited time after a receiver that does not acknowledge has connected.
+	ReceiverIsNew bool
 	// Lag is the age of the transaction that a replica is applying; 0 if it has applied everything it received.
 	Lag Known[time.Duration]
 }

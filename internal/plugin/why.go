@@ -125,7 +125,7 @@ func pendingChanges(c *mysqlv1.MySQLCluster, now time.Time) []string {
 		out = append(out, "The data of "+ha.Reprovision.Name+" is being replaced by a clone.")
 	}
 	if ha.RestUntil != nil && ha.RestUntil.After(now) {
-		out = append(out, "Automatic switchovers for a cordoned node or a fence request are postponed for "+span(ha.RestUntil.Sub(now))+": cooldown after a recent primary change or attempt.")
+		out = append(out, "Automatic switchovers for an update, a cordoned node or a fence request are postponed for "+span(ha.RestUntil.Sub(now))+": cooldown after a recent primary change or attempt.")
 	}
 	for _, r := range ha.Resting {
 		if r.Until.After(now) {

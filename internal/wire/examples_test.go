@@ -45,9 +45,11 @@ func examples() map[string]proto.Message {
 		"logins-reply": &wire.LoginsReply{InitConnectError: "a", Accounts: []*wire.LoginAccount{{
 			Name: "'a'@'%'", Plugin: "b", Locked: true, PasswordAgeSeconds: 1, Cipher: "c", PatternGrant: true, Proxy: true, OnlyRoles: true,
 		}}},
-		"calls":       &wire.CallsRequest{Functions: []string{"md5"}},
-		"calls-reply": &wire.CallsReply{Pending: true, Calls: []*wire.Call{{Kind: "view", Schema: "a", Name: "b"}}},
-		"open":        &wire.OpenRequest{Tables: []*wire.TableName{{Schema: "a", Name: "b"}}},
+		"calls":          &wire.CallsRequest{Functions: []string{"md5"}},
+		"new-receiver":   &wire.Server{Receiver: wire.ReceiverState_RECEIVER_STATE_CONNECTED, ReceiverIsNew: true},
+		"cascades-reply": &wire.CallsReply{Cascades: []*wire.TableName{{Schema: "a", Name: "b"}}},
+		"calls-reply":    &wire.CallsReply{Pending: true, Calls: []*wire.Call{{Kind: "view", Schema: "a", Name: "b"}}},
+		"open":           &wire.OpenRequest{Tables: []*wire.TableName{{Schema: "a", Name: "b"}}},
 		"open-reply": &wire.OpenReply{
 			Pending: true, Truncated: true, Components: []string{"c"}, Failures: []*wire.OpenFailure{{Table: &wire.TableName{Name: "b"}, Error: "d"}},
 		},

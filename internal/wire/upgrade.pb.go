@@ -466,7 +466,9 @@ type CallsReply struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Pending bool                   `protobuf:"varint,1,opt,name=pending,proto3" json:"pending,omitempty"` // there is no result yet
 	// calls has at most a fixed number of each kind.
-	Calls         []*Call `protobuf:"bytes,2,rep,name=calls,proto3" json:"calls,omitempty"`
+	Calls []*Call `protobuf:"bytes,2,rep,name=calls,proto3" json:"calls,omitempty"`
+	// cascades are tables that an update reaches through two levels of foreign keys, the second of which is composite.
+	Cascades      []*TableName `protobuf:"bytes,3,rep,name=cascades,proto3" json:"cascades,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -511,6 +513,13 @@ func (x *CallsReply) GetPending() bool {
 func (x *CallsReply) GetCalls() []*Call {
 	if x != nil {
 		return x.Calls
+	}
+	return nil
+}
+
+func (x *CallsReply) GetCascades() []*TableName {
+	if x != nil {
+		return x.Cascades
 	}
 	return nil
 }
@@ -825,11 +834,12 @@ const file_upgrade_proto_rawDesc = "" +
 	"\n" +
 	"only_roles\x18\b \x01(\bR\tonlyRoles\",\n" +
 	"\fCallsRequest\x12\x1c\n" +
-	"\tfunctions\x18\x01 \x03(\tR\tfunctions\"S\n" +
+	"\tfunctions\x18\x01 \x03(\tR\tfunctions\"\x8b\x01\n" +
 	"\n" +
 	"CallsReply\x12\x18\n" +
 	"\apending\x18\x01 \x01(\bR\apending\x12+\n" +
-	"\x05calls\x18\x02 \x03(\v2\x15.keelson.wire.v1.CallR\x05calls\"F\n" +
+	"\x05calls\x18\x02 \x03(\v2\x15.keelson.wire.v1.CallR\x05calls\x126\n" +
+	"\bcascades\x18\x03 \x03(\v2\x1a.keelson.wire.v1.TableNameR\bcascades\"F\n" +
 	"\x04Call\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
 	"\x06schema\x18\x02 \x01(\tR\x06schema\x12\x12\n" +
@@ -891,24 +901,25 @@ var file_upgrade_proto_depIdxs = []int32{
 	14, // 0: keelson.wire.v1.VersionOrder.order:type_name -> keelson.wire.v1.Order
 	6,  // 1: keelson.wire.v1.LoginsReply.accounts:type_name -> keelson.wire.v1.LoginAccount
 	9,  // 2: keelson.wire.v1.CallsReply.calls:type_name -> keelson.wire.v1.Call
-	12, // 3: keelson.wire.v1.OpenRequest.tables:type_name -> keelson.wire.v1.TableName
-	13, // 4: keelson.wire.v1.OpenReply.failures:type_name -> keelson.wire.v1.OpenFailure
-	12, // 5: keelson.wire.v1.OpenFailure.table:type_name -> keelson.wire.v1.TableName
-	0,  // 6: keelson.wire.v1.Upgrade.Preflight:input_type -> keelson.wire.v1.PreflightRequest
-	2,  // 7: keelson.wire.v1.Upgrade.ChangeVersion:input_type -> keelson.wire.v1.VersionOrder
-	4,  // 8: keelson.wire.v1.Upgrade.CheckLogins:input_type -> keelson.wire.v1.LoginsRequest
-	7,  // 9: keelson.wire.v1.Upgrade.FindCalls:input_type -> keelson.wire.v1.CallsRequest
-	10, // 10: keelson.wire.v1.Upgrade.OpenTables:input_type -> keelson.wire.v1.OpenRequest
-	1,  // 11: keelson.wire.v1.Upgrade.Preflight:output_type -> keelson.wire.v1.PreflightReply
-	3,  // 12: keelson.wire.v1.Upgrade.ChangeVersion:output_type -> keelson.wire.v1.ChangeVersionReply
-	5,  // 13: keelson.wire.v1.Upgrade.CheckLogins:output_type -> keelson.wire.v1.LoginsReply
-	8,  // 14: keelson.wire.v1.Upgrade.FindCalls:output_type -> keelson.wire.v1.CallsReply
-	11, // 15: keelson.wire.v1.Upgrade.OpenTables:output_type -> keelson.wire.v1.OpenReply
-	11, // [11:16] is the sub-list for method output_type
-	6,  // [6:11] is the sub-list for method input_type
-	6,  // [6:6] is the sub-list for extension type_name
-	6,  // [6:6] is the sub-list for extension extendee
-	0,  // [0:6] is the sub-list for field type_name
+	12, // 3: keelson.wire.v1.CallsReply.cascades:type_name -> keelson.wire.v1.TableName
+	12, // 4: keelson.wire.v1.OpenRequest.tables:type_name -> keelson.wire.v1.TableName
+	13, // 5: keelson.wire.v1.OpenReply.failures:type_name -> keelson.wire.v1.OpenFailure
+	12, // 6: keelson.wire.v1.OpenFailure.table:type_name -> keelson.wire.v1.TableName
+	0,  // 7: keelson.wire.v1.Upgrade.Preflight:input_type -> keelson.wire.v1.PreflightRequest
+	2,  // 8: keelson.wire.v1.Upgrade.ChangeVersion:input_type -> keelson.wire.v1.VersionOrder
+	4,  // 9: keelson.wire.v1.Upgrade.CheckLogins:input_type -> keelson.wire.v1.LoginsRequest
+	7,  // 10: keelson.wire.v1.Upgrade.FindCalls:input_type -> keelson.wire.v1.CallsRequest
+	10, // 11: keelson.wire.v1.Upgrade.OpenTables:input_type -> keelson.wire.v1.OpenRequest
+	1,  // 12: keelson.wire.v1.Upgrade.Preflight:output_type -> keelson.wire.v1.PreflightReply
+	3,  // 13: keelson.wire.v1.Upgrade.ChangeVersion:output_type -> keelson.wire.v1.ChangeVersionReply
+	5,  // 14: keelson.wire.v1.Upgrade.CheckLogins:output_type -> keelson.wire.v1.LoginsReply
+	8,  // 15: keelson.wire.v1.Upgrade.FindCalls:output_type -> keelson.wire.v1.CallsReply
+	11, // 16: keelson.wire.v1.Upgrade.OpenTables:output_type -> keelson.wire.v1.OpenReply
+	12, // [12:17] is the sub-list for method output_type
+	7,  // [7:12] is the sub-list for method input_type
+	7,  // [7:7] is the sub-list for extension type_name
+	7,  // [7:7] is the sub-list for extension extendee
+	0,  // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_upgrade_proto_init() }

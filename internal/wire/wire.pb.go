@@ -1825,9 +1825,11 @@ type Server struct {
 	NeedsClone               bool          `protobuf:"varint,27,opt,name=needs_clone,json=needsClone,proto3" json:"needs_clone,omitempty"`                                             // the instance must be re-cloned, for example after error 1236
 	LagMilliseconds          int64         `protobuf:"varint,28,opt,name=lag_milliseconds,json=lagMilliseconds,proto3" json:"lag_milliseconds,omitempty"`                              // of the applier; -1 when unknown
 	ReceiverDownMilliseconds int64         `protobuf:"varint,29,opt,name=receiver_down_milliseconds,json=receiverDownMilliseconds,proto3" json:"receiver_down_milliseconds,omitempty"` // how long the receiver has been disconnected; 0 while connected
-	Feed                     *Feed         `protobuf:"bytes,32,opt,name=feed,proto3" json:"feed,omitempty"`                                                                            // absent unless the server has the channel of a following primary
-	unknownFields            protoimpl.UnknownFields
-	sizeCache                protoimpl.SizeCache
+	// receiver_is_new is true for 30 s after the receiver has connected, unless it acknowledges.
+	ReceiverIsNew bool  `protobuf:"varint,33,opt,name=receiver_is_new,json=receiverIsNew,proto3" json:"receiver_is_new,omitempty"`
+	Feed          *Feed `protobuf:"bytes,32,opt,name=feed,proto3" json:"feed,omitempty"` // absent unless the server has the channel of a following primary
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Server) Reset() {
@@ -2054,6 +2056,13 @@ func (x *Server) GetReceiverDownMilliseconds() int64 {
 		return x.ReceiverDownMilliseconds
 	}
 	return 0
+}
+
+func (x *Server) GetReceiverIsNew() bool {
+	if x != nil {
+		return x.ReceiverIsNew
+	}
+	return false
 }
 
 func (x *Server) GetFeed() *Feed {
@@ -2742,7 +2751,7 @@ const file_wire_proto_rawDesc = "" +
 	"\bexecuted\x18\x01 \x01(\tR\bexecuted\x12\x1a\n" +
 	"\breceived\x18\x02 \x01(\tR\breceived\x12\x14\n" +
 	"\x05owned\x18\x03 \x01(\tR\x05owned\x12\x16\n" +
-	"\x06purged\x18\x04 \x01(\tR\x06purged\"\xc8\b\n" +
+	"\x06purged\x18\x04 \x01(\tR\x06purged\"\xf0\b\n" +
 	"\x06Server\x12\x19\n" +
 	"\bstart_id\x18\x01 \x01(\tR\astartId\x12\x1f\n" +
 	"\vserver_uuid\x18\x02 \x01(\tR\n" +
@@ -2775,7 +2784,8 @@ const file_wire_proto_rawDesc = "" +
 	"\vneeds_clone\x18\x1b \x01(\bR\n" +
 	"needsClone\x12)\n" +
 	"\x10lag_milliseconds\x18\x1c \x01(\x03R\x0flagMilliseconds\x12<\n" +
-	"\x1areceiver_down_milliseconds\x18\x1d \x01(\x03R\x18receiverDownMilliseconds\x12)\n" +
+	"\x1areceiver_down_milliseconds\x18\x1d \x01(\x03R\x18receiverDownMilliseconds\x12&\n" +
+	"\x0freceiver_is_new\x18! \x01(\bR\rreceiverIsNew\x12)\n" +
 	"\x04feed\x18  \x01(\v2\x15.keelson.wire.v1.FeedR\x04feed\"\x8e\x01\n" +
 	"\x04Feed\x12:\n" +
 	"\breceiver\x18\x01 \x01(\x0e2\x1e.keelson.wire.v1.ReceiverStateR\breceiver\x12%\n" +

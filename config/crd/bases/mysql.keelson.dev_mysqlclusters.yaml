@@ -4434,6 +4434,13 @@ spec:
                   ha is the stored state on which all high-availability decisions are based. The operator writes it only by
                   compare-and-swap. Do not edit it.
                 properties:
+                  abortedSwitchovers:
+                    description: |-
+                      abortedSwitchovers counts the recent automatic switchovers that a long statement has prevented. Each one doubles
+                      the cooldown.
+                    format: int32
+                    minimum: 0
+                    type: integer
                   answered:
                     description: answered is the ID of the last promote request that
                       was executed or refused.

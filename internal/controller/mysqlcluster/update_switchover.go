@@ -28,7 +28,7 @@ func requestUpdateSwitchover(s *scope, view *planner.View) {
 		return
 	}
 	if view.Spec.Preferred || view.Spec.Replicas > view.Spec.MinInSync {
-		view.Instances[primary].Leaving = true
+		view.Instances[primary].Leaving, view.Instances[primary].Outdated = true, true
 		return
 	}
 	if target := updateSwitchoverTarget(s, view); target != "" && view.Request.ID == "" {

@@ -119,5 +119,6 @@ func findCalls(ctx context.Context, conn *sql.Conn, functions []string) (*wire.C
 			return nil, fmt.Errorf("search for removed functions: %w", err)
 		}
 	}
-	return reply, nil
+	reply.Cascades, err = findCascades(ctx, conn)
+	return reply, err
 }

@@ -33,6 +33,8 @@ type Facts struct {
 	// Calls are the uses of RemovedFunctions, and Components is spec.mysql.components.
 	Calls      []Call
 	Components []string
+	// Cascades are the tables that an update reaches through two levels of foreign keys, the second of them composite.
+	Cascades []Table
 }
 
 // Blockers returns everything that would make the upgrade fail or lock clients out, each with its remedy.

@@ -546,6 +546,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.HAStatus
   map:
     fields:
+    - name: abortedSwitchovers
+      type:
+        scalar: numeric
     - name: answered
       type:
         scalar: string

@@ -19,9 +19,10 @@ func TestHAStatusRoundTrips(t *testing.T) {
 		ClusterUID: "u", Bootstrapping: "c-0", Bootstrapped: true, Epoch: 2, Revision: 7, Primary: "c-1",
 		Joining: []mysqlv1.MemberStatus{{Name: "c-2", Incarnation: "e"}}, Kept: []mysqlv1.MemberStatus{{Name: "c-3", Incarnation: "f"}},
 		StepDeadline: &at, RestUntil: &at, RestCause: "Hang", Resting: []mysqlv1.RestStatus{{Instance: "c-4", Until: at}}, Target: "c-0", Answered: "r",
-		Watermark: "00000000-0000-0000-0000-000000000002:1-9",
-		InSync:    []mysqlv1.MemberStatus{{Name: "c-0", Incarnation: "a"}, {Name: "c-1", Incarnation: "b"}},
-		MinInSync: 2, Opened: true, Following: true, Step: "Reprovision", Reprovision: &mysqlv1.MemberStatus{Name: "c-2", Incarnation: "d"},
+		AbortedSwitchovers: 2,
+		Watermark:          "00000000-0000-0000-0000-000000000002:1-9",
+		InSync:             []mysqlv1.MemberStatus{{Name: "c-0", Incarnation: "a"}, {Name: "c-1", Incarnation: "b"}},
+		MinInSync:          2, Opened: true, Following: true, Step: "Reprovision", Reprovision: &mysqlv1.MemberStatus{Name: "c-2", Incarnation: "d"},
 		Discarded: "00000000-0000-0000-0000-000000000001:1-3",
 	}
 	for value, i := reflect.ValueOf(ha), 0; i < value.NumField(); i++ {

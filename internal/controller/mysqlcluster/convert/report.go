@@ -175,6 +175,7 @@ func toServer(instance string, s *wire.Server) planner.Known[planner.Server] {
 		ReceiverError:     s.GetReceiverError(),
 		NeedsClone:        s.GetNeedsClone(),
 		ConnectedReplicas: toConnectedReplicas(instance, s.GetDumpAccounts()),
+		ReceiverIsNew:     s.GetReceiverIsNew(),
 		ReceiverDown:      milliseconds(s.GetReceiverDownMilliseconds()),
 		OldestWait:        milliseconds(s.GetOldestWaitMilliseconds()),
 		Closed:            s.GetClosed(),

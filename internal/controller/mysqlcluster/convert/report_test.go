@@ -66,7 +66,7 @@ func TestEveryServerFieldIsConverted(t *testing.T) {
 		StartId: "s", UpMilliseconds: 1, ServerUuid: "u", SourceEnabled: true, WaitFor: 1, WaitSessions: 1, Open: true,
 		Barrier: "00000000-0000-0000-0000-000000000001:1", ReplicaEnabled: true, ReplicaStatus: true,
 		Receiver: wire.ReceiverState_RECEIVER_STATE_CONNECTED, ApplierRunning: true, ApplierError: "a", ReceiverError: "r",
-		NeedsClone: true, DumpAccounts: []string{naming.AccountReplication(1)}, ReceiverDownMilliseconds: 1,
+		NeedsClone: true, DumpAccounts: []string{naming.AccountReplication(1)}, ReceiverDownMilliseconds: 1, ReceiverIsNew: true,
 		OldestWaitMilliseconds: 1, Closed: true, Hearsay: &wire.Hearsay{BarrierHeld: true},
 	}).Get()
 	for value, i := reflect.ValueOf(got), 0; i < value.NumField(); i++ {

@@ -78,14 +78,16 @@ func (c Cluster) Upgrade(ctx context.Context, facts upgrade.Facts, into *Finding
 	reply, err := c.preflight(ctx)
 	if err == nil {
 		facts.NativeAccounts, facts.PreparedXA = reply.GetNativeAccounts(), reply.GetPreparedXa()
-		if facts.Calls, err = c.calls(ctx, upgrade.RemovedFunctions(facts.To)); errors.Is(err, errTooOld) && c.RollsBack {
+		if err = c.search(ctx, &facts); errors.Is(err, errTooOld) && c.RollsBack {
 			into.Warnings = append(into.Warnings, "routines and queries were not searched for removed functions, because "+err.Error())
 			err = nil
 		}
 	}
 	into.Blockers = append(into.Blockers, upgrade.Blockers(facts)...)
-	if warning := upgrade.Warning(facts); warning != "" {
-		into.Warnings = append(into.Warnings, warning)
+	for _, warning := range []string{upgrade.Warning(facts), upgrade.CascadeWarning(facts)} {
+		if warning != "" {
+			into.Warnings = append(into.Warnings, warning)
+		}
 	}
 	if errors.Is(err, errTooOld) {
 		into.Blockers = append(into.Blockers, err.Error()+" and cannot check the upgrade: "+
@@ -97,10 +99,11 @@ func (c Cluster) Upgrade(ctx context.Context, facts upgrade.Facts, into *Finding
 
 var errSearching = errors.New("the schema is being searched for removed functions")
 
-// calls asks every member, because each has served other queries. With an error, it returns what it has found.
-func (c Cluster) calls(ctx context.Context, functions []string) (calls []upgrade.Call, err error) {
+// search asks every member, because each has served other queries. With an error, it still adds what it has found.
+func (c Cluster) search(ctx context.Context, facts *upgrade.Facts) (err error) {
+	functions := upgrade.RemovedFunctions(facts.To)
 	if len(functions) == 0 {
-		return nil, nil
+		return nil
 	}
 	tooOld := 0
 	for _, m := range c.Members {
@@ -116,11 +119,14 @@ func (c Cluster) calls(ctx context.Context, functions []string) (calls []upgrade
 			err = errSearching
 		}
 		for _, call := range reply.GetCalls() {
-			calls = append(calls, upgrade.Call{Kind: call.GetKind(), Schema: call.GetSchema(), Name: call.GetName()})
+			facts.Calls = append(facts.Calls, upgrade.Call{Kind: call.GetKind(), Schema: call.GetSchema(), Name: call.GetName()})
+		}
+		for _, t := range reply.GetCascades() {
+			facts.Cascades = append(facts.Cascades, upgrade.Table{Schema: t.GetSchema(), Name: t.GetName()})
 		}
 	}
 	if tooOld == len(c.Members) {
-		return nil, errTooOld
+		return errTooOld
 	}
-	return calls, err
+	return err
 }

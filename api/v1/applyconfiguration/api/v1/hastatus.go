@@ -50,6 +50,9 @@ type HAStatusApplyConfiguration struct {
 	//
 	// An empty value applies all of these restrictions.
 	RestCause *string `json:"restCause,omitempty"`
+	// abortedSwitchovers counts the recent automatic switchovers that a long statement has prevented. Each one doubles
+	// the cooldown.
+	AbortedSwitchovers *int32 `json:"abortedSwitchovers,omitempty"`
 	// resting lists the replicas that were removed from the in-sync set for being slow and are in their rejoin cooldown.
 	Resting []RestStatusApplyConfiguration `json:"resting,omitempty"`
 	// reprovision is the incarnation whose data is being replaced by a clone.
@@ -202,6 +205,14 @@ func (b *HAStatusApplyConfiguration) WithRestUntil(value metav1.MicroTime) *HASt
 // If called multiple times, the RestCause field is set to the value of the last call.
 func (b *HAStatusApplyConfiguration) WithRestCause(value string) *HAStatusApplyConfiguration {
 	b.RestCause = &value
+	return b
+}
+
+// WithAbortedSwitchovers sets the AbortedSwitchovers field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the AbortedSwitchovers field is set to the value of the last call.
+func (b *HAStatusApplyConfiguration) WithAbortedSwitchovers(value int32) *HAStatusApplyConfiguration {
+	b.AbortedSwitchovers = &value
 	return b
 }
 
