@@ -16,10 +16,16 @@ const lockWaitInterval = 120 * time.Millisecond
 const lockWaiters = `SELECT ID FROM information_schema.INNODB_TRX JOIN information_schema.PROCESSLIST ON ID = trx_mysql_thread_id
 	WHERE trx_state = 'LOCK WAIT' AND trx_rows_modified <= 10000 AND USER <> 'system user'`
 
+// Querier is a pool or one of its connections.
+type Querier interface {
+	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
+	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
+}
+
 // InterruptingLockWaits runs a function that makes a server read-only, and meanwhile interrupts the statements that
 // wait for a row lock. The server waits for those statements, but blocks the next write of the transaction that holds
 // the lock. It does not detect that deadlock, which on a server with contended rows defeats every attempt.
-func InterruptingLockWaits(ctx context.Context, db *sql.DB, setReadOnly func() error) error {
+func InterruptingLockWaits(ctx context.Context, db Querier, setReadOnly func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- setReadOnly() }()
 	for {
@@ -33,7 +39,7 @@ func InterruptingLockWaits(ctx context.Context, db *sql.DB, setReadOnly func() e
 }
 
 // interruptLockWaits ignores errors. A session may have ended, and any other failure shows as the caller's timeout.
-func interruptLockWaits(ctx context.Context, db *sql.DB) {
+func interruptLockWaits(ctx context.Context, db Querier) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	var waiters []int64

@@ -39,7 +39,8 @@ func TestHeavyUpgradeFrom84To97(t *testing.T) {
 	l.app.expect(t, "SELECT GROUP_CONCAT(site) FROM hosts", "2,2")
 }
 
-// The workload moves from the source to the cluster. It runs no DDL, which would restart the copy.
+// The workload moves from the source to the cluster. It runs no DDL, which would restart the copy. TPC-C has a think
+// time, because no cluster catches up with a saturated source that gets more CPU than its instances.
 func TestHeavyImportCutsOver(t *testing.T) {
 	// The source's buffer pool determines the size of the data, which must also exceed the cluster's.
 	source := startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version), Flags: []string{
@@ -49,7 +50,7 @@ func TestHeavyImportCutsOver(t *testing.T) {
 	m.c.Spec.Replicas = new(int32(2))
 	startGuard(t, m.c.Namespace)
 	w := newWorkload(t, m.c, env.Application(m.c.Namespace, "workload", shopUser),
-		"-without", "ddl", "-database", "busy", "-host", net.JoinHostPort(source.Host, strconv.Itoa(source.Port))+","+writeService(m.c))
+		"-without", "ddl", "-think", "250ms", "-database", "busy", "-host", net.JoinHostPort(source.Host, strconv.Itoa(source.Port))+","+writeService(m.c))
 	source.Exec(t, "CREATE DATABASE busy; GRANT ALL ON busy.* TO "+shopUser) // the shop has a table orders too
 	w.prepare(t)
 	m.underLoad(t, func(*framework.Load) {

@@ -4,6 +4,7 @@ package outside
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 
@@ -39,7 +40,12 @@ func (s *Server) Writability(ctx context.Context) (w Writability, _ error) {
 
 // Fence makes the server with a server_uuid read-only until it restarts. It waits for the commits in progress.
 func (s *Server) Fence(ctx context.Context, uuid string) error {
-	return mysql.InterruptingLockWaits(ctx, s.DB, func() error { return s.set(ctx, uuid, "SET GLOBAL super_read_only = ON") })
+	other, err := s.connectTo(ctx, uuid)
+	if err != nil {
+		return err
+	}
+	defer tables.Discard(other)
+	return mysql.InterruptingLockWaits(ctx, other, func() error { return s.set(ctx, uuid, "SET GLOBAL super_read_only = ON") })
 }
 
 // Unfence turns off read_only or, for any other name, super_read_only.
@@ -51,22 +57,32 @@ func (s *Server) Unfence(ctx context.Context, uuid, variable string) error {
 }
 
 func (s *Server) set(ctx context.Context, uuid, statement string) error {
-	conn, err := s.DB.Conn(ctx)
+	conn, err := s.connectTo(ctx, uuid)
 	if err != nil {
-		return fmt.Errorf("connect to the source: %w", err)
+		return err
 	}
 	defer tables.Discard(conn)
-	row, err := tables.QueryRow(ctx, conn, "SELECT @@server_uuid")
-	if err == nil && row[0] != uuid {
-		return ErrOtherServer
-	}
 	for _, next := range []string{"SET lock_wait_timeout = 3", statement} {
-		if err == nil {
-			_, err = conn.ExecContext(ctx, next)
+		if _, err := conn.ExecContext(ctx, next); err != nil {
+			return fmt.Errorf("run %s on the source: %w", statement, err)
 		}
 	}
-	if err != nil {
-		return fmt.Errorf("run %s on the source: %w", statement, err)
-	}
 	return nil
+}
+
+// connectTo returns a session on the server with a server_uuid.
+func (s *Server) connectTo(ctx context.Context, uuid string) (*sql.Conn, error) {
+	conn, err := s.DB.Conn(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("connect to the source: %w", err)
+	}
+	row, err := tables.QueryRow(ctx, conn, "SELECT @@server_uuid")
+	if err == nil && row[0] != uuid {
+		err = ErrOtherServer
+	}
+	if err != nil {
+		tables.Discard(conn)
+		return nil, err
+	}
+	return conn, nil
 }

@@ -57,7 +57,7 @@ const (
 	// LockWrite makes new statements wait, including readers. It must cover the Related tables, for which MySQL would
 	// otherwise take a LockRead.
 	LockWrite
-	// LockGlobal needs RELOAD. Unlike the locks of several tables, it cannot deadlock with a client's transaction.
+	// LockGlobal needs RELOAD. Unlike the locks of several tables, it cannot make a client's transaction fail.
 	LockGlobal
 )
 
