@@ -69,6 +69,7 @@ func (images operatorImages) restartsOptedInClusters(t *testing.T) {
 	becomes(t, c, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending})
 	expectOneRestartEach(t, c, followRollout(t, c, mysqlv1.ReasonAllUpToDate, func() { optIn(mysqlv1.UpdateAutomatic) }))
 	expectManager(t, c, images.current)
+	expectVariable(t, c, "key_buffer_size", "1048576") // recreated pods get the current memory budget
 	becomes(t, other, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending})
 	if after, err := processIdentityOf(t.Context(), other, primary); err != nil || after != before {
 		t.Errorf("the cluster that has not opted in was restarted: it ran %s and runs %s (%v)", before, after, err)
