@@ -39,7 +39,7 @@ func TestHeavyUpgradeFrom84To97(t *testing.T) {
 	l.app.expect(t, "SELECT GROUP_CONCAT(site) FROM hosts", "2,2")
 }
 
-// The workload moves from the source to the cluster. It runs no DDL, which would restart the copy. TPC-C has a think
+// The workload moves from the source to the cluster. It runs no DDL, which would restart the copy. It has a think
 // time, because no cluster catches up with a saturated source that gets more CPU than its instances.
 func TestHeavyImportCutsOver(t *testing.T) {
 	// The source's buffer pool determines the size of the data, which must also exceed the cluster's.
@@ -50,12 +50,14 @@ func TestHeavyImportCutsOver(t *testing.T) {
 	m.c.Spec.Replicas = new(int32(2))
 	startGuard(t, m.c.Namespace)
 	w := newWorkload(t, m.c, env.Application(m.c.Namespace, "workload", shopUser),
-		"-without", "ddl", "-think", "250ms", "-database", "busy", "-host", net.JoinHostPort(source.Host, strconv.Itoa(source.Port))+","+writeService(m.c))
+		"-without", "ddl", "-think", "500ms", "-database", "busy", "-host", net.JoinHostPort(source.Host, strconv.Itoa(source.Port))+","+writeService(m.c))
 	source.Exec(t, "CREATE DATABASE busy; GRANT ALL ON busy.* TO "+shopUser) // the shop has a table orders too
 	w.prepare(t)
 	m.underLoad(t, func(*framework.Load) {
 		w.runDuring(t, func() {
 			m.begin(t)
+			m.reaches(t, mysqlv1.ReasonBehindSource) // each step has its own timeout
+			m.reaches(t, mysqlv1.ReasonComparingTables)
 			m.follows(t, mysqlv1.ImportLogical)
 			m.setPhase(t, mysqlv1.ImportCutover)
 			m.reaches(t, mysqlv1.ReasonImportCompleted)

@@ -30,7 +30,7 @@ func main() {
 	flag.IntVar(&how.clients, "clients", 8, "number of sessions for TPC-C, or for the activity of -only")
 	flag.IntVar(&how.warehouses, "warehouses", 1, "number of TPC-C warehouses, of about 90 MB each")
 	flag.DurationVar(&how.atMost, "at-most", 90*time.Minute, "stop after this time")
-	flag.DurationVar(&how.think, "think", 0, "pause of a TPC-C client after each transaction")
+	flag.DurationVar(&how.think, "think", 0, "least pause of every client after each transaction")
 	flag.Parse()
 	where, err := readTarget(*app, strings.Split(*hosts, ","))
 	if err == nil {

@@ -21,6 +21,7 @@ func run(ctx context.Context, db *sql.DB, where target, all []activity, how opti
 	began, tallies := time.Now(), make([]tally, len(all))
 	var clients sync.WaitGroup
 	for n, a := range all {
+		a.pause = max(a.pause, how.think)
 		for range a.clients {
 			clients.Go(func() { a.runClient(running, where, &tallies[n]) })
 		}

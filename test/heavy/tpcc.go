@@ -18,7 +18,7 @@ type warehouses int
 // tpccTransactions is the TPC-C mix without keying and think times.
 func tpccTransactions(how options) activity {
 	w := warehouses(how.warehouses)
-	return activity{name: "tpcc", clients: how.clients, pause: how.think, prepare: w.prepare, check: w.check, connect: func(ctx context.Context, db *sql.DB) (session, error) {
+	return activity{name: "tpcc", clients: how.clients, prepare: w.prepare, check: w.check, connect: func(ctx context.Context, db *sql.DB) (session, error) {
 		return w.open(ctx, db, workload.Workloader.Run)
 	}}
 }
