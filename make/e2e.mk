@@ -33,7 +33,7 @@ HEAVY_KILLS ?= 30
 HEAVY_PARTITIONS ?= 5
 HEAVY_WAREHOUSES ?= 1
 # HEAVY_BULK_MB is the size of the LOAD DATA in e2e-heavy-limits.
-HEAVY_BULK_MB ?= 345
+HEAVY_BULK_MB ?= 1610
 
 # The groups share a cluster, so they must not run in parallel.
 .PHONY: e2e

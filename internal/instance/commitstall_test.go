@@ -36,6 +36,23 @@ func TestCommitWaitIncludesCommitStartedBetweenReads(t *testing.T) {
 	}
 }
 
+// An applier begins a large transaction long before all of it has arrived. If that counted, a primary that is sending
+// it would be replaced, or could acknowledge a write that the member lacks (HA rule A3).
+func TestPartlyReceivedTransactionIsNotHeld(t *testing.T) {
+	const large = "00000000-0000-0000-0000-000000000001:8"
+	member := marker.Member{Name: "c-1"}
+	rec, set := marker.Record{Order: marker.Order{Members: []marker.Member{member}}}, gtid.MustParse(large)
+	for received, held := range map[string]bool{"": false, large: true} {
+		r := replies{member: {Marker: &wire.Marker{Role: wire.Role_ROLE_REPLICA}, Gtid: &wire.GTIDs{Received: received, Owned: large}}}
+		if got := r.allHold(rec, "c-0", set); got != held {
+			t.Errorf("received %q: allHold() = %t", received, got)
+		}
+		if got := r.diagnose(rec, mysql.Status{}, set, nil).hangs; (got != "") != held {
+			t.Errorf("received %q: the hang is %q", received, got)
+		}
+	}
+}
+
 // See role.Memory.MayCommit.
 func TestClosedPrimaryDefersNoOpTransactions(t *testing.T) {
 	noOps := gtid.MustParse("00000000-0000-0000-0000-000000000001:8")

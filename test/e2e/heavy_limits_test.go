@@ -19,7 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-var bulkMegabytes = flag.Int("heavy.bulk-mb", 345, "the size of the transaction in TestHeavyLimits")
+var bulkMegabytes = flag.Int("heavy.bulk-mb", 1610, "the size of the transaction in TestHeavyLimits")
 
 // The cases share one cluster with full buffer pools and an archiver. Each can be selected alone.
 func TestHeavyLimits(t *testing.T) {

@@ -172,13 +172,18 @@ func (c *Client) Ask(ctx context.Context, instance string) (role.Answer, error) 
 	return a, nil
 }
 
-// Held returns all transactions that the peer has or is about to commit. known is false if it could not report them.
+// Held returns all transactions that the peer has or, as the primary, is about to commit. known is false if it could
+// not report them. A replica's applier owns a GTID from the first event on, when the rest may still be in transit.
 func Held(reply *wire.AskReply) (held gtid.Set, known bool, err error) {
 	sets := reply.GetGtid()
 	if sets == nil {
 		return gtid.Set{}, false, nil
 	}
-	for _, text := range []string{sets.GetExecuted(), sets.GetReceived(), sets.GetOwned()} {
+	parts := []string{sets.GetExecuted(), sets.GetReceived()}
+	if reply.GetMarker().GetRole() == wire.Role_ROLE_PRIMARY {
+		parts = append(parts, sets.GetOwned())
+	}
+	for _, text := range parts {
 		set, err := gtid.Parse(text)
 		if err != nil {
 			return gtid.Set{}, false, err

@@ -50,7 +50,7 @@ type Answer struct {
 	Incarnation string
 	// Primary is true if it was ordered to be primary.
 	Primary bool
-	// Held is everything that it has or is about to commit. Known is false if it could not report that.
+	// Held is everything that it has or, as the primary, is about to commit. Known is false if it could not report that.
 	Held  gtid.Set
 	Known bool
 	// Executed is what it has committed. All of it is or was in its binlog.
