@@ -398,9 +398,12 @@ func holdsAll(i Instance, all []Instance) bool {
 
 // held returns the transactions that the instance has, applied or not. It is empty when unknown; check hasGTIDSets
 // first where that matters. It includes the GTIDs that a running primary owns, because they are in its binlog and a
-// replica that has received them is not ahead.
+// replica that has received them is not ahead. A replica owns a GTID as soon as it has the transaction's first event.
 func (i Instance) held() gtid.Set {
 	r, _ := i.Report.Get()
 	sets, _ := r.GTID.Get()
+	if m, _ := r.Marker.Get(); m.Role != RolePrimary && m.Role != RoleFenced {
+		return sets.Held()
+	}
 	return sets.Held().Union(sets.Owned)
 }

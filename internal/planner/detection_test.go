@@ -467,3 +467,16 @@ func TestCommitsDoNotWaitForANewReceiverThatIsBehind(t *testing.T) {
 		"its time has passed": {joins(newReceiverSlack + 1), true},
 	}.check(t)
 }
+
+// An election would otherwise rank a member that has a part of a transaction as high as one that has all of it.
+func TestReplicaDoesNotHoldWhatItOnlyOwns(t *testing.T) {
+	holds := func(role Role) bool {
+		v := sample(stored(1, func(m *Marker) { m.Role = role }), report(1, func(r *Report) { r.GTID = Of(GTIDs{Owned: numbers(1, 1)}) }))
+		return !v.Instances[1].held().IsEmpty()
+	}
+	cases{
+		"a primary":                      {holds(RolePrimary), true},
+		"a primary that is being fenced": {holds(RoleFenced), true},
+		"a replica":                      {holds(RoleReplica), false},
+	}.check(t)
+}
