@@ -32,7 +32,7 @@ func InterruptingLockWaits(ctx context.Context, db Querier, setReadOnly func() e
 		select {
 		case err := <-done:
 			return err
-		case <-time.After(lockWaitInterval):
+		case <-time.After(lockWaitInterval): //nolint:forbidigo // paced by the server's own clock
 			interruptLockWaits(ctx, db)
 		}
 	}

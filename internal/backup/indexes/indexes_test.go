@@ -237,18 +237,22 @@ func (w world) testBusyTable(t *testing.T) {
 	conn, err := w.DB.Conn(t.Context())
 	must(t, err)
 	defer func() { _ = conn.Close() }()
-	c := w.creation(t, func(bool) error { w.run(t, "SELECT card FROM t WHERE b < 5"); return nil })
-	wait, held, rounds := c.Wait, false, 0
-	c.Wait = func(ctx context.Context, d time.Duration) error {
-		switch {
-		case d == roundPause:
-			held, rounds = false, rounds+1
-			return execAll(ctx, conn, "HANDLER busy CLOSE")
-		case !held && (rounds == 0 || rounds == 1 && w.visibility(t) == "NO"):
+	held, rounds := false, 0
+	c := w.creation(t, func(created bool) error {
+		w.run(t, "SELECT card FROM t WHERE b < 5")
+		if !held && (rounds == 0 || rounds == 1 && created) {
 			held = true
-			must(t, execAll(ctx, conn, "USE shop", "HANDLER t OPEN AS busy"))
+			return execAll(t.Context(), conn, "USE shop", "HANDLER t OPEN AS busy")
 		}
-		return wait(ctx, d)
+		return nil
+	})
+	wait := c.Wait
+	c.Wait = func(ctx context.Context, d time.Duration) error {
+		if d != roundPause {
+			return wait(ctx, d)
+		}
+		held, rounds = false, rounds+1
+		return execAll(ctx, conn, "HANDLER busy CLOSE")
 	}
 	if result, err := c.Run(t.Context()); err != nil || result.Outcome != task.IndexKept || rounds != 2 {
 		t.Errorf("got %+v, %v after %d more rounds, want one for the build and one to make it visible", result, err, rounds)
