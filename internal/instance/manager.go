@@ -130,13 +130,11 @@ type state struct {
 	loggedWhy     string        // the last why that was logged
 	applied       *marker.Order // the order in effect in this mysqld process
 	catchUpTarget *gtid.Set     // the source's set at connect time, while the relay log is suspect
-	// receiverLost is when the receiver disconnected, or zero while it is connected.
-	receiverLost time.Time
-	receiver     receiverAge
-	connecting   connectAttempt // zero unless the receiver is connecting to the ordered source
-	attached     bool           // the receiver has connected at least once since the manager started
-	fence        string
-	backoff      supervisor.Backoff
+	receiver      receiverAge
+	connecting    connectAttempt // zero unless the receiver is connecting to the ordered source
+	attached      bool           // the receiver has connected at least once since the manager started
+	fence         string
+	backoff       supervisor.Backoff
 	// versionRetryAt is when a failed version check is retried.
 	versionRetryAt time.Time
 	versionBackoff supervisor.Backoff

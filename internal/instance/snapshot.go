@@ -118,29 +118,29 @@ func (m *Manager) viewServer(v *view) {
 func (m *Manager) receiverDown() time.Duration {
 	c := m.status.Channel
 	if !c.Configured || c.Receiver == mysql.ReceiverConnected {
-		m.receiverLost = time.Time{}
+		m.receiver.lost = time.Time{}
 		return 0
 	}
-	if m.receiverLost.IsZero() {
-		m.receiverLost = time.Now()
+	if m.receiver.lost.IsZero() {
+		m.receiver.lost = time.Now()
 	}
-	return max(time.Millisecond, time.Since(m.receiverLost))
+	return max(time.Millisecond, time.Since(m.receiver.lost))
 }
 
 // catchUpTime is how long the operator lets a new receiver catch up before it makes commits wait for it.
 const catchUpTime = 30 * time.Second
 
-// receiverAge holds when the receiver was first seen connected, or the zero time.
-type receiverAge struct{ since time.Time }
+// receiverAge holds when the receiver was first seen connected or disconnected. The other time is zero.
+type receiverAge struct{ connected, lost time.Time }
 
 // isNew returns wire.Server.ReceiverIsNew for a mysqld that has responded since up.
 func (a *receiverAge) isNew(st mysql.Status, up, now time.Time) bool {
 	if st.Channel.Receiver != mysql.ReceiverConnected {
-		a.since = time.Time{}
-	} else if a.since.Before(up) {
-		a.since = now
+		a.connected = time.Time{}
+	} else if a.connected.Before(up) {
+		a.connected = now
 	}
-	return !st.ReplicaStatus && now.Sub(a.since) < catchUpTime
+	return !st.ReplicaStatus && now.Sub(a.connected) < catchUpTime
 }
 
 // republish publishes an order that has just been stored.

@@ -53,8 +53,8 @@ func TestReceiverDownCountsFromDisconnect(t *testing.T) {
 	if m.receiverDown() <= 0 {
 		t.Error("a connecting receiver is not reported as down")
 	}
-	since := m.receiverLost
-	if m.receiverDown(); m.receiverLost != since {
+	since := m.receiver.lost
+	if m.receiverDown(); m.receiver.lost != since {
 		t.Error("the disconnect time changed")
 	}
 	m.status.Channel.Receiver = mysql.ReceiverConnected

@@ -453,7 +453,7 @@ func TestFirstReportIsAwaitedForFailureThreshold(t *testing.T) {
 	cases{"so long": {awaited(FailureThreshold), true}, "no longer": {awaited(FailureThreshold + 1), false}}.check(t)
 }
 
-func TestCommitsDoNotWaitForANewReceiverThatIsBehind(t *testing.T) {
+func TestCommitsDoNotWaitForAReplicaThatIsCatchingUp(t *testing.T) {
 	isNew := serving(2, func(s *Server) { s.ReceiverIsNew = true })
 	joins := func(behind int, edits ...func(*View)) bool {
 		_, does := joinMember(sample(append(edits, ha(func(h *HA) { h.InSync = h.InSync[:2] }),
