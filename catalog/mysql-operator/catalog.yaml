@@ -3528,7 +3528,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:96ab020df456eb44dfbb7711008f4d514d295583c8c4ff5ad330eda9f8495ed7
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:5a6a51af7513a4841b8d621bb4eca7bf17f78937461ecc4d961418039e96f4de
 name: keelson-mysql-operator.v0.5.0
 package: keelson-mysql-operator
 properties:
@@ -5102,7 +5102,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:96ab020df456eb44dfbb7711008f4d514d295583c8c4ff5ad330eda9f8495ed7
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:5a6a51af7513a4841b8d621bb4eca7bf17f78937461ecc4d961418039e96f4de
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -206,8 +206,7 @@ func (m *Manager) handleExit() {
 	if m.server.OutOfMemory() {
 		m.outOfMemoryAt = time.Now()
 		m.whyDown = "mysqld was killed because the container ran out of memory, and will be restarted"
-	}
-	if text := m.server.LastError(); text != "" {
+	} else if text := m.server.LastError(); text != "" {
 		m.whyDown += "; its last error was: " + text
 	}
 	m.releaseServer()

@@ -18,8 +18,6 @@ const (
 	applierMemory, workerMemory = 22 * miB, 9 * miB
 	// rowPercent is a replica's peak for consecutive row events, relative to the size of one.
 	rowPercent = 850
-	// packetPercent is the primary's peak for a statement with one large value, relative to its size.
-	packetPercent = 650
 	// poolPercent includes the buffer pool's page descriptors and hash tables.
 	poolPercent = 105
 )
@@ -30,7 +28,6 @@ const (
 	keyQueue   = "replica_pending_jobs_size_max"
 
 	leastPool, leastWorkers = 64 * miB, 4
-	defaultPacket           = 64 * miB
 )
 
 // Budget is the division of a container's memory. Sizes are in bytes.
@@ -151,18 +148,6 @@ func (in Input) NeedsRestart() bool {
 	running := in.budget()
 	in.Running = nil
 	return running.work() < running.applier() && running.Workers > in.budget().Workers
-}
-
-// NeededMemory returns the smallest limit, starting at limit, at which neither a statement of max_allowed_packet nor
-// the largest row change gets a server with these settings OOM-killed.
-func NeededMemory(limit int64, config map[string]string) int64 {
-	in := Input{MemoryLimit: limit, Settings: Settings{Config: config}}
-	statement := min(in.number("max_allowed_packet", defaultPacket), giB) / 100 * packetPercent
-	for b := in.budget(); b.work() < max(b.applier(), statement); b = in.budget() {
-		step := max(128*miB, roundDown(b.limit/16, giB))
-		in.MemoryLimit = roundDown(b.limit, step) + step
-	}
-	return in.MemoryLimit
 }
 
 // memoryOptions returns the options that every mysqld gets from its budget.

@@ -9,14 +9,14 @@ func TestBudgetFitsTheLimitAndTheServersRounding(t *testing.T) {
 	for limit := 640 * miB; limit < 300*giB; limit += 61 * miB {
 		b := DivideMemory(limit, nil)
 		unit := b.chunk * b.instances
-		switch {
+		switch needed, _ := NeededMemory(limit, nil); {
 		case b.work() < b.applier():
 			t.Fatalf("the applier does not fit into %+v", b)
 		case b.Pool%unit != 0, b.reducedPool()%unit != 0:
 			t.Fatalf("the server would round up the pool of %+v", b)
 		case b.Pool+2*unit < last.Pool, b.RowChange < last.RowChange:
 			t.Fatalf("%+v is smaller than with less memory: %+v", b, last)
-		case limit >= giB && NeededMemory(limit, nil) != limit:
+		case limit >= giB && needed != limit:
 			t.Fatalf("the defaults cause a warning: %+v", b)
 		}
 		last = b
@@ -25,11 +25,13 @@ func TestBudgetFitsTheLimitAndTheServersRounding(t *testing.T) {
 
 // docs/sizing.md has these sizes.
 func TestBudgetOfCommonLimits(t *testing.T) {
-	for limit, want := range map[int64][2]int64{
-		512: {64, 8}, 1024: {192, 33}, 2048: {672, 66}, 4096: {1792, 132}, 8192: {5120, 132}, 16384: {11264, 256},
+	for limit, want := range map[int64][3]int64{
+		512: {64, 8, 1}, 1024: {192, 33, 9}, 2048: {672, 66, 17}, 4096: {1792, 132, 33}, 8192: {5120, 132, 40}, 16384: {11264, 256, 70},
 	} {
-		if b := DivideMemory(limit*miB, nil); b.Pool/miB != want[0] || b.RowChange/miB != want[1] {
-			t.Errorf("%dMi has a pool of %d MiB and row changes of %d MiB, want %v", limit, b.Pool/miB, b.RowChange/miB, want)
+		b := DivideMemory(limit*miB, nil)
+		text, _ := DocumentMemory(limit*miB, nil)
+		if got := [3]int64{b.Pool / miB, b.RowChange / miB, text / miB}; got != want {
+			t.Errorf("at %dMi, the pool, a row change and JSON text have %v MiB, want %v", limit, got, want)
 		}
 	}
 }
@@ -41,9 +43,10 @@ func TestBudgetYieldsToSettings(t *testing.T) {
 	if b := DivideMemory(4*giB, map[string]string{keyWorkers: "64"}); b.Workers != 64 || b.work() < b.applier() {
 		t.Errorf("with many workers: %+v", b)
 	}
-	for _, config := range []map[string]string{{keyPool: "3G"}, {"max_allowed_packet": "1G"}, {keyWorkers: "9999999999"}} {
-		if needed := NeededMemory(giB, config); needed <= 4*giB || NeededMemory(needed, config) != needed {
-			t.Errorf("%v needs %d MiB", config, needed/miB)
+	for _, config := range []map[string]string{{keyPool: "3G"}, {"max_allowed_packet": "1G"}, {keyWorkers: "9999999999"}, {"max_connections": "5000"}} {
+		needed, causes := NeededMemory(giB, config)
+		if again, _ := NeededMemory(needed, config); needed <= 4*giB || again != needed || len(causes) != 1 || config[causes[0]] == "" {
+			t.Errorf("%v needs %d MiB because of %v", config, needed/miB, causes)
 		}
 	}
 }

@@ -69,15 +69,17 @@ func editDistance(a, b string) int {
 }
 
 // ParseNumber reads a non-negative integer as mysqld does in an option file, where the suffixes K to E are powers of
-// 1024. A result that is too large for an int64 is returned as math.MaxInt64.
+// 1024. mysqld ignores the rest of a unit such as GB or Gi. A result that is too large for an int64 is returned as
+// math.MaxInt64.
 func ParseNumber(value string) (n int64, ok bool) {
 	const suffixes, bitsPerSuffix = "KMGTPE", 10
-	if value == "" {
+	short := strings.TrimRight(strings.ToUpper(value), "IB")
+	if short == "" {
 		return 0, false
 	}
-	power := strings.Index(suffixes, strings.ToUpper(value[len(value)-1:])) + 1
+	power := strings.Index(suffixes, short[len(short)-1:]) + 1
 	if power > 0 {
-		value = value[:len(value)-1]
+		value = short[:len(short)-1]
 	}
 	number, err := strconv.ParseUint(value, 10, 64)
 	if err != nil {

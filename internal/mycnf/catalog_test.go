@@ -169,12 +169,12 @@ func TestDynamic(t *testing.T) {
 }
 
 func TestParseNumber(t *testing.T) {
-	for value, want := range map[string]int64{"0": 0, "17": 17, "4k": 4096, "2G": 2 * giB, "9E": math.MaxInt64} {
+	for value, want := range map[string]int64{"0": 0, "17": 17, "4k": 4096, "2G": 2 * giB, "2Gi": 2 * giB, "3mb": 3 * miB, "9E": math.MaxInt64} {
 		if got, ok := ParseNumber(value); !ok || got != want {
 			t.Errorf("ParseNumber(%q) = %d, %v, want %d", value, got, ok, want)
 		}
 	}
-	for _, value := range []string{"", "G", "-1", "1.5G", "2Gi", "ON"} {
+	for _, value := range []string{"", "G", "-1", "1.5G", "2B", "iB", "ON"} {
 		if got, ok := ParseNumber(value); ok {
 			t.Errorf("ParseNumber(%q) = %d, want no number", value, got)
 		}

@@ -244,7 +244,7 @@ func carriedOut(c *mysqlv1.MySQLCluster) answer {
 	case !ha.Opened:
 		return answer{answerOpening, ha.Primary + " is the primary and will open when enough replicas are connected."}
 	case condition(c, mysqlv1.ConditionAvailable).Status == metav1.ConditionFalse:
-		return answer{answerOpening, ha.Primary + " is the primary but does not accept writes; run `kubectl mysql why` for details."}
+		return answer{answerOpening, ha.Primary + " is the primary but does not accept writes yet."}
 	case isFollowing(c):
 		return answer{answerDone, ha.Primary + " is the primary and " + followingState(c) + "."}
 	}

@@ -4,6 +4,8 @@ package validation
 
 import (
 	"fmt"
+	"math"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -13,9 +15,13 @@ import (
 )
 
 const (
-	warningMemoryNeeded = "spec.resources.limits.memory: a very large row or statement can get mysqld OOM-killed; with this " +
-		"buffer pool, applier and max_allowed_packet, set at least %s"
-	warningRowLimit = "spec.mysql: the connection memory settings replace the operator's limit on the size of rows, so a " +
+	warningMemoryNeeded = "spec.resources.limits.memory: heavy load or a very large row can get mysqld OOM-killed; set at least %s"
+	warningDocuments    = "spec.resources.limits.memory: writing more than %s of JSON at one time can get mysqld OOM-killed; " +
+		"if you store larger documents, raise the limit, to %s for the largest"
+	warningSmallerRows = "spec.resources.limits.memory: rows of %s can no longer be inserted or deleted, nor rows of half " +
+		"that size updated; set a higher limit if you have such rows"
+	warningThreadCache = "spec.mysql: with thread_cache_size above 0, clients that saturate the CPU can cause a failover; remove it"
+	warningRowLimit    = "spec.mysql: the connection memory settings replace the operator's limit on the size of rows, so a " +
 		"very large row can get replicas OOM-killed; remove them to restore that limit"
 )
 
@@ -26,8 +32,40 @@ func warnOfMemory(s *mysqlv1.MySQLClusterSpec) string {
 		return warningMemory
 	}
 	config := mycnf.Merge(s.MySQL.Config, s.MySQL.MyCnf)
-	if needed := mycnf.NeededMemory(limit.Value(), config); needed > limit.Value() {
-		return fmt.Sprintf(warningMemoryNeeded, resource.NewQuantity(needed, resource.BinarySI))
+	if needed, causes := mycnf.NeededMemory(limit.Value(), config); needed > limit.Value() {
+		warning := fmt.Sprintf(warningMemoryNeeded, formatBytes(needed))
+		if len(causes) > 0 {
+			warning += ", or lower " + strings.Join(causes, ", ")
+		}
+		return warning
+	}
+	if text, needed := mycnf.DocumentMemory(limit.Value(), config); needed > limit.Value() {
+		return fmt.Sprintf(warningDocuments, formatBytes(text), formatBytes(needed))
+	}
+	return ""
+}
+
+func formatBytes(n int64) string { return resource.NewQuantity(n, resource.BinarySI).String() }
+
+// rowLimit returns the size of the largest row change, or math.MaxInt64 if rows are not limited.
+func rowLimit(s *mysqlv1.MySQLClusterSpec) int64 {
+	limit := s.Resources.Limits.Memory()
+	if limit.IsZero() || warnOfRowLimit(s) != "" {
+		return math.MaxInt64
+	}
+	return mycnf.DivideMemory(limit.Value(), nil).RowChange
+}
+
+func warnOfSmallerRows(old, updated *mysqlv1.MySQLClusterSpec) []string {
+	if size := rowLimit(updated); size < rowLimit(old) {
+		return []string{fmt.Sprintf(warningSmallerRows, formatBytes(size))}
+	}
+	return nil
+}
+
+func warnOfThreadCache(s *mysqlv1.MySQLClusterSpec) string {
+	if value, set := mycnf.Value(mycnf.Merge(s.MySQL.Config, s.MySQL.MyCnf), "thread_cache_size"); set && value != "0" {
+		return warningThreadCache
 	}
 	return ""
 }

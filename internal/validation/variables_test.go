@@ -40,7 +40,7 @@ func TestVariablesAreCheckedAtAdmission(t *testing.T) {
 			if (len(errs) == 0) != (c.refusal == "") || !strings.Contains(fmt.Sprint(errs), c.refusal) {
 				t.Errorf("errors = %v, want %q", errs, c.refusal)
 			}
-			warnings := Warnings(c.cluster)
+			warnings := warningsExceptOfJSON(c.cluster)
 			if (len(warnings) == 0) != (c.warning == "") || !strings.Contains(fmt.Sprint(warnings), c.warning) {
 				t.Errorf("warnings = %v, want %q", warnings, c.warning)
 			}

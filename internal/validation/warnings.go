@@ -32,7 +32,7 @@ func Warnings(c *mysqlv1.MySQLCluster) []string {
 	var out []string
 	for _, warning := range []string{
 		warnOfInstances(&c.Spec), warnOfEndOfLife(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec),
-		warnOfRowLimit(&c.Spec), warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec),
+		warnOfRowLimit(&c.Spec), warnOfThreadCache(&c.Spec), warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec),
 	} {
 		if warning != "" {
 			out = append(out, warning)
@@ -49,7 +49,8 @@ func NewWarnings(old, updated *mysqlv1.MySQLCluster) []string {
 	if equality.Semantic.DeepEqual(old.Spec, updated.Spec) {
 		return warnings
 	}
-	return slices.Concat(warnings, warnOfRestart(old, updated), warnOfSeriesUpgrade(old, updated), warnOfInvalidBackup(old, updated))
+	return slices.Concat(warnings, warnOfSmallerRows(&old.Spec, &updated.Spec), warnOfRestart(old, updated),
+		warnOfSeriesUpgrade(old, updated), warnOfInvalidBackup(old, updated))
 }
 
 // warnOfInstances returns the most serious warning about the loss of one instance.

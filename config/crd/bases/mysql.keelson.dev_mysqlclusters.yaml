@@ -4579,7 +4579,7 @@ spec:
                   restCause:
                     description: |-
                       restCause is the event that started the cooldown ending at restUntil. It determines what is postponed:
-                        - Switchover: a switchover was aborted. Postpones automatic switchovers for a cordoned node or a fence request.
+                        - Switchover: a switchover was aborted. Postpones those for an update, a cordoned node or a fence request.
                         - Hang: a hung primary was replaced. Postpones the same switchovers, and gives the new primary a longer hang
                           timeout.
                         - Shutdown: a switchover from a terminating primary failed. Postpones all automatic switchovers.

@@ -50,7 +50,11 @@ func summarizeInstance(v planner.View, i planner.Instance) string {
 	}
 	text := string(report.State)
 	if marker, ok := report.Marker.Get(); ok && marker.Role != planner.RoleNone {
-		text += fmt.Sprintf(" as %s of epoch %d", marker.Role, marker.Epoch)
+		if string(marker.Role) == text {
+			text += fmt.Sprintf(" in epoch %d", marker.Epoch)
+		} else {
+			text += fmt.Sprintf(" as %s of epoch %d", marker.Role, marker.Epoch)
+		}
 	}
 	if i.Silence > planner.FailureThreshold {
 		text += ", unreachable for " + i.Silence.Round(time.Second).String()

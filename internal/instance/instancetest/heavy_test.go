@@ -56,6 +56,9 @@ func TestLimitsHoldWithAFullBufferPool(t *testing.T) {
 			w.commits("the largest rows that can be updated", insertFile(1, row), insertFile(2, row), insertFile(3, row),
 				"UPDATE files SET name = 'b'", "UPDATE files SET body = REVERSE(body)")
 			w.largerRowsAreRefused(size, budget)
+			text, _ := mycnf.DocumentMemory(size<<20, nil)
+			w.commits("the largest JSON document", "CREATE TABLE documents (id INT PRIMARY KEY, body JSON)",
+				fmt.Sprintf("INSERT INTO documents VALUES (1, CONCAT('[', REPEAT('1,', %d), '1]'))", text/2))
 			for _, name := range []string{"db-0", "db-1"} {
 				w.survives("all connections sorting on "+name, func(ctx context.Context) {
 					if failed := w.fromAllConnections(ctx, name, sortRows(256<<10, 4000), 2); failed > 0 && size >= 1024 {

@@ -42,7 +42,7 @@ type HAStatusApplyConfiguration struct {
 	// restUntil is the end of a cooldown during which some primary changes are postponed. See restCause.
 	RestUntil *metav1.MicroTime `json:"restUntil,omitempty"`
 	// restCause is the event that started the cooldown ending at restUntil. It determines what is postponed:
-	// - Switchover: a switchover was aborted. Postpones automatic switchovers for a cordoned node or a fence request.
+	// - Switchover: a switchover was aborted. Postpones those for an update, a cordoned node or a fence request.
 	// - Hang: a hung primary was replaced. Postpones the same switchovers, and gives the new primary a longer hang
 	// timeout.
 	// - Shutdown: a switchover from a terminating primary failed. Postpones all automatic switchovers.

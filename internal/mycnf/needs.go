@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mycnf
+
+// What statements allocate without a point at which they can be interrupted (ADR 0078).
+const (
+	// packetPercent is the primary's peak for a statement with one large value, relative to its size.
+	packetPercent = 650
+	// documentFactor is the size of a parsed JSON document with many short values, relative to its text.
+	documentFactor = 45
+	// sessionMemory is a connection that sorts with the default buffers.
+	sessionMemory = 1280 * kiB
+)
+
+const keyPacket, defaultPacket = "max_allowed_packet", 64 * miB
+
+// NeededMemory returns the smallest limit, starting at limit, at which neither a statement of max_allowed_packet, nor
+// the largest row change, nor the user's max_connections gets a server with these settings OOM-killed. It also returns
+// the settings that the user can lower instead.
+func NeededMemory(limit int64, config map[string]string) (needed int64, causes []string) {
+	in := Input{MemoryLimit: limit, Settings: Settings{Config: config}}
+	const keyConnections = "max_connections"
+	statement, sessions := in.packet()/100*packetPercent, in.allocated(keyConnections, 0)*sessionMemory
+	defaults := DivideMemory(limit, nil)
+	for _, setting := range []struct {
+		name  string
+		usual int64
+	}{{keyPool, defaults.Pool}, {keyWorkers, defaults.Workers}, {keyQueue, defaults.queue}, {keyPacket, defaultPacket}, {keyConnections, defaults.connections}} {
+		if in.number(setting.name, 0) > setting.usual {
+			causes = append(causes, setting.name)
+		}
+	}
+	return in.limitFor(max(statement, sessions)), causes
+}
+
+// DocumentMemory returns how much JSON text the server can parse at one time, and the smallest limit, starting at
+// limit, at which that is a whole packet.
+func DocumentMemory(limit int64, config map[string]string) (text, needed int64) {
+	in := Input{MemoryLimit: limit, Settings: Settings{Config: config}}
+	return roundDown(in.budget().work()/documentFactor, miB), in.limitFor(in.packet() * documentFactor)
+}
+
+func (in Input) packet() int64 { return min(in.number(keyPacket, defaultPacket), giB) }
+
+// limitFor raises the limit until a full buffer pool leaves enough for the applier, and that much for statements.
+func (in Input) limitFor(statements int64) int64 {
+	for b := in.budget(); b.work() < max(b.applier(), statements); b = in.budget() {
+		step := max(128*miB, roundDown(b.limit/16, giB))
+		in.MemoryLimit = roundDown(b.limit, step) + step
+	}
+	return in.MemoryLimit
+}

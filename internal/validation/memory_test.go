@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package validation
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+)
+
+// warningsExceptOfJSON omits the warning that every small instance gets.
+func warningsExceptOfJSON(c *mysqlv1.MySQLCluster) []string {
+	return slices.DeleteFunc(Warnings(c), func(warning string) bool { return strings.Contains(warning, " of JSON ") })
+}
+
+func TestMemoryWarningsNameTheRemedy(t *testing.T) {
+	for _, test := range []struct{ limit, settings, want string }{
+		{"32Gi", "", `^$`},
+		{"512Mi", "", `set at least 1Gi\n.*rows of 8Mi`},
+		{"1Gi", "", `more than 9Mi of JSON .* to \d+.i for the largest\n.*rows of 33Mi`},
+		{"16Gi", "max_connections = 5000", `set at least \d+Gi, or lower max_connections$`},
+		{"16Gi", "innodb_buffer_pool_size = 15GB", `or lower innodb_buffer_pool_size$`},
+		{"16Gi", "thread_cache_size = 50", `thread_cache_size above 0`},
+	} {
+		old, updated := &mysqlv1.MySQLCluster{Spec: *calm()}, &mysqlv1.MySQLCluster{Spec: *calm()}
+		updated.Spec.UpdateStrategy.Mode, updated.Spec.MySQL.MyCnf = mysqlv1.UpdateManual, "[mysqld]\n"+test.settings
+		updated.Spec.Resources.Limits[corev1.ResourceMemory] = resource.MustParse(test.limit)
+		if got := strings.Join(NewWarnings(old, updated), "\n"); !regexp.MustCompile(test.want).MatchString(got) {
+			t.Errorf("%+v: got %q", test, got)
+		}
+	}
+}
