@@ -46,8 +46,6 @@ type guard struct {
 	// startID identifies the mysqld process, which was first seen at started.
 	startID string
 	started time.Time
-	// interrupted holds the last victims, so that each is counted once.
-	interrupted map[int64]bool
 	// sizes holds the sessions of the last reading.
 	sizes map[int64]size
 	// least is the lowest memory usage since it last rose by notableGrowth.
@@ -86,7 +84,7 @@ func (g *guard) pass(ctx context.Context, snapshot *wire.Snapshot) error {
 		return nil
 	}
 	if id := snapshot.GetServer().GetStartId(); id != "" && id != g.startID {
-		g.startID, g.started, g.trimmed, g.interrupted = id, time.Now(), time.Now(), nil
+		g.startID, g.started, g.trimmed, g.sizes = id, time.Now(), time.Now(), nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
@@ -113,6 +111,6 @@ func (g *guard) sessions(ctx context.Context) ([]session, error) {
 		}
 		all = append(all, s)
 	}
-	g.markGrowing(all)
+	g.addHistory(all)
 	return all, rows.Err()
 }

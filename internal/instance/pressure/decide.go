@@ -14,6 +14,9 @@ const (
 	miB = int64(1) << 20
 	// ordinarySession is the memory of a session with default buffers. Interrupting those would free too little.
 	ordinarySession = 2 * miB
+	// growingSession replaces ordinarySession for a statement that grows beside larger ones. Hundreds of them would
+	// otherwise pass that size together, when no memory is left.
+	growingSession = miB / 2
 	// largeStatement is the memory above which a statement that is being parsed is expected to need as much again, up to
 	// mostGrowth. A large value is copied several more times, and KILL has no effect by then.
 	largeStatement, mostGrowth = 128 * miB, 256 * miB
@@ -30,6 +33,8 @@ type session struct {
 	idle        bool
 	// growing is true if its memory has increased recently.
 	growing bool
+	// interrupted is true if it was interrupted recently and has not grown since.
+	interrupted bool
 }
 
 // isClient excludes the manager, replication, clones and backups, and logins that may turn out to be one of them.
@@ -55,24 +60,34 @@ func excess(used, limit int64) int64 {
 
 // victims returns the sessions to interrupt at a memory usage. An interrupted session frees its memory only when it
 // gets the CPU, and until then the others keep growing. So while the usage rises, their growth is counted in
-// advance.
+// advance, and the memory of interrupted sessions is not relied on. No session is interrupted twice, because KILL can
+// wait for seconds on a session that is cleaning up.
 func victims(sessions []session, used, limit int64, rising bool) []session {
 	large := slices.DeleteFunc(slices.Clone(sessions), func(s session) bool {
-		return !s.isClient() || s.memory <= ordinarySession || s.isCommitting()
+		isLarge := s.memory > ordinarySession || s.memory > growingSession && s.expectedGrowth(rising) > 0
+		return !s.isClient() || !isLarge || s.isCommitting()
 	})
 	slices.SortFunc(large, func(a, b session) int { return cmp.Compare(b.memory, a.memory) })
 	var held int64
 	for _, s := range large {
-		used, held = used+s.expectedGrowth(rising), held+s.memory
+		if used += s.expectedGrowth(rising); s.memory > ordinarySession {
+			held += s.memory
+		}
 	}
 	if held < notableGrowth {
 		return nil // the memory is held by the buffer pool or the applier
 	}
-	n := 0
-	for bytes := excess(used, limit); n < len(large) && bytes > 0; n++ {
-		bytes -= large[n].memory
+	var chosen []session
+	for i, bytes := 0, excess(used, limit); i < len(large) && bytes > 0; i++ {
+		s := large[i]
+		if !s.interrupted {
+			chosen = append(chosen, s)
+		}
+		if !s.interrupted || !rising {
+			bytes -= s.memory
+		}
 	}
-	return large[:n]
+	return chosen
 }
 
 // expectedGrowth returns the memory that a large session is about to allocate.

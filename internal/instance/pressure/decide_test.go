@@ -42,6 +42,8 @@ func TestConnectionIsKeptIfInterruptingHelps(t *testing.T) {
 func TestVictimsAreChosenBeforeTheyGrow(t *testing.T) {
 	sorts := slices.Repeat([]session{{user: "app", state: "executing", memory: 4 * miB, growing: true}}, 100)
 	steady := slices.Repeat([]session{{user: "app", state: "executing", memory: 4 * miB}}, 100)
+	small := slices.Repeat([]session{{user: "app", state: "executing", memory: miB, growing: true}}, 300)
+	ending := []session{{user: "app", state: "starting", memory: 190 * miB, interrupted: true}, {user: "app", memory: 9 * miB}}
 	for name, c := range map[string]struct {
 		sessions []session
 		rising   bool
@@ -51,6 +53,10 @@ func TestVictimsAreChosenBeforeTheyGrow(t *testing.T) {
 		"one large sort":    {[]session{{user: "app", state: "executing", memory: 250 * miB}}, true, 0},
 		"many steady sorts": {steady, true, 0},
 		"many rising sorts": {sorts, true, 68},
+		"only small sorts":  {small, true, 0},
+		"small and large":   {slices.Concat(sorts[:5], small), true, 177},
+		"one is ending":     {ending, false, 0},
+		"it ends too late":  {ending, true, 1},
 	} {
 		if got := len(victims(c.sessions, 800*miB, 1024*miB, c.rising)); got != c.want {
 			t.Errorf("%s: %d victims, want %d", name, got, c.want)

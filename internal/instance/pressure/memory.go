@@ -17,20 +17,24 @@ const (
 	growthWindow = 3 * time.Second
 )
 
-// size is the memory of a session, and when that last increased.
+// size is the memory of a session, when that last increased, and when the session was last interrupted.
 type size struct {
-	memory int64
-	grew   time.Time
+	memory            int64
+	grew, interrupted time.Time
 }
 
-func (g *guard) markGrowing(sessions []session) {
+// addHistory completes a reading of the sessions from the previous ones.
+func (g *guard) addHistory(sessions []session) {
 	sizes, now := make(map[int64]size, len(sessions)), time.Now()
 	for i, s := range sessions {
-		grew := g.sizes[s.id].grew
-		if s.memory > g.sizes[s.id].memory {
-			grew = now
+		last := g.sizes[s.id]
+		if s.memory > last.memory {
+			last.grew = now
 		}
-		sizes[s.id], sessions[i].growing = size{s.memory, grew}, now.Sub(grew) < growthWindow
+		last.memory = s.memory
+		sizes[s.id] = last
+		sessions[i].growing = now.Sub(last.grew) < growthWindow
+		sessions[i].interrupted = now.Sub(last.interrupted) < growthWindow && last.interrupted.After(last.grew)
 	}
 	g.sizes = sizes
 }
@@ -47,15 +51,16 @@ func (g *guard) freeMemory(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	earlier := g.interrupted
-	g.interrupted = map[int64]bool{}
 	if rising {
 		g.least = used
 	}
 	for _, s := range victims(sessions, used, limit, rising) {
-		g.interrupted[s.id] = true
+		last := g.sizes[s.id]
+		repeated := time.Since(last.interrupted) < 2*growthWindow
+		last.interrupted = time.Now()
+		g.sizes[s.id] = last
 		// An error means that the session has ended, or the next pass reports it.
-		if _, err := g.db.ExecContext(ctx, killStatement(s), s.id); err == nil && !earlier[s.id] {
+		if _, err := g.db.ExecContext(ctx, killStatement(s), s.id); err == nil && !repeated {
 			g.interruptions.Inc()
 			g.log.Info("Interrupted a session because memory is nearly exhausted; raise the memory limit or reduce the load",
 				"connection", s.id, "user", s.user, "sessionMiB", s.memory/miB, "usedMiB", used/miB, "limitMiB", limit/miB)
