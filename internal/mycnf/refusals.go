@@ -11,7 +11,8 @@ import (
 const connectionLimits = `connection_memory_limit global_connection_memory_limit global_connection_memory_tracking`
 
 // LimitsRows reports whether connection_memory_limit serves as the limit on row changes, for which the server must
-// count nothing but row images (ADR 0078). A user who configures MySQL's connection limits gets their usual meaning.
+// count only row images and sort buffers (ADR 0078). A user who configures MySQL's connection limits gets their usual
+// meaning.
 func LimitsRows(config map[string]string) bool {
 	return !slices.ContainsFunc(strings.Fields(connectionLimits), func(name string) bool {
 		_, set := Value(config, name)
@@ -29,7 +30,10 @@ func refusals(in Input) []option {
 	// A parse tree can be 60 times as large as its statement, and KILL does not interrupt the parser.
 	out := []option{size("parser_max_mem_size", max(roundDown(b.work()/4*3, miB), 96*miB))}
 	if LimitsRows(in.Settings.Config) {
-		out = append(out, size("connection_memory_limit", b.RowChange))
+		// Many sorts allocate faster than the manager can interrupt them. The other two thirds are for what is not counted.
+		total := roundDown(max(b.work(), in.budget().work())/3, miB)
+		out = append(out, size("connection_memory_limit", b.RowChange), size("global_connection_memory_limit", max(total, 3*b.RowChange)),
+			option{"global_connection_memory_tracking", "ON"})
 	}
 	return out
 }

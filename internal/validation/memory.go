@@ -20,6 +20,8 @@ const (
 		"if you store larger documents, raise the limit, to %s for the largest"
 	warningSmallerRows = "spec.resources.limits.memory: rows of %s can no longer be inserted or deleted, nor rows of half " +
 		"that size updated; set a higher limit if you have such rows"
+	warningSortBuffer = "spec.mysql: a session whose sorts use more than %s fails with error 4082; lower sort_buffer_size " +
+		"to half of that, so that they use temporary files, or raise the memory limit"
 	warningThreadCache = "spec.mysql: with thread_cache_size above 0, clients that saturate the CPU can cause a failover; remove it"
 	warningRowLimit    = "spec.mysql: the connection memory settings replace the operator's limit on the size of rows, so a " +
 		"very large row can get replicas OOM-killed; remove them to restore that limit"
@@ -75,4 +77,12 @@ func warnOfRowLimit(s *mysqlv1.MySQLClusterSpec) string {
 		return ""
 	}
 	return warningRowLimit
+}
+
+func warnOfSortBuffer(s *mysqlv1.MySQLClusterSpec) string {
+	value, _ := mycnf.Value(mycnf.Merge(s.MySQL.Config, s.MySQL.MyCnf), "sort_buffer_size")
+	if size, _ := mycnf.ParseNumber(value); size > rowLimit(s)/2 {
+		return fmt.Sprintf(warningSortBuffer, formatBytes(rowLimit(s)))
+	}
+	return ""
 }

@@ -26,6 +26,7 @@ func TestMemoryWarningsNameTheRemedy(t *testing.T) {
 		{"1Gi", "", `more than 9Mi of JSON .* to \d+.i for the largest\n.*rows of 33Mi`},
 		{"16Gi", "max_connections = 5000", `set at least \d+Gi, or lower max_connections$`},
 		{"16Gi", "innodb_buffer_pool_size = 15GB", `or lower innodb_buffer_pool_size$`},
+		{"16Gi", "sort_buffer_size = 512M", `sorts use more than 256Mi`},
 		{"16Gi", "thread_cache_size = 50", `thread_cache_size above 0`},
 	} {
 		old, updated := &mysqlv1.MySQLCluster{Spec: *calm()}, &mysqlv1.MySQLCluster{Spec: *calm()}

@@ -32,7 +32,8 @@ func Warnings(c *mysqlv1.MySQLCluster) []string {
 	var out []string
 	for _, warning := range []string{
 		warnOfInstances(&c.Spec), warnOfEndOfLife(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec),
-		warnOfRowLimit(&c.Spec), warnOfThreadCache(&c.Spec), warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec),
+		warnOfRowLimit(&c.Spec), warnOfSortBuffer(&c.Spec), warnOfThreadCache(&c.Spec),
+		warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec),
 	} {
 		if warning != "" {
 			out = append(out, warning)

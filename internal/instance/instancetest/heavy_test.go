@@ -40,10 +40,10 @@ func insertFile(id int, bytes int64) string {
 	return fmt.Sprintf("INSERT INTO files VALUES (%d, 'a', REPEAT(RANDOM_BYTES(1024), %d))", id, bytes>>10)
 }
 
-// isRefusal reports whether a statement was interrupted, or exceeded the limit of the parser or that on rows.
+// isRefusal reports whether a statement was interrupted, or exceeded the limit of the parser, of sorts or of rows.
 func isRefusal(err error) bool {
 	e, is := errors.AsType[*mysql.MySQLError](err)
-	return is && slices.Contains([]uint16{1317, 3170, 4082}, e.Number)
+	return is && slices.Contains([]uint16{1317, 3170, 4081, 4082}, e.Number)
 }
 
 func TestLimitsHoldWithAFullBufferPool(t *testing.T) {
@@ -68,6 +68,10 @@ func TestLimitsHoldWithAFullBufferPool(t *testing.T) {
 			}
 			w.survives("all connections sorting with large buffers", func(ctx context.Context) {
 				t.Logf("%d sorts were interrupted", w.fromAllConnections(ctx, "db-0", sortRows(64<<20, 10000), 1))
+			})
+			w.eventually("the refused sorts no longer count", func() bool {
+				return w.admin("db-0").query(`SELECT VARIABLE_VALUE < 1 << 20 FROM performance_schema.global_status
+					WHERE VARIABLE_NAME = 'Global_connection_memory'`) == "1"
 			})
 			const sum = "SELECT COUNT(*), SUM(CRC32(body)), GROUP_CONCAT(name ORDER BY id), (SELECT MAX(id) FROM bulk) FROM files"
 			if primary, replica := w.connect("db-0").query(sum), w.connect("db-2").query(sum); primary != replica {

@@ -23,7 +23,7 @@ func splitSettings(s mycnf.Settings) (forFile mycnf.Settings, initFile string, e
 		statements = append(statements, mysql.SetByGeneration(d.Name, d.Current, d.Legacy))
 	}
 	if mycnf.LimitsRows(s.Config) {
-		statements = append(statements, mysql.CountOnlyRowImages)
+		statements = append(statements, mysql.CountRowsAndSorts)
 	}
 	statements = append(statements, zones...)
 	// mysqld resolves the option before it runs the init file, and would not start while the tables are empty.
