@@ -27,7 +27,7 @@ func TestPoolTarget(t *testing.T) {
 		"below one chunk":               {single, poolWant{value: "64M", derived: true}, 0, restart},
 		"several instances below 1 GiB": {several, poolWant{value: "512M"}, 0, restart},
 		"rounded up beyond the limit":   {single, poolWant{value: "1000M", limit: giB}, 0, refused},
-		"not a size":                    {single, poolWant{value: "1Gi"}, 0, refused},
+		"not a size":                    {single, poolWant{value: "50%"}, 0, refused},
 	} {
 		size, err := c.pool.target(c.want)
 		if state := replyFor(err).GetState(); size != c.size || state != c.state {

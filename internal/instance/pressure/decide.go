@@ -63,10 +63,7 @@ func excess(used, limit int64) int64 {
 // advance, and the memory of interrupted sessions is not relied on. No session is interrupted twice, because KILL can
 // wait for seconds on a session that is cleaning up.
 func victims(sessions []session, used, limit int64, rising bool) []session {
-	large := slices.DeleteFunc(slices.Clone(sessions), func(s session) bool {
-		isLarge := s.memory > ordinarySession || s.memory > growingSession && s.expectedGrowth(rising) > 0
-		return !s.isClient() || !isLarge || s.isCommitting()
-	})
+	large := slices.DeleteFunc(slices.Clone(sessions), func(s session) bool { return !s.isCandidate(rising) })
 	slices.SortFunc(large, func(a, b session) int { return cmp.Compare(b.memory, a.memory) })
 	var held int64
 	for _, s := range large {
@@ -83,11 +80,23 @@ func victims(sessions []session, used, limit int64, rising bool) []session {
 		if !s.interrupted {
 			chosen = append(chosen, s)
 		}
-		if !s.interrupted || !rising {
-			bytes -= s.memory
-		}
+		bytes -= s.expectedRelease(rising)
 	}
 	return chosen
+}
+
+func (s session) isCandidate(rising bool) bool {
+	isLarge := s.memory > ordinarySession || s.memory > growingSession && s.expectedGrowth(rising) > 0
+	return s.isClient() && isLarge && !s.isCommitting()
+}
+
+// expectedRelease returns the memory that an interruption of the session frees in time.
+func (s session) expectedRelease(rising bool) int64 {
+	late := rising && s.interrupted
+	if late {
+		return 0
+	}
+	return s.memory
 }
 
 // expectedGrowth returns the memory that a large session is about to allocate.
