@@ -162,8 +162,8 @@ bench-autopilot: ## Measure the autopilot against fixed sizes, commits with read
 	$(call on_cluster,RUNS=$(AUTOPILOT_RUNS) AUTOPILOT_SECONDS=$(AUTOPILOT_SECONDS) go test -tags bench -count=1 -timeout 0 -v -run "^Test(Autopilot|ReadReplicaCommit|RouterDrain)$$" ./test/bench)
 
 .PHONY: bench-commit
-bench-commit: ## Measure commit latency and throughput, against other replication modes and the settings of 0.4.0 (RUNS=…).
-	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestCommit$$" ./test/bench)
+bench-commit: ## Measure commit latency and throughput, against other replication modes and the settings of 0.4.0 (RUNS=…, PEER_RUNS=…).
+	$(call on_cluster,RUNS=$(RUNS) PEER_RUNS=$(PEER_RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestCommit$$" ./test/bench)
 
 .PHONY: bench-rejoin
 bench-rejoin: ## Measure how long an old primary takes to rejoin, against a clone, at two data sizes (RUNS=…).

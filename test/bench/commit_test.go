@@ -44,8 +44,12 @@ func TestCommit(t *testing.T) {
 	throughput := func(r ledger.Report) float64 { return r.PerSecond }
 	for _, writers := range []int{1, 8, 48} {
 		seen := map[string][]ledger.Report{}
-		for range runs {
-			for _, c := range contenders { // alternate, so that machine load affects all equally
+		for run := range runs {
+			measured := contenders
+			if run >= max(peerRuns, 1) {
+				measured = contenders[:2] // the MySQLClusters
+			}
+			for _, c := range measured { // alternate, so that machine load affects all equally
 				load, err := env.Load(t.Context(), c.client, "-host", c.host, "-rows-only", "-writers", fmt.Sprint(writers), "-at-most", "10s")
 				must(t, err)
 				r, err := load.Wait(t.Context())
