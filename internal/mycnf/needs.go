@@ -8,6 +8,8 @@ const (
 	packetPercent = 650
 	// documentFactor is the size of a parsed JSON document with many short values, relative to its text.
 	documentFactor = 45
+	// retainedRows is the number of largest row changes that the connections of two replicas keep on the primary.
+	retainedRows = 5
 	// sessionMemory is a connection that sorts with the default buffers.
 	sessionMemory = 1280 * kiB
 )
@@ -30,21 +32,25 @@ func NeededMemory(limit int64, config map[string]string) (needed int64, causes [
 			causes = append(causes, setting.name)
 		}
 	}
-	return in.limitFor(max(statement, sessions)), causes
+	return in.limitFor(func(b Budget) bool { return b.work() >= max(b.applier(), statement, sessions) }), causes
 }
 
 // DocumentMemory returns how much JSON text the server can parse at one time, and the smallest limit, starting at
 // limit, at which that is a whole packet.
 func DocumentMemory(limit int64, config map[string]string) (text, needed int64) {
 	in := Input{MemoryLimit: limit, Settings: Settings{Config: config}}
-	return roundDown(in.budget().work()/documentFactor, miB), in.limitFor(in.packet() * documentFactor)
+	return in.budget().documentText(), in.limitFor(func(b Budget) bool { return b.documentText() >= in.packet() })
+}
+
+func (b Budget) documentText() int64 {
+	return max(roundDown((b.work()-retainedRows*b.RowChange)/documentFactor, miB), miB)
 }
 
 func (in Input) packet() int64 { return min(in.number(keyPacket, defaultPacket), giB) }
 
-// limitFor raises the limit until a full buffer pool leaves enough for the applier, and that much for statements.
-func (in Input) limitFor(statements int64) int64 {
-	for b := in.budget(); b.work() < max(b.applier(), statements); b = in.budget() {
+// limitFor raises the limit until its budget is enough.
+func (in Input) limitFor(isEnough func(Budget) bool) int64 {
+	for b := in.budget(); !isEnough(b); b = in.budget() {
 		step := max(128*miB, roundDown(b.limit/16, giB))
 		in.MemoryLimit = roundDown(b.limit, step) + step
 	}

@@ -21,13 +21,13 @@ func warningsExceptOfJSON(c *mysqlv1.MySQLCluster) []string {
 
 func TestMemoryWarningsNameTheRemedy(t *testing.T) {
 	for _, test := range []struct{ limit, settings, want string }{
-		{"32Gi", "", `^$`},
+		{"64Gi", "", `^$`},
 		{"512Mi", "", `set at least 1Gi\n.*rows of 8Mi`},
-		{"1Gi", "", `more than 9Mi of JSON .* to \d+.i for the largest\n.*rows of 33Mi`},
-		{"16Gi", "max_connections = 5000", `set at least \d+Gi, or lower max_connections$`},
-		{"16Gi", "innodb_buffer_pool_size = 15GB", `or lower innodb_buffer_pool_size$`},
-		{"16Gi", "sort_buffer_size = 512M", `sorts use more than 256Mi`},
-		{"16Gi", "thread_cache_size = 50", `thread_cache_size above 0`},
+		{"1Gi", "", `more than 5Mi of JSON .* to 27Gi for the largest\n.*rows of 33Mi`},
+		{"32Gi", "max_connections = 10000", `set at least \d+Gi, or lower max_connections$`},
+		{"32Gi", "innodb_buffer_pool_size = 31GB", `or lower innodb_buffer_pool_size$`},
+		{"32Gi", "sort_buffer_size = 512M", `sorts use more than 512Mi`},
+		{"32Gi", "thread_cache_size = 50", `thread_cache_size above 0`},
 	} {
 		old, updated := &mysqlv1.MySQLCluster{Spec: *calm()}, &mysqlv1.MySQLCluster{Spec: *calm()}
 		updated.Spec.UpdateStrategy.Mode, updated.Spec.MySQL.MyCnf = mysqlv1.UpdateManual, "[mysqld]\n"+test.settings

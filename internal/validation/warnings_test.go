@@ -18,7 +18,7 @@ func calm() *mysqlv1.MySQLClusterSpec {
 		Replicas: new(int32(3)), Version: "9.7.4", DeletionPolicy: mysqlv1.DeletionRetain,
 		Storage:     mysqlv1.StorageSpec{Size: resource.MustParse("10Gi")},
 		Replication: mysqlv1.ReplicationSpec{DataDurability: mysqlv1.DurabilityRequired},
-		Resources:   corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("16Gi")}},
+		Resources:   corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("32Gi")}},
 	}
 }
 

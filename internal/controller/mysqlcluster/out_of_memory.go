@@ -35,7 +35,7 @@ func outOfMemory(pod *corev1.Pod, reported *wire.Snapshot, now time.Time) string
 	if last.IsZero() || now.Sub(last) >= outOfMemoryWindow {
 		return ""
 	}
-	return fmt.Sprintf("container %s ran out of memory at %s, which is reported for an hour: "+
-		"raise spec.resources.limits.memory or reduce the load, unless you have done so since",
+	return fmt.Sprintf("container %s ran out of memory at %s: raise spec.resources.limits.memory or reduce the load, "+
+		"unless you have done so since (this is reported for an hour)",
 		container, last.UTC().Format("15:04 UTC"))
 }

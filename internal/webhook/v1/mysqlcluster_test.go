@@ -60,7 +60,7 @@ func TestAnObjectOlderThanARuleLosesItsFinalizer(t *testing.T) {
 }
 
 func TestAcceptedRisksAreNotRepeated(t *testing.T) {
-	old := newCluster("16Gi")
+	old := newCluster("32Gi")
 	old.Spec.Replicas = new(int32(1))
 	if warnings, err := newValidator().ValidateCreate(t.Context(), old); err != nil || len(warnings) != 1 {
 		t.Errorf("ValidateCreate() = %v, %v, want one warning", warnings, err)
