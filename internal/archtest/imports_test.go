@@ -98,7 +98,17 @@ func (r row) allows(rows []row, name, imported string) bool {
 		}
 	}
 
-	return slices.ContainsFunc(r.may, func(pattern string) bool { return tree(pattern, imported) != "" })
+	return slices.ContainsFunc(r.may, func(pattern string) bool {
+		own, has := narrowerRow(rows, pattern, imported)
+		return tree(pattern, imported) != "" && (!has || own.layer == layerAPI)
+	})
+}
+
+// narrowerRow finds the row of a package, if that row is more specific than the pattern.
+func narrowerRow(rows []row, pattern, name string) (row, bool) {
+	found, known := rowOf(rows, name)
+
+	return found, known && strings.Count(found.path, "/") > strings.Count(pattern, "/")
 }
 
 // isTestHelper reports whether a package exists for tests: internal/testing, and names such as plannertest.
@@ -126,7 +136,7 @@ func violations(rows []row, packages []listed) []string {
 				broken = append(broken, fmt.Sprintf("%s imports %s: the row %s does not allow it (%s)", name, other, r.path, r.why))
 			}
 		}
-		broken = append(broken, banned(r, name, p.Deps)...)
+		broken = append(broken, banned(rows, r, name, p.Deps)...)
 	}
 
 	return broken
@@ -134,10 +144,10 @@ func violations(rows []row, packages []listed) []string {
 
 // banned names each broken ban once, with the first dependency that breaks it:
 // one wrong import often drags in a hundred packages.
-func banned(r row, name string, dependencies []string) []string {
+func banned(rows []row, r row, name string, dependencies []string) []string {
 	var broken []string
 	for _, prefix := range r.ban {
-		if i := slices.IndexFunc(dependencies, func(d string) bool { return r.bans(prefix, d) }); i >= 0 {
+		if i := slices.IndexFunc(dependencies, func(d string) bool { return bans(rows, prefix, d) }); i >= 0 {
 			broken = append(broken, fmt.Sprintf("%s depends on %s: the row %s bans %s (%s)", name, dependencies[i], r.path, prefix, r.why))
 		}
 	}
@@ -145,11 +155,13 @@ func banned(r row, name string, dependencies []string) []string {
 	return broken
 }
 
-// bans reports whether one of the row's bans covers a dependency. A narrower entry of may is an exception to it.
-func (r row) bans(prefix, dependency string) bool {
-	return inside(dependency, prefix) && !slices.ContainsFunc(r.may, func(allowed string) bool {
-		return strings.HasPrefix(self(allowed), prefix+"/") && inside(dependency, self(allowed))
-	})
+// bans reports whether a ban covers a dependency. The ban of a directory spares the pure packages below it, so that a
+// controller can use mysql/identifier and still cannot reach a server.
+func bans(rows []row, prefix, dependency string) bool {
+	own, has := narrowerRow(rows, strings.TrimPrefix(prefix, module+"/"), strings.TrimPrefix(dependency, module+"/"))
+	pure := has && (own.layer == layerVocabulary || own.layer == layerDecisions)
+
+	return inside(dependency, prefix) && !pure
 }
 
 func TestLayers(t *testing.T) {
@@ -179,6 +191,10 @@ func TestLayersCheckReportsViolations(t *testing.T) {
 		"a banned package beside an allowed one": {
 			give: listed{ImportPath: self("internal/plugin"), Deps: []string{self("internal/mysql/activity"), self("internal/mysql/admin")}},
 			want: "internal/plugin depends on " + self("internal/mysql/admin"),
+		},
+		"a package with its own row below an allowed one": {
+			give: listed{ImportPath: self("internal/mysql/admin"), Imports: []string{self("internal/mysql/script")}},
+			want: "internal/mysql/admin imports internal/mysql/script",
 		},
 		"an instance that reaches the API server": {
 			give: listed{ImportPath: self("internal/instance/role"), Deps: []string{"k8s.io/client-go/rest"}},
