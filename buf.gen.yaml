@@ -1,8 +1,8 @@
 version: v2
 plugins:
   - local: protoc-gen-go
-    out: internal/wire
+    out: internal/instance/wire
     opt: [paths=source_relative]
   - local: protoc-gen-go-grpc
-    out: internal/wire
+    out: internal/instance/wire
     opt: [paths=source_relative]

@@ -65,7 +65,7 @@ lint-workflows: $(TOOL_actionlint) ## Lint the GitHub workflows.
 
 .PHONY: test-imports
 test-imports: ## Check import rules, generated pages, the RBAC list, the workflows and file headers.
-	go test -count=1 ./internal/archtest
+	go test -count=1 ./internal/testing/archtest
 
 # The vulnerability database is a pinned Go module, so that the check works without access to the hosted one.
 $(VULNDB_DIR)/index/modules.json: $(TOOL_vulndb)

@@ -101,7 +101,7 @@ import-sources: $(OLDEST_SOURCE_DIR)/installed $(IMPORT_DEBIAN)
 bench-advice: $(IMPORT_DEBIAN) ## Compare advised indexes with those of WordPress and sysbench, without Kubernetes.
 	@command -v sysbench >/dev/null || { echo 'bench-advice needs sysbench; on Debian, run: apt-get install sysbench' >&2; exit 1; }
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
-	go test -tags bench -count=1 -timeout 0 -v -run '^TestAdviceBenchmark$$' ./internal/backup/indexes -debian '$(IMPORT_DEBIAN)'
+	go test -tags bench -count=1 -timeout 0 -v -run '^TestAdviceBenchmark$$' ./internal/autopilot/indexes -debian '$(IMPORT_DEBIAN)'
 
 .PHONY: e2e-apiserver
 e2e-apiserver: ## Run the chaos tests of a slow API server and of a change of leader, and print their times (10 minutes).
@@ -195,7 +195,7 @@ IMPORT_MIB ?= 1024
 bench-import: ## Measure an import's copy, following, memory and cutover (IMPORT_MIB=…).
 	@command -v sysbench >/dev/null || { echo 'bench-import needs sysbench; on Debian, run: apt-get install sysbench' >&2; exit 1; }
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
-	go test -tags bench -count=1 -timeout 0 -v -run '^TestImportBenchmark' ./internal/importer/copier -import.mib '$(IMPORT_MIB)'
+	go test -tags bench -count=1 -timeout 0 -v -run '^TestImportBenchmark' ./internal/follow/importer/copier -import.mib '$(IMPORT_MIB)'
 	$(call on_cluster,go test -tags e2e -count=1 -timeout 0 -v -run "^TestImportBesideOtherOperations" ./test/e2e -import.mib $(IMPORT_MIB))
 
 .PHONY: bench-sites

@@ -22,8 +22,8 @@ manifests: $(TOOL_controller-gen) $(TOOL_kustomize) ## Generate the CRDs, RBAC a
 	@# Limit the digits of quantities: parsing 1e-999999999 or formatting a million digits would block the operator for hours.
 	sed -i '/pattern: .*KMGTPE/ {s/\(|(\[eE\](\\+|-)?\).*/\1[0-9]{1,2}))?$$/; s/\[0-9\]+/[0-9]{1,32}/g; s/\[0-9\]\*/[0-9]{0,32}/g}' config/crd/bases/*.yaml
 	$(TOOL_controller-gen) rbac:roleName=manager-role paths=./internal/... paths=./cmd/... output:rbac:artifacts:config=config/rbac
-	$(TOOL_controller-gen) webhook paths=./internal/webhook/... output:webhook:artifacts:config=config/webhook
-	go test ./internal/monitoring -count=1 -run '^TestConfigHas' -update
+	$(TOOL_controller-gen) webhook paths=./internal/admission/webhook/... output:webhook:artifacts:config=config/webhook
+	go test ./internal/observability/monitoring -count=1 -run '^TestConfigHas' -update
 	$(TOOL_kustomize) build config/integrations > internal/controller/integrations/objects.yaml
 
 .PHONY: generate-proto
@@ -36,9 +36,9 @@ generate-docs: $(TOOL_crd-ref-docs) ## Generate the reference pages, tables and 
 	@mkdir -p docs/reference
 	$(TOOL_crd-ref-docs) --source-path=api --config=hack/crd-ref-docs/config.yaml --renderer=markdown --log-level=ERROR --output-path=docs/reference/api.md
 	sed -E -i -f hack/crd-ref-docs/tidy.sed docs/reference/api.md
-	go test ./internal/archtest -count=1 -run '^(TestLayersPicture|TestRBACIsExpected|TestConditionsPage|TestEventsPage|TestMetricsPage|TestCompatibilityPage|TestPluginKnowsEveryReason)$$' -update
-	go test ./internal/mycnf ./internal/operation -count=1 -run '^TestReferencePage$$' -update
-	go test ./internal/planner -count=1 -run '^Test(DecisionTableMatchesManual|EveryFailureModeHasScenario)$$' -update
+	go test ./internal/testing/archtest -count=1 -run '^(TestLayersPicture|TestRBACIsExpected|TestConditionsPage|TestEventsPage|TestMetricsPage|TestCompatibilityPage|TestPluginKnowsEveryReason)$$' -update
+	go test ./internal/mysql/mycnf ./internal/cluster/operation -count=1 -run '^TestReferencePage$$' -update
+	go test ./internal/cluster/planner -count=1 -run '^Test(DecisionTableMatchesManual|EveryFailureModeHasScenario)$$' -update
 	go test -C test/gitops -count=1 -run '^TestHealthChecksMatchManual$$' . -update
 
 # Sequential, because the catalog contains the digest of the bundle.

@@ -27,10 +27,10 @@ SLOW_TESTS := $(shell sed 's/\#.*//' test/slow-tests.txt | xargs | tr ' ' '|')
 # RACED are the packages that test-unit runs with the race detector. It is too slow for all, so test-race covers the
 # others. The tests of cmd/manager run the controllers with their queues.
 RACED := ./cmd/manager ./internal/instance $(addprefix ./internal/instance/,client component role server supervisor) \
-	$(addprefix ./internal/,kube/lanes kube/leader feed objectstore importer/agent site/agent site/link)
+	$(addprefix ./internal/,kube/lanes kube/leader follow/feed backup/objectstore follow/importer/agent follow/site/agent follow/site/link)
 UNIT_FLAGS = -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$'
 # packages_except lists the packages of the main module without archtest and the given ones.
-packages_except = $$(go list ./... | grep -vxF "$$(go list ./internal/archtest $(1))")
+packages_except = $$(go list ./... | grep -vxF "$$(go list ./internal/testing/archtest $(1))")
 # test/devcluster builds kube-apiserver, etcd and mysqld once per machine.
 export_servers = assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; \
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
@@ -41,8 +41,8 @@ export_servers = assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; \
 test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the tests of the main module, with real mysqld, API and S3 servers.
 	$(export_servers); $(call gotest,unit,.,$(UNIT_FLAGS) ./internal/instance/instancetest ./internal/controller/mysqlcluster $(call packages_except,$(RACED)))
 	$(export_servers); $(call gotest,unit-race,.,-race $(UNIT_FLAGS) $(RACED))
-	$(call gotest,archtest,.,-count=1 ./internal/archtest)
-	@$(MAKE) --no-print-directory fuzz FUZZED=./internal/gtid FUZZTIME=1x # exercises the target that the nightly workflow runs
+	$(call gotest,archtest,.,-count=1 ./internal/testing/archtest)
+	@$(MAKE) --no-print-directory fuzz FUZZED=./internal/mysql/gtid FUZZTIME=1x # exercises the target that the nightly workflow runs
 
 .PHONY: debian-packages
 debian-packages: ## Install the Debian packages that the tests need (root).
@@ -56,7 +56,7 @@ test-race: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the race detector on the p
 .PHONY: test-slow
 test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that test/slow-tests.txt lists.
 	$(export_servers); \
-	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/... ./internal/importer/...)
+	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/... ./internal/follow/importer/...)
 
 .PHONY: test-limits
 test-limits: ## Run heavy work on real servers under memory and CPU limits, without Kubernetes (root).
@@ -64,7 +64,7 @@ test-limits: ## Run heavy work on real servers under memory and CPU limits, with
 	go test -tags e2e -count=1 -parallel 1 -timeout 60m -v -run '$(or $(TESTS),^TestLimits)' ./internal/instance/instancetest
 
 # MYSQL_TESTED are the packages whose tests use a real mysqld.
-MYSQL_TESTED := ./internal/gtid ./internal/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo ./internal/backup/indexes ./internal/feed ./internal/importer/copier
+MYSQL_TESTED := ./internal/mysql/gtid ./internal/mysql/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo ./internal/autopilot/indexes ./internal/follow/feed ./internal/follow/importer/copier
 # TESTS is a pattern that selects tests by name.
 TESTS ?=
 
@@ -87,10 +87,10 @@ $(OLDEST_SOURCE_DIR)/installed:
 test-feed: $(OLDEST_SOURCE_DIR)/installed $(TOOL_gotestsum) ## Test the feed and the importer with a MySQL 5.7 source (needs micromamba).
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
 	export KEELSON_MYSQL_BIN="$$mysql" KEELSON_FEED_SOURCE_BIN='$(OLDEST_SOURCE_DIR)/environment/bin'; \
-	$(call gotest,feed,.,-count=1 ./internal/feed)
+	$(call gotest,feed,.,-count=1 ./internal/follow/feed)
 	mysql="$$($(DEVCLUSTER) mysql-bin --series 8.4)"; \
 	export KEELSON_MYSQL_BIN="$$mysql" KEELSON_FEED_SOURCE_BIN='$(OLDEST_SOURCE_DIR)/environment/bin'; \
-	$(call gotest,importer,.,-count=1 ./internal/importer/copier)
+	$(call gotest,importer,.,-count=1 ./internal/follow/importer/copier)
 
 # OLDEST_KUBERNETES is conda-forge's release of the oldest supported Kubernetes version.
 OLDEST_KUBERNETES := 1.30.3
@@ -127,12 +127,12 @@ SEED ?= 0
 
 .PHONY: simulate
 simulate: ## Run SEEDS=100000 simulated fault scenarios against the planner.
-	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/planner/plannertest -seeds $(SEEDS) -seed $(SEED)
-	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/site -seeds $$(($(SEEDS) / 100 + 1))
+	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/cluster/planner/plannertest -seeds $(SEEDS) -seed $(SEED)
+	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/follow/site -seeds $$(($(SEEDS) / 100 + 1))
 
 .PHONY: simulate-lifecycle
 simulate-lifecycle: ## Run SEEDS=100000 simulated scenarios of overlapping operations.
-	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/operation/lifecycletest -seeds $(SEEDS) -seed $(SEED)
+	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/cluster/operation/lifecycletest -seeds $(SEEDS) -seed $(SEED)
 
 # In the planner files that decide elections and the in-sync set, a test must detect every mutated condition. A mutation
 # that changes nothing means that the condition is redundant.
@@ -142,10 +142,10 @@ MUTATE := $(ROOT)/_output/mutate
 .PHONY: mutate
 mutate: ## Run mutation tests on the planner's election and in-sync set logic.
 	@rm -rf $(MUTATE) && mkdir -p $(MUTATE)
-	go run ./hack/mutate $(MUTATE) internal/planner $(MUTATED:%=%.go)
-	go test -c -overlay $(MUTATE)/overlay.json -o $(MUTATE)/test ./internal/planner
-	cd internal/planner && $(MUTATE)/test >$(MUTATE)/log || { cat $(MUTATE)/log; exit 1; }
-	@cd internal/planner && seq "$$(wc -l <$(MUTATE)/mutants)" | xargs -P "$$(getconf _NPROCESSORS_ONLN)" -I% sh -c \
+	go run ./hack/mutate $(MUTATE) internal/cluster/planner $(MUTATED:%=%.go)
+	go test -c -overlay $(MUTATE)/overlay.json -o $(MUTATE)/test ./internal/cluster/planner
+	cd internal/cluster/planner && $(MUTATE)/test >$(MUTATE)/log || { cat $(MUTATE)/log; exit 1; }
+	@cd internal/cluster/planner && seq "$$(wc -l <$(MUTATE)/mutants)" | xargs -P "$$(getconf _NPROCESSORS_ONLN)" -I% sh -c \
 		'if MUTANT=% $(MUTATE)/test -test.failfast -test.timeout=1m >/dev/null 2>&1; then sed -n %p $(MUTATE)/mutants; fi' >$(MUTATE)/survivors
 	@echo "$$(wc -l <$(MUTATE)/mutants) mutants, $$(wc -l <$(MUTATE)/survivors) survived"
 	@! grep . $(MUTATE)/survivors
@@ -156,7 +156,7 @@ COVERED := 95
 .PHONY: cover-planner
 cover-planner: ## Check the planner's statement coverage.
 	@mkdir -p _output
-	go test -count=1 -coverpkg=./internal/planner -coverprofile=_output/planner.cover ./internal/planner ./internal/planner/plannertest
+	go test -count=1 -coverpkg=./internal/cluster/planner -coverprofile=_output/planner.cover ./internal/cluster/planner ./internal/cluster/planner/plannertest
 	@go tool cover -func=_output/planner.cover | awk '$$3 + 0 < 80 && !/^total/ {print} \
 		/^total/ {print "planner coverage is " $$3 ", the minimum is $(COVERED)%"; exit $$3 + 0 < $(COVERED)}'
 

@@ -4,7 +4,7 @@ package v1
 
 // MySQLSpec configures the MySQL server.
 type MySQLSpec struct {
-	// Do not edit the two rules that list owned keys. hack/ownedkeys generates them from internal/mycnf/owned.go.
+	// Do not edit the two rules that list owned keys. hack/ownedkeys generates them from internal/mysql/mycnf/owned.go.
 
 	// config sets up to 128 system variables in my.cnf, for example max_connections: "500". Names may have dashes or
 	// underscores. A variable that the operator owns is rejected unless it has the operator's own value, because data

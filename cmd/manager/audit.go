@@ -11,10 +11,10 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	controllermetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
-	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/controller/audittrail"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
-	"github.com/keelson-dev/mysql-operator/internal/metrics"
+	"github.com/keelson-dev/mysql-operator/internal/observability/audit"
+	"github.com/keelson-dev/mysql-operator/internal/observability/metrics"
 )
 
 // startAudit returns the recorder, and starts sending its records to the sink. Call stop after the manager has

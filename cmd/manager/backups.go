@@ -17,8 +17,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/sites"
 	"github.com/keelson-dev/mysql-operator/internal/controller/tablerestore"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
-	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
-	"github.com/keelson-dev/mysql-operator/internal/metrics"
+	"github.com/keelson-dev/mysql-operator/internal/observability/metrics"
+	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
 )
 
 // addBackupControllers adds the controllers of spec.backup, MySQLBackup, MySQLBackupSchedule, restores, imports and

@@ -14,8 +14,8 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/controller/crashloop"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster"
-	"github.com/keelson-dev/mysql-operator/internal/diagnosis/collect"
-	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
+	"github.com/keelson-dev/mysql-operator/internal/observability/diagnosis/collect"
+	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
 )
 
 // addDiagnosis adds the controller that writes diagnosis reports. It shares the dependencies of the cluster controller.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/engine"
 	"github.com/keelson-dev/mysql-operator/internal/backup/history/listing"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // runHistory answers a listing.Query in the archiver's container, which has the store, the keys and the task.

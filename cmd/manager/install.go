@@ -8,7 +8,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/install"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // runInstall is the init container of an instance pod. It copies this binary and the current settings to the volumes

@@ -14,7 +14,7 @@ import (
 	"go.uber.org/zap/zapcore"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 
-	"github.com/keelson-dev/mysql-operator/internal/audit"
+	"github.com/keelson-dev/mysql-operator/internal/observability/audit"
 )
 
 // defaultLogLevel applies LOG_LEVEL to parsed flags, unless they set the level. OLM cannot set flags.

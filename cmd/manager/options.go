@@ -20,8 +20,8 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/keelson-dev/mysql-operator/internal/audit"
-	"github.com/keelson-dev/mysql-operator/internal/olm"
+	"github.com/keelson-dev/mysql-operator/internal/kube/olm"
+	"github.com/keelson-dev/mysql-operator/internal/observability/audit"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 

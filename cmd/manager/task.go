@@ -21,12 +21,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/engine"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/importer/agent"
-	"github.com/keelson-dev/mysql-operator/internal/importer/copier"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/agent"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/copier"
+	siteagent "github.com/keelson-dev/mysql-operator/internal/follow/site/agent"
 	"github.com/keelson-dev/mysql-operator/internal/instance/install"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	siteagent "github.com/keelson-dev/mysql-operator/internal/site/agent"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // runTask runs the task of a backup, restore, drill, archiver, import or site pod.

@@ -12,12 +12,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 
-	"github.com/keelson-dev/mysql-operator/internal/audit"
+	webhookv1 "github.com/keelson-dev/mysql-operator/internal/admission/webhook/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/accesspolicy"
 	"github.com/keelson-dev/mysql-operator/internal/controller/webhookcerts"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
+	"github.com/keelson-dev/mysql-operator/internal/observability/audit"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
-	webhookv1 "github.com/keelson-dev/mysql-operator/internal/webhook/v1"
 )
 
 // servesWebhooks reports whether the API server can reach and trust this process. Outside a pod there is no Service,

@@ -1,4 +1,4 @@
-# The webhook configurations (manifests.yaml is generated from the markers in internal/webhook) and their Service.
+# The webhook configurations (manifests.yaml is generated from the markers in internal/admission/webhook) and their Service.
 resources:
 - manifests.yaml
 - service.yaml

@@ -8,7 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/version"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // handWritten are the chart files that are not generated. The all: prefix includes _helpers.tpl.

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
 // generated matches the two markers by the start of their rules.

@@ -6,7 +6,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // A mysqld that runs but makes no progress is reported as a hang, with its duration. The operator decides whether to

@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // gtidHistory holds the primary's status from the previous pass.

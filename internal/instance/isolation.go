@@ -8,7 +8,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/poll"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // isolation tracks whether the primary is partitioned. A primary that can reach neither the operator nor one of its

@@ -6,8 +6,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // logMarkInterval is how often the loop checks for a binlog rotation. A late mark only makes a scan longer.

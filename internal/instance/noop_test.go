@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // A FLUSH on the donor at the end of a clone is not in the clone's binlog. The clone must not be discarded for it

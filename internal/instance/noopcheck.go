@@ -5,8 +5,8 @@ package instance
 import (
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // noOpCheck reads the binlog to determine whether transactions changed data.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/bootstrap"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // preparation creates the scratch server's datadir while the instance is empty.

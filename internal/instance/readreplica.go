@@ -3,8 +3,8 @@
 package instance
 
 import (
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // checkReadReplicaRole rejects an order that would make a read replica acknowledge commits or become the primary. No

@@ -5,8 +5,8 @@ package instance
 import (
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 func TestReadReplicaRefusesToAcknowledgeOrLead(t *testing.T) {

@@ -5,7 +5,7 @@ package instance
 import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/certs"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // wireServerCertificate withholds the revision while the receiver still checks its source's host name, because it could

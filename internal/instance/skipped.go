@@ -6,9 +6,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // watchSkips detects that a user made the replica skip a transaction that it could not apply, as GTID guides commonly

@@ -8,11 +8,11 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // A field that is never set reads as healthy. Without the receiver's downtime, for example, a partitioned member would

@@ -10,8 +10,8 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/hosts"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // After a long attempt to reach a failed primary, the address of the next one must get the full timeout. Dropped at

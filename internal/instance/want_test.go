@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // An order can arrive while a pass is applying the previous one. With the old account and the new password, the login

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,resourceNames=mysqlbackups.mysql.keelson.dev;mysqlbackupschedules.mysql.keelson.dev;mysqlclusters.mysql.keelson.dev;mysqldatabases.mysql.keelson.dev;mysqlrestores.mysql.keelson.dev;mysqlusers.mysql.keelson.dev,verbs=get

@@ -10,7 +10,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // ErrIdentity means that a peer has the wrong identity or none.

@@ -14,7 +14,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // Request describes a certificate to issue. Every certificate is valid for both server and client use, because mysqld

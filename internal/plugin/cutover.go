@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // withdrawTimeout limits the withdrawal of a cutover, and then the wait for its effect. Neither can be interrupted.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 func TestShellReachesAReadReplicaAndPromoteDoesNot(t *testing.T) {

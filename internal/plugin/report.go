@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/diagnosis"
-	"github.com/keelson-dev/mysql-operator/internal/diagnosis/collect"
+	"github.com/keelson-dev/mysql-operator/internal/observability/diagnosis"
+	"github.com/keelson-dev/mysql-operator/internal/observability/diagnosis/collect"
 )
 
 func reportCommand(open opener) *cobra.Command {

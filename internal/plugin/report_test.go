@@ -7,7 +7,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/keelson-dev/mysql-operator/internal/diagnosis"
+	"github.com/keelson-dev/mysql-operator/internal/observability/diagnosis"
 )
 
 func TestReportIsPrintedDespiteMissingObjects(t *testing.T) {

@@ -17,8 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/uuid"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // watchedMetric is 1 while an operator is connected to the instance.

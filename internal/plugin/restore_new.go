@@ -15,7 +15,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 func (s session) restoreToNewCluster(ctx context.Context, source *mysqlv1.MySQLCluster, o restoreOptions) error {

@@ -14,8 +14,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/innodb"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/innodb"
 )
 
 // gtidFilter removes the statements that mysqldump writes for --set-gtid-purged. It is only a convenience: the server

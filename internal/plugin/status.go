@@ -13,8 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
-	operations "github.com/keelson-dev/mysql-operator/internal/operation"
+	operations "github.com/keelson-dev/mysql-operator/internal/cluster/operation"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 func statusCommand(open opener) *cobra.Command {

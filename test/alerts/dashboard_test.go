@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/monitoring"
+	"github.com/keelson-dev/mysql-operator/internal/observability/monitoring"
 )
 
 // queries returns the expressions of the dashboard's panels by title, with shop/db selected.

@@ -50,7 +50,7 @@ func parsePackage(tree fs.FS, dir string) (goPackage, error) {
 // namingFacts lists the labels, annotations and other names that appear in objects. The package is internal, so only
 // the values of its constants count.
 func namingFacts(tree fs.FS) ([]string, error) {
-	p, err := parsePackage(tree, "internal/naming")
+	p, err := parsePackage(tree, "internal/kube/naming")
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 const chartDir = "charts/mysql-operator"
@@ -85,7 +85,7 @@ func eventFacts(tree fs.FS) ([]string, error) {
 
 func alertFacts(tree fs.FS) ([]string, error) {
 	return matches(tree, `\bName: +"(MySQL[A-Z]\w+)"`, func(m []string) string { return "alert " + m[1] },
-		"internal/monitoring/alerts*.go", "internal/resources/prometheusrule.go")
+		"internal/observability/monitoring/alerts*.go", "internal/cluster/resources/prometheusrule.go")
 }
 
 func environmentFacts(tree fs.FS) ([]string, error) {

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/keelson-dev/mysql-operator/internal/grants"
-	"github.com/keelson-dev/mysql-operator/internal/monitoring"
+	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
+	"github.com/keelson-dev/mysql-operator/internal/observability/monitoring"
 )
 
 var checkout = os.DirFS("../..")
@@ -120,10 +120,10 @@ func TestBreakingChangesAreDetected(t *testing.T) {
 		{"api/v1/conditions.go", `"PrimaryOpen"`, `"Writable"`, `const ReasonPrimaryOpen Reason = "PrimaryOpen"`},
 		{"api/v1/mysqlcluster_types.go", "Replicas *int32", "Replicas *int64", "field MySQLClusterSpec.Replicas *int32"},
 		{"api/v1/applyconfiguration/api/v1/storagespec.go", ") WithSize(", ") SetSize(", "StorageSpecApplyConfiguration) WithSize("},
-		{"internal/naming/labels.go", `"/paused"`, `"/suspended"`, "annotation mysql.keelson.dev/paused"},
+		{"internal/kube/naming/labels.go", `"/paused"`, `"/suspended"`, "annotation mysql.keelson.dev/paused"},
 		{"docs/reference/metrics.md", "| kind, result |", "| kind |", "metric mysql_operator_orders_total"},
 		{"docs/reference/events.md", "`PrimaryChanged`", "`NewPrimary`", "event PrimaryChanged Normal"},
-		{"internal/monitoring/alerts_instances.go", `"MySQLWritesHang"`, `"MySQLCommitsHang"`, "alert MySQLWritesHang"},
+		{"internal/observability/monitoring/alerts_instances.go", `"MySQLWritesHang"`, `"MySQLCommitsHang"`, "alert MySQLWritesHang"},
 		{chartDir + "/values.yaml", "\nnetworkPolicy:", "\npolicies:", "helm-value .networkPolicy.enabled"},
 	}
 	tree := edited{checkout, fstest.MapFS{}}

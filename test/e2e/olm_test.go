@@ -23,8 +23,8 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/version"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 

@@ -20,10 +20,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"k8s.io/apimachinery/pkg/util/uuid"
 
-	"github.com/keelson-dev/mysql-operator/internal/monitoring"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner/plannertest"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/observability/monitoring"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
-	"github.com/keelson-dev/mysql-operator/internal/planner/plannertest"
 )
 
 // The template's Services have addresses from templateServices, and those of the copies from copiedServices.

@@ -21,13 +21,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner/plannertest"
 	instanceserver "github.com/keelson-dev/mysql-operator/internal/instance/server"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire/samples"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
-	"github.com/keelson-dev/mysql-operator/internal/planner/plannertest"
 	"github.com/keelson-dev/mysql-operator/internal/testing/modelwire"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
-	"github.com/keelson-dev/mysql-operator/internal/wire/samples"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"context"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // Control is a client of a cluster in which no fault is injected. Its write gaps are caused by the test machine, so

@@ -5,7 +5,7 @@ package framework
 import (
 	"context"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // Disk injects a fault into an instance's mounted volume (fill, freeze, slow) or removes it (empty, thaw, fast).

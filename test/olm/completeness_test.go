@@ -187,9 +187,9 @@ func TestImagesInCodeAreRelatedImages(t *testing.T) {
 // The operator starts the default version for backups of external servers, and consoles start those of the examples.
 func TestDefaultAndExampleVersionsAreRelatedImages(t *testing.T) {
 	csv := load(t, filepath.Join(root, "bundle")).CSV
-	match := regexp.MustCompile(`DefaultMySQL = "(.+)"`).FindStringSubmatch(read(t, "internal/version/default.go"))
+	match := regexp.MustCompile(`DefaultMySQL = "(.+)"`).FindStringSubmatch(read(t, "internal/mysql/version/default.go"))
 	if match == nil {
-		t.Fatal("internal/version/default.go does not define DefaultMySQL")
+		t.Fatal("internal/mysql/version/default.go does not define DefaultMySQL")
 	}
 	versions := []string{match[1]}
 	for _, example := range examples(t, csv) {

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/backup/source"
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
 // set parses a GTID set in which A and B stand for UUIDs.

@@ -17,12 +17,12 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/replay"
-	"github.com/keelson-dev/mysql-operator/internal/backup/source"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 

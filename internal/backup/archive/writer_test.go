@@ -15,10 +15,10 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // memoryStore stores each object, and then reports an error if its key contains failing, as after a lost response.

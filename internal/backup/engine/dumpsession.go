@@ -9,8 +9,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // query runs statements with the mysql program, in a session like that of mysqldump, and returns the escaped fields of

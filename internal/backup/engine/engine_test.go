@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 )
 
 func TestDiagnosisReportDoesNotHideBackupsOfAnotherNamespace(t *testing.T) {

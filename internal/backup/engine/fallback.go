@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
 )
 
 // maxBuilds limits the backups that one restore downloads. Each can take hours, and a cause that lies in the pod would

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/indexes"
-	"github.com/keelson-dev/mysql-operator/internal/backup/source"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/indexes"
 	"github.com/keelson-dev/mysql-operator/internal/backup/undo"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
+	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
 )
 
 // onInstances runs a task on indexes with a pool for each instance, and reports its result.

@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
-	"github.com/keelson-dev/mysql-operator/internal/timezone"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/timezone"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // disabledEngines equals the option of an instance. The binlog has a CREATE TABLE as the client sent it, so a table

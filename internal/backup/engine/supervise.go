@@ -9,9 +9,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/backup/watchdog"
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/watchdog"
 )
 
 const volumeInterval = 5 * time.Second

@@ -8,12 +8,12 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/source"
-	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/backup/tempserver"
 	"github.com/keelson-dev/mysql-operator/internal/backup/undo"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
+	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
 )
 
 // onCluster runs one step of a table restore with a client for the cluster.

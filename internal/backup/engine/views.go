@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/sqldump"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // invalidViews returns the views that mysqldump would fail on, and those that use them, with their definitions. No

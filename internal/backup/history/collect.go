@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/history/listing"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // maxObjects is how many objects of a statement are listed.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/history/listing"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // Archive reads segments. A repository implements it.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // Committed returns the part of a set, observed in an epoch, that no later epoch has discarded.

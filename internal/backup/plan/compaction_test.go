@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // compact merges segments of the last run, but leaves them in the history, as if that had been read before.

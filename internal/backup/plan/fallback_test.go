@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // expectFallback checks the backups that replace the unusable ones, or the refusal.

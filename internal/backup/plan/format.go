@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // FormatVersion is the version of the stored format. Every record carries it, and a reader refuses a higher one.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // Store reads what a decision needs. An archive can have hundreds of thousands of segments, so they are read on demand.

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // ErrDamaged marks an object that is corrupt, or that is missing although a record names it.

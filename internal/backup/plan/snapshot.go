@@ -5,7 +5,7 @@ package plan
 import (
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // Snapshot backups are a VolumeSnapshot of an instance's volume. Their parts are a binlog file with the transactions

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 )
 
 // Inspect reads the history of a timeline, and lists the parts of its backups to find those that are incomplete.

@@ -12,8 +12,8 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/textfile"
+	"github.com/keelson-dev/mysql-operator/internal/support/textfile"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/testing/largestore"
 )
 

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"path"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // maxReports is how many diagnosis reports of a cluster are kept.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/onsi/gomega"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 func TestOnlyLatestReportsAreKept(t *testing.T) {

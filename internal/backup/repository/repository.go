@@ -16,9 +16,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // Directories below the directory of a cluster (dirTimelines, dirPins) and of a timeline (all others).

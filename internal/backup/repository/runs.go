@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 )
 
 // Runs returns the runs of a timeline in order, each with its stored segments.

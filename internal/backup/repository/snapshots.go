@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // WithSnapshots makes Inspect and Check take a backup for incomplete if its VolumeSnapshot is not usable according to a

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
 )
 
 // pendingRecord announces data that has no manifest: an upload in progress, or a backup that is being deleted. Without

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // maxShortened keeps a task within the size of an environment variable. The next backup deletes the rest.

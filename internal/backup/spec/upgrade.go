@@ -4,7 +4,7 @@ package spec
 
 import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/version"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // MatchesData reports whether a backup pod, which runs the primary's version, can clone an instance. It is true if a

@@ -13,12 +13,12 @@ import (
 	"github.com/go-logr/logr/testr"
 	driver "github.com/go-sql-driver/mysql"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/timezone"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
-	"github.com/keelson-dev/mysql-operator/internal/timezone"
 )
 
 // env is a server with the restored point, and a primary that is written to with the loader's own privileges.

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
 
 const (

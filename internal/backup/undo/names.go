@@ -9,8 +9,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
 
 // The kinds of a table's objects whose names must be unique within its database, as information_schema spells them.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // These limits on the encoded texts leave room for the rest of a termination message. The log has the whole texts.

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // item is a table to restore.

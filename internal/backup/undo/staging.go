@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/tables"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
 
 // The marker is an empty table that is renamed by the statement that publishes the tables. Without it, an attempt after

@@ -7,8 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/access"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/admission/access"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // policySpec spells out the API's defaults, so that it equals what is stored. It matches no subresource and no

@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/audit"
+	"github.com/keelson-dev/mysql-operator/internal/observability/audit"
 )
 
 // stepSwitchover is the value of status.ha.step during a switchover.

@@ -11,8 +11,8 @@ import (
 	toolsevents "k8s.io/client-go/tools/events"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/audit"
-	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/observability/audit"
+	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 )
 
 // Events passes events on, and records those that report an automatic action which leaves no trace in the status.

@@ -25,16 +25,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/audit"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/controller/autopilot"
-	"github.com/keelson-dev/mysql-operator/internal/events"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
-	"github.com/keelson-dev/mysql-operator/internal/metrics"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/observability/audit"
+	"github.com/keelson-dev/mysql-operator/internal/observability/events"
+	"github.com/keelson-dev/mysql-operator/internal/observability/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/testing/kubeapi"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 var server kubeapi.Server

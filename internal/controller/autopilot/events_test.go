@@ -17,8 +17,8 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/autopilot"
-	"github.com/keelson-dev/mysql-operator/internal/events"
-	"github.com/keelson-dev/mysql-operator/internal/metrics"
+	"github.com/keelson-dev/mysql-operator/internal/observability/events"
+	"github.com/keelson-dev/mysql-operator/internal/observability/metrics"
 )
 
 func TestEachKillOfTheGuardGetsItsOwnEvent(t *testing.T) {

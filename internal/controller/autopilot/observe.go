@@ -18,11 +18,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/operation"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // scope is what one reconcile knows about a cluster.

@@ -14,9 +14,9 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/resize"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/resize"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
 // maxText is the length limit of messages and evidence in the API's validation markers.

@@ -16,9 +16,9 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/operation"
-	"github.com/keelson-dev/mysql-operator/internal/resources"
 )
 
 // slowWindows is how long AllDisksSlow must stand. The move copies all data, so a short peak must not cause it.

@@ -13,7 +13,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/backup"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterbackup"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 func TestBackupObjectsInheritMetadata(t *testing.T) {

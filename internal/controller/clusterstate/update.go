@@ -11,11 +11,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/readreplica"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
-	"github.com/keelson-dev/mysql-operator/internal/readreplica"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
-	"github.com/keelson-dev/mysql-operator/internal/schedule"
+	"github.com/keelson-dev/mysql-operator/internal/support/schedule"
 )
 
 // Defaults of spec.updateStrategy.

@@ -22,16 +22,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/diagnosis"
-	"github.com/keelson-dev/mysql-operator/internal/diagnosis/collect"
-	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
-	"github.com/keelson-dev/mysql-operator/internal/kube/taskpod"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resources"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/observability/diagnosis"
+	"github.com/keelson-dev/mysql-operator/internal/observability/diagnosis/collect"
+	"github.com/keelson-dev/mysql-operator/internal/observability/events"
+	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
 )
 
 const (

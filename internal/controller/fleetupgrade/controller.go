@@ -17,11 +17,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/fleet"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/fleet"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // recheckInterval is the requeue delay while an update is unfinished, because no event marks the end of an admission.

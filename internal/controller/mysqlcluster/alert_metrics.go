@@ -4,7 +4,7 @@ package mysqlcluster
 
 import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/metrics"
+	"github.com/keelson-dev/mysql-operator/internal/observability/metrics"
 )
 
 // exportFailure records whether a reconcile failed. The outcome alone does not show it, because a step that waits hides

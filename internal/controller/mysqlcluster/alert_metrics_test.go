@@ -8,7 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/keelson-dev/mysql-operator/internal/metrics"
+	"github.com/keelson-dev/mysql-operator/internal/observability/metrics"
 )
 
 func TestReconcileFailureAndCertificateExpiryAreExported(t *testing.T) {

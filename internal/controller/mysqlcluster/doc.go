@@ -4,10 +4,10 @@
 //
 //   - load reads the object, adds the finalizer, and checks whether the cluster is paused or its spec is invalid.
 //   - observe reads the StatefulSet, the pods, the PVCs and the nodes.
-//   - plan builds a planner.View (view.go) from these and from the instances' snapshots, and runs internal/planner.
+//   - plan builds a planner.View (view.go) from these and from the instances' snapshots, and runs internal/cluster/planner.
 //   - act stores the decision with a compare-and-swap, or sends its orders to the instances.
 //   - children writes Secrets, certificates, Services, the StatefulSet and so on, if they differ.
-//   - topology updates the -rw Service and the pod labels, and restarts the pod that internal/rollout selects.
+//   - topology updates the -rw Service and the pod labels, and restarts the pod that internal/cluster/rollout selects.
 //   - report writes the status, then records events and metrics.
 //
 // For a new cluster, children runs before plan and act. A child object that cannot be written stops no other stage, so

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 )
 
 // driftMaxAge is how long a reverted change is worth an event. An instance reports its last one for as long as it runs,

@@ -4,8 +4,8 @@ package mysqlcluster
 
 import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/events"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 )
 
 // switchoverEvents returns the event for a stored decision that starts or aborts a switchover.

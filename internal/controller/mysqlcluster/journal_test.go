@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 )
 
 func TestJournalExplainsPrimaryChange(t *testing.T) {

@@ -17,11 +17,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/settle"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // node returns the node of an instance, and creates it if necessary.

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/operation"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 )
 
 func (e *env) editStatus(change func(*mysqlv1.MySQLClusterStatus)) {

@@ -8,7 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 )
 
 // A PVC for an existing volume or a snapshot looks like a new one until it is bound.

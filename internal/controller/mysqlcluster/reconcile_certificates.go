@@ -9,7 +9,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/certificates"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // loadCA reads the CA and the replication key without writing anything. The key is read first: orders need it, so a

@@ -13,17 +13,17 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
-	"github.com/keelson-dev/mysql-operator/internal/events"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 )
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=delete;get;list;watch
 
-// reconcilePods executes the next step of internal/rollout.
+// reconcilePods executes the next step of internal/cluster/rollout.
 func (r *Reconciler) reconcilePods(ctx context.Context, s *scope) kube.Outcome {
 	view := r.updateView(ctx, s)
 	return r.executeStep(ctx, s, view, rollout.Next(view)).Merge(requeueUpdate(s.progress()))
@@ -75,7 +75,7 @@ func recreateCause(s *scope, next rollout.Step) string {
 	return "its node is not ready"
 }
 
-// rolloutView builds the input of internal/rollout from the observed state. updateView completes it.
+// rolloutView builds the input of internal/cluster/rollout from the observed state. updateView completes it.
 func rolloutView(s *scope) rollout.View {
 	ha := s.ha()
 	view := rollout.View{

@@ -15,12 +15,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/scaling"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
-	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
-	"github.com/keelson-dev/mysql-operator/internal/scaling"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 )
 
 const (
@@ -30,8 +30,8 @@ const (
 	refusalInterval = 30 * time.Second
 )
 
-// reconcileScaling executes the next step of internal/scaling. It runs after the planner, so that no HA state is stored
-// after its write in the same reconcile: haCache would combine that state with an older status.scaling.
+// reconcileScaling executes the next step of internal/cluster/scaling. It runs after the planner, so that no HA state
+// is stored after its write in the same reconcile: haCache would combine that state with an older status.scaling.
 func (r *Reconciler) reconcileScaling(ctx context.Context, s *scope) kube.Outcome {
 	view := scalingView(s, observedView(s))
 	var err error

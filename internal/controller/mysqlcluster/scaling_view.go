@@ -7,11 +7,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/scaling"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
-	"github.com/keelson-dev/mysql-operator/internal/scaling"
 )
 
 func (s *scope) scalingState() scaling.State { return s.state().ScalingState() }
@@ -26,7 +26,7 @@ func (s *scope) setReplicas() *int32 {
 	return new(int32(s.instanceCount())) //nolint:gosec // at most 9
 }
 
-// scalingView builds the input of internal/scaling from the planner's unadjusted view.
+// scalingView builds the input of internal/cluster/scaling from the planner's unadjusted view.
 func scalingView(s *scope, cluster planner.View) scaling.View {
 	spec := s.cluster.Spec
 	view := scaling.View{

@@ -13,9 +13,9 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/inspect"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
 // The API server applies this rule even while the webhook is down.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 )
 
 func TestAdoptionOfAStandbysVolumesOutdatesAPrimarySite(t *testing.T) {

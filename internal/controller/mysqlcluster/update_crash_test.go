@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 func TestCanaryThatIsAlreadyRestartingHasCrashed(t *testing.T) {

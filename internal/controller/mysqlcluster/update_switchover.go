@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/planner"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 )
 
 // requestUpdateSwitchover asks the planner to move the primary role if the rolling update waits for that.

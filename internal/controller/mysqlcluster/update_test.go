@@ -16,9 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 func manual(c *mysqlv1.MySQLCluster) { c.Spec.UpdateStrategy.Mode = mysqlv1.UpdateManual }

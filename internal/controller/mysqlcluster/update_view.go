@@ -11,14 +11,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/operation"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/revision"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // progress returns the stored progress of the update, including this reconcile's own write.
@@ -27,7 +27,7 @@ func (s *scope) progress() rollout.Progress { return s.state().Progress() }
 // operations returns the running operations, including those that this reconcile has stored.
 func (s *scope) operations() operation.Set { return operation.Of(s.cluster, s.now) }
 
-// updateView returns the complete input of internal/rollout.
+// updateView returns the complete input of internal/cluster/rollout.
 func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 	view, desired, p := rolloutView(s), revision.Of(s.cluster), s.progress()
 	view.Update = rollout.Update{

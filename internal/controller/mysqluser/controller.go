@@ -16,14 +16,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/accounts/tenancy"
+	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resources"
-	"github.com/keelson-dev/mysql-operator/internal/tenancy"
-	"github.com/keelson-dev/mysql-operator/internal/validation"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlusers,verbs=get;list;patch;watch

@@ -43,17 +43,17 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqluser"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
 	"github.com/keelson-dev/mysql-operator/internal/controller/tenant"
-	"github.com/keelson-dev/mysql-operator/internal/events"
 	"github.com/keelson-dev/mysql-operator/internal/instance/accounts"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/testing/kubeapi"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 var server kubeapi.Server

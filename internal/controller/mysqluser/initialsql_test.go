@@ -19,7 +19,7 @@ import (
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 func (w *world) InitialSQL(instances.Key) (wire.InitialSQLClient, error) { return w.initial, nil }

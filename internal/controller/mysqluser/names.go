@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/kube/secretname"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // checkNames returns an error if a Secret that the operator would write for the user is another's. The message never

@@ -20,12 +20,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
+	"github.com/keelson-dev/mysql-operator/internal/accounts/secrettemplate"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
-	"github.com/keelson-dev/mysql-operator/internal/grants"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/resources"
-	"github.com/keelson-dev/mysql-operator/internal/secrettemplate"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // userSecrets holds the Secrets of one user. One that does not exist has only its name and namespace.

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/site"
+	"github.com/keelson-dev/mysql-operator/internal/follow/site"
 )
 
 // needsRecovery reports whether bootstrap.recovery must start. It waits until the planner has found every volume

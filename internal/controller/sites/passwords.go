@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/tenancy"
+	"github.com/keelson-dev/mysql-operator/internal/accounts/tenancy"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // passwords returns a digest of the password that this site has for each account. A missing Secret counts as empty.

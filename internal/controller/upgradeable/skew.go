@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/version"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // versionSkew returns the condition for a cluster whose instance managers the next release might not support, or the

@@ -4,7 +4,7 @@ package accounts
 
 import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // Gate returns the gate of admin.Open, for other components that run account-management statements.

@@ -10,9 +10,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/keelson-dev/mysql-operator/internal/grants"
+	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/admin"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // request is a request for a database or a user.

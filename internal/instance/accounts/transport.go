@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // readTransport returns spec.tls.required, which the operator publishes in the application's Secret. TLS is required

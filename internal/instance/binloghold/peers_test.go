@@ -5,7 +5,7 @@ package binloghold
 import (
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 func TestReadReplicaHoldsBinlogsOnlyOnceItHasAnswered(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // ErrUnknown is returned for an instance that Ensure was not called for.

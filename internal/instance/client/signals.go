@@ -13,8 +13,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
-	"github.com/keelson-dev/mysql-operator/internal/wire/samples"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire/samples"
 )
 
 // signalsTimeout is short, because the instance answers from memory.

@@ -9,8 +9,8 @@ import (
 	"sync"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // MaxConnections is how many database connections all components may have together. They come out of the connections

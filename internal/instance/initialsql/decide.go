@@ -3,8 +3,8 @@
 package initialsql
 
 import (
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/admin"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 const interruption = "a failover, a switchover, a restart or a restore interrupted the initial SQL, so the database may be incomplete"

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/admin"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/script"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // If all nodes reboot while an invalid setting is pending, no instance may pick it up. None would start, and reverting

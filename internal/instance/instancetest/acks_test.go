@@ -3,8 +3,8 @@
 package instancetest
 
 import (
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // ackOfLostMemberStillCounts: a member acknowledges and is lost, and the server keeps counting that acknowledgement.

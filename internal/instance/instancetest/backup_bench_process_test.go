@@ -19,7 +19,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 

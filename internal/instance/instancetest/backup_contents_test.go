@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // contents maps a statement to its result. Two servers with equal contents are the same to their users.

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
-	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
 // TestRestoredDataEqualsItsSource restores one history by each method, and compares the cluster with what the source

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/history/listing"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 func TestArchiverOnAVolumeReportsItsSpaceAndItsChanges(t *testing.T) {

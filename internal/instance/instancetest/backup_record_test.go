@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 var recordInto = flag.String("into", "", "the directory that TestRecordBackups creates")

@@ -3,7 +3,7 @@
 package instancetest
 
 import (
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 func writesAreOnAll(w *world) {

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 func (s *session) expect(query, want string) {

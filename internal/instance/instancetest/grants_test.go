@@ -5,7 +5,7 @@ package instancetest
 import (
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // grantTablesAreWritten: a direct write to a grant table waits for a lost replica and blocks the manager's account

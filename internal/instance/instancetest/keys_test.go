@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/backup/task"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 const addNumbers = "ALTER TABLE ledger ADD id INT AUTO_INCREMENT PRIMARY KEY"

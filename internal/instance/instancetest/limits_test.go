@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 )
 
 // limitedWorld returns a cluster whose instances run in cgroups with these memory limits. millicores may be 0.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // halfLogin is a login whose account the server has looked up, but that has not sent its password yet.

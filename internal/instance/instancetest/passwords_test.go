@@ -5,8 +5,8 @@ package instancetest
 import (
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // awaitPassword waits until every member accepts that password for the application.

@@ -6,7 +6,7 @@ import (
 	"crypto/tls"
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // serial returns the serial number of the certificate that mysqld shows.

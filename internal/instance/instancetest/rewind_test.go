@@ -3,8 +3,8 @@
 package instancetest
 
 import (
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // rewindWhileMemberIsDown leaves a transaction on the primary and on one member, and kills both. The other member is

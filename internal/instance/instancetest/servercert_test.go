@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/source"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/pki/servercert"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
 	"github.com/keelson-dev/mysql-operator/internal/testing/userca"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // byIssuerSerial gives a certificate the authority key identifier that easy-rsa writes.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // restartWith restarts an instance with another mysqld, and sends the command for which it must then wait.

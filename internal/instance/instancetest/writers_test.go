@@ -9,7 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // privilegedWriterDuringSwitchover: its account has GRANT ALL, so neither offline_mode nor read_only restricts it, and

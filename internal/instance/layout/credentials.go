@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // Credentials are the current contents of the mounted Secrets. If a Secret is lost and recreated, mysqld takes the new

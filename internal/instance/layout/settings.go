@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
 // ReadSettings returns the user's MySQL settings.

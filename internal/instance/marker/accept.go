@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // Reasons to reject an order.

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 func header(uid string, epoch, revision int64, primary string) *wire.Order {

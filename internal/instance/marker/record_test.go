@@ -5,7 +5,7 @@ package marker
 import (
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // After a node reset, a replica may lack writes that it acknowledged. If a clean stop before it has caught up made it

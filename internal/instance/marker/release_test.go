@@ -10,14 +10,14 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/testing/golden"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // During an upgrade, the operator and the instances run different releases. The orders of every release must be
 // accepted and stored with the same meaning.
 func TestOrdersOfEveryReleaseAreStoredUnchanged(t *testing.T) {
-	releases, err := filepath.Glob("../../wire/testdata/*")
+	releases, err := filepath.Glob("../wire/testdata/*")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
 // binlogSeed is a placeholder file. mysqld numbers its first binlog after the highest number that it finds.

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // maxAttempts is how often mysqld may be killed on one transaction with a reduced buffer pool.

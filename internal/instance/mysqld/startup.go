@@ -6,9 +6,9 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/timezone"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/timezone"
 )
 
 // splitSettings returns the settings for my.cnf, and the part of the init file that applies those that depend on the

@@ -5,7 +5,7 @@ package online
 import (
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 func TestPoolTarget(t *testing.T) {

@@ -18,10 +18,10 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/status"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/instance/hosts"
 	"github.com/keelson-dev/mysql-operator/internal/instance/role"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 const (

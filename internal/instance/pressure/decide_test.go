@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 func TestVictimsAreTheLargestClients(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // admit applies the member list and the acknowledgement count. A count is raised before the list changes and lowered

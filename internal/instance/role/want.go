@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // Peer is another member that a primary admits.

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // verdict is an answer to the router, as an HTTP status.

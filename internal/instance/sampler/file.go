@@ -15,9 +15,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/schema"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
-	"github.com/keelson-dev/mysql-operator/internal/wire/samples"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire/samples"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // fileVersion changes when an older manager would misread the file.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/guard"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 // runGuard kills at most one query or connection.

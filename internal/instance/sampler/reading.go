@@ -11,9 +11,9 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/anomaly"
-	"github.com/keelson-dev/mysql-operator/internal/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
+	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 )
 
 // maxText bounds the text of a statement in a finding, in bytes.

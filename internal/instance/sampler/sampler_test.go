@@ -18,7 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/anomaly"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/guard"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)

@@ -14,9 +14,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
-	"github.com/keelson-dev/mysql-operator/internal/wire/samples"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire/samples"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // New returns the sampler with its gRPC service, and the schema inspector. They are separate components, so that

@@ -9,8 +9,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 const table = "mysql." + naming.TableEvents

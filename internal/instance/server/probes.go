@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // livenessTimeout is how long the manager's loop may go without a pass. A pass has about ten steps, each with a

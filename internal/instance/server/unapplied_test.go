@@ -5,7 +5,7 @@ package server
 import (
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // The received set begins at the last change of the source, so the sizes of the two sets do not give the answer.

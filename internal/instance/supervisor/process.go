@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/cgroup"
+	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 )
 
 // Command describes a process to start.

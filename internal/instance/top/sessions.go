@@ -14,9 +14,9 @@ import (
 	driver "github.com/go-sql-driver/mysql"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // maxCalls limits the calls of each kind, so that a reply fits into a gRPC message.

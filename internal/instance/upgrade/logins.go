@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // accountsQuery reads each grant table once. A subquery for each account would take quadratic time.

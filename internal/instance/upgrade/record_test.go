@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
-	"github.com/keelson-dev/mysql-operator/internal/version"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 func TestOrderChangesOnlyTheDataThatItNames(t *testing.T) {

@@ -12,9 +12,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // odd is part of every name in these tests.

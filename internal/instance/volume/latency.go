@@ -5,7 +5,7 @@ package volume
 import (
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // margin is by how many the slow writes must outnumber the others before a volume counts as slow, and vice versa. That

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 func TestLatencyNeedsSeveralWritesToChange(t *testing.T) {

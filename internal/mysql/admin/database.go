@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/grants"
+	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
-	"github.com/keelson-dev/mysql-operator/internal/version"
 )
 
 // The source tracks each replica's acknowledged position as a file name and offset. Compared as text, binlog.999999 is

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // id is one GTID.

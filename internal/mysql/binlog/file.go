@@ -9,7 +9,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 const (

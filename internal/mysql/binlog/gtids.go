@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // GTID identifies one transaction.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // Rescue saves the lost transactions of a data directory that is about to be replaced. index is its binlog or

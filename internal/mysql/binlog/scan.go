@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 var (

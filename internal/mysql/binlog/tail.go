@@ -9,7 +9,7 @@ import (
 	"math"
 	"os"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // ErrNoTail means that transactions cannot be truncated from the binlog.

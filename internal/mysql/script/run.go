@@ -16,8 +16,8 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/keelson-dev/mysql-operator/internal/innodb"
-	"github.com/keelson-dev/mysql-operator/internal/textfile"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/innodb"
+	"github.com/keelson-dev/mysql-operator/internal/support/textfile"
 )
 
 const readSQLMode = `SELECT @@SESSION.sql_mode LIMIT 1`

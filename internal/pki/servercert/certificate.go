@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/textfile"
+	"github.com/keelson-dev/mysql-operator/internal/support/textfile"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
-	"github.com/keelson-dev/mysql-operator/internal/webhook/convert"
+	"github.com/keelson-dev/mysql-operator/internal/admission/webhook/convert"
 )
 
 // converter is the conversion webhook. Without it, the API server would serve the stored object unconverted under

@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/validation"
-	"github.com/keelson-dev/mysql-operator/internal/version"
+	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 var oldest = flag.Bool("oldest", false, "fail unless the API server has the oldest supported version")

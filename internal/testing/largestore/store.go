@@ -15,7 +15,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/keelson-dev/mysql-operator/internal/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 )
 
 // listPage is the most keys that S3 returns for one request.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/version"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // EnvBin names a directory with mysqld and mysql to use instead of the development cluster's.

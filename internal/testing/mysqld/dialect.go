@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/keelson-dev/mysql-operator/internal/version"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // Dialect returns a statement as the mysqld under test spells it. MySQL 8.0 has only the old names of some statements.

@@ -1,6 +1,6 @@
 {{- if .Values.prometheus.enabled }}
 # Alerts about the operator and about MySQLBackupSchedules. Those about a MySQLCluster are in its own PrometheusRule.
-# Generated from internal/monitoring. Run make generate.
+# Generated from internal/observability/monitoring. Run make generate.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

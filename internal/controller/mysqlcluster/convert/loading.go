@@ -7,7 +7,7 @@ import (
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 )
 
 // startGrace is how long an in-place restore waits for all instances before it loads the data without some.

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 // Report converts an instance's snapshot to the planner's report.

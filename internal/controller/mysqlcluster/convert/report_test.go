@@ -11,16 +11,16 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/keelson-dev/mysql-operator/internal/gtid"
-	"github.com/keelson-dev/mysql-operator/internal/naming"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/testing/golden"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
 )
 
 // During an upgrade the operator and the instances run different releases.
 func TestSnapshotsOfEveryReleaseAreUnderstood(t *testing.T) {
-	files, err := filepath.Glob("../../../wire/testdata/*/snapshot-primary.golden.hex")
+	files, err := filepath.Glob("../../../instance/wire/testdata/*/snapshot-primary.golden.hex")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,8 +14,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
-	"github.com/keelson-dev/mysql-operator/internal/version"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 const (

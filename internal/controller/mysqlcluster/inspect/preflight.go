@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/upgrade"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/upgrade"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // Findings is the result of the checks that precede an update.

@@ -7,10 +7,10 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/keelson-dev/mysql-operator/internal/rollout"
-	"github.com/keelson-dev/mysql-operator/internal/rollout/upgrade"
-	"github.com/keelson-dev/mysql-operator/internal/version"
-	"github.com/keelson-dev/mysql-operator/internal/wire"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/upgrade"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // Replicas returns the first replica that has been upgraded beyond the version of the data, and has not yet opened all

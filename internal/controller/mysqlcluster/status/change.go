@@ -8,8 +8,8 @@ import (
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
 // switchoverGrace is how long after the promotion in a switchover the pods may take to become Ready.

@@ -11,8 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
 )
 
 // healthyFacts returns the facts of a healthy cluster of three.

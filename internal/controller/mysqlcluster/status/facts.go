@@ -4,7 +4,7 @@ package status
 
 import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 )
 
 // Facts is the input of Conditions and Phase.

@@ -6,8 +6,8 @@ import (
 	"cmp"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/follow/site"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
-	"github.com/keelson-dev/mysql-operator/internal/site"
 )
 
 // WithSites keeps a read-only site that does not follow from being Ready. It is still Available for reads.

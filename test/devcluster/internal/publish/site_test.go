@@ -33,7 +33,7 @@ const (
 )
 
 var (
-	// step matches a workflow step. A test in internal/archtest ensures that all steps have this form.
+	// step matches a workflow step. A test in internal/testing/archtest ensures that all steps have this form.
 	step = regexp.MustCompile(`(?m)^ +- run: (make .+)$`)
 	// named matches an image in a catalog.
 	named = regexp.MustCompile(`(?m)^(?:- )?image: (\S+)$`)

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package resources
+
+import (
+	"slices"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+)
+
+// Instances returns the number of instances that may be in service. It exceeds Replicas during a scale-in, when the
+// primary may be one of the instances that are to be removed, and during some volume replacements.
+func Instances(cluster *mysqlv1.MySQLCluster) int32 {
+	n := Replicas(cluster)
+	if scaling := cluster.Status.Scaling; scaling != nil {
+		if scaling.Surge {
+			n++
+		}
+		n = max(n, scaling.Replicas)
+	}
+	if ha := cluster.Status.HA; ha != nil {
+		for _, m := range slices.Concat(ha.InSync, ha.Joining) {
+			if ordinal, ok := naming.Ordinal(cluster.Name, m.Name); ok && ordinal < naming.MaxInstances {
+				n = max(n, int32(ordinal)+1) //nolint:gosec // at most 9
+			}
+		}
+	}
+	return min(n, naming.MaxInstances)
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package router
+
+import (
+	"bytes"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/yaml"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
+	"github.com/keelson-dev/mysql-operator/internal/testing/golden"
+)
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func input(t *testing.T, spec string) resources.Input {
+	t.Helper()
+	c := &mysqlv1.MySQLCluster{}
+	c.Namespace, c.Name, c.UID = "shop", "db", "uid"
+	if err := yaml.UnmarshalStrict([]byte(spec), &c.Spec); err != nil {
+		t.Fatal(err)
+	}
+	return resources.Input{Cluster: c}
+}
+
+// manifests returns every object except the ConfigMap, whose content has its own golden file.
+func manifests(in resources.Input) []byte {
+	c := in.Cluster
+	objects := []any{must(Deployment(in, must(Config(in)))), Service(c), PodDisruptionBudget(c)}
+	if c.Spec.Router.MaxReplicas != nil {
+		objects = append(objects, Autoscaler(c))
+	}
+	for _, p := range must(NetworkPolicies(c)) {
+		objects = append(objects, p)
+	}
+	documents := make([][]byte, 0, len(objects))
+	for _, o := range objects {
+		documents = append(documents, must(yaml.Marshal(o)))
+	}
+	return bytes.Join(documents, []byte("---\n"))
+}
+
+func TestObjectsMatchTheGoldenFiles(t *testing.T) {
+	minimal := input(t, `router: {}`)
+	golden.Compare(t, "testdata/haproxy.golden.cfg", []byte(must(Config(minimal))))
+	golden.Compare(t, "testdata/minimal.golden.yaml", manifests(minimal))
+
+	full := input(t, `
+router: {replicas: 3, maxReplicas: 6, targetCPU: 50, image: example.com/haproxy:3, resources: {limits: {cpu: 1500m}}}
+imagePullSecrets: [{name: pull}]
+placement: {nodeSelector: {pool: db}, tolerations: [{key: db, operator: Exists}]}
+networkPolicy: {clients: [{podSelector: {matchLabels: {app: shop}}}], metrics: [{namespaceSelector: {}}]}
+inheritedMetadata: {labels: {team: a}, annotations: {note: b}}`)
+	full.Platform = resources.Platform{AssignsUsers: true, ClusterDomain: "example.test", RouterImage: "example.com/mirror"}
+	golden.Compare(t, "testdata/full.golden.yaml", manifests(full))
+	for _, want := range []string{"nbthread 2\n", " db-8.db-pods.shop.svc.example.test:3306 "} {
+		if !strings.Contains(must(Config(full)), want) {
+			t.Errorf("the configuration lacks %q", want)
+		}
+	}
+}
+
+func TestScalingDoesNotChangeThePodTemplate(t *testing.T) {
+	template := func(in resources.Input) any { return must(Deployment(in, must(Config(in)))).Spec.Template }
+	scaled := input(t, `{replicas: 9, readReplicas: 8, replication: {maxLag: 1m}, router: {replicas: 5, maxReplicas: 9}}`)
+	if diff := cmp.Diff(template(input(t, `{replicas: 1, router: {}}`)), template(scaled)); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestRouterPodsAreNotSelectedAsInstances(t *testing.T) {
+	c := input(t, `router: {}`).Cluster
+	if labels.SelectorFromSet(resources.Selector(c)).Matches(labels.Set(podLabels(c))) {
+		t.Errorf("the instances' selector matches %v", podLabels(c))
+	}
+}
+
+func TestDefaultImageIsTheOneInTheBundle(t *testing.T) {
+	if want := "\nHAPROXY_IMAGE ?= " + DefaultImage + "\n"; !bytes.Contains(must(os.ReadFile("../../../../make/images.mk")), []byte(want)) {
+		t.Errorf("make/images.mk lacks %q", want)
+	}
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package agent
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+)
+
+// quietPeriod is how long a source must stay unchanged if privileged accounts can still write to it.
+const quietPeriod = 2 * time.Second
+
+var errIncomplete = errors.New("status.import lacks the cutover or the verification")
+
+// fence makes the source read-only unless the user has, and reports the end of its history once the primary has that.
+func (a *Agent) fence(ctx context.Context, status mysqlv1.ImportStatus, report *control.Report) error {
+	if status.Cutover == nil || status.Verification == nil {
+		return lastingError{errIncomplete}
+	}
+	uuid := status.Verification.SourceUUID
+	if status.Cutover.Undo != "" {
+		if err := a.source.Fence(ctx, uuid); tables.IsLockConflict(err) {
+			return lastingError{errors.New("a long statement or LOCK TABLES on the source kept it from becoming read-only")}
+		} else if err != nil {
+			return lastingError{err}
+		}
+	}
+	end, err := a.source.Point(ctx, a.source.DB)
+	if err != nil {
+		return err
+	}
+	history, err := a.stream.History(ctx, end.Observation)
+	if err != nil {
+		return err
+	}
+	applied, err := awaitApplied(ctx, a.primary.pool(), history)
+	if err != nil {
+		return err
+	}
+	report.Done = true
+	report.Final = control.Final{GTIDSet: history.String(), Position: end.Position.String(), Local: applied.Subtract(end.Executed).String()}
+	end.UUID = uuid
+	return a.confirmEnd(ctx, end)
+}
+
+// confirmEnd checks that the source has not changed since a point, and cannot.
+func (a *Agent) confirmEnd(ctx context.Context, end outside.Point) error {
+	if err := a.checkXA(ctx); err != nil {
+		return err
+	}
+	state, err := a.source.Writability(ctx)
+	switch {
+	case err != nil:
+		return err
+	case state.UUID != end.UUID:
+		return lastingError{outside.ErrOtherServer}
+	case !state.ReadOnly || state.Replicates:
+		return lastingError{errors.New("the source accepts writes again")}
+	case !state.SuperReadOnly:
+		sleep(ctx, time.Until(end.At.Add(quietPeriod)))
+	}
+	now, err := a.source.Point(ctx, a.source.DB)
+	if err != nil {
+		return err
+	}
+	change, err := a.source.FindChange(ctx, end, now, func(outside.Change) bool { return true })
+	if change != nil {
+		return lastingError{fmt.Errorf("a privileged client or event still writes to the read-only source (%s); stop it", change)}
+	}
+	return err
+}
+
+// checkXA asks the cluster, which has the same prepared transactions, because the account on the source may not.
+func (a *Agent) checkXA(ctx context.Context) error {
+	db, err := a.importer()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }() // it has only read
+	prepared, err := outside.HasPreparedXA(ctx, db)
+	if prepared {
+		return lastingError{errors.New("an XA transaction is prepared, and could commit on the read-only source; end it")}
+	}
+	return err
+}
+
+func (a *Agent) importer() (*sql.DB, error) {
+	password, err := os.ReadFile(a.Task.Import.ImporterPasswordFile)
+	if err != nil {
+		return nil, err
+	}
+	return a.primary.openAs(naming.AccountImporter, string(password))
+}
+
+// unfence leaves another server alone, which may be read-only for a reason of its own.
+func (a *Agent) unfence(ctx context.Context, status mysqlv1.ImportStatus, report *control.Report) error {
+	if status.Cutover == nil || status.Verification == nil {
+		return errIncomplete
+	}
+	if err := a.connect(ctx); err != nil {
+		return err
+	}
+	report.Done = true
+	switch state, err := a.source.Writability(ctx); {
+	case err != nil:
+		return err
+	case state.UUID != status.Verification.SourceUUID:
+		report.Warnings = []string{outside.ErrOtherServer.Error()}
+	case state.SuperReadOnly || state.ReadOnly && status.Cutover.Undo == "read_only":
+		return a.source.Unfence(ctx, state.UUID, status.Cutover.Undo)
+	}
+	return nil
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/accounts"
+)
+
+// MayFence reports whether an account with these lines of SHOW GRANTS can make the source read-only.
+func MayFence(grants []string) bool {
+	return accounts.Global(grants...).Has("SUPER", "SYSTEM_VARIABLES_ADMIN")
+}
+
+// Warnings returns what the user should know before the cutover.
+func Warnings(s Source, c Cluster) []string {
+	var f findings
+	keyless, _ := s.tables(func(t Table) bool { return t.Keyless })
+	f.addFor(keyless, "tables without a primary key replicate slowly (%s); postpone bulk updates and deletes in them until after the cutover")
+	converted, _ := s.tables(func(t Table) bool { return !t.Transactional() })
+	f.addFor(converted, "tables become InnoDB tables, and their writers wait while they are copied or compared (%s)")
+	encrypted, _ := s.tables(func(t Table) bool { return t.Encrypted })
+	f.addFor(encrypted, "encrypted tables are stored without encryption (%s); use a StorageClass that encrypts volumes")
+	f.addIf(!MayFence(s.Grants), "the account cannot make the source read-only, so the cutover waits until you set read_only there")
+	f.addIf(s.Replicates, "the source is a replica; before the cutover, follow its primary or end its replication")
+	f.addIf(s.Variables["sync_binlog"] != "1", "a crash of the source's host can lose binlog events; set sync_binlog=1, or verify again after one")
+	f.addIf(s.EnabledEvents && !s.On("event_scheduler"), "the source's event scheduler is off, so its events are imported disabled")
+	f.addIf(!slices.Contains(s.Databases, c.Database),
+		"the source has no database %s, so the cluster's own account gets an empty one; spec.bootstrap.initdb.database selects it", c.Database)
+	if c.RequiresTLS {
+		f.addFor(s.PlainClients, "clients are connected without TLS, which the cluster requires (%s); enable it, or set spec.tls.required to false")
+		f.addIf(len(s.PlainClients) == 0 && !s.On("require_secure_transport"),
+			"unlike the source, the cluster requires TLS; if a client cannot use it, set spec.tls.required to false")
+	}
+	differences := settingDifferences(s, c)
+	f.addIf(len(differences) > 0, "statements may behave differently; for the source's behavior, set %s in spec.mysql.config",
+		strings.Join(differences, ", "))
+	return append(f, accountWarnings(s)...)
+}
+
+func accountWarnings(s Source) (f findings) {
+	target := accounts.Target{NativePlugin: true} // without it, such accounts are a blocker
+	f.addFor(s.logins(func(a accounts.Account) bool { return !target.KeepsPassword(a) }),
+		"root and accounts whose authentication plugin the cluster lacks are imported locked (%s); move their clients to other accounts")
+	f.addFor(s.logins(func(a accounts.Account) bool { return target.KeepsPassword(a) && a.LosesPrivileges() }),
+		"accounts lose SUPER, FILE and other administrative privileges (%s)")
+	f.addFor(s.logins(func(a accounts.Account) bool { return target.KeepsPassword(a) && a.Host != "%" }),
+		"accounts are limited to certain hosts (%s); check that these match the addresses from which clients will reach the cluster")
+	f.addFor(s.logins(func(a accounts.Account) bool { return target.KeepsPassword(a) && a.User == s.User }),
+		"the import's account may write, so it keeps its password in the cluster (%s); drop it there if no application uses it")
+	f.addFor(s.logins(func(a accounts.Account) bool { return a.HasSecondPassword }), "accounts lose their secondary password (%s)")
+	f.addFor(s.logins(func(a accounts.Account) bool {
+		return !strings.HasPrefix(a.Options, "REQUIRE NONE") && !strings.HasPrefix(a.Options, "REQUIRE SSL")
+	}), "accounts require a client certificate (%s); the cluster must trust its issuer")
+	f.addFor(slices.DeleteFunc(slices.Clone(s.Definers), func(name string) bool {
+		return slices.ContainsFunc(s.Accounts, func(a accounts.Account) bool { return a.String() == name })
+	}), "views or stored programs will fail, because the cluster does not get their definers (%s); change the definers on the source")
+	return f
+}
+
+func settingDifferences(s Source, c Cluster) (differences []string) {
+	const strict = "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
+	zone := s.Variables["time_zone"]
+	if system := s.Variables["system_time_zone"]; zone == "SYSTEM" && system != "UTC" {
+		zone = "<the region of " + system + ", such as Europe/Paris>"
+	}
+	normal := strings.NewReplacer("+00:00", "UTC", "SYSTEM", "UTC", "UTF8MB3", "UTF8")
+	for _, v := range []struct{ name, standard, source string }{
+		{"sql_mode", strict, s.Variables["sql_mode"]},
+		{"character_set_server", "utf8mb4", s.Variables["character_set_server"]},
+		{"collation_server", "utf8mb4_0900_ai_ci", s.Variables["collation_server"]},
+		{"transaction_isolation", "REPEATABLE-READ", cmp.Or(s.Variables["transaction_isolation"], s.Variables["tx_isolation"])},
+		{"default_time_zone", "UTC", zone},
+		{"activate_all_roles_on_login", "OFF", cmp.Or(s.Variables["activate_all_roles_on_login"], "OFF")},
+		{"explicit_defaults_for_timestamp", "ON", s.Variables["explicit_defaults_for_timestamp"]},
+		{"group_concat_max_len", "1024", s.Variables["group_concat_max_len"]},
+		{"auto_increment_increment", "1", s.Variables["auto_increment_increment"]},
+		{"auto_increment_offset", "1", s.Variables["auto_increment_offset"]},
+		{"mandatory_roles", "", s.Variables["mandatory_roles"]},
+	} {
+		if normal.Replace(strings.ToUpper(c.setting(v.name, v.standard))) != normal.Replace(strings.ToUpper(v.source)) {
+			differences = append(differences, fmt.Sprintf("%s: %q", v.name, v.source))
+		}
+	}
+	const packet, standardPacket = "max_allowed_packet", 64 << 20
+	if s.number(packet) > standardPacket && c.setting(packet, "") == "" {
+		differences = append(differences, fmt.Sprintf("%s: %q", packet, s.Variables[packet]))
+	}
+	return differences
+}

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package copier
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+)
+
+const (
+	defaultThreads = 4
+	// lockPause times the duration of a failed attempt passes before the next, so that the source's clients recover.
+	lockPause, lockTimeout = 10, 2 * time.Minute
+)
+
+// copyLogically fills a new temporary server with the source's state at one point.
+func (j *job) copyLogically(ctx context.Context) (origin imported.Origin, _ error) {
+	j.begin(task.StageCreatingTables, 0)
+	if err := j.startEmpty(ctx); err != nil {
+		return origin, err
+	}
+	var point outside.Point
+	err := watchDDL(ctx, j.source, func(ctx context.Context, w *ddlWatch) (err error) {
+		point, err = j.copyContent(ctx, w)
+		return err
+	})
+	if err != nil {
+		return origin, err
+	}
+	origin = imported.Origin{SourceUUID: point.UUID, GTIDSet: point.Executed}
+	if !j.facts.On("gtid_mode") {
+		// The copy itself is number 1, so that an instance can tell the copies of two attempts apart.
+		numbering := feed.Numbering{UUID: uuid.NewString()}
+		origin.NumberingUUID, origin.GTIDSet = numbering.UUID, numbering.UpTo(1)
+		origin.Checkpoint = feed.Checkpoint{Position: point.Position, Number: 1}.String()
+	}
+	return origin, tables.Exec(ctx, j.server.DB, "ALTER INSTANCE ENABLE INNODB REDO_LOG",
+		"SET GLOBAL gtid_purged = "+mysql.Quote(origin.GTIDSet.String()))
+}
+
+func (j *job) copyContent(ctx context.Context, w *ddlWatch) (point outside.Point, _ error) {
+	s, err := readSchema(ctx, j.source)
+	if err != nil {
+		return point, err
+	}
+	locked, parts, err := j.divide(ctx, s)
+	if err == nil {
+		w.expect(slices.Concat(locked, parts))
+		err = j.createTables(ctx, s)
+	}
+	if err != nil || len(j.findings.Blockers) > 0 {
+		return point, err
+	}
+	snapshot, err := j.snapshot(ctx, s)
+	if err != nil {
+		return point, err
+	}
+	defer snapshot.Close()
+	w.pin(snapshot.Point)
+	var total int64
+	for _, t := range s.listed {
+		total += t.DataBytes
+	}
+	j.begin(task.StageCopying, total)
+	if err := j.copyParts(ctx, w, []*sql.Conn{snapshot.Locked}, locked); err != nil {
+		return point, err
+	}
+	if err := j.copyParts(ctx, w, snapshot.Sessions, parts); err != nil {
+		return point, err
+	}
+	return snapshot.Point, errors.Join(j.analyze(ctx, s), j.createPrograms(ctx, s))
+}
+
+// analyze keeps the cluster from planning queries with the statistics of tables that were still empty.
+func (j *job) analyze(ctx context.Context, s schema) error {
+	for _, t := range s.tables {
+		if err := tables.Exec(ctx, j.db, "ANALYZE TABLE "+t.Name.String()); err != nil {
+			return fmt.Errorf("analyze table %s: %w", t.Name, err)
+		}
+	}
+	return nil
+}
+
+func (j *job) snapshot(ctx context.Context, s schema) (*outside.Snapshot, error) {
+	j.begin(task.StageLocking, 0)
+	for attempt, began := 0, time.Now(); ; attempt++ {
+		tried := time.Now()
+		snapshot, err := j.source.Snapshot(ctx, s.listed, j.chooseLock(ctx, attempt), cmp.Or(j.Task.Import.Threads, defaultThreads))
+		if err == nil && snapshot.PreparedXA {
+			snapshot.Close()
+			err = fmt.Errorf("%w: an XA transaction is prepared; commit it or roll it back", outside.ErrBusy)
+		}
+		if !errors.Is(err, outside.ErrBusy) || time.Since(began) > lockTimeout {
+			return snapshot, err
+		}
+		j.Log.Info("The source could not be locked", "cause", err.Error())
+		select {
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-time.After(max(time.Second, lockPause*time.Since(tried))):
+		}
+	}
+}
+
+func (j *job) chooseLock(ctx context.Context, attempt int) outside.Lock {
+	locks := []outside.Lock{outside.LockRead, outside.LockWrite}
+	if j.source.MayLockGlobally(ctx) {
+		locks = slices.Insert(locks, 0, outside.LockGlobal)
+	}
+	return locks[attempt%len(locks)]
+}
+
+// copyParts copies with one thread for each session, and discards the sessions.
+func (j *job) copyParts(ctx context.Context, w *ddlWatch, sessions []*sql.Conn, parts []tables.Part) error {
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	queue := make(chan *tables.Part, len(parts))
+	for i := range parts {
+		queue <- &parts[i]
+	}
+	close(queue)
+	var group sync.WaitGroup
+	for _, conn := range sessions {
+		group.Go(func() {
+			defer tables.Discard(conn)
+			for part := range queue {
+				if err := j.copyPart(ctx, conn, *part); err != nil {
+					fail(fmt.Errorf("copy table %s: %w", part.Table.Name, err))
+					return
+				}
+				w.copied(part.Table.Name)
+			}
+		})
+	}
+	group.Wait()
+	return context.Cause(ctx)
+}
+
+// copyPart returns to a savepoint, which releases the table's metadata lock. Otherwise DDL on the table, and every
+// client behind it, would wait until the whole copy has ended.
+func (j *job) copyPart(ctx context.Context, conn *sql.Conn, part tables.Part) error {
+	const noSavepoint = 1305 // the session that locks tables has no transaction
+	part.From = conn
+	if err := tables.Exec(ctx, conn, "SAVEPOINT part"); err != nil {
+		return err
+	}
+	if err := (tables.Copier{Target: j.db, Throttle: func(context.Context) {}, Progress: j.Report.Add}).CopyPart(ctx, part); err != nil {
+		return err
+	}
+	if err := tables.Exec(ctx, conn, "ROLLBACK TO part"); !tables.IsError(err, noSavepoint) {
+		return err
+	}
+	return nil
+}

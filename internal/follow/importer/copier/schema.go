@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package copier
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+)
+
+// schema is the definitions of the source.
+type schema struct {
+	// databases are statements.
+	databases []string
+	listed    []check.Table
+	// tables are in the order of listed.
+	tables   []tables.Table
+	programs []program
+}
+
+// program is a routine, trigger, event or view.
+type program struct {
+	tables.Program
+	database string
+}
+
+func (p program) name() string { return tables.Name{Database: p.database, Table: p.Name}.String() }
+
+func readSchema(ctx context.Context, source *outside.Server) (s schema, _ error) {
+	databases, err := source.Databases(ctx)
+	if err == nil {
+		s.listed, err = source.Tables(ctx)
+	}
+	if err != nil {
+		return s, err
+	}
+	for _, database := range databases {
+		if err := s.addDatabase(ctx, source, database); err != nil {
+			return s, fmt.Errorf("read the definitions of database %s: %w", mysql.QuoteName(database), err)
+		}
+	}
+	s.tables = make([]tables.Table, len(s.listed))
+	for i, t := range s.listed {
+		if s.tables[i], err = tables.Describe(ctx, source.DB, tables.Name{Database: t.Database, Table: t.Name}); err != nil {
+			return s, err
+		}
+	}
+	return s, nil
+}
+
+func (s *schema) addDatabase(ctx context.Context, source *outside.Server, database string) error {
+	row, err := tables.QueryRow(ctx, source.DB, `SELECT DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ?`, database)
+	if err != nil {
+		return err
+	}
+	s.databases = append(s.databases, "CREATE DATABASE "+mysql.QuoteName(database)+" COLLATE "+mysql.Quote(row[0]))
+	for _, list := range []string{
+		`SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ` + outside.IsDatabase("ROUTINE_SCHEMA"),
+		`SELECT 'TRIGGER', TRIGGER_NAME FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? ORDER BY ACTION_ORDER`,
+		`SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE ` + outside.IsDatabase("EVENT_SCHEMA"),
+		`SELECT 'VIEW', TABLE_NAME FROM information_schema.TABLES WHERE TABLE_TYPE = 'VIEW' AND TABLE_SCHEMA = ?`,
+	} {
+		programs, err := tables.ReadPrograms(ctx, source.DB, database, list, database)
+		if err != nil {
+			return err
+		}
+		for _, p := range programs {
+			s.programs = append(s.programs, program{p, database})
+		}
+	}
+	return nil
+}
+
+const (
+	quotedText = `'(?:[^'\\]|\\.|'')*'`
+	quotedName = "`(?:[^`]|``)+`"
+)
+
+// storageOption matches the options that depend on the source's files or engines. It also matches quoted text, so that
+// nothing inside it is taken for an option.
+var storageOption = regexp.MustCompile(quotedText + `|` + quotedName + `|\bENGINE ?= ?\w+|\bROW_FORMAT=FIXED|` +
+	`\b(?:DATA DIRECTORY|INDEX DIRECTORY|ENCRYPTION) ?= ?` + quotedText + `|\bTABLESPACE (?:= )?` + quotedName)
+
+// portable returns a CREATE TABLE statement for an unencrypted InnoDB table in a file of its own.
+func portable(t tables.Table) string {
+	options := t.Definition.Options()
+	return strings.TrimSuffix(t.Statement, options) + storageOption.ReplaceAllStringFunc(options, func(match string) string {
+		switch {
+		case match[0] == '\'' || match[0] == '`':
+			return match
+		case strings.HasPrefix(match, "ENGINE"):
+			return "ENGINE=InnoDB"
+		}
+		return ""
+	})
+}
+
+// refuse turns a definition that the server rejects into a blocker. It returns any other error.
+func (j *job) refuse(object string, err error) error {
+	if !imported.IsRefusal(err) {
+		return err
+	}
+	const syntax, autoColumn = 1064, 1075
+	remedy := "change its definition"
+	if strings.HasPrefix(object, "table ") {
+		// ALTER TABLE can lose values, of which the source has the only copy.
+		remedy = "import from a replica on which you have changed its definition"
+	}
+	switch {
+	case tables.IsError(err, syntax):
+		remedy += ": quote words that are now reserved, such as rank, and replace removed syntax, such as GROUP BY ... DESC"
+	case tables.IsError(err, autoColumn):
+		remedy = "InnoDB cannot number rows within groups; let the application assign these numbers, and import from a " +
+			"replica that has the table without AUTO_INCREMENT"
+	}
+	j.findings.Blockers = append(j.findings.Blockers, fmt.Sprintf("MySQL %s refuses %s (%v); %s", j.cluster.Version, object, err, remedy))
+	return nil
+}
+
+func (j *job) createTables(ctx context.Context, s schema) error {
+	if err := tables.Exec(ctx, j.db, s.databases...); err != nil {
+		return fmt.Errorf("create the databases: %w", err)
+	}
+	for _, t := range s.tables {
+		err := imported.InSession(ctx, j.db.DB, "USE "+mysql.QuoteName(t.Name.Database), portable(t))
+		if err := j.refuse("table "+t.Name.String(), err); err != nil {
+			return fmt.Errorf("create table %s: %w", t.Name, err)
+		}
+	}
+	return nil
+}
+
+// createPrograms follows the rows, which triggers would change. It repeats while that helps, because views use each
+// other.
+func (j *job) createPrograms(ctx context.Context, s schema) (failed error) {
+	create := func(p program) error {
+		return imported.InSession(ctx, j.db.DB, "USE "+mysql.QuoteName(p.database), p.Session, p.Create)
+	}
+	created := func(p program) bool { return create(p) == nil }
+	left := slices.DeleteFunc(slices.Clone(s.programs), created)
+	if len(left) > 0 { // a view needs the definers of the functions that it calls; finish reports the warnings
+		_, failed = imported.ApplyAccounts(ctx, j.db.DB, j.cluster.Accounts().Changes(nil, j.facts.Accounts))
+	}
+	for before := 0; len(left) != before; {
+		before = len(left)
+		left = slices.DeleteFunc(left, created)
+	}
+	for _, p := range left {
+		err := create(p)
+		if p.Kind == "VIEW" && j.isInvalid(ctx, p) {
+			err = j.createPlaceholder(ctx, p)
+		}
+		failed = errors.Join(failed, j.refuse(strings.ToLower(p.Kind)+" "+p.name(), err))
+	}
+	return failed
+}
+
+func (j *job) isInvalid(ctx context.Context, view program) bool {
+	const invalidView, noDefiner = 1356, 1449
+	_, err := tables.Query(ctx, j.source.DB, "SHOW COLUMNS FROM "+view.name())
+	return tables.IsError(err, invalidView, noDefiner)
+}
+
+// createPlaceholder creates a view that is invalid too. Without it, a later DROP VIEW would stop the applier.
+func (j *job) createPlaceholder(ctx context.Context, view program) error {
+	table := tables.Name{Database: view.database, Table: "keelson_placeholder_of_invalid_view"}.String()
+	j.findings.Warnings = append(j.findings.Warnings, "view "+view.name()+" is invalid on the source, and its definition is not imported")
+	return tables.Exec(ctx, j.db, "CREATE TABLE "+table+" (id INT PRIMARY KEY)",
+		"CREATE SQL SECURITY INVOKER VIEW "+view.name()+" AS SELECT id FROM "+table, "DROP TABLE "+table)
+}

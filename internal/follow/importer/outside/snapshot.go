@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package outside
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/accounts"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
+)
+
+// ErrBusy means that a snapshot was not possible at this moment.
+var ErrBusy = errors.New("the source is busy")
+
+// Point is the end of the source's binlogs at one moment.
+type Point struct {
+	feed.Observation
+	UUID     string
+	filtered bool
+}
+
+// Point reads the current point.
+func (s *Server) Point(ctx context.Context, db tables.Querier) (p Point, _ error) {
+	p.At = time.Now()
+	row, err := tables.QueryRow(ctx, db, s.since(version.MySQL{Major: 8, Minor: 2}, "SHOW BINARY LOG STATUS", "SHOW MASTER STATUS"))
+	if err == nil {
+		p.Position, p.filtered = binlog.Position{File: row[0], Offset: number(row[1])}, row[2]+row[3] != ""
+		p.Executed, err = gtid.Parse(row[4])
+	}
+	if err == nil {
+		row, err = tables.QueryRow(ctx, db, "SELECT @@server_uuid")
+	}
+	if err != nil {
+		return p, fmt.Errorf("read the source's binlog position: %w", err)
+	}
+	p.UUID = row[0]
+	return p, nil
+}
+
+// Lock says how writers are stopped while a snapshot begins.
+type Lock int
+
+const (
+	// LockRead lets readers continue. It waits for a moment without writers, which a busy table never has.
+	LockRead Lock = iota
+	// LockWrite makes new statements wait, including readers. It must cover the Related tables, for which MySQL would
+	// otherwise take a LockRead.
+	LockWrite
+	// LockGlobal needs RELOAD. Unlike the locks of several tables, it cannot make a client's transaction fail.
+	LockGlobal
+)
+
+// MayLockGlobally is false while a long query runs. Even after a timeout, the flush of LockGlobal would block that
+// query's tables until the query ends.
+func (s *Server) MayLockGlobally(ctx context.Context) bool {
+	grants, _ := Column(ctx, s.DB, "SHOW GRANTS") // none after an error
+	if held := accounts.Global(grants...); !held.Has("RELOAD") || !held.Has("PROCESS") {
+		return false
+	}
+	long, err := Column(ctx, s.DB, `SELECT ID FROM information_schema.PROCESSLIST
+		WHERE COMMAND IN ('Query', 'Execute', 'Connect') AND INFO IS NOT NULL AND TIME > 1`)
+	return err == nil && len(long) == 0
+}
+
+// Related returns a table, followed by those of a list that foreign keys connect with it.
+func (s *Server) Related(ctx context.Context, t check.Table, all []check.Table) ([]check.Table, error) {
+	keys, err := tables.Query(ctx, s.DB, `SELECT TABLE_SCHEMA, TABLE_NAME, REFERENCED_TABLE_SCHEMA, REFERENCED_TABLE_NAME
+		FROM information_schema.KEY_COLUMN_USAGE WHERE REFERENCED_TABLE_NAME IS NOT NULL`)
+	found := map[[2]string]bool{{t.Database, t.Name}: true}
+	for before := 0; len(found) > before; {
+		before = len(found)
+		for _, key := range keys {
+			if child, parent := [2]string(key), [2]string(key[2:]); found[child] || found[parent] {
+				found[child], found[parent] = true, true
+			}
+		}
+	}
+	others := slices.DeleteFunc(slices.Clone(all), func(o check.Table) bool { return o == t || !found[[2]string{o.Database, o.Name}] })
+	return slices.Insert(others, 0, t), err
+}
+
+// Snapshot shows some tables exactly as they were at a Point.
+type Snapshot struct {
+	Point
+	// Sessions read the transactional tables.
+	Sessions []*sql.Conn
+	// Locked reads the other tables, whose writers wait until it is discarded.
+	Locked *sql.Conn
+	// PreparedXA is true if rows before the Point are not visible yet.
+	PreparedXA bool
+}
+
+// Close ends all sessions.
+func (s *Snapshot) Close() {
+	for _, conn := range s.Sessions {
+		tables.Discard(conn)
+	}
+	tables.Discard(s.Locked)
+}
+
+// BeginSnapshot starts a transaction that sees what is committed now. Its reads may wait for DDL.
+func BeginSnapshot(ctx context.Context, conn *sql.Conn) error {
+	return tables.Exec(ctx, conn, "SET lock_wait_timeout = 300", "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ", startSnapshot)
+}
+
+const startSnapshot = "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY"
+
+// Snapshot tries once, because clients wait for as long as it waits for a lock.
+func (s *Server) Snapshot(ctx context.Context, of []check.Table, lock Lock, sessions int) (*Snapshot, error) {
+	conns, err := s.sessions(ctx, sessions+2)
+	if err != nil {
+		return nil, err
+	}
+	defer tables.Discard(conns[0])
+	snapshot := &Snapshot{Locked: conns[1], Sessions: conns[2:]}
+	if err := s.begin(ctx, conns[0], snapshot, of, lock); err != nil {
+		snapshot.Close()
+		return nil, err
+	}
+	return snapshot, nil
+}
+
+// sessions connects before anything is locked.
+func (s *Server) sessions(ctx context.Context, n int) (conns []*sql.Conn, err error) {
+	servers := map[string]bool{}
+	for len(conns) < n && err == nil {
+		var conn *sql.Conn
+		if conn, err = s.DB.Conn(ctx); err == nil {
+			var uuid string
+			err = conn.QueryRowContext(ctx, "SELECT @@server_uuid").Scan(&uuid)
+			conns, servers[uuid] = append(conns, conn), true
+		}
+	}
+	if err == nil && len(servers) > 1 {
+		err = errors.New("the source's address reaches several servers; use that of one")
+	}
+	if err != nil {
+		for _, conn := range conns {
+			tables.Discard(conn)
+		}
+		return nil, fmt.Errorf("connect to the source: %w", err)
+	}
+	return conns, nil
+}
+
+func (s *Server) begin(ctx context.Context, brief *sql.Conn, snapshot *Snapshot, of []check.Table, lock Lock) (err error) {
+	for _, conn := range snapshot.Sessions {
+		err = errors.Join(err, BeginSnapshot(ctx, conn)) // only its last statement is repeated under the lock
+	}
+	if err != nil {
+		return err
+	}
+	// The session's timeout applies to each table.
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second+time.Duration(len(of))*time.Millisecond)
+	defer cancel()
+	lasting, momentary := lockStatements(of, lock)
+	// In the other order, the flush of LockGlobal would wait for the lasting lock.
+	if err = acquire(ctx, brief, momentary); err == nil {
+		if err = acquire(ctx, snapshot.Locked, lasting); err != nil {
+			err = fmt.Errorf("%w; if this persists, import from a replica that has all tables in InnoDB", err)
+		}
+	}
+	for _, conn := range snapshot.Sessions {
+		if err == nil {
+			err = tables.Exec(ctx, conn, startSnapshot)
+		}
+	}
+	if err == nil {
+		snapshot.Point, err = s.Point(ctx, brief)
+	}
+	if err == nil {
+		snapshot.PreparedXA, err = HasPreparedXA(ctx, brief)
+	}
+	return err
+}
+
+func lockStatements(of []check.Table, lock Lock) (lasting, momentary string) {
+	mode := " READ"
+	if lock == LockWrite {
+		mode = " WRITE"
+	}
+	var others, transactional []string
+	for _, t := range of {
+		if t.Transactional() {
+			transactional = append(transactional, t.String()+mode)
+		} else {
+			others = append(others, t.String()+mode)
+		}
+	}
+	statement := func(list []string) string {
+		if len(list) == 0 {
+			return "DO 0"
+		}
+		return "LOCK TABLES " + strings.Join(list, ", ")
+	}
+	if lock == LockGlobal {
+		return statement(others), "FLUSH TABLES WITH READ LOCK"
+	}
+	return statement(others), statement(transactional)
+}
+
+func acquire(ctx context.Context, conn *sql.Conn, statement string) error {
+	const denied, readOnly = 1045, 1290 // a provider's answer to LockGlobal, and a replica's to LockWrite
+	_, err := conn.ExecContext(ctx, statement)
+	if tables.IsLockConflict(err) || tables.IsError(err, denied, readOnly) || errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("%w: a long transaction or statement prevents a brief lock; end it (%w)", ErrBusy, err)
+	}
+	return err
+}
+
+// HasPreparedXA reports whether an XA transaction is prepared. It is false if the account may not ask.
+func HasPreparedXA(ctx context.Context, db tables.Querier) (bool, error) {
+	const denied, failed = 1227, 1401
+	rows, err := tables.Query(ctx, db, "XA RECOVER")
+	if tables.IsError(err, denied, failed) {
+		return false, nil
+	}
+	return len(rows) > 0, err
+}

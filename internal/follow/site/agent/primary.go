@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package agent
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
+	"github.com/keelson-dev/mysql-operator/internal/follow/site"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
+)
+
+const queryTimeout = 3 * time.Second
+
+// sample is what this site's open primary reported.
+type sample struct {
+	known              bool
+	problem            string
+	executed, diverged gtid.Set
+	preparedXA         bool
+	failures           [][]string
+}
+
+// primary reads the instance that the operator has named last.
+type primary struct {
+	client *source.Client
+
+	// mu is held from a read until its result is stored, so that an older one cannot replace it.
+	mu    sync.Mutex
+	conn  *protocol.Conn
+	name  string
+	epoch int64
+}
+
+func (a *Agent) instance(name string) (task.Instance, error) {
+	for _, one := range a.Task.Cluster.Instances {
+		if one.Name == name {
+			return one, nil
+		}
+	}
+	return task.Instance{}, fmt.Errorf("the cluster has no instance %q", name)
+}
+
+func (a *Agent) login(ctx context.Context, name, account string) (*protocol.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	instance, err := a.instance(name)
+	if err != nil {
+		return nil, err
+	}
+	login, err := a.primary.client.Login(ctx, instance, account)
+	if err != nil {
+		return nil, err
+	}
+	conn, err := protocol.Dial(ctx, protocol.Login{Address: login.Address, User: login.User, Password: login.Password, TLS: login.TLS})
+	if err != nil {
+		return nil, err
+	}
+	// The cluster's own defaults could hide rows, or leave a transaction open.
+	if _, err := query(conn, `SET SESSION autocommit = 1, sql_select_limit = 18446744073709551615, sql_big_selects = 1, max_execution_time = 0`); err != nil {
+		conn.Close()
+		return nil, err
+	}
+	return conn, nil
+}
+
+func query(conn *protocol.Conn, statement string) ([][]string, error) {
+	defer time.AfterFunc(queryTimeout, conn.Close).Stop()
+	return conn.Query(statement)
+}
+
+// committed returns the set of an open primary. After a crash, a closed one may have unacknowledged transactions in it.
+func committed(conn *protocol.Conn) (gtid.Set, error) {
+	rows, err := query(conn, `SELECT @@GLOBAL.offline_mode, @@GLOBAL.gtid_executed`)
+	if err != nil || len(rows) == 0 || rows[0][0] != "0" {
+		return gtid.Set{}, cmp.Or(err, errors.New("the primary is closed"))
+	}
+	return gtid.Parse(rows[0][1])
+}
+
+func (a *Agent) read(ctx context.Context, r site.Request) (s sample, err error) {
+	p := &a.primary
+	if r.State.Timeline == "" || r.State.Timeline != a.Task.Timeline.ID {
+		return s, errors.New("the cluster is getting its data")
+	}
+	if p.conn == nil || p.name != r.Primary || p.epoch != r.Epoch {
+		p.disconnect()
+		if p.conn, err = a.login(ctx, r.Primary, naming.AccountBackup); err != nil {
+			return s, err
+		}
+		p.name, p.epoch = r.Primary, r.Epoch
+	}
+	// In this order, an XA COMMIT between the two statements is in the set.
+	var rows [][]string
+	if r.State.Leads() {
+		rows, err = query(p.conn, `XA RECOVER`)
+	} else {
+		s.failures, err = query(p.conn, feed.ApplierFailures)
+	}
+	if s.preparedXA = len(rows) > 0; err == nil {
+		s.executed, err = committed(p.conn)
+	}
+	return s, cmp.Or(err, checkPrimary(p.conn))
+}
+
+// checkPrimary fails on an instance that has become a replica since the operator named it. Its set may be older than
+// the standby's, which would then seem to have diverged.
+func checkPrimary(conn *protocol.Conn) error {
+	rows, err := query(conn, `SELECT 1 FROM mysql.user WHERE User = '`+naming.AccountCatchup+`' AND account_locked = 'N'`)
+	if err == nil && len(rows) == 0 {
+		return errors.New("the primary has changed")
+	}
+	return err
+}
+
+func (p *primary) disconnect() {
+	if p.conn != nil {
+		p.conn.Close()
+		p.conn = nil
+	}
+}
+
+// observe takes the other site's state first. What that has and the primary lacks afterwards is then not merely newer.
+func (a *Agent) observe(ctx context.Context) {
+	a.primary.mu.Lock()
+	defer a.primary.mu.Unlock()
+	var r site.Request
+	var peer *site.State
+	a.locked(func() { r, peer = a.request, a.contact.peer })
+	s, err := a.read(ctx, r)
+	if s.known = err == nil; !s.known {
+		a.primary.disconnect()
+		s.problem = "the agent cannot read the primary: " + err.Error()
+	} else if a.feed.Applied(s.executed); peer != nil && r.State.Leads() {
+		s.diverged = peer.Data().Subtract(s.executed)
+	}
+	if peer != nil && r.State.LostSource(*peer) {
+		peer = nil // its set says nothing about the old archive
+	}
+	status := a.feed.Status()
+	a.locked(func() {
+		if a.sample = s; s.known {
+			a.progress.observe(time.Now(), s, status, peer)
+		}
+		a.reroute()
+	})
+}
+
+// commitNoOps gives the primary site the GTIDs of the standby's no-ops. Once those are purged from the standby's
+// binlogs, this site could otherwise not follow it.
+func (a *Agent) commitNoOps(ctx context.Context) {
+	const batch = 100
+	var missing gtid.Set
+	var name string
+	a.locked(func() {
+		if self, peer := a.request.State, a.contact.peer; self.Role == mysqlv1.SitePrimary && a.sample.known && peer != nil && self.Knows(*peer) {
+			missing, name = peer.Local.Subtract(a.sample.executed), a.request.Primary
+		}
+	})
+	for interval := range missing.Intervals() {
+		interval.Last = min(interval.Last, interval.First+batch-1)
+		instance, err := a.instance(name)
+		if err == nil {
+			err = a.primary.client.CommitEmpty(ctx, instance, gtid.FromIntervals([]gtid.Interval{interval}))
+		}
+		if err != nil {
+			a.Log.Error(err, "Failed to commit the no-op transactions of the other site")
+		}
+	}
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package agent
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
+	"github.com/keelson-dev/mysql-operator/internal/follow/site"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+)
+
+const (
+	// problemGrace covers a failover inside the other site.
+	problemGrace = 15 * time.Second
+	// drainGrace lets a reachable site close and confirm a forced promotion, and lets an archiver finish its upload.
+	drainGrace = 5 * time.Second
+	// archiveGrace is how long a forced promotion waits for an archive, which may hold all that a delay has withheld.
+	archiveGrace = time.Minute
+)
+
+// progress is how far a standby has got. Its methods do no I/O.
+type progress struct {
+	reading
+	drain
+	lag     lagMeter
+	applier feed.ApplierFailure
+	// sent is what the primary has received, as of sentAt when it last grew. idle is true if it has applied all of that.
+	sent            gtid.Set
+	sentAt          time.Time
+	connected, idle bool
+	// admitted is the last transaction whose sending has begun.
+	admitted binlog.GTID
+}
+
+// reading is the state of the current route.
+type reading struct {
+	transport string
+	// failure has prevented all reading since failed.
+	failure string
+	failed  time.Time
+	// ended is when the archive was found to have nothing more.
+	ended time.Time
+}
+
+// drain is the state of a forced promotion.
+type drain struct {
+	began time.Time
+	// stopped is true while the next transaction is the one to stop before.
+	stopped bool
+	// goal is what a site that still reports had after drainGrace. Without it, a site that cannot close would keep the
+	// promotion waiting for as long as it is written to.
+	goal    *gtid.Set
+	reached bool
+}
+
+func (p *progress) fail(now time.Time, cause string) {
+	p.failure, p.failed, p.ended = cause, cmp.Or(p.failed, now), time.Time{}
+}
+
+func (p *progress) observe(now time.Time, s sample, status feed.Status, peer *site.State) {
+	if status.State == feed.Streaming {
+		p.reading = reading{transport: site.ByStream}
+	}
+	if p.connected = status.State != feed.NoFollower; !p.sent.Contains(status.Sent) {
+		p.sent, p.sentAt = status.Sent, now
+	}
+	p.idle = p.connected && s.executed.Contains(status.Sent)
+	var current time.Time
+	if peer != nil && peer.Executed != nil {
+		if p.lag.addState(peer); s.executed.Contains(peer.Data()) && p.idle {
+			current = peer.Time
+		}
+		if p.goal == nil && peer.Time.Sub(p.began) > drainGrace {
+			p.goal = new(peer.Data())
+		}
+	}
+	p.reached = p.goal != nil && s.executed.Contains(*p.goal)
+	p.lag.advance(s.executed)
+	p.applier.ForgetIfPassed(s.executed, current)
+	p.applier.Record(s.failures, s.executed, now)
+}
+
+func (p *progress) describe(now time.Time) (transport, problem string) {
+	switch cause, lasting := p.applier.Cause(); {
+	case lasting:
+		return "", "a transaction cannot be applied, and is never skipped: " + cause + remedyRebuild
+	case p.failure != "" && now.Sub(p.failed) > problemGrace:
+		return "", p.failure
+	case !p.connected:
+		return "", ""
+	}
+	return p.transport, ""
+}
+
+// drained reports whether a forced promotion has applied everything that it can get.
+func (p *progress) drained(now time.Time, hasArchive bool) bool {
+	quiet := min(now.Sub(p.began), now.Sub(p.sentAt))
+	switch _, broken := p.applier.Cause(); {
+	case broken || p.reached:
+		return true
+	case !p.idle || quiet < drainGrace:
+		return false
+	case p.stopped || p.ended.After(p.began):
+		return true
+	case p.transport == site.ByStream && p.failure == "": // a large transaction may be on its way
+		return false
+	}
+	return !hasArchive || quiet > archiveGrace
+}

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package agent
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
+	"github.com/keelson-dev/mysql-operator/internal/follow/site"
+	"github.com/keelson-dev/mysql-operator/internal/follow/site/link"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+)
+
+// This file feeds the primary of a standby.
+
+const (
+	retryInterval = 250 * time.Millisecond
+	// failureInterval spares the store, because each attempt after an error lists the whole archive.
+	failureInterval = 5 * time.Second
+	remedyRebuild   = "; if this persists, set spec.sites.rebuild at the standby"
+)
+
+// route is what a standby reads. The zero value is nothing.
+type route struct {
+	stream bool
+	// timeline is the one to read in the archive, or empty.
+	timeline string
+}
+
+// delay returns the delay in effect. The caller holds the lock.
+func (a *Agent) delay() time.Duration {
+	if a.request.State.CatchesUp() {
+		return 0
+	}
+	return a.request.Delay
+}
+
+// wantedRoute avoids the stream during a delay, because the other site ends a dump that is not read.
+func (a *Agent) wantedRoute() (next route) {
+	self, peer := a.state(), ptr.Deref(a.contact.peer, site.State{})
+	if peer.Executed = a.contact.executed; peer.Executed == nil || self.LostSource(peer) {
+		// Nothing is known of the source, but its archive may have more.
+		if self.Role == mysqlv1.SiteForcing && a.archive != nil && !a.request.Diverged {
+			next.timeline = self.SourceTimeline
+		}
+		return next
+	}
+	if site.CheckNames(self, a.Task.Site.Peer, peer.Group, peer.Name) != "" || !site.Follows(self, peer) {
+		return next
+	}
+	if a.archive != nil {
+		next.timeline = peer.Timeline
+	}
+	next.stream = a.contact.streams(time.Now()) && a.delay() == 0
+	return next
+}
+
+// reroute is called with the lock held.
+func (a *Agent) reroute() {
+	if next := a.wantedRoute(); next != a.route {
+		a.Log.Info("The source of transactions changed", "stream", next.stream, "archivedTimeline", next.timeline)
+		close(a.rerouted)
+		a.route, a.rerouted, a.progress.reading = next, make(chan struct{}), reading{}
+	}
+}
+
+func (a *Agent) openBinlogs(ctx context.Context) (net.Conn, error) {
+	conn, _, err := link.Open(ctx, *a.Task.Site, link.Message{Kind: link.Binlog})
+	return conn, err
+}
+
+func (a *Agent) supply(ctx context.Context, to feed.Follower) {
+	for ctx.Err() == nil && !to.Broken() {
+		var current route
+		var rerouted <-chan struct{}
+		a.locked(func() { current, rerouted = a.route, a.rerouted })
+		a.follow(ctx, to, current, rerouted)
+	}
+}
+
+// follow returns when the route changes or the connection is useless.
+func (a *Agent) follow(ctx context.Context, to feed.Follower, r route, rerouted <-chan struct{}) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		select {
+		case <-rerouted:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	tail := &repository.Tail{Repository: a.archive, Timeline: r.timeline}
+	for wait := time.Duration(0); sleep(ctx, wait) && !to.Broken(); {
+		var problem feed.Problem
+		if wait = retryInterval; r.stream {
+			problem = a.readStream(ctx, to, r)
+		}
+		if r.timeline != "" && problem.State != feed.Diverged && !to.Broken() {
+			wait = a.readArchive(ctx, to, tail)
+		}
+	}
+}
+
+func (a *Agent) readStream(ctx context.Context, to feed.Follower, r route) feed.Problem {
+	problem := to.Relay(ctx)
+	cause := problem.Cause
+	if problem.State == feed.BinlogsPurged || problem.State == feed.Diverged {
+		cause += remedyRebuild
+	}
+	if ctx.Err() == nil && (r.timeline == "" || problem.State == feed.Diverged) {
+		a.locked(func() { a.progress.fail(time.Now(), cause) })
+	}
+	return problem
+}
+
+// readArchive returns how long to wait before the next attempt.
+func (a *Agent) readArchive(ctx context.Context, to feed.Follower, tail *repository.Tail) time.Duration {
+	began := time.Now()
+	// The store repeats a failed request for minutes.
+	ctx = objectstore.WatchRetries(ctx, func(err error) {
+		if err != nil {
+			a.locked(func() { a.progress.fail(time.Now(), "read the archive: "+objectstore.Cause(err)) })
+		}
+	})
+	found, err := tail.Read(ctx, to.Has(), func(file io.Reader) error {
+		a.locked(func() { a.progress.reading = reading{transport: site.ByArchive} })
+		return to.SendFile(ctx, io.TeeReader(file, archiveReads{a}), tail.Discarded)
+	})
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	switch {
+	case ctx.Err() != nil || err == nil && found:
+		return 0
+	case errors.Is(err, repository.ErrGap):
+		a.progress.fail(time.Now(), err.Error()+remedyRebuild)
+	case err != nil:
+		a.progress.fail(time.Now(), "read the archive: "+err.Error())
+	default:
+		if a.progress.reading = (reading{transport: site.ByArchive, ended: began}); a.request.Urgent {
+			return retryInterval
+		}
+		return time.Second
+	}
+	return failureInterval
+}
+
+// archiveReads records that bytes arrive. A read from a lost NFS server neither fails nor returns.
+type archiveReads struct{ *Agent }
+
+func (r archiveReads) Write(p []byte) (int, error) {
+	r.locked(func() { r.progress.sentAt = time.Now() })
+	return len(p), nil
+}
+
+func (a *Agent) admit(tx *binlog.Transaction) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.progress.lag.addTransaction(tx)
+	a.progress.stopped = a.stop.Contains(tx.GTID)
+	if delay := a.delay(); delay > 0 && time.Since(tx.Committed) < delay {
+		return false
+	}
+	if a.progress.stopped || a.route == (route{}) {
+		return false
+	}
+	a.progress.admitted = tx.GTID
+	return true
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mycnf
+
+import (
+	"strconv"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
+)
+
+const (
+	kiB = int64(1) << 10
+	miB = int64(1) << 20
+	giB = int64(1) << 30
+)
+
+// Values that do not depend on the memory limit.
+const (
+	// maxBinlogSize is smaller than the server's default of 1 GiB. It limits how much the primary reads before a newly
+	// connected member can acknowledge, which clients wait for (0.4 s for 128 MiB on two cores). It also limits the scan
+	// after a primary crashes, and the space that one file keeps from being purged on a small volume.
+	maxBinlogSize = 64 * miB
+	// binlogDays is how long an instance can be down and still catch up without a clone.
+	binlogDays = 7
+	// ReservedConnections is the number of connections that no single account can use up. The instance manager needs
+	// mysql.Connections of them and its components some more. Members must log in to acknowledge, and the commits that
+	// wait for them keep their connections. The server itself reserves only one.
+	//
+	// Only the instance manager uses this value, so it changes neither the ConfigMap nor the pod template. A running pod
+	// keeps the reserve of its own manager.
+	ReservedConnections = 21
+)
+
+// defaults returns the settings that mysql.config may replace, in the order of my.cnf.
+func defaults(in Input) []option {
+	b := in.budget()
+	out := append(
+		b.memoryOptions(),
+		size("innodb_redo_log_capacity", redoCapacity(b.limit, in.VolumeSize)),
+		size("innodb_log_buffer_size", b.logBuffer),
+		number("max_connections", b.connections),
+		number("max_user_connections", maxUserConnections(in.Settings, b.connections)),
+		number("table_open_cache", b.openTables),
+		number("table_definition_cache", clamp(b.openTables/2, 400, 4000)),
+		// A reused thread would pass the low CPU priority of a client on to a replica or to the manager.
+		number("thread_cache_size", 0),
+		// With MySQL 9.7's default of ten million, the history of changed rows grows to hundreds of megabytes.
+		number("binlog_transaction_dependency_history_size", clamp(b.limit/giB*25000, 25000, 1000000)),
+	)
+	out = append(out, refusals(in)...)
+	out = append(out, containerAware(in.Version)...)
+	out = append(out, defaults80(in.Version)...)
+	return append(
+		append(out, diskLimits(in.VolumeSize)...),
+		number("binlog_expire_logs_seconds", binlogDays*24*60*60),
+		number(keyWorkers, b.Workers),
+		// A STOP REPLICA that waits for a long statement blocks other sessions, for a year by default.
+		number("rpl_stop_replica_timeout", 10),
+		option{"tls_version", "TLSv1.2,TLSv1.3"},
+		// Without this, an application without SUPER cannot create triggers or functions, and importing a dump that has one
+		// fails with error 1419. The check protects only statement-based replication, which is not used.
+		option{"log_bin_trust_function_creators", "ON"},
+		option{"log_error_services", "log_filter_internal;log_sink_internal"}, // parsed by the manager
+		number("log_error_verbosity", 2),
+	)
+}
+
+// maxUserConnections returns the connection limit of one account, based on the configured or default max_connections.
+func maxUserConnections(s Settings, connections int64) int64 {
+	if set, ok := Value(s.Config, "max_connections"); ok {
+		n, err := strconv.ParseInt(set, 10, 64)
+		if err != nil {
+			return 0 // no limit: the value has a suffix such as 4K
+		}
+		connections = n
+	}
+	return max(connections-ReservedConnections, connections/2, 0)
+}
+
+// containerAware makes the server size itself by the container instead of the node. 8.4 lacks the variable.
+// server_memory would do the same, but stops mysqld if the limit exceeds the node's memory.
+func containerAware(v version.MySQL) []option {
+	if v.Compare(version.MySQL{Major: 9, Minor: 7}) < 0 {
+		return nil
+	}
+	return []option{{"container_aware", "ON"}}
+}
+
+func clamp(n, low, high int64) int64 { return min(max(n, low), high) }
+
+func roundDown(n, unit int64) int64 { return n / unit * unit }
+
+func number(name string, n int64) option { return option{name, strconv.FormatInt(n, 10)} }
+
+// size formats bytes in the largest unit that divides them.
+func size(name string, n int64) option {
+	switch {
+	case n%giB == 0:
+		return option{name, strconv.FormatInt(n/giB, 10) + "G"}
+	case n%miB == 0:
+		return option{name, strconv.FormatInt(n/miB, 10) + "M"}
+	}
+	return number(name, n)
+}

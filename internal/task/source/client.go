@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package source
+
+import (
+	"context"
+	"crypto/tls"
+	"database/sql"
+	"errors"
+	"fmt"
+	"net"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+	"google.golang.org/grpc"
+
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/pki"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+)
+
+// dialTimeout is short because the address may be that of a pod that no longer exists.
+const dialTimeout = 2 * time.Second
+
+var errClosed = errors.New("the client is closed")
+
+// Client reaches the instances of one cluster. It is safe for concurrent use.
+type Client struct {
+	cluster  task.Cluster
+	timeline string
+
+	mu sync.Mutex
+	// managers holds the connections for Ask, by instance name. It is nil after Close.
+	managers map[string]*grpc.ClientConn
+}
+
+// New returns a client that accepts only instances whose cluster UID is timeline. It does not connect yet.
+func New(c task.Cluster, timeline string) (*Client, error) {
+	if _, err := ReadCredentials(c.CredentialsDir); err != nil {
+		return nil, err
+	}
+	return &Client{cluster: c, timeline: timeline, managers: map[string]*grpc.ClientConn{}}, nil
+}
+
+// Close closes the client's own connections. Leases and the results of DB belong to the caller.
+func (c *Client) Close() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var errs []error
+	for _, conn := range c.managers {
+		errs = append(errs, conn.Close())
+	}
+	c.managers = nil
+	return errors.Join(errs...)
+}
+
+func (c *Client) managerTLS(instance task.Instance) *tls.Config {
+	identity := pki.Identity{
+		Namespace: c.cluster.Namespace, Cluster: c.cluster.Name, Role: naming.IdentityInstance, Instance: instance.Name,
+	}
+	return pki.ClientTLS(certificates(c.cluster.CredentialsDir), pki.AcceptOnly(identity), time.Now)
+}
+
+// Login is what a MySQL client needs to connect to an instance.
+type Login struct {
+	Address, User, Password string
+	TLS                     *tls.Config
+}
+
+// Login returns the current login of naming.AccountBackup or naming.AccountCatchup.
+func (c *Client) Login(ctx context.Context, instance task.Instance, account string) (Login, error) {
+	secret, err := ReadCredentials(c.cluster.CredentialsDir)
+	if err != nil {
+		return Login{}, err
+	}
+	password, ok := map[string]string{
+		naming.AccountBackup: secret.BackupPassword, naming.AccountCatchup: secret.CatchupPassword,
+	}[account]
+	if !ok {
+		return Login{}, fmt.Errorf("backup pods have no password for the account %q", account)
+	}
+	config := c.managerTLS(instance)
+	// The cluster's tls_version may exclude TLS 1.3.
+	config.MinVersion, config.NextProtos = tls.VersionTLS12, nil
+	config.VerifyConnection = c.acceptUserCertificate(ctx, instance, config.VerifyConnection)
+	address := net.JoinHostPort(instance.Host, strconv.Itoa(instance.MySQLPort))
+	return Login{Address: address, User: account, Password: password, TLS: config}, nil
+}
+
+// DB returns a connection pool for naming.AccountBackup or naming.AccountCatchup, which the caller must close. It does
+// not connect yet.
+func (c *Client) DB(ctx context.Context, instance task.Instance, account string) (*sql.DB, error) {
+	login, err := c.Login(ctx, instance, account)
+	if err != nil {
+		return nil, err
+	}
+	config := mysql.NewConfig()
+	config.Net, config.Addr, config.User, config.TLS = "tcp", login.Address, login.User, login.TLS
+	config.Timeout, config.InterpolateParams, config.Params = dialTimeout, true, sessionVariables()
+	config.Logger = &mysql.NopLogger{} // errors are returned
+	err = config.Apply(mysql.BeforeConnect(func(ctx context.Context, next *mysql.Config) error {
+		current, err := c.Login(ctx, instance, account)
+		next.Passwd = current.Password
+		return err
+	}))
+	if err != nil {
+		return nil, fmt.Errorf("configure the connection to %s: %w", instance.Name, err)
+	}
+	connector, err := mysql.NewConnector(config)
+	if err != nil {
+		return nil, fmt.Errorf("configure the connection to %s: %w", instance.Name, err)
+	}
+	return sql.OpenDB(connector), nil
+}
+
+// sessionVariables overrides the defaults that a cluster's settings could change to hide rows or end a session.
+func sessionVariables() map[string]string {
+	return map[string]string{
+		"autocommit": "1", "completion_type": "NO_CHAIN", "max_execution_time": "0", "sql_mode": "''",
+		"sql_select_limit": "18446744073709551615", "sql_big_selects": "1", "transaction_read_only": "0",
+		"wait_timeout": "28800", "lock_wait_timeout": "28800", "net_write_timeout": "60", "sort_buffer_size": "2097152",
+	}
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package source
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strconv"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/status"
+
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+)
+
+const (
+	askTimeout = 2 * time.Second
+	// leaseTimeout bounds the wait for a donor, which first stops its applier.
+	leaseTimeout = time.Minute
+	// keepaliveInterval is the shortest that gRPC allows. Without keepalives, the lease of a donor whose node has
+	// failed would never be reported as lost.
+	keepaliveInterval = 10 * time.Second
+	keepaliveTimeout  = 5 * time.Second
+)
+
+func (c *Client) dialManager(instance task.Instance) (*grpc.ClientConn, error) {
+	address := net.JoinHostPort(instance.Host, strconv.Itoa(instance.ManagerPort))
+	return grpc.NewClient("passthrough:///"+address,
+		grpc.WithTransportCredentials(credentials.NewTLS(c.managerTLS(instance))),
+		// A proxy that is configured for the object store must not be used for instances.
+		grpc.WithNoProxy(),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveInterval, Timeout: keepaliveTimeout}))
+}
+
+func (c *Client) manager(instance task.Instance) (*grpc.ClientConn, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.managers == nil {
+		return nil, errClosed
+	}
+	if conn := c.managers[instance.Name]; conn != nil {
+		return conn, nil
+	}
+	conn, err := c.dialManager(instance)
+	if err == nil {
+		c.managers[instance.Name] = conn
+	}
+	return conn, err
+}
+
+// discard closes a connection that failed, so that the next call resolves the name again and does not wait for gRPC's
+// backoff.
+func (c *Client) discard(instance task.Instance, conn *grpc.ClientConn) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.managers[instance.Name] == conn {
+		delete(c.managers, instance.Name)
+		_ = conn.Close() // it has already failed
+	}
+}
+
+// ask returns the marker of an instance of this timeline.
+func (c *Client) ask(ctx context.Context, instance task.Instance) (*wire.Marker, error) {
+	reply, err := c.askReply(ctx, instance)
+	return reply.GetMarker(), err
+}
+
+func (c *Client) askReply(ctx context.Context, instance task.Instance) (*wire.AskReply, error) {
+	conn, err := c.manager(instance)
+	if err != nil {
+		return nil, managerError(instance, err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	reply, err := wire.NewInstanceClient(conn).Ask(ctx, &wire.AskRequest{Instance: naming.IdentityBackup})
+	if err != nil {
+		c.discard(instance, conn)
+		return nil, managerError(instance, err)
+	}
+	if uid := reply.GetMarker().GetClusterUid(); uid != c.timeline {
+		return nil, fmt.Errorf("instance %s has cluster UID %q instead of %q", instance.Name, uid, c.timeline)
+	}
+	return reply, nil
+}
+
+func managerError(instance task.Instance, err error) error {
+	if status.Code(err) == codes.PermissionDenied {
+		return task.Permanent(fmt.Errorf("instance %s runs the instance manager of release 0.2.0, which cannot serve "+
+			"backups; restart each instance once (kubectl mysql restart)", instance.Name))
+	}
+	return fmt.Errorf("instance %s: %w", instance.Name, err)
+}
+
+// Lease keeps an instance ready as a clone donor.
+type Lease struct {
+	// Settings are the donor's variables that the recipient must share.
+	Settings map[string]string
+	// Lost is closed when the lease has ended, for example because a failover needs the donor.
+	Lost <-chan struct{}
+	// Release ends the lease. It may be called more than once.
+	Release func()
+}
+
+// Lease asks an instance to act as a clone donor and waits until it is ready. The lease ends with ctx at the latest.
+func (c *Client) Lease(ctx context.Context, instance task.Instance) (Lease, error) {
+	if _, err := c.ask(ctx, instance); err != nil {
+		return Lease{}, err
+	}
+	// The lease has its own connection, because a failed Ask closes the shared one.
+	conn, err := c.dialManager(instance)
+	if err != nil {
+		return Lease{}, managerError(instance, err)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	end := sync.OnceFunc(func() {
+		cancel()
+		_ = conn.Close() // nothing is left to send
+	})
+	timeout := time.AfterFunc(leaseTimeout, cancel)
+	defer timeout.Stop()
+	stream, err := wire.NewInstanceClient(conn).LendClone(ctx, &wire.LendCloneRequest{Recipient: naming.IdentityBackup})
+	var reply *wire.LendCloneReply
+	if err == nil {
+		reply, err = stream.Recv()
+	}
+	if err != nil {
+		end()
+		return Lease{}, fmt.Errorf("request a donor lease: %w", managerError(instance, err))
+	}
+	lost := make(chan struct{})
+	go func() {
+		defer close(lost)
+		defer end()
+		_, _ = stream.Recv() // nothing more is sent, so this returns when the lease ends
+	}()
+	return Lease{Settings: reply.GetSettings(), Lost: lost, Release: func() { end(); <-lost }}, nil
+}
+
+// CommitEmpty asks a primary that accepts writes to commit empty transactions with these GTIDs. It does not wait.
+func (c *Client) CommitEmpty(ctx context.Context, primary task.Instance, set gtid.Set) error {
+	conn, err := c.manager(primary)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	_, err = wire.NewInstanceClient(conn).CommitEmpty(ctx, &wire.CommitEmptyRequest{ClusterUid: c.timeline, Gtid: set.String()})
+	return err
+}

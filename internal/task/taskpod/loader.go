@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package taskpod
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
+)
+
+// StartLoader writes the Secret with the loader's password, and creates a Job that mounts it.
+func (r Runner) StartLoader(ctx context.Context, pod backuppod.Pod) (Observation, error) {
+	var internal corev1.Secret
+	key := client.ObjectKey{Namespace: pod.Namespace, Name: naming.SecretInternal(pod.Cluster.Name)}
+	if err := r.Client.Find(ctx, key, &internal); err != nil {
+		return Failed("Secret %s does not exist", key.Name), client.IgnoreNotFound(err)
+	}
+	want := resources.OwnedSecret(resources.Input{Cluster: pod.Cluster, Platform: pod.Platform}, naming.SecretLoader(pod.Cluster.Name),
+		map[string][]byte{naming.KeyLoaderPassword: []byte(naming.LoaderPassword(string(internal.Data[naming.KeyClonePassword])))})
+	if _, _, err := kube.Apply(ctx, r.Client, naming.OwnerRestore, kube.Secrets(), want); err != nil {
+		return Failed("%v", err), nil // the status shows a quota or a name that is taken
+	}
+	return r.StartPod(ctx, pod)
+}
+
+// Capacity returns the size that the smallest instance PVC has, or may grow to.
+func (r Runner) Capacity(ctx context.Context, cluster *mysqlv1.MySQLCluster) (int64, error) {
+	smallest := int64(math.MaxInt64)
+	for ordinal := range int(resources.Replicas(cluster)) {
+		pvc := &corev1.PersistentVolumeClaim{}
+		key := client.ObjectKey{Namespace: cluster.Namespace, Name: naming.PVC(naming.Instance(cluster.Name, ordinal))}
+		if err := r.Client.Get(ctx, key, pvc); client.IgnoreNotFound(err) != nil {
+			return 0, fmt.Errorf("get PVC %s: %w", key.Name, err)
+		}
+		smallest = min(smallest, cmp.Or(pvc.Status.Capacity.Storage().Value(), cluster.Spec.Storage.Size.Value()))
+	}
+	refused := slices.ContainsFunc(cluster.Status.Conditions, func(c metav1.Condition) bool {
+		return c.Reason == string(mysqlv1.ReasonStorageGrowRefused)
+	})
+	if limit := cluster.Spec.Storage.MaxSize; limit != nil && !refused {
+		return max(smallest, limit.Value()), nil
+	}
+	return smallest, nil
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package archtest
+
+import "slices"
+
+// row lists what the packages of one tree may import from this module, and what they must not depend on, even
+// indirectly.
+type row struct {
+	path  string   // a tree of this module; a * stands for one name
+	layer string   // its layer in the import graph
+	may   []string // trees of this module that it may import directly, without the parts that have their own row
+	ban   []string // import path prefixes, from any module, without the pure packages below them
+	why   string
+}
+
+// anything, as an entry of may, disables the check of direct imports.
+const anything = "anything"
+
+// The layers, lowest first.
+const (
+	layerAPI           = "API"
+	layerVocabulary    = "0 vocabulary"
+	layerDecisions     = "1 decisions"
+	layerAdapters      = "2 adapters"
+	layerOrchestration = "3 orchestration"
+	layerOutside       = "tests and tools"
+)
+
+var (
+	// kubernetes matches every Kubernetes package, including API types.
+	kubernetes = []string{"k8s.io/", "sigs.k8s.io/"}
+	// clients are the packages that can reach an API server; types and apply configurations cannot.
+	clients = []string{"k8s.io/client-go/rest", "k8s.io/client-go/kubernetes", "k8s.io/client-go/dynamic", "sigs.k8s.io/controller-runtime"}
+	// outside matches the I/O packages that a pure package must not use.
+	outside = []string{"k8s.io/", "sigs.k8s.io/", "database/sql", "net/http", "os/exec"}
+	// drivers speak the MySQL protocol. database/sql is not among them: the Prometheus client imports it.
+	drivers = []string{"github.com/go-sql-driver/mysql", "github.com/go-mysql-org/go-mysql", self("internal/mysql"), self("internal/backup/engine")}
+)
+
+// layers is the table of allowed imports. A package without a row fails the test.
+// After a change, run make generate to update docs/development/imports.md, and give the reason in the commit.
+var layers = []row{
+	{path: "api", layer: layerAPI, ban: []string{"k8s.io/client-go", "sigs.k8s.io/controller-runtime"}, why: "imported by users; types only"},
+	{path: "api/*/applyconfiguration", layer: layerAPI, may: []string{"api"}, ban: []string{"sigs.k8s.io/controller-runtime"}, why: "generated"},
+
+	{path: "internal/mysql/gtid", layer: layerVocabulary, ban: outside, why: "pure"},
+	{path: "internal/kube/naming", layer: layerVocabulary, ban: []string{"sigs.k8s.io/controller-runtime", "database/sql", "net/http"}, why: "names and values only"},
+	{path: "internal/mysql/version", layer: layerVocabulary, ban: []string{"sigs.k8s.io/controller-runtime", "database/sql", "net/http"}, why: "names and values only"},
+	{path: "internal/mysql/timezone", layer: layerVocabulary, ban: outside, why: "the content of MySQL's time zone tables"},
+	{path: "internal/support/backoff", layer: layerVocabulary, ban: outside, why: "delays between retries"},
+	{path: "internal/support/textfile", layer: layerVocabulary, ban: outside, why: "the encodings of users' files"},
+	{path: "internal/support/schedule", layer: layerVocabulary, ban: outside, why: "cron schedules in a time zone"},
+	{path: "internal/autopilot/signals", layer: layerVocabulary, ban: outside, why: "what instances measure and find for the autopilot"},
+	{path: "internal/mysql/identifier", layer: layerVocabulary, ban: outside, why: "quotes names in SQL"},
+	{path: "internal/mysql/activity", layer: layerVocabulary, ban: outside, why: "what a pod reports to kubectl mysql top"},
+	{path: "internal/backup/history/listing", layer: layerVocabulary, ban: outside, why: "what the archiver's pod reports to kubectl mysql history"},
+	{path: "internal/autopilot/index", layer: layerVocabulary, may: []string{"internal/mysql/identifier"}, ban: outside, why: "indexes that are measured on a copy"},
+	{path: "internal/instance/wire", layer: layerVocabulary, may: []string{"internal/autopilot/signals"}, ban: []string{"k8s.io/", "sigs.k8s.io/", "database/sql"}, why: "the protocol between operator and instances"},
+
+	{path: "internal/cluster/planner", layer: layerDecisions, may: []string{"internal/mysql/gtid"}, ban: outside, why: "decides, never acts"},
+	{path: "internal/accounts/grants", layer: layerDecisions, ban: outside, why: "decides how an account changes, never acts"},
+	{path: "internal/cluster/rollout", layer: layerDecisions, ban: outside, why: "decides which pod restarts, never acts"},
+	{path: "internal/cluster/rollout/fleet", layer: layerDecisions, ban: outside, why: "decides which clusters restart after an operator upgrade, never acts"},
+	{path: "internal/cluster/rollout/revision", layer: layerDecisions, may: []string{"api"}, ban: clients, why: "identifies the part of a spec that is rolled out"},
+	{path: "internal/cluster/scaling", layer: layerDecisions, may: []string{"internal/cluster/planner"}, ban: outside, why: "decides which instance or volume goes, never acts"},
+	{path: "internal/cluster/planner/plannertest", layer: layerDecisions, may: []string{"internal/mysql/gtid", "internal/cluster/planner", "internal/cluster/scaling"}, ban: outside, why: "simulates what the decisions control"},
+	{path: "internal/cluster/readreplica", layer: layerDecisions, may: []string{"api", "internal/cluster/rollout", "internal/mysql/version"}, ban: clients, why: "decides on read replicas, never acts"},
+	{path: "internal/cluster/rollout/resize", layer: layerDecisions, may: []string{"internal/kube/naming"}, ban: clients, why: "decides how a pod is resized, never acts"},
+	{path: "internal/cluster/rollout/upgrade", layer: layerDecisions, may: []string{"internal/mysql/mycnf", "internal/mysql/version"}, ban: outside, why: "decides on version changes, never acts"},
+	{path: "internal/cluster/operation", layer: layerDecisions, may: []string{"api", "internal/cluster/readreplica", "internal/cluster/rollout/revision", "internal/mysql/version"}, ban: clients, why: "decides which operations may run together"},
+	{path: "internal/mysql/innodb", layer: layerDecisions, ban: outside, why: "converts the tables of a SQL script"},
+	{path: "internal/mysql/mycnf", layer: layerDecisions, may: []string{"internal/mysql/version"}, ban: outside, why: "settings in, text out"},
+	{path: "internal/autopilot/advice", layer: layerDecisions, may: []string{"api", "internal/autopilot/index", "internal/autopilot/signals", "internal/mysql/identifier"}, ban: clients, why: "turns findings into recommendations"},
+	{path: "internal/backup/plan", layer: layerDecisions, may: []string{"internal/mysql/gtid"}, ban: outside, why: "decides, never acts"},
+	{path: "internal/backup/spec", layer: layerDecisions, may: []string{"api", "internal/kube/naming", "internal/mysql/version"}, ban: clients, why: "interprets backup settings"},
+	{path: "internal/autopilot/rules", layer: layerDecisions, may: []string{"internal/autopilot/signals"}, ban: outside, why: "proposes, never acts"},
+	{path: "internal/observability/monitoring", layer: layerDecisions, may: []string{"internal/mysql/mycnf", "internal/kube/naming"}, ban: clients, why: "defines the alerts and the dashboard"},
+	{path: "internal/accounts/tenancy", layer: layerDecisions, may: []string{"api", "internal/accounts/grants"}, ban: clients, why: "decides which namespaces may use a cluster"},
+	{path: "internal/accounts/secrettemplate", layer: layerDecisions, may: []string{"internal/kube/naming"}, ban: kubernetes, why: "templates in, values out"},
+	{path: "internal/admission/validation", layer: layerDecisions, may: []string{"api", "internal/backup/spec", "internal/accounts/grants", "internal/observability/monitoring", "internal/mysql/mycnf", "internal/kube/naming", "internal/cluster/rollout/revision", "internal/support/schedule", "internal/accounts/secrettemplate", "internal/accounts/tenancy", "internal/mysql/timezone", "internal/mysql/version"}, ban: clients, why: "specs in, errors out"},
+	{path: "internal/admission/access", layer: layerDecisions, may: []string{"internal/kube/naming"}, ban: outside, why: "decides which permissions a change needs"},
+	{path: "internal/observability/diagnosis", layer: layerDecisions, may: []string{"api", "internal/kube/naming"}, ban: clients, why: "facts in, report out"},
+	{path: "internal/follow/site", layer: layerDecisions, may: []string{"api", "internal/backup/spec", "internal/mysql/gtid", "internal/kube/naming", "internal/cluster/operation", "internal/mysql/version"}, ban: clients, why: "decides which site accepts writes, never acts"},
+	{path: "internal/follow/importer/accounts", layer: layerDecisions, may: []string{"internal/mysql/identifier"}, ban: outside, why: "decides which accounts are imported, never acts"},
+	{path: "internal/follow/importer/check", layer: layerDecisions, may: []string{"internal/follow/importer/accounts", "internal/mysql/mycnf", "internal/mysql/identifier", "internal/cluster/rollout/upgrade", "internal/mysql/version"}, ban: outside, why: "decides whether a server can be imported, never acts"},
+	{path: "internal/admission/conversion", layer: layerDecisions, may: []string{"api", "internal/kube/naming", "internal/admission/validation"}, ban: clients, why: "converts between API versions"},
+
+	{path: "internal/mysql", layer: layerAdapters, may: []string{"internal/mysql/gtid", "internal/mysql/identifier"}, ban: kubernetes, why: "client for one mysqld"},
+	{path: "internal/mysql/admin", layer: layerAdapters, may: []string{"internal/accounts/grants", "internal/mysql"}, ban: kubernetes, why: "manages the databases and accounts of one mysqld"},
+	{path: "internal/mysql/statements", layer: layerAdapters, may: []string{"internal/mysql/activity", "internal/kube/naming"}, ban: kubernetes, why: "reads the statement statistics of one mysqld"},
+	{path: "internal/mysql/script", layer: layerAdapters, may: []string{"internal/mysql/innodb", "internal/support/textfile"}, ban: kubernetes, why: "runs users' SQL files on one mysqld"},
+	{path: "internal/pki", layer: layerAdapters, may: []string{"internal/kube/naming", "internal/support/textfile"}, ban: []string{"k8s.io/"}, why: "issues and verifies certificates"},
+	{path: "internal/backup/objectstore", layer: layerAdapters, may: []string{"internal/support/backoff", "internal/support/textfile"}, ban: kubernetes, why: "client for one bucket"},
+	{path: "internal/backup", layer: layerAdapters, may: []string{"internal/support/backoff", "internal/backup/history/listing", "internal/autopilot/indexes", "internal/backup/plan", "internal/task/source", "internal/mysql/tables", "internal/task", "internal/task/tempserver", "internal/task/watchdog", "internal/mysql/gtid", "internal/mysql/mycnf", "internal/mysql", "internal/mysql/identifier", "internal/kube/naming", "internal/backup/objectstore", "internal/follow/site/link", "internal/support/textfile", "internal/mysql/timezone", "internal/mysql/version"}, ban: kubernetes, why: "moves data between mysqld and a bucket"},
+	{path: "internal/task", layer: layerAdapters, may: []string{"internal/autopilot/index", "internal/backup/plan"}, ban: slices.Concat(kubernetes, drivers), why: "the contract between the operator and its Jobs"},
+	{path: "internal/task/source", layer: layerAdapters, may: []string{"internal/task", "internal/mysql/gtid", "internal/mysql/mycnf", "internal/kube/naming", "internal/pki", "internal/instance/wire"}, ban: kubernetes, why: "reaches the instances from a Job"},
+	{path: "internal/task/tempserver", layer: layerAdapters, may: []string{"internal/support/cgroup", "internal/mysql/gtid", "internal/mysql/mycnf", "internal/mysql", "internal/kube/naming", "internal/mysql/version"}, ban: kubernetes, why: "runs the temporary mysqld of a Job"},
+	{path: "internal/task/watchdog", layer: layerAdapters, may: []string{"internal/task"}, ban: kubernetes, why: "ends a task that makes no progress"},
+	{path: "internal/mysql/tables", layer: layerAdapters, may: []string{"internal/backup/sqldump", "internal/mysql/mycnf", "internal/mysql", "internal/mysql/identifier"}, ban: kubernetes, why: "copies tables between two servers"},
+	{path: "internal/autopilot/indexes", layer: layerAdapters, may: []string{"internal/autopilot/index", "internal/task", "internal/backup/undo", "internal/mysql/identifier", "internal/mysql/statements", "internal/kube/naming"}, ban: kubernetes, why: "measures indexes on a copy, and creates them"},
+	{path: "internal/follow/feed", layer: layerAdapters, may: []string{"internal/support/backoff", "internal/mysql/gtid", "internal/mysql/binlog", "internal/mysql/protocol"}, ban: kubernetes, why: "serves an outside server's transactions to a following primary"},
+	{path: "internal/follow/importer", layer: layerAdapters, may: []string{"api", "internal/support/backoff", "internal/backup", "internal/task/source", "internal/mysql/tables", "internal/task", "internal/task/call", "internal/task/tempserver", "internal/task/watchdog", "internal/follow/feed", "internal/mysql/gtid", "internal/follow/importer/accounts", "internal/follow/importer/check", "internal/follow/importer/control", "internal/mysql/mycnf", "internal/mysql", "internal/kube/naming", "internal/pki", "internal/mysql/timezone", "internal/mysql/version"}, ban: clients, why: "runs in the pods of an import"},
+	{path: "internal/follow/site/link", layer: layerAdapters, may: []string{"internal/backup/plan", "internal/task"}, ban: kubernetes, why: "the protocol between sites"},
+	{path: "internal/follow/site/agent", layer: layerAdapters, may: []string{"api", "internal/backup", "internal/task/source", "internal/task", "internal/task/call", "internal/follow/feed", "internal/mysql/gtid", "internal/mysql", "internal/kube/naming", "internal/backup/objectstore", "internal/follow/site", "internal/follow/site/link"}, ban: clients, why: "runs in the pod of a site's agent"},
+	{path: "internal/task/call", layer: layerAdapters, ban: drivers, why: "carries the operator's requests to an agent"},
+	{path: "internal/follow/importer/control", layer: layerAdapters, may: []string{"api", "internal/task"}, ban: drivers, why: "the protocol between operator and feed"},
+	{path: "internal/cluster/resources", layer: layerAdapters, may: []string{"api", "internal/autopilot/signals", "internal/observability/monitoring", "internal/mysql/mycnf", "internal/kube/naming", "internal/cluster/rollout/revision", "internal/accounts/secrettemplate"}, ban: []string{"sigs.k8s.io/controller-runtime", "k8s.io/client-go/dynamic", "k8s.io/client-go/tools/cache"}, why: "builds desired objects, never sends them"},
+	{path: "internal/task/backuppod", layer: layerAdapters, may: []string{"api", "internal/backup/plan", "internal/backup/spec", "internal/task", "internal/mysql/gtid", "internal/mysql/mycnf", "internal/kube/naming", "internal/cluster/resources", "internal/cluster/rollout/revision"}, ban: []string{"sigs.k8s.io/controller-runtime"}, why: "builds backup pods, never sends them"},
+	{path: "internal/cluster/resources/router", layer: layerAdapters, may: []string{"api", "internal/kube/naming", "internal/cluster/resources", "internal/cluster/rollout/revision"}, ban: []string{"sigs.k8s.io/controller-runtime"}, why: "builds the router's objects, never sends them"},
+	{path: "internal/kube", layer: layerAdapters, may: []string{"api", "internal/kube/naming"}, ban: []string{self("internal/cluster/planner"), self("internal/mysql")}, why: "Kubernetes client helpers; no MySQL"},
+	{path: "internal/kube/volumesnapshot", layer: layerAdapters, may: []string{"internal/task", "internal/kube", "internal/kube/naming"}, ban: drivers, why: "client for the optional snapshot API"},
+	{path: "internal/task/taskpod", layer: layerAdapters, may: []string{"api", "internal/task", "internal/kube", "internal/kube/volumesnapshot", "internal/kube/naming", "internal/pki", "internal/cluster/resources", "internal/task/backuppod"}, ban: drivers, why: "starts and observes backup pods"},
+	{path: "internal/observability/diagnosis/collect", layer: layerAdapters, may: []string{"internal/observability/diagnosis", "internal/kube/naming"}, ban: drivers, why: "reads the facts of a report"},
+	{path: "internal/kube/olm", layer: layerAdapters, ban: []string{self("internal/mysql")}, why: "the OLM OperatorCondition"},
+	{path: "internal/observability/audit", layer: layerAdapters, may: []string{"api", "internal/support/backoff", "internal/support/textfile"}, ban: []string{self("internal/mysql"), self("internal/controller")}, why: "records, never decides"},
+	{path: "internal/observability/events", layer: layerAdapters, may: []string{"api", "internal/kube"}, ban: []string{self("internal/mysql"), self("internal/controller")}, why: "emits Kubernetes events"},
+	{path: "internal/support/cgroup", layer: layerAdapters, why: "the limits and usage of a container"},
+	{path: "internal/observability/metrics", layer: layerAdapters, ban: []string{"k8s.io/client-go", "sigs.k8s.io/controller-runtime"}, why: "shared by operator and instance"},
+
+	{path: "internal/instance", layer: layerOrchestration, may: []string{"internal/autopilot/signals", "internal/support/cgroup", "internal/accounts/grants", "internal/mysql/gtid", "internal/mysql/mycnf", "internal/mysql", "internal/mysql/activity", "internal/mysql/admin", "internal/mysql/identifier", "internal/mysql/script", "internal/mysql/statements", "internal/kube/naming", "internal/pki", "internal/mysql/timezone", "internal/mysql/version", "internal/instance/wire"}, ban: []string{self("api"), self("internal/kube"), self("internal/controller"), self("internal/cluster/planner"), self("internal/admission/webhook"), "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}, why: "has no access to the API server"},
+	{path: "internal/instance/client", layer: layerOrchestration, may: []string{"internal/autopilot/signals", "internal/instance/wire"}, ban: []string{self("internal/mysql"), self("internal/instance/supervisor")}, why: "the operator's gRPC client"},
+	{path: "internal/controller/clusterstate", layer: layerOrchestration, may: []string{"api", "internal/controller/mysqlcluster/convert", "internal/controller/mysqlcluster/status", "internal/mysql/gtid", "internal/instance/client", "internal/kube", "internal/kube/naming", "internal/cluster/planner", "internal/cluster/readreplica", "internal/cluster/resources", "internal/cluster/rollout", "internal/cluster/rollout/revision", "internal/cluster/scaling", "internal/support/schedule", "internal/instance/wire"}, ban: drivers, why: "what controllers observe of a cluster; writes nothing"},
+	{path: "internal/controller/instanceop", layer: layerOrchestration, may: []string{"internal/controller/clusterstate", "internal/observability/events", "internal/instance/client", "internal/kube", "internal/mysql/mycnf", "internal/kube/naming", "internal/cluster/resources", "internal/cluster/rollout", "internal/cluster/rollout/resize", "internal/cluster/rollout/revision", "internal/mysql/version", "internal/instance/wire"}, ban: drivers, why: "the writes to one instance that controllers share"},
+	{path: "internal/controller/*", layer: layerOrchestration, may: []string{"api", "internal/admission/access", "internal/observability/audit", "internal/autopilot/advice", "internal/autopilot/index", "internal/autopilot/rules", "internal/autopilot/signals", "internal/support/backoff", "internal/backup/plan", "internal/backup/spec", "internal/task", "internal/task/call", "internal/controller/clusterstate", "internal/controller/initialsql", "internal/controller/instanceop", "internal/controller/sqlobject", "internal/observability/diagnosis", "internal/observability/diagnosis/collect", "internal/observability/events", "internal/accounts/grants", "internal/mysql/gtid", "internal/follow/importer/control", "internal/instance/client", "internal/kube", "internal/task/taskpod", "internal/kube/volumesnapshot", "internal/observability/metrics", "internal/mysql/mycnf", "internal/kube/naming", "internal/cluster/operation", "internal/pki", "internal/cluster/planner", "internal/cluster/readreplica", "internal/cluster/resources", "internal/task/backuppod", "internal/cluster/resources/router", "internal/cluster/rollout", "internal/cluster/rollout/fleet", "internal/cluster/rollout/resize", "internal/cluster/rollout/revision", "internal/cluster/rollout/upgrade", "internal/cluster/scaling", "internal/support/schedule", "internal/accounts/secrettemplate", "internal/follow/site", "internal/accounts/tenancy", "internal/admission/validation", "internal/mysql/version", "internal/instance/wire"}, ban: drivers, why: "never opens a SQL connection"},
+	{path: "internal/plugin", layer: layerOrchestration, may: []string{"api", "internal/backup/history/listing", "internal/backup/spec", "internal/observability/diagnosis", "internal/observability/diagnosis/collect", "internal/mysql/gtid", "internal/mysql/innodb", "internal/mysql/mycnf", "internal/mysql/activity", "internal/mysql/identifier", "internal/kube/naming", "internal/cluster/operation", "internal/cluster/rollout"}, ban: append([]string{self("internal/controller"), self("internal/cluster/planner")}, drivers...), why: "reads the status and writes requests; makes no HA decision"},
+	{path: "internal/admission/webhook", layer: layerOrchestration, may: []string{"api", "internal/admission/access", "internal/observability/audit", "internal/admission/conversion", "internal/kube", "internal/kube/naming", "internal/cluster/resources", "internal/accounts/tenancy", "internal/admission/validation"}, ban: []string{self("internal/mysql"), self("internal/controller")}, why: "adapts admission requests to validation and conversion"},
+	{path: "cmd/*", layer: layerOrchestration, may: []string{anything}, why: "wires the packages together"},
+
+	{path: "internal/testing", layer: layerOutside, may: []string{anything}, why: "imported by tests only"},
+	{path: "hack", layer: layerOutside, may: []string{anything}, why: "small programs for developers"},
+	{path: "test", layer: layerOutside, may: []string{anything}, why: "end to end"},
+}
