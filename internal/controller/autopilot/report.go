@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
@@ -37,9 +36,8 @@ func (r *Reconciler) report(ctx context.Context, s *scope, d rules.Decision, fou
 	if equality.Semantic.DeepEqual(s.cluster.Status, updated.Status) {
 		return nil
 	}
-	patch := client.MergeFromWithOptions(s.cluster, client.MergeFromWithOptimisticLock{})
-	if err := r.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerAutopilot)); err != nil {
-		return fmt.Errorf("store status.autopilot: %w", err)
+	if err := kube.StoreStatus(ctx, r.Client, naming.OwnerAutopilot, s.cluster, updated); err != nil {
+		return err
 	}
 	r.announceActions(s, d, found.Kills, moved)
 	r.Events.Publish(s.cluster, s.findingEvents(updated))

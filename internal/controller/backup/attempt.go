@@ -189,11 +189,12 @@ func (r *Reconciler) expire(ctx context.Context, s *state, deleted []string) err
 }
 
 func (r *Reconciler) expireOne(ctx context.Context, backup *mysqlv1.MySQLBackup, s *state) error {
+	read := backup.DeepCopy()
 	backup.Status.Conditions = kube.SetCondition(backup.Status.Conditions, kube.Condition{
 		Type: mysqlv1.ConditionExpired, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonRetentionEnded,
 		Message: fmt.Sprintf("retention deleted the backup from %s", backup.Status.BackupPath),
 	}, backup.Generation, s.now)
-	if err := r.writeStatus(ctx, backup); err != nil || backup.Labels[naming.LabelTrigger] == "" {
+	if err := r.writeStatus(ctx, read, backup); err != nil || backup.Labels[naming.LabelTrigger] == "" {
 		return err
 	}
 	_, err := kube.DeleteExact(ctx, r.Client, backup)

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -125,10 +124,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := r.advance(ctx, s); err != nil {
 		return kube.Retry(err).Result()
 	}
-	if !equality.Semantic.DeepEqual(backup.Status, s.backup.Status) {
-		if err := r.writeStatus(ctx, s.backup); err != nil {
-			return kube.Retry(err).Result()
-		}
+	if err := r.writeStatus(ctx, backup, s.backup); err != nil {
+		return kube.Retry(err).Result()
 	}
 	r.Events.Publish(backup, s.events)
 	return ctrl.Result{RequeueAfter: s.requeueAfter()}, nil
@@ -146,12 +143,8 @@ func (r *Reconciler) advance(ctx context.Context, s *state) error {
 	return r.startAttempt(ctx, s)
 }
 
-func (r *Reconciler) writeStatus(ctx context.Context, backup *mysqlv1.MySQLBackup) error {
-	err := r.Client.Status().Update(ctx, backup, client.FieldOwner(naming.OwnerBackup))
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("write status of MySQLBackup %s: %w", backup.Name, err)
-	}
-	return nil
+func (r *Reconciler) writeStatus(ctx context.Context, read, updated *mysqlv1.MySQLBackup) error {
+	return client.IgnoreNotFound(kube.StoreStatus(ctx, r.Client, naming.OwnerBackup, read, updated))
 }
 
 // clusterOf returns the cluster of a backup, or nil if it does not exist.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	batchv1 "k8s.io/api/batch/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -86,10 +85,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	s.finish()
 	r.Metrics.Observe(source, exported(s.object.Status))
-	if !equality.Semantic.DeepEqual(stored.Status, s.object.Status) {
-		if writeErr := r.Client.Status().Update(ctx, s.object, client.FieldOwner(naming.OwnerBackup)); writeErr != nil {
-			return kube.Retry(errors.Join(err, fmt.Errorf("write status: %w", writeErr))).Result()
-		}
+	if writeErr := kube.StoreStatus(ctx, r.Client, naming.OwnerBackup, stored, s.object); writeErr != nil {
+		return kube.Retry(errors.Join(err, writeErr)).Result()
 	}
 	r.Events.Publish(stored, s.events)
 	if err != nil {

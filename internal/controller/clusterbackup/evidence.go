@@ -46,7 +46,7 @@ func (e evidence) follows(backup *mysqlv1.MySQLBackup) bool {
 func (s *state) applyEvidence() {
 	pruning := len(s.backups.InPhase(mysqlv1.OperationRunning)) > 0
 	for _, b := range s.backups.InPhase(mysqlv1.OperationCompleted).Where(s.hasEvidenceOf) {
-		id := b.Status.SnapshotID
+		id, read := b.Status.SnapshotID, b.DeepCopy()
 		// A running backup reports what its retention deleted only when it ends. It never deletes the newest backup.
 		mayBePruned := pruning && slices.ContainsFunc(s.evidence.Backups, func(other string) bool { return other > id })
 		switch stored := s.evidence.Has(id); {
@@ -57,7 +57,7 @@ func (s *state) applyEvidence() {
 		default:
 			continue
 		}
-		s.changedBackups = append(s.changedBackups, b)
+		s.changedBackups = append(s.changedBackups, changedBackup{read: read, updated: b})
 	}
 }
 
@@ -85,11 +85,14 @@ func (s *state) hasEvidenceOf(b *mysqlv1.MySQLBackup) bool {
 		!spec.LacksSnapshot(b) && s.evidence.Covers(b.Status.SnapshotID)
 }
 
+type changedBackup struct{ read, updated *mysqlv1.MySQLBackup }
+
 // reconcileMissing stores what applyEvidence has changed, and deletes the operator's MySQLBackups that have no data.
 func (r *Reconciler) reconcileMissing(ctx context.Context, s *state) (err error) {
-	for _, b := range s.changedBackups {
-		if failure := r.Client.Status().Update(ctx, b, client.FieldOwner(naming.OwnerBackup)); failure != nil {
-			err = errors.Join(err, client.IgnoreNotFound(fmt.Errorf("write status of MySQLBackup %s: %w", b.Name, failure)))
+	for _, change := range s.changedBackups {
+		b := change.updated
+		if failure := kube.StoreStatus(ctx, r.Client, naming.OwnerBackup, change.read, b); failure != nil {
+			err = errors.Join(err, client.IgnoreNotFound(failure))
 		} else if spec.Missing(b) != nil {
 			s.events = append(s.events, events.BackupMissing(b.Name, b.Status.BackupPath))
 		} else {

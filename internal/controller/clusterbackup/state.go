@@ -55,7 +55,7 @@ type state struct {
 	// inspectedVolume is what the last inspection measured, or nil.
 	inspectedVolume *task.Volume
 	// changedBackups are those of backups whose status the evidence has changed.
-	changedBackups spec.Backups
+	changedBackups []changedBackup
 
 	// status is the next status.backup, and drillResult the next BackupVerified if a drill has finished.
 	status      mysqlv1.ClusterBackupStatus

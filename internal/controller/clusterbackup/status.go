@@ -5,13 +5,11 @@ package clusterbackup
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -44,10 +42,8 @@ func (r *Reconciler) report(ctx context.Context, s *state) error {
 	if equality.Semantic.DeepEqual(stored, s.status) && equality.Semantic.DeepEqual(before, after) {
 		return nil
 	}
-	// Server-side apply with its own field owner leaves the rest of the status alone and cannot conflict.
-	want := mysqlv1ac.MySQLCluster(key.Name, key.Namespace).WithUID(s.cluster.UID).WithStatus(s.configuration(after))
-	if err := r.Client.Status().Apply(ctx, want, client.FieldOwner(naming.OwnerBackup), client.ForceOwnership); err != nil {
-		return client.IgnoreNotFound(fmt.Errorf("write backup status: %w", err))
+	if err := kube.ReportStatus(ctx, r.Client, naming.OwnerBackup, s.cluster, s.configuration(), after); err != nil {
+		return err
 	}
 	if rangeChanged {
 		r.rangeWritten.Store(key, s.now)
@@ -119,7 +115,7 @@ func (s *state) nextConditions(stored []metav1.Condition) []metav1.Condition {
 	return list
 }
 
-func (s *state) configuration(conditions []metav1.Condition) *mysqlv1ac.MySQLClusterStatusApplyConfiguration {
+func (s *state) configuration() *mysqlv1ac.MySQLClusterStatusApplyConfiguration {
 	status := mysqlv1ac.MySQLClusterStatus()
 	if s.status != (mysqlv1.ClusterBackupStatus{}) {
 		status.Backup = &mysqlv1ac.ClusterBackupStatusApplyConfiguration{
@@ -130,11 +126,6 @@ func (s *state) configuration(conditions []metav1.Condition) *mysqlv1ac.MySQLClu
 			RecoverableFrom:        s.status.RecoverableFrom,
 			RecoverableTo:          s.status.RecoverableTo,
 		}
-	}
-	for _, c := range conditions {
-		status.WithConditions(metav1ac.Condition().
-			WithType(c.Type).WithStatus(c.Status).WithObservedGeneration(c.ObservedGeneration).
-			WithLastTransitionTime(c.LastTransitionTime).WithReason(c.Reason).WithMessage(c.Message))
 	}
 	return status
 }

@@ -101,9 +101,8 @@ func (r *Reconciler) store(ctx context.Context, objects map[string]*mysqlv1.MySQ
 		before, after := objects[name], objects[name].DeepCopy()
 		upgrade := after.Status.Rollout.OperatorUpgrade
 		upgrade.AdmittedUntil, upgrade.StoppedBy = metav1.NewTime(admission.Until), admission.StoppedBy
-		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		if err := r.Client.Status().Patch(ctx, after, patch, client.FieldOwner(naming.OwnerStatus)); err != nil {
-			failed = errors.Join(failed, kube.Retry(fmt.Errorf("store the admission of %s: %w", name, err)).Err())
+		if err := kube.StoreStatus(ctx, r.Client, naming.OwnerStatus, before, after); err != nil {
+			failed = errors.Join(failed, kube.Retry(err).Err())
 		} else if after.ResourceVersion != before.ResourceVersion {
 			r.replaced[name] = before.ResourceVersion
 		}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -184,12 +183,8 @@ func (r *Reconciler) announce(s *state, e events.Event, c mysqlv1.AutopilotChang
 
 func (r *Reconciler) store(ctx context.Context, s *state) error {
 	updated := s.status()
-	if equality.Semantic.DeepEqual(s.cluster.Status, updated.Status) {
-		return nil
-	}
-	patch := client.MergeFromWithOptions(s.cluster, client.MergeFromWithOptimisticLock{})
-	if err := r.Tasks.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerAutopilot)); err != nil {
-		return fmt.Errorf("store status.autopilot.indexes: %w", err)
+	if err := kube.StoreStatus(ctx, r.Tasks.Client, naming.OwnerAutopilot, s.cluster, updated); err != nil {
+		return err
 	}
 	s.cluster = updated
 	return nil

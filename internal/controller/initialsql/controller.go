@@ -7,16 +7,13 @@ import (
 	"fmt"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	mysqlv1ac "github.com/keelson-dev/mysql-operator/api/v1/applyconfiguration/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -71,19 +68,5 @@ func (r reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.R
 
 // report writes the condition if it has changed, or removes it if next is nil.
 func (r reconciler) report(ctx context.Context, cluster *mysqlv1.MySQLCluster, next *metav1.Condition) error {
-	if equality.Semantic.DeepEqual(findCondition(cluster.Status.Conditions), next) {
-		return nil
-	}
-	status := mysqlv1ac.MySQLClusterStatus()
-	if next != nil {
-		status.WithConditions(metav1ac.Condition().
-			WithType(next.Type).WithStatus(next.Status).WithObservedGeneration(next.ObservedGeneration).
-			WithLastTransitionTime(next.LastTransitionTime).WithReason(next.Reason).WithMessage(next.Message))
-	}
-	want := mysqlv1ac.MySQLCluster(cluster.Name, cluster.Namespace).WithUID(cluster.UID).WithStatus(status)
-	err := r.Client.Status().Apply(ctx, want, client.FieldOwner(naming.OwnerInitialSQL), client.ForceOwnership)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("write the condition %s: %w", mysqlv1.ConditionInitialSQLApplied, err)
-	}
-	return nil
+	return kube.ReportCondition(ctx, r.Client, naming.OwnerInitialSQL, cluster, findCondition(cluster.Status.Conditions), next)
 }

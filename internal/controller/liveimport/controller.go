@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -141,13 +140,10 @@ func (r *Reconciler) troubled(cluster *mysqlv1.MySQLCluster) time.Duration {
 
 // store writes by compare-and-swap, so that no cutover passes its point of no return after the spec has canceled it.
 func (r *Reconciler) store(ctx context.Context, cluster *mysqlv1.MySQLCluster, status mysqlv1.MySQLClusterStatus) error {
-	if equality.Semantic.DeepEqual(cluster.Status, status) {
-		return nil
-	}
 	updated := cluster.DeepCopy()
 	updated.Status = status
-	if err := r.Tasks.Client.Status().Update(ctx, updated, client.FieldOwner(naming.OwnerImport)); err != nil {
-		return fmt.Errorf("store status.import of MySQLCluster %s: %w", cluster.Name, err)
+	if err := kube.StoreStatus(ctx, r.Tasks.Client, naming.OwnerImport, cluster, updated); err != nil {
+		return err
 	}
 	if now := conditionOf(status); now.Reason != "" && (now.Reason != conditionOf(cluster.Status).Reason || status.ImportStep() != cluster.Status.ImportStep()) {
 		logr.FromContextOrDiscard(ctx).Info("Import advanced", "step", status.ImportStep(), "reason", now.Reason, "message", now.Message)

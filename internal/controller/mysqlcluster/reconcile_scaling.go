@@ -92,9 +92,8 @@ func (r *Reconciler) storeScaling(ctx context.Context, s *scope, next scaling.St
 		updated.Status.HA = new(convert.HAFromPlanner(*next.HA))
 		updated.Status.HA.Revision++
 	}
-	patch := client.MergeFromWithOptions(s.cluster, client.MergeFromWithOptimisticLock{})
-	if err := r.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerScaling)); err != nil {
-		return fmt.Errorf("store status.scaling: %w", err)
+	if err := kube.StoreStatus(ctx, r.Client, naming.OwnerScaling, s.cluster, updated); err != nil {
+		return err
 	}
 	s.cluster = updated
 	if next.State.Phase != before.Phase {

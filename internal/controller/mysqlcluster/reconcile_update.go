@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
@@ -56,9 +55,8 @@ func (r *Reconciler) storeProgress(ctx context.Context, s *scope, p rollout.Prog
 	if equality.Semantic.DeepEqual(updated.Status.Rollout, s.cluster.Status.Rollout) {
 		return kube.Done() // it differed only in text that is truncated
 	}
-	patch := client.MergeFromWithOptions(s.cluster, client.MergeFromWithOptimisticLock{})
-	if err := r.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerStatus)); err != nil {
-		return kube.Retry(fmt.Errorf("store status.rollout: %w", err))
+	if err := kube.StoreStatus(ctx, r.Client, naming.OwnerStatus, s.cluster, updated); err != nil {
+		return kube.Retry(err)
 	}
 	s.found.events = append(s.found.events, progressEvents(s.progress(), p)...)
 	s.cluster = updated

@@ -4,14 +4,11 @@ package mysqlcluster
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1ac "github.com/keelson-dev/mysql-operator/api/v1/applyconfiguration/api/v1"
@@ -34,10 +31,9 @@ func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 	}
 	status := buildStatus(s)
 	if !sameStatus(s.cluster.Status, status) {
-		want := mysqlv1ac.MySQLCluster(s.cluster.Name, s.cluster.Namespace).WithUID(s.cluster.UID).WithStatus(statusConfiguration(status))
-		err := r.Client.Status().Apply(ctx, want, client.FieldOwner(naming.OwnerStatus), client.ForceOwnership)
-		if client.IgnoreNotFound(err) != nil {
-			return kube.Retry(fmt.Errorf("write status: %w", err))
+		own := slices.DeleteFunc(slices.Clone(status.Conditions), belongsToOtherController)
+		if err := kube.ReportStatus(ctx, r.Client, naming.OwnerStatus, s.cluster, statusConfiguration(status), own); err != nil {
+			return kube.Retry(err)
 		}
 	}
 	r.publish(s, status)
@@ -136,8 +132,8 @@ func hasNoEvent(reason mysqlv1.Reason) bool {
 
 func equalStatus(a, b mysqlv1.MySQLClusterStatus) bool { return equality.Semantic.DeepEqual(a, b) }
 
-// statusConfiguration returns the whole status except ha and rollout, which are written by compare-and-swap, and what
-// the backup and restore controllers write. Server-side apply would remove any other field that is omitted here.
+// statusConfiguration returns the fields that this controller observes, apart from the conditions. Server-side apply
+// would remove one that is omitted here.
 func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClusterStatusApplyConfiguration {
 	out := mysqlv1ac.MySQLClusterStatus().
 		WithObservedGeneration(status.ObservedGeneration).
@@ -153,15 +149,12 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 			WithVersion(i.Version).WithManagerVersion(i.ManagerVersion).WithNode(i.Node).
 			WithGTID(i.GTID).WithWhy(i.Why).WithReasons(i.Reasons...))
 	}
-	for _, c := range slices.DeleteFunc(slices.Clone(status.Conditions), spec.IsClusterCondition) {
-		if c.Type == string(mysqlv1.ConditionRouterReady) || c.Type == string(mysqlv1.ConditionPerformanceNormal) ||
-			c.Type == string(mysqlv1.ConditionInitialSQLApplied) || c.Type == string(mysqlv1.ConditionImported) ||
-			c.Type == string(mysqlv1.ConditionSitesReady) {
-			continue // other controllers own these
-		}
-		out.WithConditions(metav1ac.Condition().
-			WithType(c.Type).WithStatus(c.Status).WithObservedGeneration(c.ObservedGeneration).
-			WithLastTransitionTime(c.LastTransitionTime).WithReason(c.Reason).WithMessage(c.Message))
-	}
 	return out
+}
+
+func belongsToOtherController(c metav1.Condition) bool {
+	return spec.IsClusterCondition(c) || slices.Contains([]mysqlv1.ConditionType{
+		mysqlv1.ConditionRouterReady, mysqlv1.ConditionPerformanceNormal, mysqlv1.ConditionInitialSQLApplied,
+		mysqlv1.ConditionImported, mysqlv1.ConditionSitesReady,
+	}, mysqlv1.ConditionType(c.Type))
 }

@@ -6,12 +6,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
@@ -103,9 +101,8 @@ func (r *Reconciler) recordClosedSet(ctx context.Context, s *scope) error {
 	}
 	updated := s.cluster.DeepCopy()
 	updated.Status.Restore.ClosedGTIDSet = &executed
-	patch := client.MergeFromWithOptions(s.cluster, client.MergeFromWithOptimisticLock{})
-	if err := r.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerRestore)); err != nil && !apierrors.IsConflict(err) {
-		return fmt.Errorf("record the final GTID set: %w", err)
+	if err := kube.StoreStatus(ctx, r.Client, naming.OwnerRestore, s.cluster, updated); err != nil && !apierrors.IsConflict(err) {
+		return err
 	}
 	return nil
 }

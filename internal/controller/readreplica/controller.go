@@ -188,9 +188,8 @@ func (r *Reconciler) storeReadReplicas(ctx context.Context, s *scope, statuses [
 	}
 	updated := s.Cluster.DeepCopy()
 	updated.Status.ReadReplicas = statuses
-	patch := client.MergeFromWithOptions(s.Cluster, client.MergeFromWithOptimisticLock{})
-	if err := r.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerReadReplicas)); err != nil {
-		return fmt.Errorf("store status.readReplicas: %w", err)
+	if err := kube.StoreStatus(ctx, r.Client, naming.OwnerReadReplicas, s.Cluster, updated); err != nil {
+		return err
 	}
 	for _, now := range statuses {
 		switch {

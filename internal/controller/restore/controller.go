@@ -139,8 +139,8 @@ func (r *Reconciler) store(ctx context.Context, s *state, status mysqlv1.MySQLCl
 	}
 	cluster := s.cluster.DeepCopy()
 	cluster.Status = status
-	if err := r.Tasks.Client.Status().Update(ctx, cluster, client.FieldOwner(naming.OwnerRestore)); err != nil {
-		return fmt.Errorf("store status.restore of MySQLCluster %s: %w", cluster.Name, err)
+	if err := kube.StoreStatus(ctx, r.Tasks.Client, naming.OwnerRestore, s.cluster, cluster); err != nil {
+		return err
 	}
 	s.cluster = cluster
 	if now := status.Restore; before == nil || before.ID != now.ID || before.Step != now.Step {

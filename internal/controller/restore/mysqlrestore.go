@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
@@ -40,11 +40,8 @@ func (r *Reconciler) reconcileRestores(ctx context.Context, s *state) error {
 		}
 		updated := restore.DeepCopy()
 		apply(updated, result, s, r.Clock.Now())
-		if equality.Semantic.DeepEqual(restore.Status, updated.Status) {
-			continue
-		}
-		if err := r.Tasks.Client.Status().Update(ctx, updated, client.FieldOwner(naming.OwnerRestore)); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("write status of MySQLRestore %s: %w", restore.Name, err)
+		if err := kube.StoreStatus(ctx, r.Tasks.Client, naming.OwnerRestore, restore, updated); client.IgnoreNotFound(err) != nil {
+			return err
 		}
 	}
 	return nil

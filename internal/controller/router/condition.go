@@ -10,14 +10,10 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	mysqlv1ac "github.com/keelson-dev/mysql-operator/api/v1/applyconfiguration/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	build "github.com/keelson-dev/mysql-operator/internal/cluster/resources/router"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -82,22 +78,9 @@ func (f facts) whyUnavailable() string {
 // report writes the condition if it has changed, or removes it if want is nil.
 func (r *Reconciler) report(ctx context.Context, cluster *mysqlv1.MySQLCluster, want *kube.Condition) error {
 	stored := meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionRouterReady))
-	status := mysqlv1ac.MySQLClusterStatus()
 	var next *metav1.Condition
 	if want != nil {
 		next = meta.FindStatusCondition(kube.SetCondition(cluster.Status.Conditions, *want, cluster.Generation, r.Clock.Now()), string(want.Type))
-		status.WithConditions(metav1ac.Condition().
-			WithType(next.Type).WithStatus(next.Status).WithObservedGeneration(next.ObservedGeneration).
-			WithLastTransitionTime(next.LastTransitionTime).WithReason(next.Reason).WithMessage(next.Message))
 	}
-	if equality.Semantic.DeepEqual(stored, next) {
-		return nil
-	}
-	// Server-side apply with its own field owner leaves the rest of the status alone.
-	applied := mysqlv1ac.MySQLCluster(cluster.Name, cluster.Namespace).WithUID(cluster.UID).WithStatus(status)
-	err := r.Client.Status().Apply(ctx, applied, client.FieldOwner(naming.OwnerRouter), client.ForceOwnership)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("write the condition %s: %w", mysqlv1.ConditionRouterReady, err)
-	}
-	return nil
+	return kube.ReportCondition(ctx, r.Client, naming.OwnerRouter, cluster, stored, next)
 }

@@ -130,13 +130,8 @@ func (r *Reconciler) store(ctx context.Context, cluster *mysqlv1.MySQLCluster, s
 	return nil
 }
 
-// write patches, because a cached object may lack fields that an update would remove.
 func (r *Reconciler) write(ctx context.Context, cluster *mysqlv1.MySQLCluster, status mysqlv1.MySQLClusterStatus) error {
 	updated := cluster.DeepCopy()
 	updated.Status = status
-	patch := client.MergeFromWithOptions(cluster, client.MergeFromWithOptimisticLock{})
-	if err := r.Tasks.Client.Status().Patch(ctx, updated, patch, client.FieldOwner(naming.OwnerSites)); err != nil {
-		return fmt.Errorf("store status.sites of MySQLCluster %s: %w", cluster.Name, err)
-	}
-	return nil
+	return kube.StoreStatus(ctx, r.Tasks.Client, naming.OwnerSites, cluster, updated)
 }

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -263,13 +262,7 @@ func (r *Reconciler[T]) setReady(s *scope[T], status metav1.ConditionStatus, rea
 }
 
 func (r *Reconciler[T]) writeStatus(ctx context.Context, stored, object T) error {
-	if equality.Semantic.DeepEqual(stored, object) {
-		return nil
-	}
-	if err := r.Client.Status().Patch(ctx, object, client.MergeFrom(stored)); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("write the status: %w", err)
-	}
-	return nil
+	return client.IgnoreNotFound(kube.StoreStatus(ctx, r.Client, kube.DefaultOwner, stored, object))
 }
 
 func (r *Reconciler[T]) clone(object T) T {

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
@@ -82,8 +83,9 @@ func (m *Migrator) migrate(ctx context.Context) error {
 		return err
 	}
 	// The update fails if the CRD has changed since it was read, because a new storage version needs another migration.
-	crd.Status.StoredVersions = []string{storage}
-	if err := m.Client.Status().Update(ctx, crd); err != nil {
+	updated := crd.DeepCopy()
+	updated.Status.StoredVersions = []string{storage}
+	if err := kube.StoreStatus(ctx, m.Client, kube.DefaultOwner, crd, updated); err != nil {
 		return fmt.Errorf("record that all objects of %s are stored in version %s: %w", crd.Name, storage, err)
 	}
 	return nil

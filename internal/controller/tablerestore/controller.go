@@ -10,7 +10,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
@@ -102,17 +101,15 @@ func (r *Reconciler) step(ctx context.Context, s *state) error {
 		}
 		work = r.advance
 	}
-	before := s.restore.Status.DeepCopy()
+	read := s.restore.DeepCopy()
 	if err := work(ctx, s); err != nil {
 		return err
 	}
-	if !equality.Semantic.DeepEqual(*before, s.restore.Status) {
-		if err := r.Client.Status().Update(ctx, s.restore, client.FieldOwner(naming.OwnerRestore)); err != nil {
-			return fmt.Errorf("write status of MySQLTableRestore %s: %w", s.restore.Name, err)
-		}
+	if err := kube.StoreStatus(ctx, r.Client, naming.OwnerRestore, read, s.restore); err != nil {
+		return err
 	}
 	r.Events.Publish(s.restore, s.events)
-	return r.act(ctx, s, before)
+	return r.act(ctx, s, &read.Status)
 }
 
 // act does what had to wait until the status was stored.

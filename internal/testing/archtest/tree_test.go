@@ -169,3 +169,15 @@ func TestNothingIsDeletedByItsName(t *testing.T) {
 		t.Errorf("%d files delete, want %d: the pattern finds nothing", seen, len(may))
 	}
 }
+
+// A controller that chose its own kind of write could store a step that was decided from an outdated object.
+func TestStatusIsWrittenInOnePlace(t *testing.T) {
+	writes := regexp.MustCompile(`\.Status\(\)\.(Update|Patch|Apply)\(|SubResource\("status"\)`)
+	writers := slices.DeleteFunc(files(t, "cmd/*.go", "internal/*.go", ":!*_test.go"), func(name string) bool {
+		return !writes.Match(read(t, name))
+	})
+	slices.Sort(writers)
+	if want := []string{"internal/kube/ha.go", "internal/kube/status.go"}; !slices.Equal(writers, want) {
+		t.Errorf("%q write a status, want only %q; use kube.StoreStatus or kube.ReportStatus", writers, want)
+	}
+}
