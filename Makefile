@@ -1,4 +1,4 @@
-# `make` lists the targets. Each topic has its own file in make/.
+# `make` lists the common targets, and `make help-all` all of them. Each topic has its own file in make/.
 
 SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c
@@ -29,11 +29,20 @@ include make/tools.mk make/generate.mk make/check.mk make/test.mk make/audit.mk 
 
 ##@ General
 
-.PHONY: help
-help: ## Show this list.
-	@awk 'BEGIN {FS = ":.*##"; print "Usage: make TARGET"} \
-		/^##@/ {printf "\n%s\n", substr($$0, 5)} \
-		/^[a-zA-Z0-9_-]+:.*##/ {printf "  %-24s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+COMMON_TARGETS := help-all build install-plugin run clean generate check fmt lint test test-unit simulate \
+	quickstart e2e-core e2e-heavy deploy undeploy cluster-up cluster-down images site
+
+# list_targets prints the given targets under their headings, or all targets.
+list_targets = awk -v only='$(1)' 'BEGIN {FS = ":.*\#\#"; print "Usage: make TARGET"} \
+	/^\#\#@/ {heading = "\n" substr($$0, 5) "\n"} \
+	/^[a-zA-Z0-9_-]+:.*\#\#/ && (only == "" || index(" " only " ", " " $$1 " ")) \
+		{printf "%s  %-24s %s\n", heading, $$1, $$2; heading = ""}' $(MAKEFILE_LIST)
+
+.PHONY: help help-all
+help: ## List the common targets.
+	@$(call list_targets,$(COMMON_TARGETS))
+help-all: ## List all targets.
+	@$(call list_targets,)
 
 GO_BUILD = go build -ldflags "-s -w -X main.version=$(VERSION)"
 

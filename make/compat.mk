@@ -2,9 +2,10 @@
 
 ##@ Compatibility
 
-# The recorder is copied into the release's checkout, so that it reads that release's code.
+# The recorder is copied into the release's checkout, so that it reads that release's code. The release must have the
+# package layout of this checkout.
 .PHONY: release-record
-release-record: ## Record the public surface of a release that RELEASED lists (VERSION=0.2.0).
+release-record: ## Record the public surface of a release that RELEASED lists (VERSION=…).
 	@[ -n '$(filter $(VERSION)=%,$(RELEASED))' ] || { echo "add $(VERSION)=<commit> to RELEASED in make/olm.mk first" >&2; exit 1; }
 	hack/at-commit '$(patsubst $(VERSION)=%,%,$(filter $(VERSION)=%,$(RELEASED)))' sh -ec 'rm -rf test/compat; cp -r "$$0" test/compat; \
 		go build -trimpath -o manager ./cmd/manager; go run -trimpath ./test/compat/record ./manager "$$0/testdata/$(VERSION)"' '$(ROOT)/test/compat'
@@ -14,7 +15,7 @@ RELEASED_BACKUPS := internal/instance/instancetest/testdata/backups
 
 # The recorder is copied into the release's checkout, so that it runs that release's backup code and test harness.
 .PHONY: release-backups
-release-backups: ## Record a backup store with the code of a release that RELEASED lists (VERSION=0.3.0).
+release-backups: ## Record a backup store with the code of a release that RELEASED lists (VERSION=…).
 	@[ -n '$(filter $(VERSION)=%,$(RELEASED))' ] || { echo "add $(VERSION)=<commit> to RELEASED in make/olm.mk first" >&2; exit 1; }
 	@[ ! -e '$(RELEASED_BACKUPS)/$(VERSION)' ] || { echo "$(RELEASED_BACKUPS)/$(VERSION) exists, and the backups of a release never change" >&2; exit 1; }
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \

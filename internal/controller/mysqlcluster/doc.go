@@ -4,7 +4,7 @@
 //
 //   - load reads the object, adds the finalizer, and checks whether the cluster is paused or its spec is invalid.
 //   - observe reads the StatefulSet, the pods, the PVCs and the nodes.
-//   - plan builds a planner.View (view.go) from these and from the instances' snapshots, and runs internal/cluster/planner.
+//   - plan builds a planner.View (view.go) from these and from the instances' snapshots, and runs the planner.
 //   - act stores the decision with a compare-and-swap, or sends its orders to the instances.
 //   - children writes Secrets, certificates, Services, the StatefulSet and so on, if they differ.
 //   - topology updates the -rw Service and the pod labels, and restarts the pod that internal/cluster/rollout selects.
